@@ -8,14 +8,16 @@ latter can know, as of the template and the volume behind a claim, is in ``volum
 
 from __future__ import annotations
 
+import json
 import re
 import typing as t
 from dataclasses import replace
 
 from ..errors import Forbidden
+from ..untrusted import parse_object
 from . import names
 from .model import Claim, Reason, Usage
-from .names import GUARD, BoundClaim, ReplacementNote
+from .names import CLAIMS, GUARD, ReplacementNote
 from .views import UNMEASURABLE, seconds
 
 LEAST_FREE = 10  # percent of a volume, where nobody says how much
@@ -121,13 +123,13 @@ def made_again(claim: Claim, annotations: t.Mapping[str, str]) -> t.Iterator[Rea
 
 def unreadable(annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
     """Somebody has written over the record, so that no claim can be told from another."""
-    if names.read_claims(annotations) is None:
+    if read_claims(annotations) is None:
         yield Reason("claim_unknown", "the set's record of its members' claims cannot be read")
 
 
 def unrecorded(claims: t.Iterable[Claim], annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
     """Members' claims of which nothing is recorded, as in a set that was made before there was a record."""
-    recorded = names.read_claims(annotations)
+    recorded = read_claims(annotations)
     if recorded is None:  # that is said already
         return
     missing = sorted({claim.ordinal for claim in claims if claim.volume and claim.name not in recorded})
@@ -145,7 +147,7 @@ def _recorded(claim: Claim, annotations: t.Mapping[str, str]) -> BoundClaim | No
     note = names.replacement_under_way(annotations)
     if not claim.volume or (note is not None and note.ordinal == claim.ordinal):
         return None
-    return (names.read_claims(annotations) or {}).get(claim.name)
+    return (read_claims(annotations) or {}).get(claim.name)
 
 
 def bound(claims: t.Iterable[Claim]) -> dict[str, BoundClaim]:
@@ -249,3 +251,46 @@ def _unmeasured(claim: Claim) -> str:
 
 def _percent(part: int, whole: int) -> str:
     return f"{100 * part / whole:.1f} %" if whole else "none"
+
+
+# Which claim each member stands on. A claim that somebody deletes is made again by the controller, empty, and
+# nothing on it says so.
+
+_UID = re.compile(r"[0-9A-Za-z-]{1,64}")
+_NAME = re.compile(r"[0-9a-z.-]{1,253}")  # a claim's or a volume's
+
+
+class BoundClaim(t.NamedTuple):
+    """A claim's UID, and the name of its volume."""
+
+    uid: str
+    volume: str
+
+
+def read_claims(annotations: t.Mapping[str, str]) -> dict[str, BoundClaim] | None:
+    """What is recorded of each claim, by its name; None where somebody has written something else there."""
+    text = annotations.get(CLAIMS)
+    if text is None:
+        return {}
+    try:
+        return dict(map(_bound, parse_object(text).items()))
+    except (ValueError, TypeError):
+        return None
+
+
+def _bound(entry: tuple[str, t.Any]) -> tuple[str, BoundClaim]:
+    """One claim of the record. :raises ValueError: it is none that was written here."""
+    name, said = entry
+    if isinstance(said, list):
+        uid, volume = said
+        if _NAME.fullmatch(name) and _UID.fullmatch(uid) and _NAME.fullmatch(volume):
+            return name, BoundClaim(uid, volume)
+    raise ValueError("no claim")
+
+
+def claims_note(annotations: t.Mapping[str, str], now: t.Mapping[str, BoundClaim]) -> dict[str, str]:
+    """The annotation with these claims; others that are recorded stay: a set that was scaled in meets them
+    again.
+    """
+    every = {**(read_claims(annotations) or {}), **now}
+    return {CLAIMS: json.dumps(every, sort_keys=True)}

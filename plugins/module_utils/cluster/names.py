@@ -21,6 +21,7 @@ STAGED, PREVIOUS, STATE, WHY, PAUSED, RETURNING = (
 FINISHED = f"{PREFIX}finished"  # the staged template that all have proven; STATE may be a later hold's
 RESTARTING = f"{PREFIX}restarting"  # what is being restarted, and the UIDs of the pods that it had
 CLOSED = f"{PREFIX}closed"  # on the disruption budget: what it allowed before an operation closed it
+CLAIMS = f"{PREFIX}claims"  # which claim each member stands on
 PROFILE = f"{PREFIX}profile"  # which generation of the server the set has
 
 
@@ -307,50 +308,6 @@ def replacement_under_way(annotations: t.Mapping[str, str]) -> ReplacementNote |
     """The note of a replacement that has not ended."""
     note = read_replacement(annotations)
     return None if note is None or note.phase == DONE else note
-
-
-# Which claim each member stands on. A claim that somebody deletes is made again by the controller, empty, and
-# nothing on it says so.
-
-CLAIMS = f"{PREFIX}claims"
-_UID = re.compile(r"[0-9A-Za-z-]{1,64}")
-_NAME = re.compile(r"[0-9a-z.-]{1,253}")  # a claim's or a volume's
-
-
-class BoundClaim(t.NamedTuple):
-    """A claim's UID, and the name of its volume."""
-
-    uid: str
-    volume: str
-
-
-def read_claims(annotations: t.Mapping[str, str]) -> dict[str, BoundClaim] | None:
-    """What is recorded of each claim, by its name; None where somebody has written something else there."""
-    text = annotations.get(CLAIMS)
-    if text is None:
-        return {}
-    try:
-        return dict(map(_bound, parse_object(text).items()))
-    except (ValueError, TypeError):
-        return None
-
-
-def _bound(entry: tuple[str, t.Any]) -> tuple[str, BoundClaim]:
-    """One claim of the record. :raises ValueError: it is none that was written here."""
-    name, said = entry
-    if isinstance(said, list):
-        uid, volume = said
-        if _NAME.fullmatch(name) and _UID.fullmatch(uid) and _NAME.fullmatch(volume):
-            return name, BoundClaim(uid, volume)
-    raise ValueError("no claim")
-
-
-def claims_note(annotations: t.Mapping[str, str], now: t.Mapping[str, BoundClaim]) -> dict[str, str]:
-    """The annotation with these claims; others that are recorded stay: a set that was scaled in meets them
-    again.
-    """
-    every = {**(read_claims(annotations) or {}), **now}
-    return {CLAIMS: json.dumps(every, sort_keys=True)}
 
 
 # Which generation of the server a set has: an annotation says it, or the command of its members.

@@ -43,7 +43,7 @@ def note_patch(sts: SetView, note: ReplacementNote | None, members: t.Iterable[M
     if note is not None and note.phase == DONE:
         replaced = [m.claim for m in members if m.claim and m.claim.uid == note.claim]
         own = claim_findings.bound(replaced)
-        patch["metadata"]["annotations"] |= names.claims_note(sts.annotations, own)
+        patch["metadata"]["annotations"] |= claim_findings.claims_note(sts.annotations, own)
     return patch
 
 

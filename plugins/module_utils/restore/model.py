@@ -96,7 +96,7 @@ def recorded_claims(look: State, journal: Journal) -> dict[str, str]:
     members = {journal.claim(ordinal) for ordinal in journal.ordinals}
     own = [claim for name, claim in look.claims.items() if name in members]
     annotations = look.set.annotations if look.set else {}
-    return names.claims_note(annotations, claim_findings.bound(own))
+    return claim_findings.claims_note(annotations, claim_findings.bound(own))
 
 
 def not_ours(look: State, back: bool) -> Reason | None:

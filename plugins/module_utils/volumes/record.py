@@ -10,9 +10,9 @@ from __future__ import annotations
 
 import typing as t
 
-from ..cluster import content, names
+from ..cluster import claim_findings, content, names
+from ..cluster.claim_findings import BoundClaim
 from ..cluster.model import Claim, Observation, Reason, Verdict
-from ..cluster.names import BoundClaim
 from ..reasons import rule_of
 
 UNKNOWN = "claim_unknown"
@@ -30,13 +30,13 @@ def unrecorded(
     expected: t.Iterable[str], now: t.Mapping[str, BoundClaim], annotations: t.Mapping[str, str]
 ) -> tuple[str, ...]:
     """Names of members' claims that are not recorded as they are now, or are not there."""
-    recorded = names.read_claims(annotations) or {}
+    recorded = claim_findings.read_claims(annotations) or {}
     return tuple(name for name in expected if name not in now or recorded.get(name) != now[name])
 
 
 def replaced(claims: t.Iterable[Claim], annotations: t.Mapping[str, str]) -> bool:
     """Has any claim taken the place of a recorded one?"""
-    recorded = names.read_claims(annotations) or {}
+    recorded = claim_findings.read_claims(annotations) or {}
     return any(
         claim.name in recorded and claim.uid != recorded[claim.name].uid and not claim.terminating
         for claim in claims

@@ -80,7 +80,7 @@ def _write(observer: Observer, check_mode: bool) -> tuple[Reason, ...]:
         return against
 
     own = claim_findings.bound(m.claim for m in seen.members if m.claim)
-    note = names.claims_note(seen.set.annotations, own)
+    note = claim_findings.claims_note(seen.set.annotations, own)
     patch = {"metadata": {"resourceVersion": seen.set.version, "annotations": note}}
     kube, namespace, name = observer.kube, observer.namespace, observer.name
     wrote = attempt(Reason, kube.merge, "StatefulSet", namespace, name, patch, check_mode)

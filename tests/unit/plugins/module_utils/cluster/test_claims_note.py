@@ -7,12 +7,12 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
-    CLAIMS,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.claim_findings import (
     BoundClaim,
     claims_note,
     read_claims,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import CLAIMS
 
 ONE = {"data-pc-0": BoundClaim("uid-0", "pvc-0")}
 TWO = {"data-pc-1": BoundClaim("uid-1", "pvc-1")}

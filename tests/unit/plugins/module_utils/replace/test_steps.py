@@ -6,8 +6,11 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import DONE, BoundClaim
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import claim_findings, names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.claim_findings import (
+    BoundClaim,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import DONE
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import steps
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import decide
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import State, WriteNote
@@ -21,7 +24,7 @@ def written(found: State) -> dict[str, str]:
     """The annotations that the next action writes."""
     action, sts = decide(found, GOAL), found.seen.set
     assert isinstance(action, WriteNote) and sts is not None
-    sts = replace(sts, annotations=names.claims_note({}, BEFORE))
+    sts = replace(sts, annotations=claim_findings.claims_note({}, BEFORE))
     patch = steps.note_patch(sts, action.note, found.seen.members)
     annotations: dict[str, str] = patch["metadata"]["annotations"]
     return annotations
@@ -31,7 +34,7 @@ def test_the_claim_from_which_a_member_serves_is_recorded_when_it_has_proven_its
     annotations = written(look(seen(SERVES, **JOINED)))
     note = names.read_replacement(annotations)
     assert note is not None and note.phase == DONE
-    assert names.read_claims(annotations) == {**BEFORE, NEW.name: BoundClaim(NEW.uid, NEW.volume)}
+    assert claim_findings.read_claims(annotations) == {**BEFORE, NEW.name: BoundClaim(NEW.uid, NEW.volume)}
 
 
 def test_no_claim_is_recorded_on_the_way() -> None:

@@ -10,8 +10,10 @@ import typing as t
 from dataclasses import replace
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.claim_findings import (
+    read_claims,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Reason
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import read_claims
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import (
     journal as restore_journal,

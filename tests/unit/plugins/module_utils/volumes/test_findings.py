@@ -9,6 +9,10 @@ from dataclasses import replace
 
 import pytest
 import yaml
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.claim_findings import (
+    BoundClaim,
+    claims_note,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Claim,
     Mount,
@@ -16,10 +20,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     Usage,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
-    BoundClaim,
     claim_name,
     claim_ordinal,
-    claims_note,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import (
     findings as volumes_findings,

@@ -8,12 +8,14 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import claim_findings, names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.claim_findings import (
+    BoundClaim,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Member,
     Observation,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import BoundClaim
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import Limits
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict, Forbidden
@@ -37,7 +39,7 @@ NOW = {f"data-pc-{o}": BoundClaim(f"claim-{o}", f"pv-{o}") for o in (1, 2, 3)}
 def on_other_volumes(*ordinals: int) -> dict[str, str]:
     """The record, where these members stood on others."""
     before = {f"data-pc-{o}": BoundClaim(f"before-{o}", f"pv-before-{o}") for o in ordinals}
-    return names.claims_note({}, {**NOW, **before})
+    return claim_findings.claims_note({}, {**NOW, **before})
 
 
 def members(annotations: t.Mapping[str, str], found: Observation | None = None) -> Observation:
@@ -175,7 +177,7 @@ def run(api: Api, check_mode: bool = False) -> record.Recorded:
 def test_it_is_written_once_and_a_second_run_asks_no_member() -> None:
     api = Api({"of": "somebody else"})
     assert run(api) == record.Recorded(wrote=True)
-    assert names.read_claims(api.annotations) == NOW and api.annotations["of"] == "somebody else"
+    assert claim_findings.read_claims(api.annotations) == NOW and api.annotations["of"] == "somebody else"
     assert run(api) == record.Recorded() and api.looks == 1
 
 
@@ -199,7 +201,7 @@ def test_a_set_that_changes_is_looked_at_again_but_not_for_ever() -> None:
 
 def test_a_member_that_has_just_begun_on_another_claim_is_given_time_to_follow() -> None:
     api = Api(on_other_volumes(3), joined_at=4)
-    assert run(api).wrote and api.looks == 4 and names.read_claims(api.annotations) == NOW
+    assert run(api).wrote and api.looks == 4 and claim_findings.read_claims(api.annotations) == NOW
 
 
 def test_nobody_waits_for_a_member_on_the_claim_that_it_had_nor_for_what_no_time_mends() -> None:
