@@ -187,45 +187,20 @@ refusals:
   returned: when refused
 """
 
-import contextlib
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import Object
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import DRESS_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.members import find, leaving
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import Observer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import LAG_SPEC, Limits
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import destroy
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import (
     BadInput,
-    PcError,
-    raise_first,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, Progress, run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import model, reconcile
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import (
-    LazyLease,
-    guard,
-    unfinished_restore,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.reconcile import (
-    End,
-    Ended,
-    Loop,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import checks, seed
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.act import Replacement
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.copying import VolumeCopier
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import model
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import seed
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
-    Done,
     Goal,
-    Memory,
-    State,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.progress import groups
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import data_note_act
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.run import replace_member
 
 SPEC: dict[str, t.Any] = {
     "ordinal": {"type": "int", "required": True},
@@ -276,25 +251,7 @@ def work(job: Job) -> dict[str, t.Any]:
         source=want["seed_from"],
         cut_off_seconds=job.profile.cut_off_seconds,
     )
-    observer = Observer(job.kube, job.namespace, job.name, job.profile, measure=False, leaving=leaving)
-    progress = Progress(want["progress_file"])
-    with contextlib.ExitStack() as stack:
-        lease = LazyLease(job, "replace_member", stack, progress.say, closes=True)
-        copier = VolumeCopier(
-            job.kube,
-            observer,
-            want["snapshot_class"],
-            progress.say,
-            guard(lease, progress),
-            want["step_timeout"],
-        )
-        replacement = Replacement(job.kube, observer, copier, goal, fill)
-        loop = Loop(replacement, lease, progress)
-        try:
-            return _replaced(job, loop, replacement)
-        except PcError as exc:
-            exc.partial["changed"] = bool(exc.partial.get("changed") or loop.writes)
-            raise
+    return replace_member(job, goal, fill)
 
 
 def _fill(want: t.Mapping[str, t.Any]) -> str:
@@ -307,88 +264,6 @@ def _fill(want: t.Mapping[str, t.Any]) -> str:
     if want["fill"] == seed.JOIN:
         raise BadInput("seed_from", source, "goes with a copy, and fill is join", "leave one of them out")
     return seed.SEED
-
-
-def _replaced(job: Job, loop: Loop[State], replacement: Replacement) -> dict[str, t.Any]:
-    """The replacement itself, from the first look on."""
-    look = replacement.look(Memory())
-    goal = replacement.goal
-    planned = checks.plan(look, goal)
-    facts: Object = {
-        "member": f"{job.name}-{goal.ordinal}",
-        "plan": planned,
-        "receipt_path": "",
-        "concerns": [],
-    }
-    before = _left(job, look, goal)
-    if before and planned:
-        loop.say(
-            f"{facts['member']}  {len(before)} of its volumes are set aside already: {', '.join(before)}"
-        )
-    live = job.kube.get("StatefulSet", job.name, job.namespace)
-    done = checks.finished(look, goal)
-    if not done:
-        raise_first(unfinished_restore(job.kube, job.namespace, job.name))
-        raise_first(checks.refusals(look, goal, live))
-        raise_first(replacement.rehearse(look))
-    if done and look.seen.budget_closed and not job.check_mode:
-        loop.lease.take()  # the run that was killed has left it so, and who has the Lease opens it in the end
-    if done or job.check_mode:
-        return {
-            "changed": not done,
-            "state": "planned" if job.check_mode else "done",
-            "summary": f"{facts['member']} {'is whole' if done else 'would be replaced'}",
-            **facts,
-            **_facts(look, goal, before),
-        }
-    loop.lease.take()  # before the loop's first look, since it may have to be waited for
-    began = job.kube.now()
-    return _told(job, loop.run(), began, goal, facts, before)
-
-
-def _left(job: Job, look: State, goal: Goal) -> list[str]:
-    """Volumes that replacements before have set aside: those that a note names, and those that still name the
-    member's claim.
-    """
-    sts, m = look.seen.set, find(look.seen, goal.ordinal)
-    note = names.replacement_under_way(sts.annotations) if sts else None
-    ours = m.claim.volume if m and m.claim else ""
-    template = sts.claim_template if sts else names.TEMPLATE
-    name = names.claim_name(job.name, goal.ordinal, template)
-    left = destroy.left_behind(job.kube, job.namespace, job.name, (template,))
-    found = [volume for volume, claim in left.items() if claim == name and volume != ours]
-    return list(dict.fromkeys([*found, *(note.volumes if note and note.ordinal == goal.ordinal else ())]))
-
-
-def _facts(look: State, goal: Goal, before: list[str]) -> Object:
-    sts = look.seen.set
-    return {
-        "groups": groups(look, goal),
-        "kept": checks.kept(names.read_replacement(sts.annotations) if sts else None, before),
-    }
-
-
-def _told(
-    job: Job, ended: Ended[State], began: float, goal: Goal, facts: Object, before: list[str]
-) -> dict[str, t.Any]:
-    """The result; a hold is a failure."""
-    facts = {**facts, **_facts(ended.state, goal, before), "changed": ended.writes > 0}
-    undone = isinstance(ended.action, Done) and ended.action.undone
-    state = "undone" if undone else "done"
-    kept = "".join(f"; volume {each['volume']} is kept" for each in facts["kept"])
-    text = f"{facts['member']} serves{kept}"
-    if ended.writes:
-        end = End.of("replace_member", began, ended.state.seen.at, ended.action, state, text)
-        facts["receipt_path"], concerns = reconcile.record(
-            job, end, {name: facts[name] for name in ("member", "plan", "kept", "groups")}
-        )
-        if not isinstance(ended.action, Hold):
-            observer = Observer(job.kube, job.namespace, job.name, job.profile, measure=False)
-            concerns += data_note_act.note_new(observer)
-        facts["concerns"] = [r.message for r in concerns]
-    if isinstance(ended.action, Hold):
-        raise reconcile.refusal("the replacement", ended.action, facts)
-    return {**facts, "state": state, "summary": text}
 
 
 def main() -> None:

@@ -72,6 +72,7 @@ EDGES = {
     "operation.records",
     "replace.act",
     "replace.copying",
+    "replace.run",
     "report.files",
     "report.page",
     "report.svg",

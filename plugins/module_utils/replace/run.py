@@ -1,0 +1,151 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One run of a replacement: its plan, what it refuses, its loop, and its result."""
+
+from __future__ import annotations
+
+import contextlib
+import typing as t
+
+from ..aliases import Object
+from ..cluster import names
+from ..cluster.members import find, leaving
+from ..cluster.observe import Observer
+from ..deploy import destroy
+from ..errors import (
+    PcError,
+    raise_first,
+)
+from ..module import Job, Progress
+from ..operation import reconcile
+from ..operation.lease import (
+    LazyLease,
+    guard,
+    unfinished_restore,
+)
+from ..operation.model import Hold
+from ..operation.reconcile import (
+    End,
+    Ended,
+    Loop,
+)
+from ..volumes import data_note_act
+from . import checks
+from .act import Replacement
+from .copying import VolumeCopier
+from .model import (
+    Done,
+    Goal,
+    Memory,
+    State,
+)
+from .progress import groups
+
+
+def replace_member(job: Job, goal: Goal, fill: str) -> dict[str, t.Any]:
+    """The result of ``pc_replace_member``.
+
+    :param fill: one of ``seed.FILLS``. :raises PcError: it was refused, or holds.
+    """
+    want = job.params
+    observer = Observer(job.kube, job.namespace, job.name, job.profile, measure=False, leaving=leaving)
+    progress = Progress(want["progress_file"])
+    with contextlib.ExitStack() as stack:
+        lease = LazyLease(job, "replace_member", stack, progress.say, closes=True)
+        copier = VolumeCopier(
+            job.kube,
+            observer,
+            want["snapshot_class"],
+            progress.say,
+            guard(lease, progress),
+            want["step_timeout"],
+        )
+        replacement = Replacement(job.kube, observer, copier, goal, fill)
+        loop = Loop(replacement, lease, progress)
+        try:
+            return _replaced(job, loop, replacement)
+        except PcError as exc:
+            exc.partial["changed"] = bool(exc.partial.get("changed") or loop.writes)
+            raise
+
+
+def _replaced(job: Job, loop: Loop[State], replacement: Replacement) -> dict[str, t.Any]:
+    """The replacement itself, from the first look on."""
+    look = replacement.look(Memory())
+    goal = replacement.goal
+    planned = checks.plan(look, goal)
+    facts: Object = {
+        "member": f"{job.name}-{goal.ordinal}",
+        "plan": planned,
+        "receipt_path": "",
+        "concerns": [],
+    }
+    before = _left(job, look, goal)
+    if before and planned:
+        loop.say(
+            f"{facts['member']}  {len(before)} of its volumes are set aside already: {', '.join(before)}"
+        )
+    live = job.kube.get("StatefulSet", job.name, job.namespace)
+    done = checks.finished(look, goal)
+    if not done:
+        raise_first(unfinished_restore(job.kube, job.namespace, job.name))
+        raise_first(checks.refusals(look, goal, live))
+        raise_first(replacement.rehearse(look))
+    if done and look.seen.budget_closed and not job.check_mode:
+        loop.lease.take()  # the run that was killed has left it so, and who has the Lease opens it in the end
+    if done or job.check_mode:
+        return {
+            "changed": not done,
+            "state": "planned" if job.check_mode else "done",
+            "summary": f"{facts['member']} {'is whole' if done else 'would be replaced'}",
+            **facts,
+            **_facts(look, goal, before),
+        }
+    loop.lease.take()  # before the loop's first look, since it may have to be waited for
+    began = job.kube.now()
+    return _told(job, loop.run(), began, goal, facts, before)
+
+
+def _left(job: Job, look: State, goal: Goal) -> list[str]:
+    """Volumes that replacements before have set aside: those that a note names, and those that still name the
+    member's claim.
+    """
+    sts, m = look.seen.set, find(look.seen, goal.ordinal)
+    note = names.replacement_under_way(sts.annotations) if sts else None
+    ours = m.claim.volume if m and m.claim else ""
+    template = sts.claim_template if sts else names.TEMPLATE
+    name = names.claim_name(job.name, goal.ordinal, template)
+    left = destroy.left_behind(job.kube, job.namespace, job.name, (template,))
+    found = [volume for volume, claim in left.items() if claim == name and volume != ours]
+    return list(dict.fromkeys([*found, *(note.volumes if note and note.ordinal == goal.ordinal else ())]))
+
+
+def _facts(look: State, goal: Goal, before: list[str]) -> Object:
+    sts = look.seen.set
+    return {
+        "groups": groups(look, goal),
+        "kept": checks.kept(names.read_replacement(sts.annotations) if sts else None, before),
+    }
+
+
+def _told(
+    job: Job, ended: Ended[State], began: float, goal: Goal, facts: Object, before: list[str]
+) -> dict[str, t.Any]:
+    """The result; a hold is a failure."""
+    facts = {**facts, **_facts(ended.state, goal, before), "changed": ended.writes > 0}
+    undone = isinstance(ended.action, Done) and ended.action.undone
+    state = "undone" if undone else "done"
+    kept = "".join(f"; volume {each['volume']} is kept" for each in facts["kept"])
+    text = f"{facts['member']} serves{kept}"
+    if ended.writes:
+        end = End.of("replace_member", began, ended.state.seen.at, ended.action, state, text)
+        facts["receipt_path"], concerns = reconcile.record(
+            job, end, {name: facts[name] for name in ("member", "plan", "kept", "groups")}
+        )
+        if not isinstance(ended.action, Hold):
+            observer = Observer(job.kube, job.namespace, job.name, job.profile, measure=False)
+            concerns += data_note_act.note_new(observer)
+        facts["concerns"] = [r.message for r in concerns]
+    if isinstance(ended.action, Hold):
+        raise reconcile.refusal("the replacement", ended.action, facts)
+    return {**facts, "state": state, "summary": text}
