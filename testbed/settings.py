@@ -36,7 +36,7 @@ CSI_DRIVERS = ("ebs.csi.aws.com", "loop.csi.testbed")
 SNAPSHOT_CLASSES: dict[str, tuple[str, dict[str, str]]] = {
     "ebs-snapshots": ("ebs.csi.aws.com", {}),
     "ebs-unfrozen": ("ebs.csi.aws.com", {"freeze": "false"}),
-    "loop-snapshots": ("loop.csi.testbed", {}),
+    "foreign-snapshots": ("foreign.csi.testbed", {}),  # of a driver that is not there; the second has none
 }
 
 PAUSE_IMAGE = "docker.io/robustmq-testbed/pause:1"

@@ -448,6 +448,7 @@ job_templates:
           - *profile
           - {<<: *number, variable: pc_ordinal, question_name: Member, question_description: Its ordinal., required: true, max: 8, default: ""}
           - {<<: *text, variable: pc_discard, question_name: Pod, question_description: "Its name, typed, where a volume is to go although it is not lost."}
+          - {<<: *standstill, question_description: "Once, where the member that is copied has to stop for it; 0 allows none."}
           - *timeout
     natural_key: *replace_member
   - <<: *template

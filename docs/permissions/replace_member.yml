@@ -3,7 +3,8 @@
 #
 # Beside observe.yml: playbook replace_member. Apply with -n NAMESPACE, and bind them to the user. The ClusterRole is needed only where a
 # volume's reclaim policy is not Retain. The two named ...-copy are needed only where a member gets a copy of another's volume (pc_fill); who may
-# create pods in a namespace can mount its claims and its Secrets. The network policy of opened copies is NAME-copies: name yours.
+# create pods in a namespace can mount its claims and its Secrets. The network policy of opened copies is NAME-copies: name yours. The two named
+# ...-files come on top where the storage has no VolumeSnapshotClass.
 ---
 apiVersion: v1
 kind: List
@@ -44,3 +45,15 @@ items:
     rules:
       - {apiGroups: [""], resources: [persistentvolumes], verbs: [patch]}
       - {apiGroups: [snapshot.storage.k8s.io], resources: [volumesnapshotcontents], verbs: [get, patch, delete]}
+  - apiVersion: rbac.authorization.k8s.io/v1
+    kind: Role
+    metadata:
+      name: placement-center-replace-member-files
+    rules:
+      - {apiGroups: [batch], resources: [jobs], verbs: [get, create, delete]}
+  - apiVersion: rbac.authorization.k8s.io/v1
+    kind: ClusterRole
+    metadata:
+      name: placement-center-replace-member-files
+    rules:
+      - {apiGroups: [""], resources: [nodes], verbs: [list]} # may the member run where the copy is made?

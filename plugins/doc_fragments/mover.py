@@ -33,16 +33,6 @@ options:
     description: Image with restic 0.17 or later as its entry point, with a fixed tag or a digest.
     type: str
     default: restic/restic:0.18.1
-  rclone_image:
-    description: Image with rclone as its entry point, with a fixed tag or a digest. It lists a volume's files
-      with their hashes.
-    type: str
-    default: rclone/rclone:1.76.0
-  mover_resources:
-    description: Requests and limits of the pods that run restic and rclone, as in a pod. Left empty, they
-      have the members' limits, and of memory 1Gi at least.
-    type: dict
-    default: {}
   signing_key_file:
     description:
       - A file on the host where the task runs, with the key (at least 16 bytes) that signs and proves
@@ -58,4 +48,18 @@ options:
     description: Set by the action plugin. A file on the host that runs the module, to which progress is
       appended.
     type: path
+"""
+
+    RCLONE = r"""
+options:
+  rclone_image:
+    description: Image with rclone as its entry point, with a fixed tag or a digest. It lists a volume's files
+      with their hashes, and copies them.
+    type: str
+    default: rclone/rclone:1.76.0
+  mover_resources:
+    description: Requests and limits of the pods that run restic and rclone, as in a pod. Left empty, they
+      have the members' limits, and of memory 1Gi at least.
+    type: dict
+    default: {}
 """

@@ -80,6 +80,9 @@ RULES: t.Mapping[str, Rule] = {
     "nothing_to_replace": Rule("Leave it; to give its volume up, type its pod's name: ``pc_discard``."),
     "ordinal_unknown": Rule("Set ``pc_ordinal`` to one that the message names."),
     "log_window": Rule("Slow the writers, or take a quieter hour; then run again."),
+    "member_held": Rule("If no replacement runs, run ``replace_member`` for the other member now.", rank=5),
+    "pause_exceeded": Rule("Run again with more seconds in ``pc_pause_writes``."),
+    "pause_impossible": Rule("Mend what it names and run again; or slow the writers, and allow no pause."),
     "begun_anew": Rule("Find out why it does not join, then run again, which waits for it."),
     "no_progress": Rule("Find out who takes its writes back (GitOps, an autoscaler), then run again."),
     "leave_refused": Rule("See what the leader says; then run again, which asks again."),
@@ -124,7 +127,7 @@ RULES: t.Mapping[str, Rule] = {
     "critical_threads_dead": Rule("The liveness probe restarts it; keep the log.", curable=True),
     "no_leader": Rule(
         "An election ends it while a majority lives; else bring members back. Restart nothing.",
-        rank=6,
+        rank=7,
         bars_backup=True,
         passes=True,
     ),
@@ -147,7 +150,7 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "leader_deposed": Rule(
         "It is cut off, or was frozen; mend its network. It follows by itself once it hears the others.",
-        rank=8,
+        rank=9,
         bars_backup=True,
         passes=True,
     ),
@@ -179,18 +182,18 @@ RULES: t.Mapping[str, Rule] = {
         lasting=True,
     ),
     "content_missing": Rule(
-        "Run ``replace_member``, which gives it a copy of a whole volume.", rank=9, stuck=True, no_room=True
+        "Run ``replace_member``, which gives it a copy of a whole volume.", rank=10, stuck=True, no_room=True
     ),
     "content_surplus": Rule(
         "On 0.1 ``replace_member``; on 0.4 ``backup`` the right member (``pc_ordinal``), and ``restore`` it.",
-        rank=10,
+        rank=11,
         stuck=True,
         no_room=True,
     ),
-    "content_stale": Rule("As for ``content_missing``.", rank=11, stuck=True, no_room=True),
-    "filled_by_snapshot": Rule("As for ``content_missing``.", rank=12, stuck=True, no_room=True),
-    "claim_unknown": Rule("``deploy`` accepts it, or says what is wrong.", rank=13, stuck=True, no_room=True),
-    "snapshot_unfinished": Rule("As for ``content_missing``, if it stays so.", rank=14, stuck=True),
+    "content_stale": Rule("As for ``content_missing``.", rank=12, stuck=True, no_room=True),
+    "filled_by_snapshot": Rule("As for ``content_missing``.", rank=13, stuck=True, no_room=True),
+    "claim_unknown": Rule("``deploy`` accepts it, or says what is wrong.", rank=14, stuck=True, no_room=True),
+    "snapshot_unfinished": Rule("As for ``content_missing``, if it stays so.", rank=15, stuck=True),
     "leaders_apart": Rule(
         "Nothing, while all serve: writes go on, and a restart gathers nothing, since a leader that is back"
         " in time leads on. Keep a young backup; in a quiet hour, what ``join_blocked`` says of one that is"
@@ -203,7 +206,7 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "too_few_voters": Rule("Bring the missing voters back first.", lasting=True),
     "group_missing": Rule("Its version differs, or its join stopped halfway."),
-    "quorum_stale": Rule("Look at the followers and their network.", rank=7, bars_backup=True, passes=True),
+    "quorum_stale": Rule("Look at the followers and their network.", rank=8, bars_backup=True, passes=True),
     "raft_stopped": Rule("Keep the log; restart that member once it is safe.", curable=True),
     "wrong_id": Rule("Stop it before it votes as another, and look at its claim.", rank=4, bars_backup=True),
     "unknown_fact": Rule("Run again; what is not known is not healthy.", quiet=("restore",)),
@@ -232,7 +235,7 @@ RULES: t.Mapping[str, Rule] = {
     "claim_lost": Rule(
         "Restart nothing: the other members have the data. Restore the volume, or give the member a new one:"
         " ``replace_member``.",
-        rank=5,
+        rank=6,
         no_room=True,
     ),
     "free_space_unknown": Rule(

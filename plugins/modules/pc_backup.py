@@ -27,6 +27,7 @@ extends_documentation_fragment:
   - robustmq.placement_center.cluster
   - robustmq.placement_center.lag
   - robustmq.placement_center.mover
+  - robustmq.placement_center.mover.rclone
   - robustmq.placement_center.labels
   - robustmq.placement_center.pods
   - robustmq.placement_center.attributes
@@ -174,7 +175,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.m
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import Store
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import DRESS_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.copy import when_written
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.runner import MOVER_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import MOVER_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import raise_first
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, Progress
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run as module_run

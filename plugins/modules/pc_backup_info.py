@@ -20,6 +20,7 @@ extends_documentation_fragment:
   - robustmq.placement_center.cluster
   - robustmq.placement_center.lag
   - robustmq.placement_center.mover
+  - robustmq.placement_center.mover.rclone
   - robustmq.placement_center.labels
   - robustmq.placement_center.pods
   - robustmq.placement_center.attributes
@@ -81,11 +82,11 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, manifest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import Store
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import DRESS_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.runner import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import (
     MOVER_SPEC,
-    Runner,
     mover_of,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.runner import Runner
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, Progress, run
 
 SPEC = {**MOVER_SPEC, **DRESS_SPEC}

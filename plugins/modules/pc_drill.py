@@ -23,6 +23,7 @@ extends_documentation_fragment:
   - robustmq.placement_center.cluster
   - robustmq.placement_center.lag
   - robustmq.placement_center.mover
+  - robustmq.placement_center.mover.rclone
   - robustmq.placement_center.labels
   - robustmq.placement_center.pods
   - robustmq.placement_center.attributes
@@ -98,7 +99,7 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import Store
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import DRESS_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.runner import MOVER_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import MOVER_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import raise_first
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, Progress, run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import (

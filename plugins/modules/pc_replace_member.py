@@ -29,6 +29,7 @@ extends_documentation_fragment:
   - robustmq.placement_center.cluster
   - robustmq.placement_center.lag
   - robustmq.placement_center.labels
+  - robustmq.placement_center.mover.rclone
   - robustmq.placement_center.pods
   - robustmq.placement_center.attributes
 options:
@@ -64,6 +65,16 @@ options:
     description: The VolumeSnapshotClass for a copy; empty is the driver's only one, or its default.
     type: str
     default: ""
+  pause_writes:
+    description:
+      - Seconds for which writes may stand still, once, where a member cannot be copied while it serves. That
+        is where more is written than the log keeps (C(log_window)), or the storage makes no snapshots
+        (C(no_snapshot_class)). The refusal names the seconds; V(0) allows none. Where they are allowed,
+        they are also taken for a server that does not sync its files.
+      - The member that is copied is stopped then. Kubernetes starts it again within these seconds, whatever
+        becomes of the copy. Three members are needed.
+    type: int
+    default: 0
   stable_seconds:
     description: How long in seconds everything must be healthy without a break before it is done.
     type: int
@@ -138,6 +149,7 @@ plan:
     - {"step": "release", "object": "data-placement-center-1"}
     - {"step": "join", "object": "placement-center-1", "groups": ["metadata_0"]}
   # with a copy: hold, delete, stop, copy (and "why" it is one), release, start
+  # before the copy of a stopped member: pause, with "why", the "seconds" expected, and "bytes" of files
 groups:
   description: Every raft group at the end, and what the member is in it.
   type: list
@@ -191,6 +203,7 @@ import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import DRESS_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import LAG_SPEC, Limits
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import RCLONE_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import (
     BadInput,
 )
@@ -208,6 +221,8 @@ SPEC: dict[str, t.Any] = {
     "fill": {"type": "str", "choices": list(seed.FILLS), "default": seed.AUTO},
     "seed_from": {"type": "int"},
     "snapshot_class": {"type": "str", "default": ""},
+    "pause_writes": {"type": "int", "default": 0},
+    **RCLONE_SPEC,
     "stable_seconds": {"type": "int", "default": 10},
     "step_timeout": {"type": "int", "default": 900},
     "wait_patience": {"type": "int", "default": 15},
@@ -248,6 +263,9 @@ def work(job: Job) -> dict[str, t.Any]:
         taken_in=bool(job.profile.learner_path),
         namespace=job.namespace,
         limits=limits,
+        pause_seconds=want["pause_writes"],
+        away_ms=job.profile.away_ms,
+        syncs=not job.profile.unwritten_seconds,
         source=want["seed_from"],
         cut_off_seconds=job.profile.cut_off_seconds,
     )

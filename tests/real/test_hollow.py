@@ -8,27 +8,25 @@ from __future__ import annotations
 
 import contextlib
 import os
-import re
 import signal
 import time
 import typing as t
 
 import pytest
 
-from tests.integration.support import faults, restore_runs
+from tests.integration.support import restore_runs
 from tests.integration.support.background import Background
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import until
 from tests.integration.support.member_processes import served_by
+from tests.integration.support.typed_advice import named_pause
 from tests.integration.support.upgrade_runs import identity
 from tests.real.support.flood import Flood
-from tests.real.support.hollow import caught_up, followers, lacks, says
+from tests.real.support.hollow import MANY, Hollow, caught_up, followers, frozen, lacks, says
 from tests.real.support.members import STEPS, Real
 from tests.real.support.servers import Server
 
 from .conftest import Row
-
-MANY = 2500  # values; a member that misses more than 1,000 is filled by a snapshot
 
 
 @pytest.fixture(autouse=True)
@@ -59,14 +57,6 @@ class SlowStart(Background):
                 self.seconds = time.monotonic() - began
 
 
-class Hollow(t.NamedTuple):
-    """A follower that lacks ``missing`` of what was acknowledged."""
-
-    ordinal: int
-    missing: int
-    flood: Flood
-
-
 @pytest.fixture(scope="module")
 def hollow(members: Real) -> Hollow:
     """Its process was frozen while many values were written."""
@@ -74,17 +64,7 @@ def hollow(members: Real) -> Hollow:
         "v0_4", "its snapshots bring everything; what they do not take away is told elsewhere"
     )
     members.whole()
-    ordinal = followers(members)[0]
-    with Flood(members, "frozen") as flood, faults.stopped(members, ordinal):
-        flood.reaches(MANY)
-    # A hollow member starts again only once it has made a snapshot of its own, as after each 100 entries.
-    with Flood(members, "more") as more:
-        more.reaches(300)
-    found = lacks(members, flood)
-    assert set(found) == {ordinal}, (
-        f"the frozen member {ordinal} is not hollow: {found} missing after {flood.seconds:.1f} s"
-    )
-    return Hollow(ordinal, found[ordinal], flood)
+    return frozen(members, followers(members)[0], "frozen")
 
 
 def test_a_follower_that_was_frozen_is_not_called_healthy(members: Real, hollow: Hollow, row: Row) -> None:
@@ -193,11 +173,9 @@ def let_go(cluster: Real, row: Row, playbook: str, module: str, **wanted: t.Any)
     row(playbook, said["reason"])
     assert said["reason"] == "log_window", said["msg"]
 
-    named = re.search(r"pc_pause_writes=(\d+)", said["msg"])
-    assert named, said["msg"]
-    run = cluster.passes(playbook, **wanted, pc_pause_writes=int(named[1]))
+    run = cluster.passes(playbook, **wanted, pc_pause_writes=named_pause(said))
     gap = run.last(module)["receipt"]["measured"]["write_gap_ms"] / 1000
-    row(f"{playbook} with pc_pause_writes={named[1]}", f"stopped for {gap:.1f} s")
+    row(f"{playbook} with pc_pause_writes={named_pause(said)}", f"stopped for {gap:.1f} s")
 
 
 def test_fast_writers_hold_an_update_unless_they_may_stand_still(fresh: Real, row: Row) -> None:

@@ -13,8 +13,9 @@ from ..cluster.model import Claim, Member, Reason
 from ..cluster.observe import Observer
 from ..cluster.raft import Limits
 from ..copies.jobs import checked_repository
+from ..copies.options import mover_of
 from ..copies.output import File
-from ..copies.runner import Runner, mover_of
+from ..copies.runner import Runner
 from ..errors import BadInput, PcError, Refused, raise_first
 from ..k8s.client import live_set
 from ..k8s.objects import ordinals_of

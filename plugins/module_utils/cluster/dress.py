@@ -236,6 +236,8 @@ def _pod(pod: Object, dress: Dress, ranges: t.Sequence[Object]) -> Object:
     if spec.get("nodeName"):  # its node was chosen; these could only keep it away
         for keeps_away in ("nodeSelector", "affinity"):
             spec.pop(keeps_away, None)
+        if repels := pod["spec"].get("affinity", {}).get("podAntiAffinity"):  # which is about other pods
+            spec["affinity"] = {"podAntiAffinity": repels}
 
     spec["containers"] = [
         {**each, "resources": fitted(_given(each.get("resources"), dress.resources), ranges)}

@@ -166,8 +166,16 @@ def _set(seen: Observation, sts: SetView) -> t.Iterator[Reason]:
     note = names.replacement_under_way(sts.annotations)
     if note:
         yield claim_findings.unfinished(note)
+        yield from _held(seen, note)
     if sts.create_failure:
         yield Reason("pod_cannot_be_created", sts.create_failure)
+
+
+def _held(seen: Observation, note: names.ReplacementNote) -> t.Iterator[Reason]:
+    for m in seen.members:
+        if m.ordinal == note.source and (m.pod is None or not m.pod.node):
+            text = f"member {m.ordinal} is stopped to be copied for member {note.ordinal}: writes stand still"
+            yield Reason("member_held", text, m.ordinal)
 
 
 def _services(seen: Observation, sts: SetView) -> t.Iterator[Reason]:

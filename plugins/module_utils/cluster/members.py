@@ -69,6 +69,12 @@ def reached(ordinal: int, sts: SetView) -> bool:
     return sts.strategy == "RollingUpdate" and ordinal - sts.first_ordinal >= sts.partition
 
 
+def next_revision(ordinal: int, sts: SetView) -> str:
+    """The revision of the pod that the controller would make for this ordinal now."""
+    wanted = on_delete(sts) or reached(ordinal, sts)
+    return sts.update_revision if wanted else sts.current_revision
+
+
 def leaving(ordinal: int, pod: Pod, sts: SetView) -> bool:
     """Its pod is on the way out, or may be at any moment."""
     return pod.terminating or (pod.revision != sts.update_revision and reached(ordinal, sts))

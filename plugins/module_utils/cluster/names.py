@@ -23,6 +23,7 @@ RESTARTING = f"{PREFIX}restarting"  # what is being restarted, and the UIDs of t
 CLOSED = f"{PREFIX}closed"  # on the disruption budget: what it allowed before an operation closed it
 CLAIMS = f"{PREFIX}claims"  # which claim each member stands on
 PROFILE = f"{PREFIX}profile"  # which generation of the server the set has
+INDEX = "apps.kubernetes.io/pod-index"  # Kubernetes' label with a pod's ordinal
 
 
 def labels(name: str) -> dict[str, str]:
@@ -189,6 +190,11 @@ SEED = f"{PREFIX}seed"
 SEED_KINDS = ("Pod", "PersistentVolumeClaim", "VolumeSnapshot")  # in the order in which they go
 
 
+def hold_pod(name: str) -> str:
+    """The pod that keeps the source of such a copy from starting."""
+    return f"{name}-seed-hold"
+
+
 def is_seed(obj: Object, name: str) -> bool:
     """Was it made for such a copy? A label alone anybody may give."""
     meta = obj["metadata"]
@@ -268,6 +274,7 @@ class ReplacementNote(t.NamedTuple):
     seed: str = ""  # the volume with the copy
     seeds: int = 0  # how many copies were made
     marks: t.Mapping[str, int] = {}  # group -> where the copy's log ends
+    source: int | None = None  # the ordinal that was stopped to be copied, until it follows again
 
 
 UNREADABLE = ReplacementNote(-1)  # no ordinal is this one, so nobody goes on with it
@@ -292,6 +299,7 @@ def read_replacement(annotations: t.Mapping[str, str]) -> ReplacementNote | None
             str(found.get("seed", "")),
             int(found.get("seeds", 0)),
             {str(group): int(index) for group, index in found.get("marks", {}).items()},
+            None if found.get("source") is None else int(found["source"]),
         )
     except (ValueError, TypeError, KeyError, AttributeError):
         return UNREADABLE

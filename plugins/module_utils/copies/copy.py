@@ -11,7 +11,7 @@ from dataclasses import dataclass
 
 from ..aliases import Object, Say
 from ..cluster import views
-from ..cluster.names import COPY_OF, data_template
+from ..cluster.names import COPY_OF, INDEX, data_template
 from ..cluster.observe import Observer
 from ..errors import Forbidden, Invalid, Refused
 from ..k8s.client import Kube, missing_names
@@ -28,6 +28,8 @@ from .runner import Runner
 from .waiting import kept, patience_with
 
 T = t.TypeVar("T")
+# What becomes of a copy of blocks that lacks what was not synced: its log ends early, or a file is empty.
+UNWRITTEN = ("copy_short", "copy_does_not_open")
 
 
 def when_written(make: t.Callable[[int], T], unwritten: int, say: Say) -> T:
@@ -40,7 +42,7 @@ def when_written(make: t.Callable[[int], T], unwritten: int, say: Say) -> T:
     try:
         return make(0)
     except Refused as short:
-        if short.reason != "copy_short" or not unwritten:
+        if short.reason not in UNWRITTEN or not unwritten:
             raise
         say(f"{short}; once more, {unwritten} s later: the disk lacks what the server has not synced")
     return make(unwritten)
@@ -62,7 +64,6 @@ def listed(runner: Runner, name: str, claim_name: str, node: str = "") -> tuple[
     raise Refused("listing_incomplete", f"{name}: the list of files was cut off")
 
 
-INDEX = "apps.kubernetes.io/pod-index"
 PROBES = ("livenessProbe", "readinessProbe", "startupProbe", "lifecycle")
 
 
@@ -121,6 +122,7 @@ class Opener:
     labels: t.Mapping[str, str]
     check_lease: t.Callable[[], None]
     patience: float  # seconds for the whole of it
+    frees_claim: bool = True  # wait until the pod is gone: somebody else needs its claim
 
     def open(
         self,
@@ -157,7 +159,8 @@ class Opener:
             return said
         finally:
             kube.delete({**made, "kind": "Pod"})
-            self._gone(name)
+            if self.frees_claim:
+                self._gone(name)
 
     def isolate(self, dry_run: bool = False) -> None:
         """Have the policy that keeps copies to themselves, before there is one.

@@ -19,6 +19,7 @@ from ..errors import BadInput
 from ..k8s.objects import CONTAINER_SECURITY
 
 DATA = "/data"  # where a volume is mounted
+SOURCE = "/source"  # and another, of which that one gets the files
 REPOSITORY = "/repository"  # where a claim is that serves as repository
 PAPERS = "/papers"  # where a ConfigMap is that goes with the data
 # A certificate is no secret: it comes with the pod, as a note that is mounted as a file.
@@ -81,6 +82,8 @@ class Task(t.NamedTuple):
     paths: tuple[str, ...] = FILES  # where its keys are there; a slash of a path is a dot of the key
     affinity: t.Mapping[str, t.Any] | None = None  # where the volume has to be made
     repository: bool = False  # it needs the mover's, mounted at REPOSITORY where that is a claim
+    source: str = ""  # a claim that is mounted at SOURCE, to be read
+    within: Object | None = None  # a pod with a deadline, which its Job does not outlive
 
 
 _CREDENTIALS = re.compile(r"://.*@", re.DOTALL)  # a password may have a slash, and a token stands alone
@@ -151,7 +154,12 @@ def job(mover: Mover, task: Task) -> Object:
         "podFailurePolicy": {"rules": [_final(task.program), EVICTED]},
         "template": {"metadata": pod_meta, "spec": pod},
     }
-    meta = {"name": task.name, "namespace": mover.namespace, "labels": labels}
+    meta: Object = {"name": task.name, "namespace": mover.namespace, "labels": labels}
+    if task.within:
+        named = {part: task.within["metadata"][part] for part in ("name", "uid")}
+        meta["ownerReferences"] = [{"apiVersion": "v1", "kind": "Pod", **named}]
+        spec["activeDeadlineSeconds"] = task.within["spec"]["activeDeadlineSeconds"]
+
     return {
         "apiVersion": "batch/v1",
         "kind": "Job",
@@ -221,6 +229,8 @@ def _mounts(mover: Mover, task: Task) -> list[Object]:
     found: list[Object] = [{"name": "tmp", "mountPath": "/tmp"}]
     if task.claim:
         found.append({"name": "data", "mountPath": DATA, "readOnly": not task.write})
+    if task.source:
+        found.append({"name": "source", "mountPath": SOURCE, "readOnly": True})
 
     if _trusts(mover, task):
         found.append({"name": "ca", "mountPath": CA, "readOnly": True})
@@ -245,6 +255,9 @@ def _volumes(mover: Mover, task: Task) -> list[Object]:
         if task.node:  # else its files get this pod's group and SELinux label, and its member loses them
             source["readOnly"] = True
         found.append({"name": "data", "persistentVolumeClaim": source})
+    if task.source:
+        read = {"claimName": task.source, "readOnly": True}
+        found.append({"name": "source", "persistentVolumeClaim": read})
     if task.papers:
         found.append({"name": "papers", "configMap": {"name": task.papers}})
     if _trusts(mover, task):
@@ -265,6 +278,12 @@ def hashing(name: str, claim: str, node: str = "") -> Task:
     """List every file of a volume with its hash."""
     words = ("lsjson", "--recursive", "--files-only", "--hash", "--hash-type", "sha256", "--metadata")
     return rclone(name, *words, "--exclude", f"/{LOST}/**", DATA, claim=claim)._replace(node=node)
+
+
+def copying(name: str, source: str, claim: str) -> Task:
+    """Bring every file of one claim to another; rclone compares the hashes of both."""
+    words = ("copy", "--create-empty-src-dirs", "--links", "--exclude", f"/{LOST}/**", SOURCE, DATA)
+    return rclone(name, *words, claim=claim)._replace(source=source, write=True)
 
 
 def restic(

@@ -6,34 +6,27 @@ from __future__ import annotations
 
 import base64
 import contextlib
-import os
 import time
 import typing as t
 from dataclasses import dataclass
 
 from ..aliases import Object
-from ..cluster import names, views
-from ..cluster.raft import LAG_SPEC
-from ..errors import BadInput, Conflict, Forbidden, PcError, Refused, TimedOut, Unauthorized, Unreachable
-from ..k8s.asked import pinned, resources
+from ..cluster import names
+from ..errors import Conflict, Forbidden, PcError, Refused, TimedOut, Unauthorized, Unreachable
 from ..k8s.client import Found, Kube
 from ..k8s.facts import events_about
 from ..k8s.objects import (
-    USER,
     create_failure,
     event_words,
     exit_code,
-    project_user,
-    security_like,
     true_conditions,
 )
 from ..k8s.pod_trouble import NEVER_RAN, NO_MEMORY, taken_away
-from ..module import Job
 from ..reasons import next_step, rule_of
 from ..typed import new_values
 from ..wait import attempts, retry_while_unreachable
 from . import jobs, output
-from .jobs import RETRIES, Mover, Task, checked_ca, checked_repository
+from .jobs import RETRIES, Mover, Task
 from .waiting import NOT_MADE, kept, patience_with, way_out
 
 LOOK_SECONDS = 1.0
@@ -329,60 +322,3 @@ def line_ends(data: t.Mapping[str, str]) -> list[str]:
             if base64.b64decode(value).endswith((b"\n", b"\r")):
                 found.append(key)
     return found
-
-
-RESTIC, RCLONE = "restic/restic:0.18.1", "rclone/rclone:1.76.0"
-
-
-MOVER_SPEC: dict[str, t.Any] = {
-    "repository": {"type": "str"},
-    "secret": {"type": "str", "no_log": False},  # its name
-    "ca": {"type": "str"},
-    "restic_image": {"type": "str", "default": RESTIC},
-    "rclone_image": {"type": "str", "default": RCLONE},
-    "mover_resources": {"type": "dict", "default": {}},
-    "signing_key_file": {"type": "path", "no_log": False},  # its name
-    **LAG_SPEC,
-    "step_timeout": {"type": "int", "default": 900},
-    "progress_file": {"type": "path"},
-}
-
-
-def mover_of(job: Job, labels: t.Mapping[str, str], template: Object) -> Mover:
-    """The movers of a module. :param template: the pod template's spec; movers run as the same user, or as
-    the project's where OpenShift gives the members one.
-    """
-    want = job.params
-    member = views.container(template, names.MEMBER) if template else {}
-    user = None
-    with contextlib.suppress(PcError):
-        user = project_user(job.kube.get("Namespace", job.namespace))
-    return Mover(
-        namespace=job.namespace,
-        labels=labels,
-        security=security_like(template, member, USER if user is None else user),
-        images={
-            "restic": pinned("restic_image", want["restic_image"], RESTIC),
-            "rclone": pinned("rclone_image", want["rclone_image"], RCLONE),
-        },
-        resources=resources("mover_resources", want["mover_resources"]),
-        repository=checked_repository(want["repository"] or ""),
-        secret=want["secret"] or f"{job.name}-backup",
-        ca=_certificate(want["ca"] or ""),
-    )
-
-
-def _certificate(given: str) -> str:
-    """The CA's, of a text or of the file that it names.
-
-    :raises BadInput: it has none, or cannot be read.
-    """
-    if not given or "-----BEGIN" in given:
-        return checked_ca(given, "(a text)") if given else ""
-    path = os.path.expanduser(given)
-    try:
-        with open(path, encoding="utf-8", errors="replace") as file:
-            return checked_ca(file.read(), path)
-    except OSError as exc:
-        hint = "name a file on the host where the task runs, or give its text"
-        raise BadInput("ca", path, f"cannot be read: {exc.strerror}", hint) from exc

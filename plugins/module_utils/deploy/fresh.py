@@ -14,6 +14,7 @@ from ..aliases import Object
 from ..errors import Conflict, Forbidden, Invalid, PcError
 from ..k8s import rest
 from ..k8s.client import Kube
+from ..operation.pods import member_claim, owner
 from ..wait import attempts
 from . import plan
 from .plan import Step
@@ -128,8 +129,7 @@ def first_pod(sts: Object) -> Object:
         volumes.append({"name": name, "persistentVolumeClaim": {"claimName": f"{name}-{meta['name']}"}})
     named: Object = {"generateName": f"{meta['name']}-rehearsal-", "namespace": meta["namespace"]}
     if "uid" in meta:  # by which it is known for a member
-        owner = {"apiVersion": "apps/v1", "kind": "StatefulSet", "name": meta["name"], "uid": meta["uid"]}
-        named["ownerReferences"] = [{**owner, "controller": True}]
+        named["ownerReferences"] = [{**owner(sts), "controller": True}]
     return {
         "apiVersion": "v1",
         "kind": "Pod",
@@ -140,19 +140,8 @@ def first_pod(sts: Object) -> Object:
 
 def first_claims(sts: Object) -> t.Iterator[Object]:
     """Claims as the controller would make them of a set, under names that nobody has."""
-    meta = sts["metadata"]
-    own = sts["spec"].get("selector", {}).get("matchLabels") or {}
     for each in sts["spec"].get("volumeClaimTemplates") or []:
-        given = each["metadata"]
-        named = {"generateName": f"{given['name']}-rehearsal-", "namespace": meta["namespace"]}
-        labels = {**(given.get("labels") or {}), **own}
-        marks = {"labels": labels, "annotations": given.get("annotations") or {}}
-        yield {
-            "apiVersion": "v1",
-            "kind": "PersistentVolumeClaim",
-            "metadata": {**marks, **named},
-            "spec": each.get("spec") or {},
-        }
+        yield member_claim(sts, each, {"generateName": f"{each['metadata']['name']}-rehearsal-"})
 
 
 def members(kube: Kube, steps: t.Iterable[Step], counted: bool = False) -> None:

@@ -4,24 +4,31 @@
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
 from ..cluster import members, names
 from ..cluster import verdict as cluster_verdict
+from ..cluster.content import Pace
 from ..cluster.model import Claim, Member, Reason
-from ..cluster.names import GUARD, HELD, HOLD, RELEASED, SEEDED, ReplacementNote
+from ..cluster.names import DONE, GUARD, HELD, HOLD, RELEASED, SEEDED, ReplacementNote
 from ..cluster.observe import Observer
+from ..copies.copy import UNWRITTEN
+from ..copies.jobs import Mover
 from ..errors import Conflict, PcError, Refused, Unreachable, attempt
 from ..k8s.client import Kube, live_set
 from ..k8s.objects import reclaim
 from ..k8s.volumes import ClaimRef, is_for, patch_volume
+from ..operation.model import Stability
 from ..operation.reconcile import Operation, Pass
 from ..server import calls, protocol
 from ..volumes.model import Volume, volume_view
-from . import decide, seed, steps
-from .copying import VolumeCopier
+from . import decide, pause, seed, steps
+from .copying import Seed, VolumeCopier
+from .files import FileCopier, bytes_to_copy
+from .holding import Holder
 from .interlock import without_own
 from .model import (
     Action,
@@ -30,11 +37,14 @@ from .model import (
     DeleteClaim,
     DiscardCopy,
     Done,
+    EndHold,
     Goal,
     HandOver,
     Join,
     Keep,
     Leave,
+    MakeClaim,
+    MakePod,
     Memory,
     RemoveFinalizer,
     State,
@@ -45,6 +55,7 @@ from .progress import Reported, progress_lines
 
 LOOK_SECONDS = 0.5
 CALL_SECONDS = 20.0  # a member that is taken in is first filled
+UNMOUNT_SECONDS = 3  # from the end of a pod until its disk has everything
 
 
 @dataclass
@@ -56,16 +67,24 @@ class Replacement(Operation[State]):
     copier: VolumeCopier
     goal: Goal
     fill: str = seed.AUTO
+    mover: Mover | None = None  # of a set that exists
+    pace: Pace = field(default_factory=Pace)  # as it was measured for the plan
+    paused: bool = False  # this run has stopped a source
     reported: Reported = field(default_factory=Reported)
     refused: str = ""  # the words of a leader that has refused the last call, or of the silence after it
     copied: bool | None = None  # where nobody asked for a copy or against it; None: not yet decided
     ends = (Done,)
     pause = LOOK_SECONDS
 
+    @property
+    def holder(self) -> Holder:
+        """Who stops the source of a copy."""
+        return Holder(self.kube, self.observer, self.goal.ordinal, self.goal.step_timeout)
+
     def observe(self, before: Pass[State] | None) -> State:
         """One look, judged and remembered."""
         if before is None:
-            return self.look(Memory())
+            return self.look(Memory(Stability(pace=self.pace)))
         state = self.look(before.state.memory, before.wrote, self.refused)
         self.refused = ""
         return state
@@ -82,9 +101,15 @@ class Replacement(Operation[State]):
             self._volume(m.claim.volume if m and m.claim else ""),
             memory,
             self._volume(note.seed if note else ""),
+            self.holder.hold() if note and note.source is not None else None,
         )
 
-        self.goal = replace(self.goal, by_copy=self._by_copy(look))
+        by_copy = self._by_copy(look)
+        goes_on = memory.roll.at is None and note is not None and note.by_copy and note.phase != DONE
+        if (by_copy and not self.goal.by_copy) or goes_on:
+            sizes = [bytes_to_copy(self.copier, source) for source in self._sources(look)]
+            self.goal = replace(self.goal, file_bytes=max(filter(None, sizes), default=None))
+        self.goal = replace(self.goal, by_copy=by_copy)
         return replace(look, memory=decide.remember(memory, look, self.goal, wrote, refused))
 
     def _by_copy(self, look: State) -> bool:
@@ -103,7 +128,14 @@ class Replacement(Operation[State]):
             return False
         if seed.by_size(m, look.seen, look.verdict) and self._small(look, m):
             return False
-        return not self.copier.rehearse(look, m)
+
+        against = {refused.reason for refused in self.copier.rehearse(look, m)}
+        return not against or (against == {"no_snapshot_class"} and self.goal.pause_seconds > 0)
+
+    def _sources(self, look: State) -> list[Member]:
+        """Whose volume may be copied."""
+        others = [m for m in look.seen.members if m.ordinal != self.goal.ordinal and m.claim]
+        return [m for m in others if self.goal.source in (None, m.ordinal)]
 
     def _small(self, look: State, m: Member) -> bool:
         """Do the others say that they hold little?"""
@@ -150,17 +182,69 @@ class Replacement(Operation[State]):
 
     def _seed(self, action: CopyVolume | HandOver | DiscardCopy, look: State) -> None:
         if isinstance(action, CopyVolume):
-            note = decide.note_of(look)
-            made = self.copier.make(action.source, look, note)
-            said = note._replace(phase=SEEDED, seed=made.volume, marks=made.marks, seeds=note.seeds + 1)
-            self._note(look, said)
+            self._copy(action, look)
         elif isinstance(action, HandOver):
             self.copier.hand_over(action.volume, action.claim)
         else:
             self.copier.discard(action.volume, action.claim)
-            self._note(look, action.note)
+            self._note(decide.note_of(look), action.note)
 
-    def _note(self, look: State, said: ReplacementNote) -> None:
+    def _copy(self, action: CopyVolume, look: State) -> None:
+        note = decide.note_of(look)
+        if action.hold_seconds:
+            made = self._copy_stopped(action, look, note)
+            note = note._replace(source=action.source.ordinal)
+        else:
+            made = self._copy_serving(action.source, look, note)
+
+        seeded = note._replace(phase=SEEDED, seed=made.volume, marks=made.marks, seeds=note.seeds + 1)
+        self._note(note, seeded)
+
+    def _copy_serving(self, source: Member, look: State, note: ReplacementNote) -> Seed:
+        try:
+            return self.copier.make(source, look, note)
+        except Refused as failed:
+            why = pause.wanted(look, self.goal)
+            if failed.reason in UNWRITTEN and why and (way_out := pause.refused(look, self.goal, why)):
+                failed.hint = way_out.message
+            raise
+
+    def _copy_stopped(self, action: CopyVolume, look: State, note: ReplacementNote) -> Seed:
+        """The source is still held when this is back."""
+        source = action.source
+        by_files = self.goal.file_bytes is not None
+        self.copier.prepare(source, look, note)
+        if by_files:
+            self._files(self.copier).rehearse(source, self._member(look), look)
+            self._files(self.copier).warm_up(source)
+
+        self._note(note, note._replace(source=source.ordinal))
+        self.paused = True
+        self.goal = replace(self.goal, pause_seconds=0)  # it was allowed once
+        hold = self.holder.stop(source, action.hold_seconds)
+
+        copier = replace(self.copier, check_lease=self.holder.guard(source, self.copier.check_lease))
+        if by_files:
+            made = self._files(copier).make(source, look, note, hold)
+        else:
+            made = copier.by_snapshot(source, look, note, UNMOUNT_SECONDS)
+        self.holder.demand(source)
+        return made
+
+    def end_pause(self) -> None:
+        """However this run ends, nobody waits for the hold's own deadline."""
+        if self.paused:
+            with contextlib.suppress(PcError):
+                self.holder.end()
+
+    def _files(self, copier: VolumeCopier) -> FileCopier:
+        return FileCopier(copier, t.cast(Mover, self.mover))
+
+    def _member(self, look: State) -> Member:
+        """The one that an action was decided on."""
+        return t.cast(Member, members.find(look.seen, self.goal.ordinal))
+
+    def _note(self, before: ReplacementNote, said: ReplacementNote) -> None:
         """Write the note after something that has lasted: the set has another version after every change of
         its status.
 
@@ -168,7 +252,6 @@ class Replacement(Operation[State]):
         """
         live = live_set(self.kube, self.observer.namespace, self.observer.name)
         meta = live["metadata"]
-        before = names.read_replacement(look.seen.set.annotations) if look.seen.set else None
         now = names.read_replacement(meta.get("annotations") or {})
         if now != before:
             raise Conflict("the note of this replacement was changed by somebody")
@@ -186,8 +269,7 @@ class Replacement(Operation[State]):
             patch = steps.note_patch(sts, action.note, look.seen.members)
             kube.merge("StatefulSet", namespace, sts.name, patch, dry_run)
         elif isinstance(action, Keep):
-            found = members.find(look.seen, self.goal.ordinal)
-            owner = t.cast(Claim, found and found.claim)  # it was decided on
+            owner = t.cast(Claim, self._member(look).claim)
             ours = is_for(ClaimRef(namespace, owner.name, owner.uid))
             patch = reclaim("Retain", action.volume.version)
             patch_volume(kube, action.name, patch, ours, dry_run)
@@ -198,9 +280,13 @@ class Replacement(Operation[State]):
         elif isinstance(action, DeleteClaim):
             claim = _object("PersistentVolumeClaim", namespace, action.claim.name, action.claim.uid)
             kube.delete(claim, dry_run)
-        elif isinstance(action, Stop):
+        elif isinstance(action, (Stop, EndHold)):
             pod = _object("Pod", namespace, action.pod.name, action.pod.uid)
             kube.delete(pod, dry_run)
+        elif isinstance(action, MakePod):
+            self.holder.make_pod(action.ordinal)
+        elif isinstance(action, MakeClaim):
+            self.holder.make_claim()
 
     def _call(self, action: Leave | Join, look: State) -> bool:
         """Asks the leader; False where it refuses."""
@@ -238,7 +324,7 @@ class Replacement(Operation[State]):
         :raises Unreachable: it cannot be asked.
         """
         case = decide.case_of(look, self.goal)
-        if case is None:
+        if case is None or (case.note and case.note.source is not None):
             return []
         m = case.membership.member
         released = case.note is not None and case.note.phase == RELEASED
@@ -256,22 +342,33 @@ class Replacement(Operation[State]):
             if m.pod:
                 trials.append(Stop(m.pod))
 
-        refusals = [self._tried(action, look) for action in trials]
-        note = case.note or begun
+        refusals = [_tried(self._write, action, look, True) for action in trials]
+        note = names.replacement_under_way(case.sts.annotations) or begun
         if note.by_copy and note.phase == HELD:
-            refusals += self.copier.rehearse(look, m)
+            refusals += self._rehearse_copy(look, m)
         return [refused for refused in refusals if refused is not None]
 
-    def _tried(self, action: Action, look: State) -> Refused | None:
-        try:
-            self._write(action, look, dry_run=True)
-        except Conflict:
-            return None  # it has changed meanwhile, and the loop looks again before it writes
-        except Unreachable:
-            raise
-        except PcError as exc:
-            return Refused(exc.reason, str(exc), exc.hint or None)
-        return None
+    def _rehearse_copy(self, look: State, m: Member) -> t.Iterator[Refused | None]:
+        sources = [source for source in self._sources(look) if source.pod]
+        if self.goal.file_bytes is None:
+            yield from self.copier.rehearse(look, m)
+        else:
+            yield from (_tried(self._files(self.copier).rehearse, source, m, look) for source in sources)
+
+        if sources and pause.planned(look, self.goal):
+            yield _tried(self.holder.rehearse, sources[0])
+
+
+def _tried(rehearsal: t.Callable[..., None], *given: t.Any) -> Refused | None:
+    try:
+        rehearsal(*given)
+    except Conflict:
+        return None  # it has changed meanwhile, and the loop looks again before it writes
+    except Unreachable:
+        raise
+    except PcError as exc:
+        return Refused(exc.reason, str(exc), exc.hint or None)
+    return None
 
 
 def _finalizers(claim: Claim, hold: bool) -> Object:

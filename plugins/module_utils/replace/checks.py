@@ -16,7 +16,7 @@ from ..errors import Refused
 from ..k8s.objects import removal
 from ..reasons import rule_of
 from ..volumes.model import Volume
-from . import decide, interlock, seed
+from . import decide, interlock, pause, seed
 from .model import Goal, State
 from .steps import begun
 
@@ -48,6 +48,9 @@ def _against(look: State, goal: Goal, live: Object | None) -> list[Reason]:
     note = names.replacement_under_way(case.sts.annotations)
     if note and note.ordinal != goal.ordinal:
         return [decide.unfinished(note)]
+
+    if note and note.source is not None:  # nothing keeps anybody from bringing it back
+        return []
 
     if note is None:
         found = list(decide.blockers(look, goal, case.membership))
@@ -88,6 +91,7 @@ def plan(look: State, goal: Goal) -> list[Object]:
         if m.pod:
             steps.append({"step": "stop", "object": name})
         if copied:
+            steps += _pause(look, goal)
             why = seed.against_empty(membership, look.seen, look.verdict)
             steps.append({"step": "copy", "object": name, "why": why or "it was asked for"})
         elif membership.votes:
@@ -101,6 +105,21 @@ def plan(look: State, goal: Goal) -> list[Object]:
     joined = membership.votes if note.phase == RELEASED else frozenset()
     steps.append({"step": "join", "object": name, "groups": sorted(membership.heads.keys() - joined)})
     return steps
+
+
+def _pause(look: State, goal: Goal) -> list[Object]:
+    why = pause.planned(look, goal)
+    if why is None:
+        return []
+    return [
+        {
+            "step": "pause",
+            "object": "writes",
+            "why": why.message,
+            "seconds": round(pause.forecast(look, goal).expected, 1),
+            "bytes": goal.file_bytes,
+        }
+    ]
 
 
 def _aside(claim: Claim | None, volume: Volume | Reason | None) -> list[Object]:

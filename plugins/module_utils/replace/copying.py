@@ -16,7 +16,7 @@ from ..backup import fence
 from ..backup.fence import Marks
 from ..cluster.content import log_ends
 from ..cluster.model import Claim, Member
-from ..cluster.names import SEED, SEED_KINDS, ReplacementNote, data_template
+from ..cluster.names import SEED, SEED_KINDS, ReplacementNote, data_template, hold_pod
 from ..cluster.observe import Observer
 from ..copies import copy, isolation
 from ..copies.copy import Opener
@@ -72,29 +72,42 @@ class VolumeCopier:
 
         :raises Refused: it could not be made, or lacks what was committed; nothing of it is left.
         """
-        self._stopped_for_good(note.node)
+        self.prepare(source, look, note)
+        return self.by_snapshot(source, look, note, self.observer.profile.unwritten_seconds)
+
+    def prepare(self, source: Member, look: State, note: ReplacementNote) -> None:
+        """Back when the source has all that the member may have acknowledged.
+
+        :raises Refused: nobody knows that the member has stopped. :raises TimedOut: the source stays behind.
+        """
+        self.stopped_for_good(note.node)
+        self.clean()
+        self._reached(source, log_ends(look.seen, look.verdict))
+
+    def by_snapshot(self, source: Member, look: State, note: ReplacementNote, unwritten: int) -> Seed:
+        """A proven copy. :param unwritten: seconds for which the disk may lack what the source has."""
         began = time.monotonic()
 
         def attempt(settling: int) -> Seed:
             stand_by(began + settling - time.monotonic(), self.check_lease)
-            return self._attempt(source, look, note)
+            with self.making(note) as name:
+                return self._made(name, source, look, note.node)
 
-        return copy.when_written(attempt, self.observer.profile.unwritten_seconds, self.say)
+        return copy.when_written(attempt, unwritten, self.say)
 
-    def _attempt(self, source: Member, look: State, note: ReplacementNote) -> Seed:
-        """One copy; nothing else that is made on the way stays."""
-        self.clean()
+    @contextlib.contextmanager
+    def making(self, note: ReplacementNote) -> t.Iterator[str]:
+        """The name of a copy's claim; nothing else that is made on the way stays, nor a copy that fails."""
         name = f"{self.observer.name}-seed-{note.ordinal}-{secrets.token_hex(3)}"
         keep = ""
         try:
-            made = self._made(name, source, look, note.node)
+            yield name
             keep = name
         finally:
             with contextlib.suppress(PcError):  # the next run removes it
                 self.clean(keep)
-        return made
 
-    def _stopped_for_good(self, node: str) -> None:
+    def stopped_for_good(self, node: str) -> None:
         """A pod that was deleted by force may still run on a node that nobody reaches, and acknowledge writes
         with the vote that the copy has too.
 
@@ -112,17 +125,16 @@ class VolumeCopier:
         """Two claims of one snapshot: one to be opened, and one that nobody has ever started on."""
         began = time.monotonic()
         wanted = log_ends(look.seen, look.verdict)
-        self._reached(source, wanted)
 
         sts = live_set(self.kube, self.observer.namespace, self.observer.name)
         origin = t.cast(Claim, source.claim)
         taken = self.snapshots.take(name, origin.name, self.class_of(origin), self.labels)
 
         twin = f"{name}-twin"
-        self.kube.create(self._claim(twin, sts, origin, taken))
+        self.kube.create(self.claim(twin, sts, origin, taken))
         place = self._place(node)
         if place:
-            self.kube.create(self._claim(name, sts, origin, taken, place))
+            self.kube.create(self.claim(name, sts, origin, taken, place))
 
         groups = fence.group_facts(look.seen, look.verdict)
         found = self._opened(sts, source, twin, f"{name}-open", groups)
@@ -132,9 +144,9 @@ class VolumeCopier:
 
         if not place:
             beside_twin = self._place_of(twin)
-            self.kube.create(self._claim(name, sts, origin, taken, beside_twin))
+            self.kube.create(self.claim(name, sts, origin, taken, beside_twin))
 
-        volume = self._bound(name)
+        volume = self.bound(name)
         seconds = time.monotonic() - began
         self.say(f"the copy is on {volume}, proven after {seconds:.0f} s")
         ends = {group: view.last_log or 0 for group, view in found.items()}
@@ -142,7 +154,7 @@ class VolumeCopier:
 
     @property
     def _opener(self) -> Opener:
-        return Opener(self.observer, self.labels, self.check_lease, self.patience)
+        return Opener(self.observer, self.labels, self.check_lease, self.patience, frees_claim=False)
 
     def _opened(
         self, sts: Object, source: Member, claim: str, pod: str, groups: Object
@@ -165,7 +177,7 @@ class VolumeCopier:
         if not origins:
             return [Refused("no_voter_fit", "no other member has a claim whose volume could be copied")]
         try:
-            self._stopped_for_good(m.pod.node if m.pod else "")
+            self.stopped_for_good(m.pod.node if m.pod else "")
             self._opener.isolate(dry_run=True)
             origin = origins[0]
             snapshot_class = self.class_of(origin)
@@ -173,7 +185,7 @@ class VolumeCopier:
             self.kube.create(snapshot, True)
 
             taken = Taken(name, "", "", "", "", 0)
-            claim = self._claim(name, sts, origin, taken)
+            claim = self.claim(name, sts, origin, taken)
             self.kube.create(claim, True)
 
             pod = copy.pod(sts, m.ordinal, name, name, self.labels)
@@ -216,25 +228,26 @@ class VolumeCopier:
         node = live["metadata"].get("annotations", {}).get(NODE)
         return {NODE: node} if node else {}
 
-    def _claim(
+    def claim(
         self,
         name: str,
         sts: Object,
         origin: Claim,
-        taken: Taken,
+        taken: Taken | None = None,
         annotations: t.Mapping[str, str] | None = None,
     ) -> Object:
-        """A claim of a snapshot that is what the set's template asks for: only then its volume fits the claim
-        that the controller makes. No smaller than the volume that was copied.
+        """A claim, empty or of a snapshot, that is what the set's template asks for: only then its volume
+        fits the claim that the controller makes. No smaller than the volume that is copied.
         """
         template = data_template(sts)
         templates = {each["metadata"]["name"]: each["spec"] for each in sts["spec"]["volumeClaimTemplates"]}
         spec = deepcopy(templates[template])
         requests = spec["resources"]["requests"]
-        sizes = [requests["storage"], origin.capacity or origin.size, str(taken.size)]
+        sizes = [requests["storage"], origin.capacity or origin.size, str(taken.size if taken else 0)]
         requests["storage"] = max(sizes, key=quantity)
         spec.setdefault("storageClassName", origin.storage_class)
-        spec["dataSource"] = {"apiGroup": SNAPSHOT_GROUP, "kind": "VolumeSnapshot", "name": taken.name}
+        if taken:
+            spec["dataSource"] = {"apiGroup": SNAPSHOT_GROUP, "kind": "VolumeSnapshot", "name": taken.name}
 
         return {
             "apiVersion": "v1",
@@ -248,7 +261,7 @@ class VolumeCopier:
             "spec": spec,
         }
 
-    def _bound(self, claim: str) -> str:
+    def bound(self, claim: str) -> str:
         """The volume behind a claim. :raises TimedOut: it gets none."""
         start = time.monotonic()
         while True:
@@ -275,7 +288,7 @@ class VolumeCopier:
             for each in self.kube.find(kind, self.observer.namespace, selector).items:
                 if kind == "VolumeSnapshot":
                     self.snapshots.remove(each)
-                elif each["metadata"]["name"] != keep:
+                elif each["metadata"]["name"] not in (keep, hold_pod(self.observer.name)):
                     self._remove({**each, "kind": kind})
 
     def _remove(self, each: Object) -> None:

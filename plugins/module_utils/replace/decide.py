@@ -12,21 +12,24 @@ from __future__ import annotations
 import typing as t
 
 from ..cluster import content, members, names
-from ..cluster.model import Reason, SetView, Verdict
+from ..cluster.model import Member, Reason, SetView, Verdict
 from ..cluster.names import DONE, HELD, HOLD, LEFT, RELEASED, SEEDED, ReplacementNote
 from ..cluster.verdict import behind
 from ..operation import model
 from ..operation.model import Hold, Wait, timed_out
 from ..reasons import rule_of
 from ..volumes.model import Volume
-from . import interlock, seed
+from . import interlock, pause, seed
 from .interlock import OUTSIDE, WAITING, Membership, membership_of
 from .model import (
     Action,
     Done,
+    EndHold,
     Goal,
     Join,
     Leave,
+    MakeClaim,
+    MakePod,
     Memory,
     RemoveFinalizer,
     State,
@@ -55,6 +58,8 @@ def _next(look: State, goal: Goal) -> Action:
         return _at_rest(look, goal, membership, note)
     if note.ordinal != goal.ordinal:
         return Hold.of(unfinished(note))
+    if note.source is not None:
+        return _paused(look, goal, membership, note)
     if note.phase == RELEASED:
         return _coming(look, goal, membership, note)
     compared = content.whole(membership.member, look.seen) is not None
@@ -131,8 +136,8 @@ def _at_rest(look: State, goal: Goal, membership: Membership, note: ReplacementN
     against = blockers(look, goal, membership)
     if against:
         return Hold(against)
-    if goal.by_copy and content.matters(look.seen.snapshots) and not look.memory.roll.pace.rates:
-        return Wait((Reason("not_stable", "how fast is written is being measured"),))
+    if goal.by_copy and (first := seed.unmeasured(look)):
+        return first
     return WriteNote(begun(membership.member, look, goal))
 
 
@@ -191,6 +196,39 @@ def _going(look: State, goal: Goal, membership: Membership, note: ReplacementNot
     return WriteNote(note._replace(phase=LEFT))
 
 
+def _paused(look: State, goal: Goal, membership: Membership, note: ReplacementNote) -> Action:
+    """The source was stopped. While it is held a copy that is ready is handed over; else the hold ends."""
+    source = next((m for m in look.seen.members if m.ordinal == note.source != goal.ordinal), None)
+    if source is None:
+        return WriteNote(note._replace(source=None))
+    if source.pod is None:
+        return MakePod(source.ordinal)
+
+    if pause.lasts(look, source):
+        if note.phase == SEEDED:
+            return seed.hand_over(look, goal, membership.member, note)
+        if note.phase == RELEASED and (first := _ready_to_start(look, goal, membership.member)):
+            return first
+    if look.hold is not None and not look.hold.terminating:
+        return EndHold(look.hold)
+
+    against = interlock.blockers(membership, look.seen, look.verdict, goal.limits, keeps_vote=True)
+    if against or source.pod.terminating:
+        text = f"member {source.ordinal}, which was stopped to be copied, does not follow yet"
+        own = [reason for reason in look.verdict.reasons if reason.member == source.ordinal]
+        return patiently(look, goal, Reason("not_caught_up", text, source.ordinal), *own, *against)
+    return WriteNote(note._replace(source=None))
+
+
+def _ready_to_start(look: State, goal: Goal, m: Member) -> Action | None:
+    """What it lacks to start in the same moment as the source."""
+    if m.claim is None:
+        return MakeClaim()
+    if m.claim.phase != "Bound":
+        return patiently(look, goal, Reason("claim_pending", f"{m.claim.name} waits for the copy", m.ordinal))
+    return MakePod(m.ordinal) if m.pod is None else None
+
+
 def _leave(look: State, goal: Goal) -> Action:
     leads = interlock.leader(look.verdict)
     if leads is not None and look.gain.waited < goal.step_timeout:
@@ -234,26 +272,35 @@ def _coming(look: State, goal: Goal, membership: Membership, note: ReplacementNo
         why = f"has got volume {claim.volume} in place of the copy {note.seed}"
         return anew(m, look, goal, note, why)
     if content.whole(m, look.seen) is False and not is_behind:
-        why = "has come back, and does not hold what the others hold"
-        return anew(m, look, goal, note, why)
+        return _incomplete(m, look, goal, note)
     if interlock.held_up(m, look.verdict) and look.gain.waited >= goal.patience:
         return anew(m, look, goal, note, "has come back, and its leader does not end to fill it")
     if first := _half_way(look, goal, membership, note):
         return first
 
-    if look.verdict.reasons:
-        own_first = sorted(look.verdict.reasons, key=lambda r: r.member != goal.ordinal)
+    next_in_line = interlock.others_incomplete(m.ordinal, look.seen)
+    if against := [reason for reason in look.verdict.reasons if reason not in next_in_line]:
+        own_first = sorted(against, key=lambda r: r.member != goal.ordinal)
         return patiently(look, goal, *own_first)
     if claim is None or is_behind:
         text = f"member {m.ordinal} has joined and is not yet caught up"
         return patiently(look, goal, Reason("not_caught_up", text, m.ordinal))
 
-    healthy_for = stability.healthy_for
+    healthy_for = stability.steady.get(m.ordinal, 0.0) if next_in_line else stability.healthy_for
     if healthy_for < goal.stable_seconds:
         return model.steadily(look.gain, goal.step_timeout, healthy_for, goal.stable_seconds)
 
     proven = note._replace(claim=claim.uid, phase=DONE, seed="", marks={})
     return WriteNote(proven)
+
+
+def _incomplete(m: Member, look: State, goal: Goal, note: ReplacementNote) -> Action:
+    """It has started too late for the log; it goes on voting unless another copy can be made."""
+    why = "has come back, and does not hold what the others hold"
+    against = next(seed.blockers(look, goal), None) if goal.by_copy else None
+    if against:
+        return Hold.of(Reason(against.code, f"member {m.ordinal} {why}; {against.message}", m.ordinal))
+    return anew(m, look, goal, note, why)
 
 
 def _half_way(look: State, goal: Goal, membership: Membership, note: ReplacementNote) -> Action | None:
@@ -317,6 +364,9 @@ def _facts(look: State, goal: Goal, roll: model.Stability, half: str) -> t.Itera
     yield "pod", at, members.stage(m)
     yield "seat", at, len(membership.votes), len(membership.known), membership.serves, half
     yield "volume", at, reclaim
+    for other in look.seen.members:
+        if note and other.ordinal == note.source:
+            yield "source", at, members.stage(other)
 
     if look.verdict.healthy and not roll.behind:
         yield "healthy", at, roll.healthy_for >= goal.stable_seconds

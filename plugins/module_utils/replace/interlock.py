@@ -12,7 +12,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, replace
 
-from ..cluster.content import whole
+from ..cluster.content import differences, doubts, whole
 from ..cluster.model import Member, Observation, Reason, Verdict
 from ..cluster.raft import Limits, caught_up, empty, follows, heads, lag, majorities
 from ..server.metrics import GroupView
@@ -69,6 +69,12 @@ def _serves(m: Member, heads: t.Mapping[str, GroupView], votes: set[str], verdic
 def held_up(m: Member, verdict: Verdict) -> bool:
     """Does it wait for a snapshot that may never end?"""
     return any(r.code == "snapshot_unfinished" and r.member == m.ordinal for r in verdict.reasons)
+
+
+def others_incomplete(ordinal: int, seen: Observation) -> list[Reason]:
+    """What only another member's own replacement mends, which cannot begin before this one has ended."""
+    others = {m.ordinal for m in seen.members if m.ordinal != ordinal and whole(m, seen) is False}
+    return [reason for reason in (*differences(seen), *doubts(seen)) if reason.member in others]
 
 
 def leader(verdict: Verdict) -> int | None:

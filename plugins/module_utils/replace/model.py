@@ -30,6 +30,10 @@ class Goal:
     by_copy: bool = False  # where it begins: with a copy of a whole voter's volume, and its vote kept
     source: int | None = None  # the ordinal of that voter; None: whoever fits best
     cut_off_seconds: float = 0.0  # for which its leader may not find it when it is back
+    pause_seconds: int = 0  # for which writes may stand still, once
+    away_ms: int = 0  # of a member that restarts, as the profile has it
+    syncs: bool = True  # the disk of a member that serves has all that it has acknowledged
+    file_bytes: int | None = None  # to be copied file by file, at most; None: there are snapshots
     namespace: str = ""
     limits: Limits = field(default_factory=Limits)
 
@@ -49,7 +53,7 @@ class Memory:
 @dataclass(frozen=True)
 class State:
     """One look, judged, and the memory after it; ``volume`` stands behind the member's claim, ``seed`` is the
-    one with the copy.
+    one with the copy, ``hold`` the pod that keeps the copy's source from starting.
     """
 
     seen: Observation
@@ -57,6 +61,7 @@ class State:
     volume: Volume | Reason | None
     memory: Memory = Memory()
     seed: Volume | Reason | None = None
+    hold: Pod | None = None
 
     @property
     def at(self) -> float | None:
@@ -117,6 +122,26 @@ class CopyVolume:
     """Make a volume of a whole voter's, prove it, and note it; many writes."""
 
     source: Member
+    hold_seconds: int = 0  # for which the source is stopped at most; 0: it serves on
+
+
+@dataclass(frozen=True)
+class MakePod:
+    """Make a member's pod, which the controller would not while a lower ordinal is not Ready."""
+
+    ordinal: int
+
+
+@dataclass(frozen=True)
+class MakeClaim:
+    """Make the claim that the copy waits for."""
+
+
+@dataclass(frozen=True)
+class EndHold:
+    """Delete the pod that holds members: they start at once."""
+
+    pod: Pod
 
 
 @dataclass(frozen=True)
@@ -167,6 +192,9 @@ Action: t.TypeAlias = (
     | Stop
     | Leave
     | CopyVolume
+    | MakePod
+    | MakeClaim
+    | EndHold
     | HandOver
     | DiscardCopy
     | RemoveFinalizer

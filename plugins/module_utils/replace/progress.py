@@ -22,11 +22,13 @@ from .model import (
     CopyVolume,
     DeleteClaim,
     DiscardCopy,
+    EndHold,
     Goal,
     HandOver,
     Join,
     Keep,
     Leave,
+    MakePod,
     RemoveFinalizer,
     State,
     Stop,
@@ -50,6 +52,7 @@ STEPS: t.Mapping[type, str] = {
     Stop: "its pod is stopped",
     DiscardCopy: "the copy has grown too old for the log: another is made",
     HandOver: "the copy waits for its next claim",
+    EndHold: "nobody is held any longer",
 }
 
 
@@ -94,7 +97,10 @@ def _step(action: Action, look: State, goal: Goal) -> str:
             how = "is made a learner"
         return f"{how} {_through(action.leader, look)}"
     if isinstance(action, CopyVolume):
-        return f"gets a copy of the volume of member {action.source.ordinal}"
+        stops = ", which stops for it: writes stand still" if action.hold_seconds else ""
+        return f"gets a copy of the volume of member {action.source.ordinal}{stops}"
+    if isinstance(action, MakePod):
+        return f"the pod of member {action.ordinal} is made"
     if isinstance(action, Keep):
         return f"its volume {action.name} is to be kept"
     if isinstance(action, RemoveFinalizer):
@@ -121,6 +127,8 @@ def _written(action: WriteNote, look: State) -> str:
     note = action.note
     if note is None:
         return "is what it was: nothing was given up"
+    if note.source is None and decide.note_of(look).source is not None:
+        return "a majority follows again"
     if note.phase == RELEASED:
         return "a new claim and a new pod are made"
 

@@ -5,15 +5,19 @@
 from __future__ import annotations
 
 import contextlib
+import time
 import typing as t
 
 from ..aliases import Object
 from ..cluster import names
+from ..cluster.content import MEASURE_SECONDS
 from ..cluster.members import find, leaving
 from ..cluster.observe import Observer
+from ..copies.options import rclone_mover
 from ..deploy import destroy
 from ..errors import (
     PcError,
+    Refused,
     raise_first,
 )
 from ..module import Job, Progress
@@ -30,7 +34,7 @@ from ..operation.reconcile import (
     Loop,
 )
 from ..volumes import data_note_act
-from . import checks
+from . import checks, decide, interlock, seed
 from .act import Replacement
 from .copying import VolumeCopier
 from .model import (
@@ -60,18 +64,35 @@ def replace_member(job: Job, goal: Goal, fill: str) -> dict[str, t.Any]:
             guard(lease, progress),
             want["step_timeout"],
         )
-        replacement = Replacement(job.kube, observer, copier, goal, fill)
+        live = job.kube.get("StatefulSet", job.name, job.namespace)
+        mover = rclone_mover(job, copier.labels, live["spec"]["template"]["spec"]) if live else None
+        replacement = Replacement(job.kube, observer, copier, goal, fill, mover)
         loop = Loop(replacement, lease, progress)
         try:
-            return _replaced(job, loop, replacement)
+            return _replaced(job, loop, replacement, live)
         except PcError as exc:
             exc.partial["changed"] = bool(exc.partial.get("changed") or loop.writes)
             raise
+        finally:
+            if not lease.lost:
+                replacement.end_pause()
 
 
-def _replaced(job: Job, loop: Loop[State], replacement: Replacement) -> dict[str, t.Any]:
-    """The replacement itself, from the first look on."""
+def _measured(replacement: Replacement) -> State:
+    """The look that a plan stands on: how a copy is made hangs on how fast is written."""
     look = replacement.look(Memory())
+    goal = replacement.goal
+    urgent = decide.note_of(look).source is not None
+    if goal.by_copy and seed.unmeasured(look) and not urgent and not checks.finished(look, goal):
+        time.sleep(MEASURE_SECONDS)
+        look = replacement.look(look.memory)
+        replacement.pace = look.memory.roll.pace
+    return look
+
+
+def _replaced(job: Job, loop: Loop[State], replacement: Replacement, live: Object | None) -> dict[str, t.Any]:
+    """The replacement itself, from the first look on."""
+    look = _measured(replacement)
     goal = replacement.goal
     planned = checks.plan(look, goal)
     facts: Object = {
@@ -85,7 +106,6 @@ def _replaced(job: Job, loop: Loop[State], replacement: Replacement) -> dict[str
         loop.say(
             f"{facts['member']}  {len(before)} of its volumes are set aside already: {', '.join(before)}"
         )
-    live = job.kube.get("StatefulSet", job.name, job.namespace)
     done = checks.finished(look, goal)
     if not done:
         raise_first(unfinished_restore(job.kube, job.namespace, job.name))
@@ -148,4 +168,8 @@ def _told(
         facts["concerns"] = [r.message for r in concerns]
     if isinstance(ended.action, Hold):
         raise reconcile.refusal("the replacement", ended.action, facts)
+
+    for left in interlock.others_incomplete(goal.ordinal, ended.state.seen):
+        way_out = f"run ``replace_member`` for that one now: ``pc_ordinal={left.member}``"
+        raise Refused(left.code, f"{text}; but {left.message}", way_out, partial={**facts, "state": state})
     return {**facts, "state": state, "summary": text}

@@ -19,16 +19,15 @@ from ..cluster import content, names
 from ..cluster.model import Claim, Member, Observation, Reason, Verdict
 from ..cluster.names import HELD, RELEASED, ReplacementNote
 from ..cluster.raft import heads
-from ..operation.model import Hold
+from ..operation.model import Hold, Wait
 from ..server.profiles import ADDITIVE, EMPTY
-from . import interlock
+from . import interlock, pause
 from .interlock import Membership
 from .model import Action, CopyVolume, DiscardCopy, Goal, HandOver, RemoveFinalizer, State, WriteNote
 from .steps import patiently, stop
 
 SEEDS = 3  # of one run
-AGE_SECONDS = 20.0  # from the moment that a seed shows until a member that starts on it follows
-START_SECONDS = 8.0  # from its release on
+START_SECONDS = 8.0  # from the release of a seed until the member on it follows
 LARGE = 2 << 20  # bytes of records; a snapshot of 5 MB was seen that is never done
 
 AUTO, SEED, JOIN = FILLS = "auto", "seed", "join"
@@ -72,10 +71,17 @@ FAULTS = {
 def blockers(look: State, goal: Goal) -> t.Iterator[Reason]:
     """Why no seed could be made once the member has stopped."""
     yield from source_blockers(look, goal) if goal.source is not None else _nobody_whole(look, goal)
-    away = AGE_SECONDS + goal.cut_off_seconds
-    too_fast = content.too_fast(look.memory.roll.pace, look.seen.snapshots, goal.ordinal, away)
-    if too_fast:
-        yield too_fast
+
+    why = pause.needed(look, goal)
+    if why and (refused := pause.refused(look, goal, why)):
+        yield refused
+
+
+def unmeasured(look: State) -> Wait | None:
+    """What is waited for before anybody says how a copy is made."""
+    if content.matters(look.seen.snapshots) and not look.memory.roll.pace.rates:
+        return Wait((Reason("not_stable", "how fast is written is being measured"),))
+    return None
 
 
 def source_blockers(look: State, goal: Goal) -> t.Iterator[Reason]:
@@ -111,15 +117,38 @@ def copy(look: State, goal: Goal, claim: Claim | None, note: ReplacementNote) ->
         text = f"nothing keeps a new pod of member {goal.ordinal} from an empty claim"
         return patiently(look, goal, Reason("claim_missing", text, goal.ordinal))
 
-    made = note.seeds - (look.memory.seeds or 0)
-    if made >= SEEDS:
-        text = f"{made} copies were too old for the log before member {goal.ordinal} could start on one"
-        return Hold.of(Reason("log_window", text, goal.ordinal))
-
     source = _source(look, goal)
     if isinstance(source, Reason):
         return patiently(look, goal, source)
-    return CopyVolume(source)
+    if goal.pause_seconds and (first := unmeasured(look)):
+        return first
+
+    why = _too_old(goal, note) or pause.wanted(look, goal)
+    if why is None:
+        return CopyVolume(source)
+    refused = pause.refused(look, goal, why)
+    if refused is None:
+        return _stopped(look, goal, source)
+
+    made = note.seeds - (look.memory.seeds or 0)
+    if made >= SEEDS or goal.file_bytes is not None:
+        return Hold.of(refused)
+    return CopyVolume(source)  # it has stopped already, and writers may be slower by then
+
+
+def _too_old(goal: Goal, note: ReplacementNote) -> Reason | None:
+    text = f"{note.seeds} copies were too old for the log before member {goal.ordinal} could start on one"
+    return Reason("log_window", text, goal.ordinal) if note.seeds else None
+
+
+def _stopped(look: State, goal: Goal, best: Member) -> Action:
+    """A copy of the best source that would come back as it is."""
+    others = [m.ordinal for m in look.seen.members] if goal.source is None else []
+    for ordinal in (best.ordinal, *others):
+        source = _source(look, replace(goal, source=ordinal))
+        if isinstance(source, Member) and not pause.stays_away(source, look):
+            return CopyVolume(source, pause.hold_seconds(look, goal))
+    return patiently(look, goal, Reason("pause_impossible", pause.stays_away(best, look), best.ordinal))
 
 
 def _source(look: State, goal: Goal) -> Member | Reason:
@@ -145,7 +174,7 @@ def hand_over(look: State, goal: Goal, m: Member, note: ReplacementNote) -> Acti
     without = note._replace(phase=HELD, seed="", marks={})
     if volume is None:
         return WriteNote(without)
-    if _overtaken(look, note.marks):
+    if note.source is None and _overtaken(look, note.marks):
         return DiscardCopy(note.seed, claim.name, without)
 
     waits = (volume.namespace, volume.claim, volume.claim_uid) == (goal.namespace, claim.name, "")

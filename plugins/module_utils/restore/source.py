@@ -22,8 +22,9 @@ from ..backup.store import Store
 from ..cluster.names import data_template
 from ..copies import jobs, output
 from ..copies.jobs import Mover, Task
+from ..copies.options import mover_of
 from ..copies.output import File
-from ..copies.runner import Runner, mover_of
+from ..copies.runner import Runner
 from ..errors import Conflict, Refused
 from ..k8s.client import Kube
 from ..k8s.objects import reclaim

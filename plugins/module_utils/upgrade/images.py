@@ -7,11 +7,11 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..cluster.dress import REQUESTS
 from ..cluster.model import Pod
 from ..cluster.names import PREFIX
 from ..k8s.objects import container_status, exit_code
-from ..server.profiles import Profile, container
+from ..operation.pods import brief_spec, owner
+from ..server.profiles import Profile
 
 LABEL = f"{PREFIX}pull"
 
@@ -61,10 +61,6 @@ def full(image: str) -> str:
 def pull_pod(set_object: Object, profile: Profile, image: str, node: str, seconds: int) -> Object:
     """A pod that says its version and ends: no member, without a volume, and gone with the set."""
     meta = set_object["metadata"]
-    template = set_object["spec"]["template"]["spec"]
-    member = container(template, profile.container)
-    owner = {"apiVersion": "apps/v1", "kind": "StatefulSet", "name": meta["name"], "uid": meta["uid"]}
-    secured = {"securityContext": member["securityContext"]} if "securityContext" in member else {}
 
     return {
         "apiVersion": "v1",
@@ -73,27 +69,9 @@ def pull_pod(set_object: Object, profile: Profile, image: str, node: str, second
             "generateName": f"{meta['name']}-pull-",
             "namespace": meta["namespace"],
             "labels": {LABEL: meta["name"]},
-            "ownerReferences": [owner],
+            "ownerReferences": [owner(set_object)],
         },
-        "spec": {
-            **({"securityContext": template["securityContext"]} if template.get("securityContext") else {}),
-            "nodeName": node,
-            "restartPolicy": "Never",
-            "activeDeadlineSeconds": seconds,
-            "terminationGracePeriodSeconds": 0,
-            "enableServiceLinks": False,
-            "automountServiceAccountToken": False,
-            "containers": [
-                {
-                    "name": PULL,
-                    "image": image,
-                    "imagePullPolicy": member.get("imagePullPolicy", "IfNotPresent"),
-                    "command": [profile.program, "--version"],
-                    "resources": {"requests": dict(REQUESTS), "limits": {"cpu": "100m", "memory": "64Mi"}},
-                    **secured,
-                }
-            ],
-        },
+        "spec": brief_spec(set_object, profile, {"name": PULL, "image": image}, node, seconds),
     }
 
 

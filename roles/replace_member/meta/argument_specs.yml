@@ -26,6 +26,15 @@ argument_specs:
       replace_member_snapshot_class:
         description: The VolumeSnapshotClass for a copy; not given, the driver's own.
         type: str
+      replace_member_pause_writes:
+        description: Seconds for which writes may stand still, where the member that is copied has to stop for it.
+        type: int
+      replace_member_rclone_image:
+        description: Image with rclone, which copies the files where the storage makes no snapshots.
+        type: str
+      replace_member_mover_resources:
+        description: Requests and limits of the pod that does so.
+        type: dict
       replace_member_namespace:
         description: Namespace of the cluster.
         type: str

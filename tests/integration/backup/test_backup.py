@@ -100,7 +100,7 @@ def test_what_cannot_be_a_good_copy_is_refused_and_nothing_is_left(cluster: Clus
         ]
         == "bad_input"
     )
-    assert refused(cluster, pc_snapshot_class="loop-snapshots")["reason"] == "no_snapshot_class"
+    assert refused(cluster, pc_snapshot_class="foreign-snapshots")["reason"] == "no_snapshot_class"
     assert cluster.versions() == before and tools(cluster) == [] and contents(cluster) == []
 
 

@@ -85,6 +85,8 @@ def dying(died: t.Container[str]) -> t.Iterator[None]:
         rehearsed = "dryRun=" in path or "dryRun" in body
         if under_way[0] and verb in WRITES and kind != "Lease" and not rehearsed:
             fields = " ".join(body.get("spec", ())) if verb == "patch" else ""
+            if kind == "Pod":  # a member's, the one that holds it, or one that opens a copy
+                fields = "a member's" if doing[-2:-1] == "-" else "the hold" if doing.endswith("hold") else ""
             write = f"{under_way[0]}: {verb} {kind} {fields}".strip()
             if write not in died:
                 print(write, flush=True)

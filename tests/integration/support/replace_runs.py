@@ -10,6 +10,7 @@ import typing as t
 from .cluster import NAME, Cluster, Object, Run, kubectl
 from .upgrade_runs import Running, note
 
+NO_SNAPSHOTS: Object = {"pc_storage_class": "no-snapshots", "pc_storage_provisioner": "loop.csi.testbed"}
 GIVEN: Object = {"pc_stable_seconds": 1, "pc_step_timeout": 90, "pc_wait_patience": 3}
 
 

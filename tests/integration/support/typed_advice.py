@@ -28,3 +28,10 @@ def follow(cluster: Cluster, advice: str, playbook: str, *flags: str, **variable
     given = dict(SETTING.findall(advice))
     assert commands or named or given, f"nothing to type in: {advice}"
     return cluster.play(named or playbook, *flags, **{**variables, **given})
+
+
+def named_pause(refusal: Object) -> int:
+    """The seconds that a refusal asks writes to stand still for."""
+    named = re.search(r"pc_pause_writes=(\d+)", refusal["msg"])
+    assert named, refusal["msg"]
+    return int(named[1])

@@ -6,11 +6,13 @@ from __future__ import annotations
 
 import typing as t
 
+from tests.integration.support import faults
 from tests.integration.support.eventually import until
 
 from .flood import Flood
 from .members import Real
 
+MANY = 2500  # values; a member that misses more than 1,000 is filled by a snapshot
 CAUGHT_UP = 60  # seconds
 
 
@@ -48,3 +50,25 @@ def says(found: t.Mapping[str, t.Any]) -> str:
         f"healthy: {found['healthy']}; reasons {sorted({r['code'] for r in found['reasons']})}; concerns"
         f" {[c['code'] for c in found['concerns']]}"
     )
+
+
+class Hollow(t.NamedTuple):
+    """A follower that lacks ``missing`` of what was acknowledged."""
+
+    ordinal: int
+    missing: int
+    flood: Flood
+
+
+def frozen(members: Real, ordinal: int, keys: str) -> Hollow:
+    """Stop a follower's process while many values are written under keys that begin so."""
+    with Flood(members, keys) as flood, faults.stopped(members, ordinal):
+        flood.reaches(MANY)
+    # A hollow member starts again only once it has made a snapshot of its own, as after each 100 entries.
+    with Flood(members, "more") as more:
+        more.reaches(300)
+    found = lacks(members, flood)
+    assert set(found) == {ordinal}, (
+        f"the frozen member {ordinal} is not hollow: {found} missing after {flood.seconds:.1f} s"
+    )
+    return Hollow(ordinal, found[ordinal], flood)

@@ -15,6 +15,7 @@ RANKED = [
     "claim_shared",
     "two_of_one_id",
     "wrong_id",
+    "member_held",
     "claim_lost",
     "no_leader",
     "quorum_stale",

@@ -14,8 +14,11 @@ from dataclasses import replace
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import fence as backup_fence
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import data_template
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.copy import INDEX, pod
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
+    INDEX,
+    data_template,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.copy import pod
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import NOWHERE
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import GroupView
 from hypothesis import given

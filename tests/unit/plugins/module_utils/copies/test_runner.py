@@ -10,11 +10,11 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import Mover
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.runner import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import (
     MOVER_SPEC,
-    Runner,
     mover_of,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.runner import Runner
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found, Kube
 

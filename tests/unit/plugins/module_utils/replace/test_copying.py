@@ -24,8 +24,8 @@ class Copier(VolumeCopier):
 
     ends: t.ClassVar[list[t.Any]] = []
 
-    def _stopped_for_good(self, node: str) -> None:
-        """It has."""
+    def prepare(self, source: t.Any, look: t.Any, note: t.Any) -> None:
+        """The member has stopped, and the source has everything."""
 
     def clean(self, keep: str = "") -> None:
         """Nothing is left."""
@@ -40,6 +40,7 @@ class Copier(VolumeCopier):
 CASES: list[tuple[str, int, list[t.Any], str, int]] = [
     ("it is whole", 75, [MADE], "", 0),
     ("the disk had not got all", 75, ["copy_short", MADE], "", 1),
+    ("a file was still empty there", 75, ["copy_does_not_open", MADE], "", 1),
     ("nor has it later", 75, ["copy_short", "copy_short"], "copy_short", 1),
     ("a server that syncs", 0, ["copy_short"], "copy_short", 0),
     ("another reason", 75, ["snapshot_failed"], "snapshot_failed", 0),

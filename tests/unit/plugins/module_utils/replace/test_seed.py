@@ -295,3 +295,24 @@ def test_limits_are_those_of_every_look() -> None:
     seen = made.look()
     state = State(seen, without_own(verdict.judge(seen, LIMITS)), None)
     assert list(seed.blockers(state, Goal(1, by_copy=True))) == []
+
+
+def test_of_two_that_lack_records_the_first_is_healed_so_that_the_second_can_be() -> None:
+    class Two(Hollow):
+        def look(self) -> Observation:
+            seen = super().look()
+            return replace(seen, content={**(seen.content or {}), 2: Comparison(900, 5)})
+
+    made = Two([Group(1)])
+    assert ended(made) == "done" and made.missing == 0
+    assert names.replacement_under_way(made.annotations) is None
+
+
+def test_one_that_starts_too_late_is_not_stopped_again_for_a_copy_that_would_be_too_old() -> None:
+    made = hollow()
+    run = Seeding(made)
+    while not made.volumes:
+        made.tick()
+        run.step()
+    made.rate, made.missing, made.starts_at = 200, 700, made.now + 10
+    assert ended(made) == "log_window" and made.up(TARGET) and made.copies == 1

@@ -1,0 +1,87 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a module's options say of its movers."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import typing as t
+from dataclasses import replace
+
+from ..aliases import Object
+from ..cluster import names, views
+from ..cluster.raft import LAG_SPEC
+from ..errors import BadInput, PcError
+from ..k8s.asked import pinned, resources
+from ..k8s.objects import USER, project_user, security_like
+from ..module import Job
+from .jobs import Mover, checked_ca, checked_repository
+
+RESTIC, RCLONE = "restic/restic:0.18.1", "rclone/rclone:1.76.0"
+
+
+RCLONE_SPEC: dict[str, t.Any] = {
+    "rclone_image": {"type": "str", "default": RCLONE},
+    "mover_resources": {"type": "dict", "default": {}},
+}
+MOVER_SPEC: dict[str, t.Any] = {
+    "repository": {"type": "str"},
+    "secret": {"type": "str", "no_log": False},  # its name
+    "ca": {"type": "str"},
+    "restic_image": {"type": "str", "default": RESTIC},
+    **RCLONE_SPEC,
+    "signing_key_file": {"type": "path", "no_log": False},  # its name
+    **LAG_SPEC,
+    "step_timeout": {"type": "int", "default": 900},
+    "progress_file": {"type": "path"},
+}
+
+
+def rclone_mover(job: Job, labels: t.Mapping[str, str], template: Object) -> Mover:
+    """The movers of a module that knows no repository.
+
+    :param template: the pod template's spec; movers run as the same user, or as the project's where OpenShift
+        gives the members one.
+    """
+    want = job.params
+    member = views.container(template, names.MEMBER) if template else {}
+    user = None
+    with contextlib.suppress(PcError):
+        user = project_user(job.kube.get("Namespace", job.namespace))
+    return Mover(
+        namespace=job.namespace,
+        labels=labels,
+        security=security_like(template, member, USER if user is None else user),
+        images={"rclone": pinned("rclone_image", want["rclone_image"], RCLONE)},
+        resources=resources("mover_resources", want["mover_resources"]),
+    )
+
+
+def mover_of(job: Job, labels: t.Mapping[str, str], template: Object) -> Mover:
+    """The same with restic and its repository."""
+    want = job.params
+    mover = rclone_mover(job, labels, template)
+    return replace(
+        mover,
+        images={"restic": pinned("restic_image", want["restic_image"], RESTIC), **mover.images},
+        repository=checked_repository(want["repository"] or ""),
+        secret=want["secret"] or f"{job.name}-backup",
+        ca=_certificate(want["ca"] or ""),
+    )
+
+
+def _certificate(given: str) -> str:
+    """The CA's, of a text or of the file that it names.
+
+    :raises BadInput: it has none, or cannot be read.
+    """
+    if not given or "-----BEGIN" in given:
+        return checked_ca(given, "(a text)") if given else ""
+    path = os.path.expanduser(given)
+    try:
+        with open(path, encoding="utf-8", errors="replace") as file:
+            return checked_ca(file.read(), path)
+    except OSError as exc:
+        hint = "name a file on the host where the task runs, or give its text"
+        raise BadInput("ca", path, f"cannot be read: {exc.strerror}", hint) from exc

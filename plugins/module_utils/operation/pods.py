@@ -1,0 +1,127 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Pods that an operation makes itself: a member's own, and one that keeps members from starting. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object
+from ..cluster.dress import REQUESTS
+from ..cluster.names import INDEX, claim_name
+from ..server.profiles import Profile, container
+
+POD_NAME = "statefulset.kubernetes.io/pod-name"
+REVISION = "controller-revision-hash"
+EVERY_NODE = "kubernetes.io/os"  # a label that has one value on all nodes where a member can run
+HOLD = "hold"  # the container of the pod that holds members
+
+
+def member_pod(set_object: Object, template: Object, revision: str, ordinal: int) -> Object:
+    """A member's pod as the controller makes it, which takes it for its own.
+
+    Under ``OrderedReady`` the controller itself makes none while a lower ordinal is not Ready.
+
+    :param template: the pod template of ``revision``.
+    """
+    meta, spec = set_object["metadata"], set_object["spec"]
+    name = f"{meta['name']}-{ordinal}"
+    given = template.get("metadata") or {}
+    own = {POD_NAME: name, INDEX: str(ordinal), REVISION: revision}
+
+    claimed = [each["metadata"]["name"] for each in spec["volumeClaimTemplates"]]
+    volumes = [each for each in template["spec"].get("volumes") or () if each["name"] not in claimed]
+    for each in claimed:
+        claim = {"claimName": claim_name(meta["name"], ordinal, each)}
+        volumes.append({"name": each, "persistentVolumeClaim": claim})
+
+    return {
+        "apiVersion": "v1",
+        "kind": "Pod",
+        "metadata": {
+            "name": name,
+            "namespace": meta["namespace"],
+            "labels": {**(given.get("labels") or {}), **own},
+            "annotations": given.get("annotations") or {},
+            "ownerReferences": [{**owner(set_object), "controller": True}],
+        },
+        "spec": {
+            **template["spec"],
+            "hostname": name,
+            "subdomain": spec.get("serviceName", ""),
+            "volumes": volumes,
+        },
+    }
+
+
+def member_claim(set_object: Object, template: Object, named: Object) -> Object:
+    """A claim as the controller makes it of a claim template. :param named: its name, or ``generateName``."""
+    given = template["metadata"]
+    selected_by = set_object["spec"].get("selector", {}).get("matchLabels") or {}
+
+    return {
+        "apiVersion": "v1",
+        "kind": "PersistentVolumeClaim",
+        "metadata": {
+            **named,
+            "namespace": set_object["metadata"]["namespace"],
+            "labels": {**(given.get("labels") or {}), **selected_by},
+            "annotations": given.get("annotations") or {},
+        },
+        "spec": template.get("spec") or {},
+    }
+
+
+def owner(set_object: Object) -> Object:
+    """The reference by which an object goes with the set."""
+    meta = set_object["metadata"]
+    return {"apiVersion": "apps/v1", "kind": "StatefulSet", "name": meta["name"], "uid": meta["uid"]}
+
+
+def brief_spec(set_object: Object, profile: Profile, own: Object, node: str, seconds: int) -> Object:
+    """The specification of a pod that is let in where members are, asks the server for its version at most,
+    and is ended by its node after ``seconds``.
+
+    :param own: name and image of its container, and what else that has.
+    """
+    template = set_object["spec"]["template"]["spec"]
+    member = container(template, profile.container)
+    program = {
+        "imagePullPolicy": member.get("imagePullPolicy", "IfNotPresent"),
+        "command": [profile.program, "--version"],
+        "resources": {"requests": dict(REQUESTS), "limits": {"cpu": "100m", "memory": "64Mi"}},
+    }
+
+    return {
+        **_security(template),
+        "nodeName": node,
+        "restartPolicy": "Never",
+        "activeDeadlineSeconds": seconds,
+        "terminationGracePeriodSeconds": 0,
+        "enableServiceLinks": False,
+        "automountServiceAccountToken": False,
+        "containers": [{**own, **program, **_security(member)}],
+    }
+
+
+def _security(part: Object) -> Object:
+    return {"securityContext": part["securityContext"]} if part.get("securityContext") else {}
+
+
+def hold_spec(
+    set_object: Object, profile: Profile, held: t.Iterable[int], image: str, node: str, seconds: int
+) -> Object:
+    """The specification of a pod beside which the scheduler places no new pod of these ordinals, anywhere.
+
+    Its node ends it after ``seconds``, so that a hold never outlives whoever has made it. It runs nothing:
+    its container waits for a ConfigMap that nobody makes.
+    """
+    name = set_object["metadata"]["name"]
+    waits = {"name": HOLD, "image": image, "envFrom": [{"configMapRef": {"name": f"{name}-runs-nothing"}}]}
+    pods = {"key": POD_NAME, "operator": "In", "values": [f"{name}-{ordinal}" for ordinal in held]}
+    repels = {"labelSelector": {"matchExpressions": [pods]}, "topologyKey": EVERY_NODE}
+
+    return {
+        **brief_spec(set_object, profile, waits, node, seconds),
+        "affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [repels]}},
+    }

@@ -1,0 +1,110 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A seed where the storage makes no snapshots: a pod copies the files of a stopped source."""
+
+from __future__ import annotations
+
+import contextlib
+import time
+import typing as t
+from dataclasses import dataclass
+
+from ..aliases import Object
+from ..cluster import places, views
+from ..cluster.content import log_ends
+from ..cluster.model import Claim, Member
+from ..cluster.names import ReplacementNote
+from ..copies import jobs
+from ..copies.jobs import Mover
+from ..copies.runner import Runner
+from ..errors import PcError, Refused
+from ..k8s.client import live_set
+from ..k8s.objects import quantity
+from .copying import Seed, VolumeCopier
+from .model import State
+
+
+def bytes_to_copy(copier: VolumeCopier, source: Member) -> int | None:
+    """What a member's volume holds; its size where no kubelet tells that. None: there are snapshots, or a
+    class of them was named.
+    """
+    claim = t.cast(Claim, source.claim)
+    if copier.snapshot_class or not _lacks_class(copier, claim):
+        return None
+
+    usage = None
+    with contextlib.suppress(PcError):
+        stats = copier.kube.stats(source.pod.node) if source.pod else {}
+        usage = views.usages(stats, copier.observer.namespace).get(claim.name)
+    if usage is None:
+        return int(quantity(claim.capacity or claim.size))
+    return min(usage.capacity - usage.free, int(quantity(claim.capacity or claim.size)))
+
+
+def _lacks_class(copier: VolumeCopier, claim: Claim) -> bool:
+    try:
+        copier.class_of(claim)
+    except Refused as refused:
+        return refused.reason == "no_snapshot_class"
+    return False
+
+
+@dataclass(frozen=True)
+class FileCopier:
+    """Copies by a Job that mounts both claims."""
+
+    copier: VolumeCopier
+    mover: Mover
+
+    def rehearse(self, source: Member, m: Member, look: State) -> None:
+        """:raises PcError: no copy could be made for ``m``, or its pod could not run on one."""
+        copier = self.copier
+        origin = t.cast(Claim, source.claim)
+        name = f"{copier.observer.name}-seed-{m.ordinal}"
+
+        copier.stopped_for_good(m.pod.node if m.pod else "")
+        self._has_place(origin, m, look)
+        copier.kube.create(copier.claim(name, self._set(), origin), dry_run=True)
+        copier.kube.create(jobs.job(self.mover, jobs.copying(name, origin.name, name)), dry_run=True)
+
+    def warm_up(self, source: Member) -> None:
+        """Run the program once on the source's node: nobody is stopped for an image that does not come."""
+        node = source.pod.node if source.pod else ""
+        task = jobs.rclone(f"{self.copier.observer.name}-seed-trial", "version")
+        self._runner().good(task._replace(node=node))
+
+    def make(self, source: Member, look: State, note: ReplacementNote, hold: Object) -> Seed:
+        """A copy of the source that ``hold`` keeps stopped. :raises PcError: nothing of it is left."""
+        copier = self.copier
+        origin = t.cast(Claim, source.claim)
+        began = time.monotonic()
+
+        with copier.making(note) as name:
+            copier.kube.create(copier.claim(name, self._set(), origin))
+            self._runner().good(jobs.copying(name, origin.name, name)._replace(within=hold))
+            volume = copier.bound(name)
+
+        copier.say(f"the copy is on {volume}, each file compared, after {time.monotonic() - began:.0f} s")
+        return Seed(volume, log_ends(look.seen, look.verdict))
+
+    def _has_place(self, origin: Claim, m: Member, look: State) -> None:
+        """The copy is made where the source's volume is, and the member has to run there."""
+        kube = self.copier.kube
+        volume = kube.get("PersistentVolume", origin.volume)
+        if volume is None or not volume["spec"].get("nodeAffinity"):
+            return
+
+        taken = [other.pod.node for other in look.seen.members if other.pod and other.ordinal != m.ordinal]
+        if not places.open_to(self._set()["spec"]["template"], volume, kube.find("Node").items, taken):
+            text = f"a copy of {origin.name} is made where that volume is, and member {m.ordinal} may not run"
+            raise Refused(
+                "nowhere_to_go", f"{text} there", "install a VolumeSnapshotClass, or add a node there"
+            )
+
+    def _runner(self) -> Runner:
+        copier = self.copier
+        return Runner(copier.kube, self.mover, copier.say, copier.check_lease, copier.patience, adopt=True)
+
+    def _set(self) -> Object:
+        observer = self.copier.observer
+        return live_set(observer.kube, observer.namespace, observer.name)

@@ -1,0 +1,157 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Stops the source of a seed, keeps it from starting for a limited time, and makes the pods that follow."""
+
+from __future__ import annotations
+
+import contextlib
+import time
+import typing as t
+from dataclasses import dataclass
+
+from ..aliases import Object
+from ..cluster import history, members, names, views
+from ..cluster.model import Member, Pod
+from ..cluster.observe import Observer
+from ..copies.isolation import outside_meshes
+from ..copies.waiting import kept
+from ..errors import Conflict, Refused, TimedOut
+from ..k8s.client import Kube, live_set
+from ..k8s.facts import events_about
+from ..operation import pods
+from ..wait import attempts
+
+LOOK_SECONDS = 0.1
+CHECK_SECONDS = 1.0
+
+
+@dataclass(frozen=True)
+class Holder:
+    """Holds members of one cluster; ``ordinal`` is replaced, and ``patience`` is in seconds."""
+
+    kube: Kube
+    observer: Observer
+    ordinal: int
+    patience: float
+
+    def hold(self) -> Pod | None:
+        """The pod that holds them."""
+        live = self._pod(names.hold_pod(self.observer.name))
+        ours = live is not None and names.is_seed(live, self.observer.name)
+        return views.pod_view(live, pods.HOLD) if live and ours else None
+
+    def rehearse(self, source: Member) -> None:
+        """:raises PcError: it could not be held, or not be given its pod again."""
+        self.kube.create(self._holding(source, 1), dry_run=True)
+        self._rehearse_return(source)
+
+    def stop(self, source: Member, seconds: int) -> Object:
+        """Back with the pod that holds the source, once its process has ended and its next pod waits.
+
+        :param seconds: after which it starts by itself.
+        :raises Refused: it cannot be held, and serves on. :raises TimedOut: its pod does not end.
+        """
+        pod = t.cast(Pod, source.pod)
+        hold = self.kube.create(self._holding(source, seconds))
+        self._taken(hold, seconds / 2)
+        self._rehearse_return(source)
+
+        self._delete(pod)
+        # Not even a run that is given up leaves here: the controller may make no pod in its place.
+        for _attempt in attempts(self.patience, LOOK_SECONDS):
+            live = self._pod(pod.name)
+            if live is None or live["metadata"]["uid"] != pod.uid:
+                with contextlib.suppress(Conflict):  # the controller was first
+                    self.make_pod(source.ordinal)
+                return hold
+        raise TimedOut(f"pod {pod.name} does not end", "look after its node; then run again")
+
+    def demand(self, source: Member) -> None:
+        """:raises Refused: it has a node again, so that what was read of its volume may have changed."""
+        live = self._pod(t.cast(Pod, source.pod).name)
+        if live is None or live["spec"].get("nodeName"):
+            text = f"the hold of member {source.ordinal} has ended before its copy was made; it starts again"
+            raise Refused("pause_exceeded", text)
+
+    def guard(self, source: Member, check_lease: t.Callable[[], None]) -> t.Callable[[], None]:
+        """For whoever waits while the source is held: raises where that is of no use any more."""
+        asked = time.monotonic()
+
+        def check() -> None:
+            nonlocal asked
+            check_lease()
+            if time.monotonic() - asked > CHECK_SECONDS:
+                asked = time.monotonic()
+                self.demand(source)
+
+        return check
+
+    def end(self) -> None:
+        """Let whoever is held start."""
+        hold = self.hold()
+        if hold is not None:
+            self._delete(hold)
+
+    def make_pod(self, ordinal: int) -> None:
+        """:raises Conflict: the controller was first."""
+        self.kube.create(self._member(ordinal))
+
+    def make_claim(self) -> None:
+        """That of the member which is replaced. :raises Conflict: the controller was first."""
+        live = self._set()
+        (template,) = live["spec"]["volumeClaimTemplates"]
+        name = names.claim_name(self.observer.name, self.ordinal, template["metadata"]["name"])
+        self.kube.create(pods.member_claim(live, template, {"name": name}))
+
+    def _taken(self, hold: Object, seconds: float) -> None:
+        """Wait until its node counts its time, and has shown that it still gets the source's image."""
+        name = hold["metadata"]["name"]
+        for _attempt in attempts(seconds, LOOK_SECONDS):
+            hold = self._pod(name) or hold
+            if views.pod_view(hold, pods.HOLD).trouble == "pod_config":
+                return
+
+        events = events_about(self.kube, self.observer.namespace, hold["metadata"]["uid"])
+        why = kept(hold, pods.HOLD, events) or views.pod_view(hold, pods.HOLD).message or "nobody says why"
+        raise Refused("pause_impossible", f"its node does not take pod {name}, so nobody is held: {why}")
+
+    def _rehearse_return(self, source: Member) -> None:
+        with contextlib.suppress(Conflict):  # its name is taken, which is said once it was let in
+            self.kube.create(self._member(source.ordinal), dry_run=True)
+
+    def _holding(self, source: Member, seconds: int) -> Object:
+        live = self._set()
+        pod = t.cast(Pod, source.pod)
+        held = (source.ordinal, self.ordinal)
+        meta = {
+            "name": names.hold_pod(self.observer.name),
+            "namespace": self.observer.namespace,
+            "labels": {names.SEED: self.observer.name},
+            "ownerReferences": [pods.owner(live)],
+        }
+        return {
+            "apiVersion": "v1",
+            "kind": "Pod",
+            "metadata": outside_meshes(meta),
+            "spec": pods.hold_spec(live, self.observer.profile, held, pod.image, pod.node, seconds),
+        }
+
+    def _member(self, ordinal: int) -> Object:
+        live = self._set()
+        wanted = members.next_revision(ordinal, views.set_view(live, self.observer.profile))
+        revisions = self.kube.find("ControllerRevision", self.observer.namespace).items
+
+        for revision in history.owned(revisions, live):
+            if revision["metadata"]["name"] == wanted:
+                return pods.member_pod(live, history.template_of(revision), wanted, ordinal)
+        raise Refused("pause_impossible", f"revision {wanted}, of which member {ordinal} is made, is gone")
+
+    def _set(self) -> Object:
+        return live_set(self.kube, self.observer.namespace, self.observer.name)
+
+    def _pod(self, name: str) -> Object | None:
+        return self.kube.get("Pod", name, self.observer.namespace)
+
+    def _delete(self, pod: Pod) -> None:
+        meta = {"name": pod.name, "namespace": self.observer.namespace, "uid": pod.uid}
+        self.kube.delete({"kind": "Pod", "metadata": meta})

@@ -1,0 +1,94 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Hollow members of the real server, healed by the copy of a member that stops for it."""
+
+from __future__ import annotations
+
+import os
+import statistics
+import typing as t
+
+import pytest
+
+from tests.integration.support.backup_runs import UNFROZEN
+from tests.integration.support.replace_runs import NO_SNAPSHOTS
+from tests.integration.support.typed_advice import named_pause
+from tests.integration.support.upgrade_runs import serving
+from tests.real.support.flood import Flood
+from tests.real.support.hollow import followers, frozen, lacks
+from tests.real.support.members import STEPS, Real, RealWriter
+from tests.real.support.servers import Server
+
+from .conftest import Row
+
+ROUNDS = int(os.environ.get("ROUNDS", "10"))
+
+
+@pytest.fixture(autouse=True)
+def generation(server: Server) -> None:
+    """A member of the other one that comes back may be cut off for minutes."""
+    server.only("v0_4", "no pause keeps a member that is cut off within the log")
+
+
+class Stop(t.NamedTuple):
+    """Seconds without writes: as a writer saw them, and as the plan told them."""
+
+    seen: float
+    told: float
+    again: str  # the code with which a first run has asked for a second
+
+
+def healed(cluster: Real, ordinal: int, code: str, **variables: t.Any) -> Stop:
+    """It is refused with ``code``, and ends well with the seconds that this names."""
+    asked = {"quick": False, "pc_ordinal": ordinal, **STEPS, **variables}
+    refusal = cluster.play("replace_member", **asked).failure()
+    assert refusal["reason"] == code, refusal["msg"]
+
+    with RealWriter(cluster) as writer:
+        serving(writer)
+        run = cluster.play("replace_member", **asked, pc_pause_writes=named_pause(refusal))
+        again = run.failure()["reason"] if run.code else ""
+        if again:  # a kubelet has started one of both late, as it does after a mount that failed
+            assert again in ("log_window", "content_missing"), run.screen
+            (late,) = {r["member"] for r in cluster.look()["reasons"] if r["code"] == "content_missing"}
+            asked["pc_ordinal"] = late
+            cluster.passes("replace_member", **asked, pc_pause_writes=named_pause(refusal))
+        serving(writer)
+    assert writer.lacking() == {}
+
+    (told,) = [step["seconds"] for step in run.last("pc_replace_member")["plan"] if step["step"] == "pause"]
+    return Stop(writer.gap, told, again)
+
+
+def test_each_frozen_follower_is_found_and_healed_under_fast_writers(fresh: Real, row: Row) -> None:
+    """In turn the higher and the lower one; snapshots are of bare blocks."""
+    fresh.passes("deploy")
+    stops, floods = list[Stop](), list[Flood]()
+    for number in range(ROUNDS):
+        hollow = frozen(fresh, followers(fresh)[-(number % 2)], f"frozen{number}-")
+        found = {(reason["code"], reason["member"]) for reason in fresh.look()["reasons"]}
+        assert ("content_missing", hollow.ordinal) in found
+
+        with Flood(fresh, f"fast{number}-", writers=4, pause=0.02) as flood:
+            stops.append(healed(fresh, hollow.ordinal, "log_window", **UNFROZEN))
+        floods += [hollow.flood, flood]
+        row(
+            f"member {hollow.ordinal} lacked {hollow.missing}",
+            f"writes stood still for {stops[-1].seen:.1f} s, {stops[-1].told:.1f} s were told",
+        )
+
+    assert [lacks(fresh, each) for each in floods] == [{}] * len(floods)
+    off = statistics.median(abs(stop.told - stop.seen) / stop.seen for stop in stops)
+    row("second runs", [stop.again for stop in stops if stop.again] or "none")
+    row("missing at the end", f"0 of {sum(len(each.acknowledged) for each in floods)}")
+    row(
+        "in the median", f"{statistics.median(stop.seen for stop in stops):.1f} s, told {100 * off:.0f} % off"
+    )
+
+
+def test_one_is_healed_where_the_storage_makes_no_snapshots(fresh: Real, row: Row) -> None:
+    fresh.passes("deploy", **NO_SNAPSHOTS)
+    hollow = frozen(fresh, followers(fresh)[0], "frozen")
+    stop = healed(fresh, hollow.ordinal, "no_snapshot_class")
+    row("writes stood still", f"for {stop.seen:.1f} s, {stop.told:.1f} s were told")
+    assert lacks(fresh, hollow.flood) == {}
