@@ -25,14 +25,15 @@
     - name: Know the options of the configuration
       ansible.builtin.import_role: {name: robustmq.placement_center.config, tasks_from: options, public: true}
   roles:
+    - role: robustmq.placement_center.statefulset
+      when: not ansible_check_mode
+      vars:
+        statefulset_storage: "{{ storage_options if pc_shared_managed else omit }}"
+        statefulset_config: "{{ omit if statefulset_adopt else config_options }}"  # what is adopted keeps its configuration
+    # Last, so that no member waits for its tasks to be skipped.
     - role: robustmq.placement_center.preflight
       when: ansible_check_mode
       vars:
         preflight_storage: "{{ storage_options if pc_shared_managed else omit }}"
         preflight_config: "{{ config_options }}"
         preflight_statefulset: "{{ statefulset_options }}"
-    - role: robustmq.placement_center.statefulset
-      when: not ansible_check_mode
-      vars:
-        statefulset_storage: "{{ storage_options if pc_shared_managed else omit }}"
-        statefulset_config: "{{ omit if statefulset_adopt else config_options }}"  # what is adopted keeps its configuration

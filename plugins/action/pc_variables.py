@@ -86,7 +86,7 @@ class ActionModule(ActionBase):
         if not roles:
             return None
         path = ROLES / max(roles, key=len) / "meta/argument_specs.yml"
-        specs = self._loader.load_from_file(str(path), cache="all")
+        specs = self._loader.load_from_file(str(path), cache="all", unsafe=True)  # only read: no copy
         found: t.Mapping[str, t.Any] | None = specs["argument_specs"]["main"]["options"].get(name)
         return found
 

@@ -14,7 +14,7 @@ from functools import cached_property
 from ansible.module_utils.basic import AnsibleModule
 
 from . import typed
-from .aliases import Object
+from .aliases import LOCK, Object
 from .cluster import dress
 from .cluster.names import AUTO, choose_profile
 from .errors import BadInput, Forbidden, PcError
@@ -137,9 +137,6 @@ class Job:
     def name(self) -> str:
         """The StatefulSet's name."""
         return str(self.params["name"])
-
-
-LOCK = ".lock"  # after the file's name: locked by whoever reads it, for as long as ansible-playbook lives
 
 
 class Progress:

@@ -23,7 +23,7 @@ import typing as t
 from ansible import constants
 from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import LOCK
+from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import LOCK
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import readable
 
 FOR_PROGRAMS = ("json", "jsonl")  # callbacks: a line of ours in their output would spoil it
