@@ -267,7 +267,8 @@ RULES: t.Mapping[str, Rule] = {
     "source_small": Rule("If that is right, say ``allow_small: true`` (``pc_allow_small=true``)."),
     "listing_incomplete": Rule("Run again; if it stays so, let the kubelet keep longer logs."),
     "copy_does_not_open": Rule(
-        "Keep the older backups and copy another member; if that opens, this member's volume is damaged."
+        "Keep the older backups, and copy it while nobody writes or it is stopped; if that does not open"
+        " either, this member's volume is damaged."
     ),
     "copy_short": Rule("Make another; if it is short again, the storage's snapshots cannot be trusted."),
     "not_opened": Rule("Make room for one more member, or see what the message names."),

@@ -83,7 +83,8 @@ class Task(t.NamedTuple):
     affinity: t.Mapping[str, t.Any] | None = None  # where the volume has to be made
     repository: bool = False  # it needs the mover's, mounted at REPOSITORY where that is a claim
     source: str = ""  # a claim that is mounted at SOURCE, to be read
-    within: Object | None = None  # a pod with a deadline, which its Job does not outlive
+    owner: Object | None = None  # a pod with which its Job goes
+    seconds: int = DAY  # after which it is ended
 
 
 _CREDENTIALS = re.compile(r"://.*@", re.DOTALL)  # a password may have a slash, and a token stands alone
@@ -148,17 +149,16 @@ def job(mover: Mover, task: Task) -> Object:
     if _trusts(mover, task):
         pod_meta["annotations"][CA_NOTE] = mover.ca
     spec = {
-        "activeDeadlineSeconds": DAY,
+        "activeDeadlineSeconds": task.seconds,
         "ttlSecondsAfterFinished": DAY,
         "backoffLimit": RETRIES,
         "podFailurePolicy": {"rules": [_final(task.program), EVICTED]},
         "template": {"metadata": pod_meta, "spec": pod},
     }
     meta: Object = {"name": task.name, "namespace": mover.namespace, "labels": labels}
-    if task.within:
-        named = {part: task.within["metadata"][part] for part in ("name", "uid")}
+    if task.owner:
+        named = {part: task.owner["metadata"][part] for part in ("name", "uid")}
         meta["ownerReferences"] = [{"apiVersion": "v1", "kind": "Pod", **named}]
-        spec["activeDeadlineSeconds"] = task.within["spec"]["activeDeadlineSeconds"]
 
     return {
         "apiVersion": "batch/v1",

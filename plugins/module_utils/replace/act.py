@@ -69,7 +69,7 @@ class Replacement(Operation[State]):
     fill: str = seed.AUTO
     mover: Mover | None = None  # of a set that exists
     pace: Pace = field(default_factory=Pace)  # as it was measured for the plan
-    paused: bool = False  # this run has stopped a source
+    held: int | None = None  # the source for which this run has made a hold
     reported: Reported = field(default_factory=Reported)
     refused: str = ""  # the words of a leader that has refused the last call, or of the silence after it
     copied: bool | None = None  # where nobody asked for a copy or against it; None: not yet decided
@@ -219,9 +219,12 @@ class Replacement(Operation[State]):
             self._files(self.copier).warm_up(source)
 
         self._note(note, note._replace(source=source.ordinal))
-        self.paused = True
+        self.held = source.ordinal
+        hold = self.holder.begin(source, action.hold_seconds)
+        pod = pause.pod_to_stop(source, replace(look, seen=self.observer.look()))
+        self.copier.check_lease()
         self.goal = replace(self.goal, pause_seconds=0)  # it was allowed once
-        hold = self.holder.stop(source, action.hold_seconds)
+        self.holder.renew(source.ordinal, pod)
 
         copier = replace(self.copier, check_lease=self.holder.guard(source, self.copier.check_lease))
         if by_files:
@@ -233,9 +236,9 @@ class Replacement(Operation[State]):
 
     def end_pause(self) -> None:
         """However this run ends, nobody waits for the hold's own deadline."""
-        if self.paused:
+        if self.held is not None:
             with contextlib.suppress(PcError):
-                self.holder.end()
+                self.holder.end(self.held)
 
     def _files(self, copier: VolumeCopier) -> FileCopier:
         return FileCopier(copier, t.cast(Mover, self.mover))
@@ -280,9 +283,11 @@ class Replacement(Operation[State]):
         elif isinstance(action, DeleteClaim):
             claim = _object("PersistentVolumeClaim", namespace, action.claim.name, action.claim.uid)
             kube.delete(claim, dry_run)
-        elif isinstance(action, (Stop, EndHold)):
+        elif isinstance(action, Stop):
             pod = _object("Pod", namespace, action.pod.name, action.pod.uid)
             kube.delete(pod, dry_run)
+        elif isinstance(action, EndHold):
+            self.holder.end(action.source)
         elif isinstance(action, MakePod):
             self.holder.make_pod(action.ordinal)
         elif isinstance(action, MakeClaim):

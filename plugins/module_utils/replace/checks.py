@@ -61,6 +61,8 @@ def _against(look: State, goal: Goal, live: Object | None) -> list[Reason]:
         found = [r for r in against if not rule_of(r.code).passes]  # an election is waited for
         if note.by_copy:
             found += seed.source_blockers(look, goal)
+        if note.by_copy and note.phase == HELD and goal.file_bytes is not None:
+            found += pause.blockers(look, goal)
     if isinstance(look.volume, Reason):
         found.append(look.volume)
     return sorted(found, key=lambda reason: reason.code != "nothing_to_replace")

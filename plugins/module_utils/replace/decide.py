@@ -204,13 +204,17 @@ def _paused(look: State, goal: Goal, membership: Membership, note: ReplacementNo
     if source.pod is None:
         return MakePod(source.ordinal)
 
-    if pause.lasts(look, source):
-        if note.phase == SEEDED:
-            return seed.hand_over(look, goal, membership.member, note)
-        if note.phase == RELEASED and (first := _ready_to_start(look, goal, membership.member)):
+    held = pause.lasts(look, source)
+    # Where the source stays away, the member on the copy is what brings a majority back.
+    lost = source.raft is None and look.gain.waited >= goal.patience
+    if note.phase == SEEDED and (held or lost):
+        return seed.hand_over(look, goal, membership.member, note)
+    if note.phase == RELEASED:
+        first = _ready_to_start(look, goal, membership.member)
+        if first and (held or not isinstance(first, Wait)):
             return first
     if look.hold is not None and not look.hold.terminating:
-        return EndHold(look.hold)
+        return EndHold(source.ordinal)
 
     against = interlock.blockers(membership, look.seen, look.verdict, goal.limits, keeps_vote=True)
     if against or source.pod.terminating:

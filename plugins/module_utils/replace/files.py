@@ -49,6 +49,18 @@ def _lacks_class(copier: VolumeCopier, claim: Claim) -> bool:
     return False
 
 
+def _within(hold: Object, task: jobs.Task, now: float) -> jobs.Task:
+    """A task on the hold's node, which has image and disk; it ends when the source wants its volume."""
+    passed = now - (views.seconds(hold["metadata"]["creationTimestamp"]) or now)
+    left = max(1, round(hold["spec"]["activeDeadlineSeconds"] - passed))
+
+    node = {"key": "metadata.name", "operator": "In", "values": [hold["spec"]["nodeName"]]}
+    there = {
+        "requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [{"matchFields": [node]}]}
+    }
+    return task._replace(owner=hold, seconds=left, affinity={"nodeAffinity": there})
+
+
 @dataclass(frozen=True)
 class FileCopier:
     """Copies by a Job that mounts both claims."""
@@ -81,7 +93,7 @@ class FileCopier:
 
         with copier.making(note) as name:
             copier.kube.create(copier.claim(name, self._set(), origin))
-            self._runner().good(jobs.copying(name, origin.name, name)._replace(within=hold))
+            self._runner().good(_within(hold, jobs.copying(name, origin.name, name), copier.kube.now()))
             volume = copier.bound(name)
 
         copier.say(f"the copy is on {volume}, each file compared, after {time.monotonic() - began:.0f} s")

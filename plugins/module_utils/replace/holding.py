@@ -15,7 +15,7 @@ from ..cluster.model import Member, Pod
 from ..cluster.observe import Observer
 from ..copies.isolation import outside_meshes
 from ..copies.waiting import kept
-from ..errors import Conflict, Refused, TimedOut
+from ..errors import Conflict, Refused, TimedOut, Unreachable
 from ..k8s.client import Kube, live_set
 from ..k8s.facts import events_about
 from ..operation import pods
@@ -23,6 +23,7 @@ from ..wait import attempts
 
 LOOK_SECONDS = 0.1
 CHECK_SECONDS = 1.0
+PLACED_SECONDS = 2.0
 
 
 @dataclass(frozen=True)
@@ -45,26 +46,34 @@ class Holder:
         self.kube.create(self._holding(source, 1), dry_run=True)
         self._rehearse_return(source)
 
-    def stop(self, source: Member, seconds: int) -> Object:
-        """Back with the pod that holds the source, once its process has ended and its next pod waits.
+    def begin(self, source: Member, seconds: int) -> Object:
+        """The pod that holds the next pod of the source for so many seconds; it serves on so far.
 
-        :param seconds: after which it starts by itself.
-        :raises Refused: it cannot be held, and serves on. :raises TimedOut: its pod does not end.
+        :raises PcError: it cannot be held, or not be given its pod again.
         """
-        pod = t.cast(Pod, source.pod)
         hold = self.kube.create(self._holding(source, seconds))
         self._taken(hold, seconds / 2)
         self._rehearse_return(source)
+        return hold
 
+    def renew(self, ordinal: int, pod: Pod) -> None:
+        """Delete a member's pod; back when the next one is there. :raises TimedOut: it does not end."""
         self._delete(pod)
-        # Not even a run that is given up leaves here: the controller may make no pod in its place.
+        self._ensure(ordinal)
+
+    def _ensure(self, ordinal: int) -> None:
+        """Not even a run that is given up leaves before a member has a pod: the controller may make none."""
+        name = f"{self.observer.name}-{ordinal}"
         for _attempt in attempts(self.patience, LOOK_SECONDS):
-            live = self._pod(pod.name)
-            if live is None or live["metadata"]["uid"] != pod.uid:
-                with contextlib.suppress(Conflict):  # the controller was first
-                    self.make_pod(source.ordinal)
-                return hold
-        raise TimedOut(f"pod {pod.name} does not end", "look after its node; then run again")
+            with contextlib.suppress(Conflict, Unreachable):
+                live = self._pod(name)
+                if live is None:
+                    self.make_pod(ordinal)
+                if live is None or not names.going(live):
+                    return
+        raise TimedOut(
+            f"pod {name} does not end, or is not made again", "look after its node; then run again"
+        )
 
     def demand(self, source: Member) -> None:
         """:raises Refused: it has a node again, so that what was read of its volume may have changed."""
@@ -86,11 +95,28 @@ class Holder:
 
         return check
 
-    def end(self) -> None:
+    def end(self, source: int) -> None:
         """Let whoever is held start."""
         hold = self.hold()
-        if hold is not None:
-            self._delete(hold)
+        if hold is None:
+            return
+        self._delete(hold)
+        self._ensure(source)
+
+        # Some schedulers miss that a pod which kept others away is gone (kubernetes/kubernetes#134393).
+        for _attempt in attempts(PLACED_SECONDS, LOOK_SECONDS):
+            if not self._unplaced(source):
+                return
+        for ordinal, pod in self._unplaced(source).items():
+            self.renew(ordinal, pod)
+
+    def _unplaced(self, source: int) -> dict[int, Pod]:
+        found = {}
+        for ordinal in (source, self.ordinal):
+            live = self._pod(f"{self.observer.name}-{ordinal}")
+            if live and not live["spec"].get("nodeName"):
+                found[ordinal] = views.pod_view(live, self.observer.profile.container)
+        return found
 
     def make_pod(self, ordinal: int) -> None:
         """:raises Conflict: the controller was first."""

@@ -141,7 +141,7 @@ class MakeClaim:
 class EndHold:
     """Delete the pod that holds members: they start at once."""
 
-    pod: Pod
+    source: int
 
 
 @dataclass(frozen=True)

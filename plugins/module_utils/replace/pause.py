@@ -13,7 +13,8 @@ import typing as t
 from dataclasses import replace
 
 from ..cluster import content, members
-from ..cluster.model import Member, Reason
+from ..cluster.model import Member, Pod, Reason
+from ..errors import Refused
 from ..operation import away
 from .model import Goal, State
 
@@ -55,6 +56,13 @@ def needed(look: State, goal: Goal) -> Reason | None:
         text = f"the storage has no VolumeSnapshotClass, so up to {size} MiB are copied file by file"
         return Reason("no_snapshot_class", text, goal.ordinal)
     return _too_fast(look, goal, AGE_SECONDS)
+
+
+def blockers(look: State, goal: Goal) -> t.Iterator[Reason]:
+    """That a pause is needed, where it may not be."""
+    why = needed(look, goal)
+    if why and (against := refused(look, goal, why)):
+        yield against
 
 
 def wanted(look: State, goal: Goal) -> Reason | None:
@@ -106,6 +114,8 @@ def stays_away(m: Member, look: State) -> str:
     seen = look.seen
     if m.pod is None or seen.set is None:
         return f"member {m.ordinal} has no pod"
+    if m.claim is None or m.claim.terminating:
+        return f"the claim of member {m.ordinal} is being deleted"
     if seen.missing:
         return f"member {m.ordinal} would wait for ConfigMap {seen.missing[0]}"
     if m.ordinal in seen.nowhere_to_go:
@@ -113,6 +123,17 @@ def stays_away(m: Member, look: State) -> str:
     if not seen.set.observed or m.pod.revision != members.next_revision(m.ordinal, seen.set):
         return f"member {m.ordinal} would come back on another revision"
     return ""
+
+
+def pod_to_stop(source: Member, now: State) -> Pod:
+    """The pod of a source that was chosen a while ago. :raises Refused: it may not go any more."""
+    m = members.find(now.seen, source.ordinal)
+    snapshots = now.seen.snapshots
+    if m is None or m.pod is None or content.process(m, snapshots) != content.process(source, snapshots):
+        raise Refused("changed_meanwhile", f"member {source.ordinal} is not what it was when it was chosen")
+    if why := stays_away(m, now):
+        raise Refused("pause_impossible", why)
+    return m.pod
 
 
 def hold_seconds(look: State, goal: Goal) -> int:

@@ -71,10 +71,7 @@ FAULTS = {
 def blockers(look: State, goal: Goal) -> t.Iterator[Reason]:
     """Why no seed could be made once the member has stopped."""
     yield from source_blockers(look, goal) if goal.source is not None else _nobody_whole(look, goal)
-
-    why = pause.needed(look, goal)
-    if why and (refused := pause.refused(look, goal, why)):
-        yield refused
+    yield from pause.blockers(look, goal)
 
 
 def unmeasured(look: State) -> Wait | None:

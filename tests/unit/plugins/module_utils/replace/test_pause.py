@@ -12,8 +12,9 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.content import Pace
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Member, Pod
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Stability
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import checks, seed
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import checks, pause, seed
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import decide
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
     Action,
@@ -31,6 +32,7 @@ from hypothesis import strategies as st
 
 from ..cluster.test_verdict import claim as bound
 from ..cluster.test_verdict import pod as running
+from .test_decide import LIVE
 from .test_fill import judged
 from .test_seed import HOLLOW, SEEDS, Hollow, hollow
 from .test_simulation import IDS, TARGET, Group, Run
@@ -179,7 +181,7 @@ class Ordered(Hollow):
         return replace(running(9), phase="Pending" if self.holds() else "Failed")
 
     def interlocked(self) -> bool:
-        return self.holds() or super().interlocked()
+        return self.copy is not None or super().interlocked()
 
     def act(self, action: Action) -> None:
         if isinstance(action, CopyVolume) and action.hold_seconds:
@@ -253,3 +255,24 @@ def test_killed_anywhere_and_run_again_at_any_time_it_ends_right(
 
     assert driven(made) == "done"
     assert all(map(made.up, IDS)) and (made.missing, made.hold_ends) == (0, None)
+
+
+def test_where_the_source_never_comes_back_the_copy_brings_a_majority() -> None:
+    made = Ordered([Group(1)])
+    driven(made, until=lambda: made.copy)
+    made.source, made.hold_ends, made.down[3] = None, None, 10_000
+    assert driven(made) == "step_timeout"
+    assert made.up(TARGET) and made.missing == 0
+
+
+def test_a_source_is_not_stopped_whose_node_was_closed_since_it_was_chosen() -> None:
+    source = writing(0).seen.members[2]
+    assert pause.pod_to_stop(source, writing(0)) == source.pod
+    with pytest.raises(Refused, match="cordoned"):
+        pause.pod_to_stop(source, writing(0, nowhere_to_go={2: "cordoned"}))
+
+
+def test_who_goes_on_without_consent_is_refused_before_the_member_stops() -> None:
+    begun = hollow(annotations=names.replacement_patch("1", HELD)["metadata"]["annotations"])
+    refusals = checks.refusals(writing(0, begun), replace(ASKS, file_bytes=1), LIVE)
+    assert [refused.reason for refused in refusals] == ["no_snapshot_class"]
