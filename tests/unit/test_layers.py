@@ -121,6 +121,7 @@ CALM = {
     "re",
     "shlex",
     "statistics",
+    "struct",
     "typing",
     "urllib.parse",
     "zlib",

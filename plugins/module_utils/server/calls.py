@@ -201,10 +201,10 @@ class Comparer:
 
         try:
             records, found = self._round(head, others)
-            differs = any(isinstance(each, Difference) and each for each in found.values())
-            if differs:
-                records, again = self._round(head, others)
-                found = {member: _in_both(each, again[member]) for member, each in found.items()}
+            differ = {m: others[m] for m, each in found.items() if isinstance(each, Difference) and each}
+            if differ:
+                records, again = self._round(head, differ)
+                found |= {member: _in_both(found[member], each) for member, each in again.items()}
         except (PcError, MalformedReply) as exc:
             return dict.fromkeys(pods, Comparison(why=str(exc)))
 

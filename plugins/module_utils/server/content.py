@@ -7,6 +7,7 @@ Of a record only a hash of eight bytes is kept: a store may have hundreds of tho
 
 from __future__ import annotations
 
+import struct
 import typing as t
 from array import array
 from collections import Counter
@@ -22,6 +23,8 @@ Found: t.TypeAlias = "Counter[int]"  # hash -> how many records have it
 HEADER = 5  # bytes before each frame: a flag, and how long it is
 RECORD = 1 << 24  # bytes; a longer one is no record of a server that keeps metadata
 PARTS = 16  # of a list, compared one after the other: a sixteenth of the memory
+BLOCK = 256  # records that are passed over at once where two lists agree
+_UNFED = blake2b(digest_size=8)  # to copy one is quicker than to make one
 
 
 class Decoder:
@@ -83,18 +86,24 @@ class Decoder:
         """Every whole record of the frame at hand; returns where the last one ends."""
         begin = at
         end = min(len(unread), at + self._frame)
-        keep = self.hashes.append
-        while at < end:
+        digests = []
+        while at < end:  # once for each record: no call in here that can be done without
             if unread[at] != 0x0A:
                 raise MalformedReply(f"no list of records: {excerpt(unread[at : at + 40])}")
-            size, data = _length(unread, at + 1, end)
-            if size > RECORD:
-                raise MalformedReply(f"a record of {size} bytes")
+            data = at + 2
+            if data > end or (size := unread[at + 1]) & 0x80:
+                size, data = _length(unread, at + 1, end)
+                if size > RECORD:
+                    raise MalformedReply(f"a record of {size} bytes")
             if data < 0 or data + size > end:
                 break  # the rest of it is still to come
-            keep(int.from_bytes(blake2b(unread[data : data + size], digest_size=8).digest(), "big"))
-            at = data + size
 
+            at = data + size
+            hashed = _UNFED.copy()
+            hashed.update(unread[data:at])
+            digests.append(hashed.digest())
+
+        self.hashes.extend(struct.unpack(f">{len(digests)}Q", b"".join(digests)))
         self._frame -= at - begin
         if at < end and end - at >= self._frame:
             raise MalformedReply("a record is longer than its frame")
@@ -142,13 +151,24 @@ def difference(head: Hashes, own: Hashes) -> Difference:
     """How ``own`` differs from ``head``; both were read at about the same time."""
     missing: Found = Counter()
     surplus: Found = Counter()
-    if head != own:
-        for theirs, ours in zip(_parted(head), _parted(own)):
-            there, here = Counter(theirs), Counter(ours)
-            missing.update(there - here)
-            surplus.update(here - there)
+    for theirs, ours in zip(*map(_parted, _between_same_ends(head, own))):
+        there, here = Counter(theirs), Counter(ours)
+        for each, _count in there.items() ^ here.items():
+            more = there[each] - here[each]
+            side = missing if more > 0 else surplus
+            side[each] = abs(more)
 
     return Difference(missing, surplus)
+
+
+def _between_same_ends(one: Hashes, other: Hashes) -> tuple[Hashes, Hashes]:
+    """Both without most of what they begin and end with alike, in no order."""
+    for _end in range(2):
+        same = 0
+        while same < len(one) and one[same : same + BLOCK] == other[same : same + BLOCK]:
+            same += BLOCK
+        one, other = one[same:][::-1], other[same:][::-1]
+    return one, other
 
 
 def _parted(hashes: Hashes) -> list[Hashes]:

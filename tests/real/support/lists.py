@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import json
 import os
-import resource
+import pathlib
 import subprocess
 import sys
 import threading
@@ -51,6 +51,7 @@ class Lists(ThreadingHTTPServer):
 
 class _Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True  # else each answer waits 40 ms between its head and its body
     server: Lists
 
     def do_POST(self) -> None:
@@ -91,15 +92,20 @@ def compared(records: int, lacks: int = 0) -> Cost:
     return Cost(*json.loads(done.stdout))
 
 
+def _peak() -> int:
+    """KiB of this program at the most; ``getrusage`` would tell those of whoever has started it."""
+    return int(pathlib.Path("/proc/self/status").read_text().partition("VmHWM:")[2].split()[0])
+
+
 def main(port: str) -> None:
     """One comparison, in a process whose memory nobody else has used."""
-    before = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
+    before = _peak()
     kube = Kube({"host": f"http://127.0.0.1:{port}", "api_key": "none"})
     start = time.monotonic()
     with ThreadPoolExecutor(max_workers=POOL) as pool:
         found = Comparer(kube, "n", PROFILES["v0_4"], pool).compare(PODS, 1)
     seconds = time.monotonic() - start
-    grown = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before
+    grown = _peak() - before
     print(json.dumps([seconds, grown / 1024, [found[member].missing for member in PODS]]))
 
 

@@ -156,3 +156,14 @@ def test_another_version_of_a_record_is_neither_missing_nor_surplus() -> None:
 
 def test_who_could_not_be_read_is_told_beside_the_others() -> None:
     assert compared(10, 1, {2: "HTTP 500", 3: differs()})[2] == Comparison(why="HTTP 500")
+
+
+FEW = st.lists(st.integers(0, 9), max_size=12)
+
+
+@given(FEW, FEW, st.integers(0, 600), st.integers(0, 600))
+def test_what_two_lists_begin_and_end_with_alike_hides_no_difference(
+    one: list[int], other: list[int], before: int, after: int
+) -> None:
+    head, own = (array("Q", [*range(before), *each, *range(after)]) for each in (one, other))
+    assert difference(head, own) == Difference(Counter(one) - Counter(other), Counter(other) - Counter(one))
