@@ -42,6 +42,7 @@ def test_a_look_that_compares_takes_hardly_longer(members: Real, row: Row) -> No
     def best(content: str) -> float:
         return float(min(members.look(content=content)["seconds"] for _round in range(ROUNDS)))
 
-    without, compares = best("off"), best("full")
+    without, compares = best("off"), best("auto")
     row(f"{len(flood.acknowledged):,} records", f"{compares:.2f} s, {without:.2f} s without comparing them")
+    row("asking all for every key", f"{best('full'):.2f} s")
     assert compares - without <= SECONDS

@@ -28,6 +28,7 @@ class Comparable(t.NamedTuple):
 
     leader: int  # raft id
     members: tuple[Member, ...]  # the leader among them
+    first_term: bool = False  # it has led from the beginning, so that no snapshot has ever filled it
 
 
 def comparable(
@@ -57,7 +58,7 @@ def comparable(
         close = behind is not None and behind <= snapshots.window
         if close and follows(m.id, view, leader, head):
             near.append(m)
-    return Comparable(leader, tuple(near)) if len(near) > 1 else None
+    return Comparable(leader, tuple(near), head.term == 1) if len(near) > 1 else None
 
 
 def apart(members: t.Sequence[Member], group: str) -> bool:

@@ -276,7 +276,10 @@ class Observer:
         same_release = len(images) == 1
         lists = self.profile.whole_lists if same_release else ()
 
-        comparer = Comparer(self.kube, self.namespace, self.profile, pool, whole_lists=lists)
+        whole = found.first_term and self.content == AUTO
+        comparer = Comparer(
+            self.kube, self.namespace, self.profile, pool, whole_lists=lists, whole_leader=whole
+        )
         told = comparer.compare(pods, found.leader)
         return {m.ordinal: told[m.id] for m in found.members}
 

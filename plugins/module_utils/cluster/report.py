@@ -9,7 +9,7 @@ import typing as t
 from ..reasons import rule_of
 from ..redact import readable
 from ..server.content import Comparison
-from ..server.profiles import WHOLE
+from ..server.profiles import PROFILES, WHOLE
 from ..server.versions import tag
 from .content import purged
 from .model import Event, Member, Observation, Pod, Reason, Usage, Verdict
@@ -65,6 +65,10 @@ def screen(seen: Observation, verdict: Verdict) -> list[dict[str, str]]:
         lines.append((text, "note" if hint else "bad"))
     for text in _advice(verdict.concerns):
         lines.append((text, "note"))
+
+    profile = PROFILES.get(seen.profile)
+    if seen.content and profile and profile.not_compared:
+        lines.append((f"not compared: {profile.not_compared}", "note"))
 
     return [{"text": readable(text), "state": state} for text, state in lines]
 

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import time
 import typing as t
 from array import array
 from concurrent.futures import ThreadPoolExecutor
@@ -187,6 +188,8 @@ class Comparer:
     pool: ThreadPoolExecutor
     seconds: float = 10.0
     whole_lists: tuple[str, ...] = ()
+    # The leader is known to lack nothing, so that others are asked only for keys that begin as its own do.
+    whole_leader: bool = False
 
     def compare(self, pods: t.Mapping[int, str], leader: int) -> dict[int, Comparison]:
         """How each member differs from the leader, and the leader from all others.
@@ -240,13 +243,15 @@ class Comparer:
         contrary.
         """
         try:
-            self._wait_until_applied(pod, head.applied)
-            # what a leader has deleted, and a member has not, may begin with anything
-            initials = self.profile.compared if self.keeps_deleted else head.initials
-            own = joined(self.lists(pod, initials))
+            self._wait_until_applied(pod, head)
+            # what a leader lacks, or has deleted, may begin with anything
+            fewer = self.whole_leader and not self.keeps_deleted
+            lists = self.lists(pod, head.initials if fewer else self.profile.compared)
+            own = joined(lists)
             before = difference(head.records, own)
             if before:
-                return lasting(before, difference(joined(self.lists(head.pod, head.initials)), own))
+                after = self.lists(head.pod, {*head.initials, *lists})
+                return lasting(before, difference(joined(after), own))
             return before if head.versions is None else self._stale(head, head.versions, pod)
         except (PcError, MalformedReply) as exc:
             return str(exc)
@@ -266,14 +271,19 @@ class Comparer:
             found.extend(keys.listed(pod, method, EMPTY_MESSAGE, self.seconds))
         return found
 
-    def _wait_until_applied(self, pod: str, indexes: Indexes) -> None:
+    def _wait_until_applied(self, pod: str, head: Head) -> None:
         """Of every group. :raises MalformedReply: it has not applied as much after some seconds."""
+        began = time.monotonic()
         for _attempt in attempts(CATCH_UP, CATCH_UP_PAUSE):
             now = self._applied(pod)
-            behind = [group for group, index in indexes.items() if now.get(group, -1) < index]
+            behind = [group for group, index in head.applied.items() if now.get(group, -1) < index]
             if not behind:
                 return
-        raise MalformedReply(f"it has not applied what the leader had in {', '.join(behind)}")
+
+        written = sum(self._applied(head.pod).values()) - sum(head.applied.values())
+        rate = written / (time.monotonic() - began)
+        text = f"it has not applied what the leader had in {', '.join(behind)}"
+        raise MalformedReply(f"{text}, while {rate:.0f} entries a second are written")
 
     def _applied(self, pod: str) -> Indexes:
         said = raft(self.kube, self.namespace, pod, self.profile, self.seconds)

@@ -105,6 +105,7 @@ class Profile:
     unlisted: str = ""
     # gRPC methods that list records of its own whole; they are the same bytes on all members of one release
     whole_lists: tuple[str, ...] = ()
+    not_compared: str = ""  # what no call lists, in words
     # what a leader's turn costs clients beyond the time without writes, as far as known
     clients_feel: str = ""
 
@@ -290,6 +291,7 @@ PROFILES: dict[str, Profile] = {
         unwritten_seconds=LINUX_WRITES,
         snapshots=Snapshots(ADDITIVE, 1000),  # one each 5,000 entries, of which the last 1,000 are kept
         initials=INITIALS.replace(OWN_RECORDS, ""),
+        not_compared="the server's own records, keys that begin beyond ASCII",
         unlisted="cijmo",  # clusters, config, idempotent, journal, mqtt, offset
     ),
     "v0_4": replace(
@@ -325,6 +327,7 @@ PROFILES: dict[str, Profile] = {
             "MQTT clients feel the leader's turn for longer than writes wait: new topics are slow for about a"
             " minute after it, longer on busy nodes"
         ),
+        not_compared="further fields of records other than topics and users, keys that begin beyond ASCII",
         whole_lists=("/meta.service.mqtt.MqttService/ListTopic", "/meta.service.mqtt.MqttService/ListUser"),
         format_moves=((0, 4, 1),),  # the data directory and its key were renamed, without a migration
     ),

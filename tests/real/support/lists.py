@@ -103,7 +103,7 @@ def main(port: str) -> None:
     kube = Kube({"host": f"http://127.0.0.1:{port}", "api_key": "none"})
     start = time.monotonic()
     with ThreadPoolExecutor(max_workers=POOL) as pool:
-        found = Comparer(kube, "n", PROFILES["v0_4"], pool).compare(PODS, 1)
+        found = Comparer(kube, "n", PROFILES["v0_4"], pool, whole_leader=True).compare(PODS, 1)
     seconds = time.monotonic() - start
     grown = _peak() - before
     print(json.dumps([seconds, grown / 1024, [found[member].missing for member in PODS]]))

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import Reply
@@ -57,6 +58,19 @@ def test_a_list_costs_no_more_while_the_server_has_no_records_of_its_own() -> No
     store = Store("/x")
     held(store, "v0_1")
     assert store.asked == len(PROFILES["v0_1"].compared)
+
+
+def test_a_leader_that_lacks_all_keys_of_one_beginning_is_the_odd_one(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr(Comparer, "_applied", lambda *_who: {})
+    stores = {"pc-1": Store("a"), "pc-2": Store("a", "z1", "z2"), "pc-3": Store("a", "z1", "z2")}
+    kube = SimpleNamespace(proxy=lambda space, pod, *rest, **how: stores[pod].proxy(space, pod, *rest, **how))
+
+    with ThreadPoolExecutor(max_workers=8) as pool:
+        comparer = Comparer(t.cast(t.Any, kube), "n", PROFILES["v0_4"], pool)
+        found = comparer.compare(dict(enumerate(stores, 1)), 1)
+    assert [(each.missing, each.surplus) for each in found.values()] == [(2, 0), (0, 0), (0, 0)]
 
 
 class Users:
