@@ -4,7 +4,7 @@
 # Beside observe.yml: playbook replace_member. Apply with -n NAMESPACE, and bind them to the user. The ClusterRole is needed only where a
 # volume's reclaim policy is not Retain. The two named ...-copy are needed only where a member gets a copy of another's volume (pc_fill); who may
 # create pods in a namespace can mount its claims and its Secrets. The network policy of opened copies is NAME-copies: name yours. The two named
-# ...-files come on top where the storage has no VolumeSnapshotClass.
+# ...-files take the place of the ClusterRole ...-copy where the storage has no VolumeSnapshotClass.
 ---
 apiVersion: v1
 kind: List

@@ -177,7 +177,7 @@ def same(live: Object, wanted: Object) -> bool:
 def _work(job: Object, program: str) -> tuple[object, ...]:
     """By which image, how, and on which claims."""
     pod = job["spec"]["template"]["spec"]
-    volumes = [v["persistentVolumeClaim"] for v in pod["volumes"] if "persistentVolumeClaim" in v]
+    volumes = [v["persistentVolumeClaim"] for v in pod.get("volumes") or () if "persistentVolumeClaim" in v]
     claims = {volume["claimName"] for volume in volumes}
 
     named = [each for each in pod["containers"] if each["name"] == program]

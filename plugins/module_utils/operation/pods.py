@@ -8,6 +8,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster.dress import REQUESTS
+from ..cluster.model import Pod
 from ..cluster.names import INDEX, claim_name
 from ..server.profiles import Profile, container
 
@@ -108,20 +109,20 @@ def _security(part: Object) -> Object:
     return {"securityContext": part["securityContext"]} if part.get("securityContext") else {}
 
 
-def hold_spec(
-    set_object: Object, profile: Profile, held: t.Iterable[int], image: str, node: str, seconds: int
-) -> Object:
+def hold_spec(set_object: Object, profile: Profile, held: t.Iterable[int], like: Pod, seconds: int) -> Object:
     """The specification of a pod beside which the scheduler places no new pod of these ordinals, anywhere.
 
     Its node ends it after ``seconds``, so that a hold never outlives whoever has made it. It runs nothing:
     its container waits for a ConfigMap that nobody makes.
+
+    :param like: a member's pod, whose image and node it has.
     """
     name = set_object["metadata"]["name"]
-    waits = {"name": HOLD, "image": image, "envFrom": [{"configMapRef": {"name": f"{name}-runs-nothing"}}]}
+    waits = {"name": HOLD, "image": like.image, "envFrom": [{"configMapRef": {"name": f"never-{like.uid}"}}]}
     pods = {"key": POD_NAME, "operator": "In", "values": [f"{name}-{ordinal}" for ordinal in held]}
     repels = {"labelSelector": {"matchExpressions": [pods]}, "topologyKey": EVERY_NODE}
 
     return {
-        **brief_spec(set_object, profile, waits, node, seconds),
+        **brief_spec(set_object, profile, waits, like.node, seconds),
         "affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [repels]}},
     }

@@ -207,7 +207,8 @@ def _paused(look: State, goal: Goal, membership: Membership, note: ReplacementNo
     held = pause.lasts(look, source)
     # Where the source stays away, the member on the copy is what brings a majority back.
     lost = source.raft is None and look.gain.waited >= goal.patience
-    if note.phase == SEEDED and (held or lost):
+    stopped = not members.runs(look.seen, goal.ordinal)  # no note is reason enough to stop it
+    if note.phase == SEEDED and stopped and (held or lost):
         return seed.hand_over(look, goal, membership.member, note)
     if note.phase == RELEASED:
         first = _ready_to_start(look, goal, membership.member)

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import contextlib
+import secrets
 import time
 import typing as t
 from dataclasses import dataclass
@@ -82,7 +83,7 @@ class FileCopier:
     def warm_up(self, source: Member) -> None:
         """Run the program once on the source's node: nobody is stopped for an image that does not come."""
         node = source.pod.node if source.pod else ""
-        task = jobs.rclone(f"{self.copier.observer.name}-seed-trial", "version")
+        task = jobs.rclone(f"{self.copier.observer.name}-seed-trial-{secrets.token_hex(3)}", "version")
         self._runner().good(task._replace(node=node))
 
     def make(self, source: Member, look: State, note: ReplacementNote, hold: Object) -> Seed:
@@ -115,7 +116,7 @@ class FileCopier:
 
     def _runner(self) -> Runner:
         copier = self.copier
-        return Runner(copier.kube, self.mover, copier.say, copier.check_lease, copier.patience, adopt=True)
+        return Runner(copier.kube, self.mover, copier.say, copier.check_lease, copier.patience)
 
     def _set(self) -> Object:
         observer = self.copier.observer

@@ -43,7 +43,7 @@ class Holder:
 
     def rehearse(self, source: Member) -> None:
         """:raises PcError: it could not be held, or not be given its pod again."""
-        self.kube.create(self._holding(source, 1), dry_run=True)
+        self._make_hold(source, 1, dry_run=True)
         self._rehearse_return(source)
 
     def begin(self, source: Member, seconds: int) -> Object:
@@ -51,7 +51,7 @@ class Holder:
 
         :raises PcError: it cannot be held, or not be given its pod again.
         """
-        hold = self.kube.create(self._holding(source, seconds))
+        hold = self._make_hold(source, seconds)
         self._taken(hold, seconds / 2)
         self._rehearse_return(source)
         return hold
@@ -159,18 +159,32 @@ class Holder:
             "apiVersion": "v1",
             "kind": "Pod",
             "metadata": outside_meshes(meta),
-            "spec": pods.hold_spec(live, self.observer.profile, held, pod.image, pod.node, seconds),
+            "spec": pods.hold_spec(live, self.observer.profile, held, pod, seconds),
         }
 
     def _member(self, ordinal: int) -> Object:
         live = self._set()
-        wanted = members.next_revision(ordinal, views.set_view(live, self.observer.profile))
-        revisions = self.kube.find("ControllerRevision", self.observer.namespace).items
+        view = views.set_view(live, self.observer.profile)
+        wanted = members.next_revision(ordinal, view)
+        if view.observed and wanted == view.update_revision:
+            return pods.member_pod(live, live["spec"]["template"], wanted, ordinal)
 
-        for revision in history.owned(revisions, live):
-            if revision["metadata"]["name"] == wanted:
-                return pods.member_pod(live, history.template_of(revision), wanted, ordinal)
-        raise Refused("pause_impossible", f"revision {wanted}, of which member {ordinal} is made, is gone")
+        # Below a partition the controller too has nothing but a revision's word, whose form nobody checks.
+        revisions = self.kube.find("ControllerRevision", self.observer.namespace).items
+        named = {each["metadata"]["name"]: each for each in history.owned(revisions, live)}
+        try:
+            return pods.member_pod(live, history.template_of(named[wanted]), wanted, ordinal)
+        except (KeyError, TypeError, AttributeError) as exc:
+            raise Refused("pause_impossible", f"revision {wanted} is gone, or has no pod template") from exc
+
+    def _make_hold(self, source: Member, seconds: int, dry_run: bool = False) -> Object:
+        try:
+            return self.kube.create(self._holding(source, seconds), dry_run)
+        except Conflict as taken:
+            if self.hold():
+                raise
+            text = f"the name of pod {names.hold_pod(self.observer.name)} is taken by somebody else's"
+            raise Refused("pause_impossible", text) from taken
 
     def _set(self) -> Object:
         return live_set(self.kube, self.observer.namespace, self.observer.name)

@@ -276,3 +276,10 @@ def test_who_goes_on_without_consent_is_refused_before_the_member_stops() -> Non
     begun = hollow(annotations=names.replacement_patch("1", HELD)["metadata"]["annotations"])
     refusals = checks.refusals(writing(0, begun), replace(ASKS, file_bytes=1), LIVE)
     assert [refused.reason for refused in refusals] == ["no_snapshot_class"]
+
+
+def test_a_planted_note_stops_nobody_whom_the_majority_needs() -> None:
+    note = HELD._replace(phase=names.SEEDED, source=2)
+    made = Ordered([Group(1)], down={3: 10_000})
+    made.act(WriteNote(note))
+    assert driven(made) == "step_timeout" and made.pod == "p0"
