@@ -94,12 +94,8 @@ def _waited(done: Update) -> float:
 def _proven(cluster: Real, done: Update) -> None:
     """What every update of a real server promises; how long writes may stop is asked of ten, since other work
     on the machine stops them too.
-
-    A value that one member lacks is not lost while the two others have it. On a machine that is busy
-    enough this server leaves such a member behind by itself (``test_hollow``), which raft's numbers do not
-    show: the table names it.
     """
-    assert len(done.lacking) < 2, f"acknowledged writes are lost: {done.lacking}"
+    assert not done.lacking, f"members lack acknowledged writes: {done.lacking}"
     if cluster.profile == "v0_4":
         assert done.receipt["measured"]["elections"] == 0
 
@@ -132,11 +128,6 @@ def test_ten_updates_lose_nothing_two_of_them_beside_a_process_at_full_load(clus
         row(f"update {number + 1}{', one process at full load' if number in (4, 5) else ''}", done[-1].line())
     for each in done:
         _proven(cluster, each)
-    hollow = sum(bool(each.lacking) for each in done)
-    row(
-        "updates after which one member lacks values",
-        f"{hollow} of {len(done)} (see the stories of hollow members)",
-    )
     over = statistics.median(each.stopped - each.absence for each in done)
     row(
         "beyond the leader's own absence",

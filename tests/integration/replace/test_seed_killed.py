@@ -15,9 +15,10 @@ from tests.integration.support.call_health import look
 from tests.integration.support.client_writer import Writer
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import until
+from tests.integration.support.faults import cut_off
 from tests.integration.support.health_rows import roles, whole
 from tests.integration.support.killed_replacement import begin
-from tests.integration.support.replace_runs import claim, phase
+from tests.integration.support.replace_runs import claim, phase, replace
 from tests.integration.support.upgrade_runs import down, identity
 
 HOLD = "placement-center.robustmq.io/replacing"
@@ -77,4 +78,19 @@ def test_killed_after_every_write_the_next_run_goes_on_and_nothing_is_missing(cl
     assert mine["uid"] != old and "deletionTimestamp" not in mine and HOLD not in mine.get("finalizers", [])
     left = kubectl("get", "pvc,pod,volumesnapshot", "-n", cluster.namespace, "-l", LABEL, "-o", "name")
     assert (phase(cluster), left) == ("done", ""), "nothing is left of the copy's making"
+    assert writer.acknowledged and writer.missing() == []
+
+
+@pytest.mark.long
+def test_one_that_was_only_cut_off_is_stopped_before_its_copy_is_made(cluster: Cluster) -> None:
+    """Its process runs, and would acknowledge writes again with the vote that the copy has too."""
+    cluster.profile, image, _groups = GENERATIONS[-1]
+    cluster.ordinals = (1, 2, 3)
+    run = cluster.play("deploy", pc_profile=cluster.profile, pc_image=image)
+    assert run.code == 0, run.screen
+
+    with Writer(cluster, PAUSE) as writer, cut_off(cluster, 3):
+        run = replace(cluster, 3, pc_fill="seed", pc_discard=f"{NAME}-3", **UNFROZEN)
+    assert run.code == 0, run.screen
+    assert run.screen.index("its pod is stopped") < run.screen.index("gets a copy")
     assert writer.acknowledged and writer.missing() == []

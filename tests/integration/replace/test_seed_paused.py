@@ -44,7 +44,7 @@ def ended_right(cluster: Cluster, writer: Writer) -> None:
     assert writer.acknowledged and writer.missing() == []
     assert phase(cluster) == "done"
 
-    until(lambda: not kubectl("get", "pvc,pod,job", "-n", cluster.namespace, "-l", LABEL, "-o", "name"))
+    until(lambda: not kubectl("get", "pvc,pod", "-n", cluster.namespace, "-l", LABEL, "-o", "name"))
     until(lambda: cluster.get("statefulset", NAME)["status"].get("updatedReplicas") == 3)
 
 
