@@ -79,7 +79,7 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "nothing_to_replace": Rule("Leave it; to give its volume up, type its pod's name: ``pc_discard``."),
     "ordinal_unknown": Rule("Set ``pc_ordinal`` to one that the message names."),
-    "log_window": Rule("Slow the writers, or take a quieter hour; then run again."),
+    "log_window": Rule("Allow the pause, where one is named; else slow the writers, or take a quieter hour."),
     "member_held": Rule("If no replacement runs, run ``replace_member`` for the other member now.", rank=5),
     "pause_exceeded": Rule("Run again with more seconds in ``pc_pause_writes``."),
     "pause_impossible": Rule("Mend what it names and run again; or slow the writers, and allow no pause."),
@@ -177,7 +177,7 @@ RULES: t.Mapping[str, Rule] = {
         "While all members serve, as ``leaders_apart`` says. With one lost, end the process (never the pod)"
         " of the one that leads fewer groups, each time it is back, until Kubernetes keeps it away for longer"
         " than an election takes: 10 s after the second time, then 20, 40; the other takes its groups."
-        " Nothing is written meanwhile.",
+        " Nothing is written meanwhile. A replacement by a copy needs none of this.",
         consequence=True,
         lasting=True,
     ),
@@ -384,7 +384,7 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "no_snapshot_class": Rule(
         "Install the snapshot controller and a class, if the driver knows snapshots; else back up by another"
-        " method."
+        " method, or allow a replacement the pause that it names."
     ),
     "retention_delete": Rule("Set both of its fields to ``Retain``."),
     "changed_meanwhile": Rule("Run again."),

@@ -17,7 +17,7 @@ description:
   - Refused unless a majority of caught-up voters lives without the member, and, where it leaves and joins,
     one live member leads every raft group. Both go group by group on the one that is asked, and stay half
     done where different members lead; RobustMQ has no transfer of leadership.
-  - Refused where the member answers as a voter of every group, unless O(discard) names its pod.
+  - Refused where the member answers as a voter and lacks nothing, unless O(discard) names its pod.
   - The old claim is deleted and held by a finalizer until the member votes nowhere. A StatefulSet makes no
     pod while its claim is being deleted, so nobody starts on an empty volume while the member has a vote.
   - The old volume stays (C(Retain)); RV(kept) has the command that removes it.
@@ -47,8 +47,8 @@ options:
   fill:
     description:
       - V(join) gives it an empty volume, which the others fill.
-      - V(seed) gives it a copy of another voter's volume, made by a VolumeSnapshot after it has stopped, and
-        proven. Nobody leaves or joins, so that it works while the groups are led by different members.
+      - V(seed) gives it a copy of another voter's volume, made by a VolumeSnapshot or file by file after it
+        has stopped. Nobody leaves or joins, so that it works while the groups are led by different members.
       - V(auto) is V(seed) once the log no longer reaches back to its beginning and snapshots fill nobody
         (profile C(v0_4); C(v0_1) from 2 MB on), and while the groups are led apart; else V(join).
     type: str
@@ -71,8 +71,8 @@ options:
         is where more is written than the log keeps (C(log_window)), or the storage makes no snapshots
         (C(no_snapshot_class)). The refusal names the seconds; V(0) allows none. Where they are allowed,
         they are also taken for a server that does not sync its files.
-      - The member that is copied is stopped then. Kubernetes starts it again within these seconds, whatever
-        becomes of the copy. Three members are needed.
+      - The member that is copied is stopped then. It starts again within these seconds, whether the copy is
+        ready or not. Three members are needed.
     type: int
     default: 0
   stable_seconds:
