@@ -5,6 +5,7 @@
 tools.
 """
 
+import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from functools import cache
@@ -89,14 +90,21 @@ def release_specs(binary: Path) -> list[oci.Spec]:
     return [_release_spec(release, binary) for release in RELEASES]
 
 
+def host_programs(*programs: str) -> dict[str, bytes]:
+    """Read programs of this machine with their libraries, as files of an image."""
+    needs = re.findall(r"(/\S+) \(0x", run(["ldd", *programs]))
+    return {path.lstrip("/"): Path(path).read_bytes() for path in (*programs, *needs)}
+
+
 def tool_specs(restic: Path, rclone: Path) -> list[oci.Spec]:
-    """Describe the images of the programs that backups use."""
+    """Describe the images of the programs that backups use; the published ones have a shell too."""
+    shell = host_programs("/bin/sh", "/bin/sync", "/bin/sleep")
     programs = {
         f"docker.io/restic/restic:{RESTIC_VERSION}": ("usr/bin/restic", restic),
         f"docker.io/rclone/rclone:{RCLONE_VERSION}": ("usr/local/bin/rclone", rclone),
     }
     return [
-        oci.Spec(name, oci.pack_layer({path: binary.read_bytes()}, {}), (f"/{path}",))
+        oci.Spec(name, oci.pack_layer({path: binary.read_bytes(), **shell}, {}), (f"/{path}",))
         for name, (path, binary) in programs.items()
     ]
 

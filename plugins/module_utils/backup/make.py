@@ -29,7 +29,7 @@ from ..server.metrics import GroupView
 from ..server.profiles import container
 from ..volumes import model
 from ..volumes.observe import Storage
-from ..wait import retry_while_unreachable, stand_by
+from ..wait import retry_while_unreachable
 from . import fence as backup_fence
 from . import manifest, plan
 from .cold import Absence, Cold
@@ -80,7 +80,7 @@ class BackupRun:
     clock_offset: float  # seconds by which the cluster's clock is ahead of ours: backups go by the cluster's
     keys: Keys | None = None  # that a manifest may be signed with; None until there is one
     snapshot_class: str = ""
-    settling: int = 0  # seconds between the fence and the snapshot
+    settling: int = 0  # seconds for which the disk may lack what is behind the fence
     verify: bool = True
     content: Object | None = None  # what the opened copy holds, as the manifest tells it
     concerns: list[Reason] = field(default_factory=list)
@@ -133,11 +133,11 @@ class BackupRun:
         """
         for attempt in range(1, ATTEMPTS + 1):
             chosen, fence, before = self.raft.fenced()
-            stand_by(self.settling, self.check_lease)
             name = self.ref.named(f"s{attempt}")
             claim = chosen.claim.name if chosen.claim else ""
-            start = time.monotonic()
-            taken = self.snapshots.take(name, claim, self.snapshot_class, self.ref.labels)
+            with copy.on_disk(self.runner, self.ref.named(f"sync{attempt}"), chosen, self.settling):
+                start = time.monotonic()
+                taken = self.snapshots.take(name, claim, self.snapshot_class, self.ref.labels)
             self.seconds["snapshot"] = round(time.monotonic() - start, 2)
             self.seconds["ready"] = round(time.monotonic() - self.began, 2)
 

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import copy
 import time
 import typing as t
@@ -11,9 +12,10 @@ from dataclasses import dataclass
 
 from ..aliases import Object, Say
 from ..cluster import views
+from ..cluster.model import Member
 from ..cluster.names import COPY_OF, INDEX, data_template
 from ..cluster.observe import Observer
-from ..errors import Forbidden, Invalid, Refused
+from ..errors import Forbidden, Invalid, PcError, Refused
 from ..k8s.client import Kube, missing_names
 from ..k8s.facts import events_about, known_servers
 from ..k8s.objects import NOWHERE, exit_code, references
@@ -21,7 +23,7 @@ from ..k8s.pod_trouble import taken_away
 from ..k8s.ways_in import api_sources
 from ..redact import LONGEST, WORDS, quoted
 from ..server.metrics import GroupView
-from ..wait import attempts, retry_while_unreachable
+from ..wait import attempts, retry_while_unreachable, stand_by
 from . import isolation, jobs, output
 from .output import File
 from .runner import Runner
@@ -44,8 +46,32 @@ def when_written(make: t.Callable[[int], T], unwritten: int, say: Say) -> T:
     except Refused as short:
         if short.reason not in UNWRITTEN or not unwritten:
             raise
-        say(f"{short}; once more, {unwritten} s later: the disk lacks what the server has not synced")
+        say(f"{short}; once more: the disk lacks what the server has not synced")
     return make(unwritten)
+
+
+@contextlib.contextmanager
+def on_disk(runner: Runner, name: str, source: Member, settling: float) -> t.Iterator[None]:
+    """While this lasts, the disk of a member that serves has what it has written.
+
+    To wait is only the second best: RobustMQ 0.4 makes a file each 100 entries without which it does not
+    start, so that under steady writes there always is one that the disk lacks.
+
+    :param settling: seconds after which Linux has written it by itself; 0: nothing is done.
+    """
+    written = time.monotonic() + settling
+    with contextlib.ExitStack() as stack:
+        try:
+            if settling and source.claim and source.pod:
+                task = jobs.syncing(
+                    name, source.claim.name, source.pod.node, round(settling + runner.patience)
+                )
+                stack.enter_context(runner.beside(task, jobs.SYNCED, settling))
+        except PcError as exc:
+            runner.check_lease()
+            runner.say(f"waits up to {settling:.0f} s for the disk, which cannot be synced: {exc}")
+            stand_by(written - time.monotonic(), runner.check_lease)
+        yield
 
 
 def listed(runner: Runner, name: str, claim_name: str, node: str = "") -> tuple[File, ...]:

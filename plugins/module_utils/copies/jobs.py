@@ -84,6 +84,7 @@ class Task(t.NamedTuple):
     repository: bool = False  # it needs the mover's, mounted at REPOSITORY where that is a claim
     source: str = ""  # a claim that is mounted at SOURCE, to be read
     owner: Object | None = None  # a pod with which its Job goes
+    command: tuple[str, ...] = ()  # in place of the image's own program
     seconds: int = DAY  # after which it is ended
 
 
@@ -204,7 +205,7 @@ def _container(mover: Mover, task: Task) -> Object:
         "RESTIC_PROGRESS_FPS": "1",
         "TMPDIR": "/tmp",
     }
-    more: Object = {}
+    more: Object = {"command": list(task.command)} if task.command else {}
     if task.program == "restic":
         where = mover.on_claim()
         env["RESTIC_REPOSITORY"] = f"{REPOSITORY}/{where[1]}" if where else mover.repository
@@ -284,6 +285,16 @@ def copying(name: str, source: str, claim: str) -> Task:
     """Bring every file of one claim to another; rclone compares the hashes of both."""
     words = ("copy", "--create-empty-src-dirs", "--links", "--exclude", f"/{LOST}/**", SOURCE, DATA)
     return rclone(name, *words, claim=claim)._replace(source=source, write=True)
+
+
+SYNCED = "synced"
+# The first process of a container ends by no signal that it does not ask for.
+SYNCING = f"trap exit TERM; while sync -f {DATA}; do echo {SYNCED}; sleep 0.1; done; exit 1"
+
+
+def syncing(name: str, claim: str, node: str, seconds: int) -> Task:
+    """Bring what a member has written to its disk, again and again; by the shell of rclone's image."""
+    return Task(name, "rclone", (SYNCING,), claim, node=node, command=("/bin/sh", "-c"), seconds=seconds)
 
 
 def restic(

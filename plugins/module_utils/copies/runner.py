@@ -111,6 +111,26 @@ class Runner:
             raise self.refusal(why.code, f"{task.name}: {why.words}")
         return ended
 
+    @contextlib.contextmanager
+    def beside(self, task: Task, ready: str, seconds: float) -> t.Iterator[None]:
+        """A task runs while this lasts, from when it has said ``ready``.
+
+        :raises PcError: it may not be made, has ended, or does not say that within so many ``seconds``.
+        """
+        made = self._begun(task)
+        try:
+            for _attempt in attempts(seconds, 0, self.check_lease):
+                seen = self._look(task)
+                if seen.ended or ready in seen.words:
+                    break
+                self.kube.wait_for_change("Pod", self.mover.namespace, seen.version, LOOK_SECONDS)
+            if ready not in seen.words:
+                raise _stuck(task, seen.stuck or seen.taken or f"exit code {seen.code}")
+            yield
+        finally:
+            with contextlib.suppress(PcError):
+                self.kube.delete({**made, "kind": "Job"})
+
     def refusal(self, code: str, text: str) -> Refused:
         """A program's failure; where the storage takes no keys, with what is wrong in the Secret."""
         if code not in BY_SECRET:

@@ -16,7 +16,6 @@ from ..cluster.model import Claim, Member, Reason
 from ..cluster.names import DONE, GUARD, HELD, HOLD, RELEASED, SEEDED, ReplacementNote
 from ..cluster.observe import Observer
 from ..copies.copy import UNWRITTEN
-from ..copies.jobs import Mover
 from ..errors import Conflict, PcError, Refused, Unreachable, attempt
 from ..k8s.client import Kube, live_set
 from ..k8s.objects import reclaim
@@ -55,7 +54,6 @@ from .progress import Reported, progress_lines
 
 LOOK_SECONDS = 0.5
 CALL_SECONDS = 20.0  # a member that is taken in is first filled
-UNMOUNT_SECONDS = 3  # from the end of a pod until its disk has everything
 
 
 @dataclass
@@ -67,7 +65,6 @@ class Replacement(Operation[State]):
     copier: VolumeCopier
     goal: Goal
     fill: str = seed.AUTO
-    mover: Mover | None = None  # of a set that exists
     pace: Pace = field(default_factory=Pace)  # as it was measured for the plan
     held: int | None = None  # the source for which this run has made a hold
     reported: Reported = field(default_factory=Reported)
@@ -215,8 +212,8 @@ class Replacement(Operation[State]):
         by_files = self.goal.file_bytes is not None
         self.copier.prepare(source, look, note)
         if by_files:
-            self._files(self.copier).rehearse(source, self._member(look), look)
-            self._files(self.copier).warm_up(source)
+            FileCopier(self.copier).rehearse(source, self._member(look), look)
+            FileCopier(self.copier).warm_up(source)
 
         self._note(note, note._replace(source=source.ordinal))
         self.held = source.ordinal
@@ -228,9 +225,9 @@ class Replacement(Operation[State]):
 
         copier = replace(self.copier, check_lease=self.holder.guard(source, self.copier.check_lease))
         if by_files:
-            made = self._files(copier).make(source, look, note, hold)
+            made = FileCopier(copier).make(source, look, note, hold)
         else:
-            made = copier.by_snapshot(source, look, note, UNMOUNT_SECONDS)
+            made = copier.of_stopped(source, look, note)
         self.holder.demand(source)
         return made
 
@@ -239,9 +236,6 @@ class Replacement(Operation[State]):
         if self.held is not None:
             with contextlib.suppress(PcError):
                 self.holder.end(self.held)
-
-    def _files(self, copier: VolumeCopier) -> FileCopier:
-        return FileCopier(copier, t.cast(Mover, self.mover))
 
     def _member(self, look: State) -> Member:
         """The one that an action was decided on."""
@@ -358,7 +352,7 @@ class Replacement(Operation[State]):
         if self.goal.file_bytes is None:
             yield from self.copier.rehearse(look, m)
         else:
-            yield from (_tried(self._files(self.copier).rehearse, source, m, look) for source in sources)
+            yield from (_tried(FileCopier(self.copier).rehearse, source, m, look) for source in sources)
 
         if sources and pause.planned(look, self.goal):
             yield _tried(self.holder.rehearse, sources[0])

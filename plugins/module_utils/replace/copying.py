@@ -20,6 +20,8 @@ from ..cluster.names import SEED, SEED_KINDS, ReplacementNote, data_template, ho
 from ..cluster.observe import Observer
 from ..copies import copy, isolation
 from ..copies.copy import Opener
+from ..copies.jobs import Mover
+from ..copies.runner import Runner
 from ..errors import PcError, Refused, TimedOut, Unreachable
 from ..k8s.client import Kube, live_set
 from ..k8s.facts import events_about
@@ -34,6 +36,7 @@ NODE = "volume.kubernetes.io/selected-node"  # where a claim's volume is to be, 
 OUT_OF_SERVICE = "node.kubernetes.io/out-of-service"  # a person says that nothing runs there any more
 SNAPSHOT_GROUP = "snapshot.storage.k8s.io"
 LOOK_SECONDS = 0.2
+UNMOUNT_SECONDS = 1  # from the end of a pod until its disk has everything
 UNMADE_SECONDS = 60.0  # for a provisioner that fails: it repeats by itself
 
 
@@ -56,6 +59,12 @@ class VolumeCopier:
     say: Say
     check_lease: t.Callable[[], None]
     patience: float
+    mover: Mover
+
+    @property
+    def runner(self) -> Runner:
+        """Of its Jobs."""
+        return Runner(self.kube, self.mover, self.say, self.check_lease, self.patience)
 
     @property
     def snapshots(self) -> Snapshots:
@@ -73,7 +82,22 @@ class VolumeCopier:
         :raises Refused: it could not be made, or lacks what was committed; nothing of it is left.
         """
         self.prepare(source, look, note)
-        return self.by_snapshot(source, look, note, self.observer.profile.unwritten_seconds)
+
+        def attempt(settling: int) -> Seed:
+            with self.making(note) as name, copy.on_disk(self.runner, f"{name}-sync", source, settling):
+                return self._made(name, source, look, note.node)
+
+        return copy.when_written(attempt, self.observer.profile.unwritten_seconds, self.say)
+
+    def of_stopped(self, source: Member, look: State, note: ReplacementNote) -> Seed:
+        """The same of a source that was prepared, and has stopped since."""
+
+        def attempt(settling: int) -> Seed:
+            stand_by(settling, self.check_lease)
+            with self.making(note) as name:
+                return self._made(name, source, look, note.node)
+
+        return copy.when_written(attempt, UNMOUNT_SECONDS, self.say)
 
     def prepare(self, source: Member, look: State, note: ReplacementNote) -> None:
         """Back when the source has all that the member may have acknowledged.
@@ -83,17 +107,6 @@ class VolumeCopier:
         self.stopped_for_good(note.node)
         self.clean()
         self._reached(source, log_ends(look.seen, look.verdict))
-
-    def by_snapshot(self, source: Member, look: State, note: ReplacementNote, unwritten: int) -> Seed:
-        """A proven copy. :param unwritten: seconds for which the disk may lack what the source has."""
-        began = time.monotonic()
-
-        def attempt(settling: int) -> Seed:
-            stand_by(began + settling - time.monotonic(), self.check_lease)
-            with self.making(note) as name:
-                return self._made(name, source, look, note.node)
-
-        return copy.when_written(attempt, unwritten, self.say)
 
     @contextlib.contextmanager
     def making(self, note: ReplacementNote) -> t.Iterator[str]:

@@ -16,8 +16,6 @@ from ..cluster.content import log_ends
 from ..cluster.model import Claim, Member
 from ..cluster.names import ReplacementNote
 from ..copies import jobs
-from ..copies.jobs import Mover
-from ..copies.runner import Runner
 from ..errors import PcError, Refused
 from ..k8s.client import live_set
 from ..k8s.objects import quantity
@@ -67,7 +65,6 @@ class FileCopier:
     """Copies by a Job that mounts both claims."""
 
     copier: VolumeCopier
-    mover: Mover
 
     def rehearse(self, source: Member, m: Member, look: State) -> None:
         """:raises PcError: no copy could be made for ``m``, or its pod could not run on one."""
@@ -78,13 +75,13 @@ class FileCopier:
         copier.stopped_for_good(m.pod.node if m.pod else "")
         self._has_place(origin, m, look)
         copier.kube.create(copier.claim(name, self._set(), origin), dry_run=True)
-        copier.kube.create(jobs.job(self.mover, jobs.copying(name, origin.name, name)), dry_run=True)
+        copier.kube.create(jobs.job(copier.mover, jobs.copying(name, origin.name, name)), dry_run=True)
 
     def warm_up(self, source: Member) -> None:
         """Run the program once on the source's node: nobody is stopped for an image that does not come."""
         node = source.pod.node if source.pod else ""
         task = jobs.rclone(f"{self.copier.observer.name}-seed-trial-{secrets.token_hex(3)}", "version")
-        self._runner().good(task._replace(node=node))
+        self.copier.runner.good(task._replace(node=node))
 
     def make(self, source: Member, look: State, note: ReplacementNote, hold: Object) -> Seed:
         """A copy of the source that ``hold`` keeps stopped. :raises PcError: nothing of it is left."""
@@ -94,7 +91,7 @@ class FileCopier:
 
         with copier.making(note) as name:
             copier.kube.create(copier.claim(name, self._set(), origin))
-            self._runner().good(_within(hold, jobs.copying(name, origin.name, name), copier.kube.now()))
+            copier.runner.good(_within(hold, jobs.copying(name, origin.name, name), copier.kube.now()))
             volume = copier.bound(name)
 
         copier.say(f"the copy is on {volume}, each file compared, after {time.monotonic() - began:.0f} s")
@@ -113,10 +110,6 @@ class FileCopier:
             raise Refused(
                 "nowhere_to_go", f"{text} there", "install a VolumeSnapshotClass, or add a node there"
             )
-
-    def _runner(self) -> Runner:
-        copier = self.copier
-        return Runner(copier.kube, self.mover, copier.say, copier.check_lease, copier.patience)
 
     def _set(self) -> Object:
         observer = self.copier.observer

@@ -54,6 +54,9 @@ def replace_member(job: Job, goal: Goal, fill: str) -> dict[str, t.Any]:
     want = job.params
     observer = Observer(job.kube, job.namespace, job.name, job.profile, measure=False, leaving=leaving)
     progress = Progress(want["progress_file"])
+    live = job.kube.get("StatefulSet", job.name, job.namespace)
+    mover = rclone_mover(job, {names.SEED: job.name}, live["spec"]["template"]["spec"] if live else {})
+
     with contextlib.ExitStack() as stack:
         lease = LazyLease(job, "replace_member", stack, progress.say, closes=True)
         copier = VolumeCopier(
@@ -63,10 +66,9 @@ def replace_member(job: Job, goal: Goal, fill: str) -> dict[str, t.Any]:
             progress.say,
             guard(lease, progress),
             want["step_timeout"],
+            mover,
         )
-        live = job.kube.get("StatefulSet", job.name, job.namespace)
-        mover = rclone_mover(job, copier.labels, live["spec"]["template"]["spec"]) if live else None
-        replacement = Replacement(job.kube, observer, copier, goal, fill, mover)
+        replacement = Replacement(job.kube, observer, copier, goal, fill)
         loop = Loop(replacement, lease, progress)
         try:
             return _replaced(job, loop, replacement, live)

@@ -7,9 +7,6 @@ have.
 from __future__ import annotations
 
 import io
-import pathlib
-import re
-import subprocess
 import tarfile
 from dataclasses import replace
 
@@ -26,10 +23,7 @@ def load() -> str:
         for s in images.release_specs(artifacts.ensure([artifacts.MEMBER])[artifacts.MEMBER.name])
         if s.name == RELEASE.name
     ]
-    needs = re.findall(
-        r"(/\S+) \(0x", subprocess.run(["ldd", "/bin/sh"], check=True, capture_output=True, text=True).stdout
-    )
-    files = {path.lstrip("/"): pathlib.Path(path).read_bytes() for path in ("/bin/sh", *needs)}
+    files = images.host_programs("/bin/sh")
     images.load(
         [replace(spec, name=f"docker.io/{IMAGE}", layer=oci.pack_layer({**_files(spec.layer), **files}, {}))]
     )

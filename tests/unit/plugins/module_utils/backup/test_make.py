@@ -6,6 +6,7 @@ what was acknowledged before the fence.
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 from dataclasses import replace
 from types import SimpleNamespace
@@ -14,6 +15,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import make
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.make import BackupRun
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifest import BackupRef
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from ..cluster.test_verdict import three
@@ -51,14 +53,31 @@ def test_only_a_snapshot_may_lack_what_a_server_does_not_sync(profile: str, sour
     assert bool(wish.unwritten_seconds(PROFILES[profile])) is waits
 
 
-def test_the_time_passes_between_the_fence_and_the_cut(monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize("allowed", [True, False], ids=["it is synced", "or waited for"])
+def test_the_disk_gets_everything_between_the_fence_and_the_cut(
+    monkeypatch: pytest.MonkeyPatch, allowed: bool
+) -> None:
     done: list[t.Any] = []
 
     def fenced() -> tuple[t.Any, ...]:
         done.append("fence")
         return three().members[2], {}, look()
 
-    monkeypatch.setattr(make, "stand_by", lambda seconds, _check: done.append(seconds))
+    @contextlib.contextmanager
+    def beside(*_task: t.Any) -> t.Iterator[None]:
+        if not allowed:
+            raise Refused("forbidden", "no Jobs")
+        done.append("syncs")
+        yield
+        done.append("no longer")
+
+    runner = SimpleNamespace(beside=beside, patience=1, say=print, check_lease=lambda: None)
+    monkeypatch.setattr(make.copy, "stand_by", lambda seconds, _check: done.append(seconds))
     snapshots = SimpleNamespace(take=lambda name, *_claim: done.append(name))
-    run(settling=75, snapshots=snapshots, raft=SimpleNamespace(fenced=fenced, look=look)).snapshot()
-    assert done == ["fence", 75, BackupRef("ns", "pc", "b").named("s1")]
+    run(
+        settling=75, runner=runner, snapshots=snapshots, raft=SimpleNamespace(fenced=fenced, look=look)
+    ).snapshot()
+    cut = BackupRef("ns", "pc", "b").named("s1")
+    assert done == (
+        ["fence", "syncs", cut, "no longer"] if allowed else ["fence", pytest.approx(75, abs=5), cut]
+    )

@@ -240,6 +240,7 @@ IDS = st.from_regex(manifest.ID, fullmatch=True)
 PARTS = (
     "",
     "s1",
+    "sync1",
     "source",
     "proof",
     "hash",

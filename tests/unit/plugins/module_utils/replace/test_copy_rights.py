@@ -12,6 +12,7 @@ import pytest
 import yaml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names, verdict
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import HELD
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import Mover
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.copying import (
@@ -130,7 +131,8 @@ def copying() -> tuple[Recorded, VolumeCopier, State]:
         profile=PROFILES["v0_4"],
         raft=lambda _pod: (seen.members[2].raft, Answer(True)),
     )
-    copier = VolumeCopier(t.cast(t.Any, kube), t.cast(t.Any, observer), "", print, lambda: None, 1.0)
+    mover = Mover("n", {}, {}, {})
+    copier = VolumeCopier(t.cast(t.Any, kube), t.cast(t.Any, observer), "", print, lambda: None, 1.0, mover)
     return kube, copier, look
 
 

@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import typing as t
+from contextlib import nullcontext
 from types import SimpleNamespace
 
 import pytest
@@ -52,11 +53,11 @@ def test_a_short_copy_is_made_once_more(
     monkeypatch: pytest.MonkeyPatch, unwritten: int, ends: list[t.Any], reason: str, waits: int
 ) -> None:
     waited: list[float] = []
-    monkeypatch.setattr(copying, "stand_by", lambda seconds, _check: waited.append(seconds))
+    monkeypatch.setattr(copying.copy, "on_disk", lambda *asked: nullcontext(waited.append(asked[-1])))
     monkeypatch.setattr(Copier, "ends", list(ends))
     observer = SimpleNamespace(name="pc", profile=SimpleNamespace(unwritten_seconds=unwritten))
     nothing = t.cast(t.Any, None)
-    copier = Copier(nothing, t.cast(t.Any, observer), "", lambda _line: None, lambda: None, 1.0)
+    copier = Copier(nothing, t.cast(t.Any, observer), "", lambda _line: None, lambda: None, 1.0, nothing)
     note = names.ReplacementNote(1)
     if reason:
         with pytest.raises(Refused) as told:
