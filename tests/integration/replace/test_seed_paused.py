@@ -26,8 +26,7 @@ COPY: Object = {"fill": "seed", "stable_seconds": 1, "step_timeout": 120}
 PAUSE = 0.1  # seconds between two writes
 
 
-@pytest.fixture
-def members(cluster: Cluster) -> Cluster:
+def deployed(cluster: Cluster) -> Cluster:
     """Three of a server whose snapshots bring nothing; the first one leads."""
     cluster.profile, image, _groups = GENERATIONS[-1]
     cluster.ordinals = (1, 2, 3)
@@ -50,10 +49,12 @@ def ended_right(cluster: Cluster, writer: Writer) -> None:
 
 @pytest.mark.core
 def test_the_files_of_a_stopped_member_are_copied_once_that_is_allowed(
-    members: Cluster, operator: t.Callable[..., Operator]
+    cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     """The source is above the member, where the controller makes no pod."""
-    members.env["K8S_AUTH_KUBECONFIG"] = operator("observe", "replace_member").kubeconfig
+    account = operator("observe", "replace_member")
+    members = deployed(cluster)
+    members.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
     asked = {"pc_seed_from": 3, "pc_discard": f"{NAME}-2"}
     pods = [identity(members, ordinal) for ordinal in members.ordinals]
 
@@ -75,8 +76,9 @@ def test_the_files_of_a_stopped_member_are_copied_once_that_is_allowed(
 @pytest.mark.long
 @pytest.mark.parametrize("member, source", [(2, 3), (3, 2)], ids=["from above", "from below"])
 def test_killed_after_every_write_of_a_pause_the_next_run_goes_on(
-    members: Cluster, member: int, source: int
+    cluster: Cluster, member: int, source: int
 ) -> None:
+    members = deployed(cluster)
     old = claim(members, member)["metadata"]["uid"]
     died: list[str] = []
     with Writer(members, PAUSE) as writer:
@@ -93,7 +95,8 @@ def test_killed_after_every_write_of_a_pause_the_next_run_goes_on(
 
 
 @pytest.mark.long
-def test_writes_go_on_by_themselves_where_nobody_runs_it_again(members: Cluster) -> None:
+def test_writes_go_on_by_themselves_where_nobody_runs_it_again(cluster: Cluster) -> None:
+    members = deployed(cluster)
     asked = {"discard": f"{NAME}-2", "seed_from": 3, **COPY}
     with Writer(members, PAUSE) as writer:
         died: list[str] = []
