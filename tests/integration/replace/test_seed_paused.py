@@ -14,7 +14,7 @@ from tests.integration.support.call_health import look
 from tests.integration.support.client_writer import Writer
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import until
-from tests.integration.support.health_rows import accepts_writes, whole
+from tests.integration.support.health_rows import whole
 from tests.integration.support.killed_replacement import begin
 from tests.integration.support.operator_account import Operator
 from tests.integration.support.replace_runs import NO_SNAPSHOTS, claim, phase, replace
@@ -106,7 +106,8 @@ def test_writes_go_on_by_themselves_where_nobody_runs_it_again(cluster: Cluster)
 
         first = look(members.namespace, profile=members.profile)["reasons"][0]
         assert (first["code"], first["member"]) == ("member_held", 3)
-        until(lambda: accepts_writes(members, "by", "itself"), seconds=90)
+        before = len(writer.acknowledged)
+        until(lambda: len(writer.acknowledged) > before, seconds=90)
 
         run = replace(members, 2, pc_pause_writes=90)
     assert run.code == 0, run.screen
