@@ -21,7 +21,9 @@ PREPARED_SECONDS = 1
 RECENT = 5
 # No start lasts so long: since then its node was restarted, or it was not ready for a while.
 NO_START = 600
-UNSEEN = 3.0  # times what is expected, where nobody has seen a member go: a new image may start slower
+# Times what is expected, for what no receipt has seen: another image may start slower, and writers who wait
+# for their answers get quicker while a member is away, or once a majority runs a release that does not sync.
+UNSEEN = 3.0
 # Where two members go together writes go on for this share of what is expected: until the other one has
 # stopped too, and from the return of the first of them to that of the second.
 OPEN_SHARE = 0.75
@@ -100,11 +102,9 @@ def limits(first: int, receipts: t.Sequence[t.Mapping[str, t.Any]] = ()) -> Away
             if not step.get("holds") and fits(step, {"away_ms": int}):
                 told.append(step["away_ms"])
 
-    expected, margin = first, UNSEEN
-    if told:
-        expected = max(first, statistics.median_high(told))
-        margin = MARGIN
-    return Away(margin * expected / 1000, OPEN_SHARE * expected / 1000)
+    expected = max(first, statistics.median_high(told or [0]))
+    at_most = max(UNSEEN * first, MARGIN * expected)
+    return Away(at_most / 1000, OPEN_SHARE * expected / 1000)
 
 
 def _steps(receipt: t.Mapping[str, t.Any]) -> list[t.Mapping[str, t.Any]]:

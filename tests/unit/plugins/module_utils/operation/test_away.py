@@ -105,7 +105,7 @@ HELD = {"holds": [{"code": "not_ready"}]}
 AT_MOST: list[tuple[str, list[dict[str, t.Any]], float]] = [
     ("nobody has seen one go: three times what is expected", [], 6.6),
     ("it takes what it took", [{"steps": [step(took=4800), step(took=5600), step(took=4300)]}], 7.2),
-    ("never less than what is expected", [{"steps": [step(took=900)]}], 3.3),
+    ("quick steps before make nobody bolder", [{"steps": [step(took=900)]}], 6.6),
     ("what was held up tells of something else", [{"steps": [{**step(took=600000), **HELD}]}], 6.6),
     ("who never came back tells nothing", [{"steps": [step(took=None)]}], 6.6),
     ("a receipt that somebody has edited", [{"steps": "x"}, {"steps": [1, {"away_ms": "9"}]}, {}], 6.6),
