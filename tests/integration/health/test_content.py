@@ -6,7 +6,7 @@ a whole member's volume heals it.
 
 from __future__ import annotations
 
-import time
+import contextlib
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
@@ -17,10 +17,10 @@ from tests.integration.support.call_health import findings, look
 from tests.integration.support.client_writer import Writer
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import until
-from tests.integration.support.faults import stopped
+from tests.integration.support.faults import cut_off, stopped
 from tests.integration.support.health_rows import host
 from tests.integration.support.operator_account import Operator
-from tests.integration.support.raw_grpc import Line, get
+from tests.integration.support.raw_grpc import Line, get, put
 from tests.integration.support.replace_runs import claim, replace
 from tests.integration.support.upgrade_runs import identity, upgrade
 
@@ -33,7 +33,6 @@ QUICK_ELECTIONS: Object = {
     "REFERENCE_ELECTION_MIN_MS": "1000",
     "REFERENCE_ELECTION_MAX_MS": "2000",
 }
-ELECTION = 4  # seconds
 
 
 def flood(address: str) -> None:
@@ -125,17 +124,20 @@ def test_one_that_leads_without_them_is_the_odd_one_and_healed(cluster: Cluster)
 
     hollow, leader = frozen(cluster, until(ask, lambda found: bool(found["healthy"])))
     until(ask, lambda found: ("content_missing", hollow) in findings(found))
-    while leader != hollow:
-        with stopped(cluster, leader):
-            time.sleep(ELECTION)
-        leader = t.cast(int, led_by(until(ask, lambda found: led_by(found) is not None)))
+    (other,) = set(cluster.ordinals) - {hollow, leader}
+    # Each process draws its election timeout once, so that chance may never elect it: the longer log does.
+    with contextlib.ExitStack() as leaderless:
+        with cut_off(cluster, other):
+            put(host(cluster, leader), "ahead", "of the other")
+            leaderless.enter_context(stopped(cluster, leader))
+        until(lambda: cluster.raft(hollow)["metadata_0"]["state"] == "Leader")
+    until(ask, lambda found: led_by(found) == hollow and all(m["content"] for m in found["members"]))
 
     told = until(ask, lambda found: ("content_missing", hollow) in findings(found))
     lacks = {m["ordinal"]: m["content"]["missing"] for m in told["members"]}
     assert led_by(told) == hollow and lacks.pop(hollow) > 100 and set(lacks.values()) == {0}
 
     pods = [identity(cluster, o) for o in cluster.ordinals]
-    other = min(lacks)
     given_up = {"pc_discard": f"{NAME}-{other}", "pc_seed_from": hollow}
     for failure in (
         refused(cluster, pc_ordinal=hollow),
