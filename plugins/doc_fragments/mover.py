@@ -49,17 +49,3 @@ options:
       appended.
     type: path
 """
-
-    RCLONE = r"""
-options:
-  rclone_image:
-    description: Image with rclone as its entry point, with a fixed tag or a digest. It lists a volume's files
-      with their hashes, and copies them.
-    type: str
-    default: rclone/rclone:1.76.0
-  mover_resources:
-    description: Requests and limits of the pods that run restic and rclone, as in a pod. Left empty, they
-      have the members' limits, and of memory 1Gi at least.
-    type: dict
-    default: {}
-"""

@@ -27,7 +27,7 @@ extends_documentation_fragment:
   - robustmq.placement_center.cluster
   - robustmq.placement_center.lag
   - robustmq.placement_center.mover
-  - robustmq.placement_center.mover.rclone
+  - robustmq.placement_center.rclone
   - robustmq.placement_center.labels
   - robustmq.placement_center.pods
   - robustmq.placement_center.attributes

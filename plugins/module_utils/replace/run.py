@@ -22,27 +22,14 @@ from ..errors import (
 )
 from ..module import Job, Progress
 from ..operation import reconcile
-from ..operation.lease import (
-    LazyLease,
-    guard,
-    unfinished_restore,
-)
+from ..operation.lease import LazyLease, guard, unfinished_restore
 from ..operation.model import Hold
-from ..operation.reconcile import (
-    End,
-    Ended,
-    Loop,
-)
+from ..operation.reconcile import End, Ended, Loop
 from ..volumes import data_note_act
 from . import checks, decide, interlock, seed
 from .act import Replacement
 from .copying import VolumeCopier
-from .model import (
-    Done,
-    Goal,
-    Memory,
-    State,
-)
+from .model import Done, Goal, Memory, State
 from .progress import groups
 
 
