@@ -6,6 +6,7 @@ cluster on an empty volume.
 
 from __future__ import annotations
 
+import contextlib
 import time
 
 from tests.integration.support import faults
@@ -13,7 +14,7 @@ from tests.integration.support.call_health import codes, findings
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import until
 from tests.integration.support.health_rows import host
-from tests.integration.support.raw_grpc import leave, put
+from tests.integration.support.raw_grpc import join, leave, put
 from tests.real.support.members import Real
 
 from .conftest import Row
@@ -71,6 +72,33 @@ def test_a_member_that_has_left_only_some_groups_is_told(cluster: Real, row: Row
         ).code
         != 0
     ), "no update begins"
+
+
+def test_a_member_that_has_joined_only_some_groups_is_told(fresh: Real, row: Row) -> None:
+    fresh.server.only("v0_4", "it has one group")
+    fresh.passes("deploy")
+    address = fresh.raft(1)["metadata_0"]["membership_config"]["membership"]["nodes"]["3"]["rpc_addr"]
+    leave(host(fresh, 1), 3)
+
+    for _attempt in range(4):
+        leader = fresh.leaders()["metadata_0"]
+        with faults.cut_off(fresh, 3 - leader):  # it asks for votes, with a shorter log in one group
+            with contextlib.suppress(OSError):
+                put(host(fresh, leader), "never", "acknowledged", timeout=1)
+            time.sleep(AWAY + 10)
+        until(fresh.look, lambda said: all(group["writes_possible"] for group in said["groups"]), 120)
+        if len(set(fresh.leaders().values())) > 1:
+            break
+
+    for ordinal in (1, 2):
+        with contextlib.suppress(OSError):
+            join(host(fresh, ordinal), 3, address)
+    groups = sorted(group for group, voters in fresh.voters(1).items() if 3 in voters)
+    row("joined only", ", ".join(groups))
+    assert 0 < len(groups) < 3, "it has joined some groups, and not all"
+
+    found = fresh.look()
+    assert ("voter_missing", 3) in findings(found) and "membership_differs" in codes(found)
 
 
 def _removed_claim(cluster: Real, ordinal: int) -> None:

@@ -11,10 +11,11 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from tests.integration.support.cluster import NAME, Object, kubectl
+from tests.integration.support.cluster import NAME, Object, Run, kubectl
 from tests.integration.support.upgrade_runs import images, serving
 from tests.real.support.absence import Absence
 from tests.real.support.hardship import Load
+from tests.real.support.hollow import caught_up
 from tests.real.support.members import STEPS, Real, RealWriter
 
 from .conftest import Row
@@ -29,6 +30,7 @@ class Update(t.NamedTuple):
     lacking: dict[int, int]
     absence: float  # how long the leader itself took no connection
     receipt: Object
+    held: str  # the code with which a first run has ended
 
     def line(self) -> str:
         """For the table."""
@@ -46,7 +48,19 @@ class Update(t.NamedTuple):
         return (
             f"writes stopped for {self.stopped:.2f} s (longest {self.longest:.2f} s; {said}; leader away"
             f" {self.absence:.2f} s), elections {measured['elections']}, {lost}"
+            f"{self.held and f'; held once: {self.held}'}"
         )
+
+
+def _after_a_hang(cluster: Real, run: Run) -> None:
+    """A member of 0.4 may hang for a while after another's restart, and fall out of the log by that. The
+    update holds then, and this does what it says.
+    """
+    assert run.failure()["reason"] in ("no_answer", "content_missing"), run.screen
+    caught_up(cluster, 150)
+    for ordinal in {r["member"] for r in cluster.look()["reasons"] if r["code"] == "content_missing"}:
+        cluster.passes("replace_member", quick=False, pc_ordinal=ordinal, pc_pause_writes=60, **STEPS)
+    cluster.whole()
 
 
 def updated(cluster: Real, image: str, **variables: t.Any) -> Update:
@@ -57,15 +71,16 @@ def updated(cluster: Real, image: str, **variables: t.Any) -> Update:
         serving(writer)
         wanted = {"pc_image": image, **STEPS, "pc_allow_downgrade": True, **variables}
         run = cluster.play("upgrade", quick=False, **wanted)
-        if run.code and run.failure()["reason"] == "no_answer":  # v0.4.11 hangs for a while after restarts
-            cluster.whole()
+        held = run.failure()["reason"] if run.code else ""
+        if held:
+            _after_a_hang(cluster, run)
             run = cluster.play("upgrade", quick=False, **wanted)
         assert run.code == 0, run.screen
         serving(writer)
     assert set(images(cluster)) == {image}
     receipt = run.last("pc_partition_step")["receipt"]
     return Update(
-        writer.stopped, writer.gap, len(writer.acknowledged), writer.lacking(), away.seconds, receipt
+        writer.stopped, writer.gap, len(writer.acknowledged), writer.lacking(), away.seconds, receipt, held
     )
 
 
@@ -128,6 +143,9 @@ def test_ten_updates_lose_nothing_two_of_them_beside_a_process_at_full_load(clus
         row(f"update {number + 1}{', one process at full load' if number in (4, 5) else ''}", done[-1].line())
     for each in done:
         _proven(cluster, each)
+    row("held by a member that hung", f"{sum(bool(each.held) for each in done)} of {len(done)}")
+
+    done = [each for each in done if not each.held]  # a second run has no forecast of the whole
     over = statistics.median(each.stopped - each.absence for each in done)
     row(
         "beyond the leader's own absence",
@@ -142,4 +160,5 @@ def test_ten_updates_lose_nothing_two_of_them_beside_a_process_at_full_load(clus
         " 25 %)",
     )
     if cluster.profile == "v0_4":
+        assert off[0] <= 0.35 and statistics.median(off[1:]) <= 0.25
         assert over <= max(0.0, by_hand) + 0.5

@@ -16,7 +16,7 @@ from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wa
 from tests.integration.support.eventually import until
 from tests.integration.support.faults import stopped
 from tests.integration.support.health_rows import host, roles
-from tests.integration.support.raw_grpc import Line, get
+from tests.integration.support.raw_grpc import Line, get, values
 from tests.integration.support.restore_runs import bound, journal, restore
 from tests.integration.support.upgrade_runs import deployed
 
@@ -65,6 +65,7 @@ def with_content(cluster: Cluster, backup: str, content: t.Any) -> None:
 def test_a_copy_of_a_member_that_lacks_records_is_no_backup_and_is_not_restored(cluster: Cluster) -> None:
     deployed(cluster, pc_env=UNKNOWN)
     missed, other = hollow(cluster)
+    lacks = MANY - len(values(host(cluster, missed), "missed/"))  # a few may have waited in its socket
     why = refused(cluster, pc_ordinal=missed)
     assert why["reason"] == "content_missing" and f"member {missed} lacks" in why["msg"], why
 
@@ -79,7 +80,7 @@ def test_a_copy_of_a_member_that_lacks_records_is_no_backup_and_is_not_restored(
     before = bound(cluster)
     with_content(cluster, unproven, content)
     failure = restore(cluster, unproven, pc_on_failure="rollback").failure()
-    assert failure["reason"] == "content_lost" and f"lacks {MANY} or more" in failure["msg"], failure
+    assert failure["reason"] == "content_lost" and f"lacks {lacks} or more" in failure["msg"], failure
     assert journal(cluster)["ended"] == "rolled_back" and bound(cluster) == before
     wait_healthy(cluster)
 

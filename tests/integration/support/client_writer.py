@@ -24,12 +24,13 @@ class Writer(Background):
         super().__init__()
         self.cluster = cluster
         self.pause = pause
+        self.first = 1  # of its numbers
         self.acknowledged: list[int] = []
         self.gap = 0.0  # seconds, the longest without an acknowledgement
         self.stopped = 0.0  # seconds, the sum of all that were longer than a quarter of one
 
     def run(self) -> None:
-        number, last, hosts = 0, time.monotonic(), self.hosts()
+        number, last, hosts = self.first - 1, time.monotonic(), self.hosts()
         while not self.ended.wait(self.pause):
             number += 1
             if self._put(hosts, number):

@@ -128,3 +128,8 @@ def leave(host: str, raft_id: int, port: int = 1228) -> None:
     refuses.
     """
     _call(f"{host}:{port}", "LeaveCluster", bytes([1 << 3, raft_id]), timeout=30)
+
+
+def join(host: str, raft_id: int, address: str, port: int = 1228) -> None:
+    """Bring a member into every group, the same way."""
+    _call(f"{host}:{port}", "JoinCluster", bytes([1 << 3, raft_id]) + _field(2, address), timeout=30)

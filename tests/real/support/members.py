@@ -6,6 +6,7 @@ nothing of the collection.
 
 from __future__ import annotations
 
+import itertools
 import typing as t
 from dataclasses import dataclass
 
@@ -142,6 +143,11 @@ class RealWriter(Writer):
     """The writer; what was acknowledged is read back from each member's own store at once."""
 
     cluster: Real
+    _firsts = itertools.count(1, 1_000_000)
+
+    def __init__(self, cluster: Real) -> None:
+        super().__init__(cluster)
+        self.first = next(self._firsts)  # what a writer before it has written would hide a loss
 
     def lacking(self, seconds: float = 60) -> dict[int, int]:
         """Ordinal -> how many acknowledged numbers it does not have; followers are given a moment. Empty is
