@@ -24,6 +24,7 @@ from ansible_collections.robustmq.placement_center.plugins.doc_fragments import 
     mover,
     parts,
     pods,
+    rclone,
     steps,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils import module as module_
@@ -44,7 +45,15 @@ AT_HOME = {"pc_variables"}  # an action plugin that asks no cluster
 MODULES = sorted(p.stem for p in (ROOT / "plugins/modules").glob("pc_*.py") if p.stem not in AT_HOME)
 ROLES = sorted(p.name for p in (ROOT / "roles").iterdir() if p.is_dir())
 # Those that go beside a module's own options.
-FRAGMENTS = {"lag": lag, "steps": steps, "mover": mover, "parts": parts, "labels": labels, "pods": pods}
+FRAGMENTS = {
+    "lag": lag,
+    "steps": steps,
+    "mover": mover,
+    "rclone": rclone,
+    "parts": parts,
+    "labels": labels,
+    "pods": pods,
+}
 PAGE = ROOT / "docs/docsite/rst/reason_codes.rst"
 Spec = dict[str, t.Any]
 

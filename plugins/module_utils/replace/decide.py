@@ -12,7 +12,7 @@ from __future__ import annotations
 import typing as t
 
 from ..cluster import content, members, names
-from ..cluster.model import Member, Reason, SetView, Verdict
+from ..cluster.model import Member, Observation, Reason, SetView, Verdict
 from ..cluster.names import DONE, HELD, HOLD, LEFT, RELEASED, SEEDED, ReplacementNote
 from ..cluster.verdict import behind
 from ..operation import model
@@ -62,7 +62,7 @@ def _next(look: State, goal: Goal) -> Action:
         return _paused(look, goal, membership, note)
     if note.phase == RELEASED:
         return _coming(look, goal, membership, note)
-    compared = content.whole(membership.member, look.seen) is not None
+    compared = _compared(membership.member, look.seen)
     if note.phase == HELD and compared and not goal.discard and (given_back := _given_back(membership, note)):
         return given_back
 
@@ -106,6 +106,13 @@ def unfinished(note: ReplacementNote) -> Reason:
     if note.ordinal < 0:
         state = "has left a note that cannot be read"
     return Reason("replacement_unfinished", f"a replacement that was begun {state}")
+
+
+def _compared(m: Member, seen: Observation) -> bool:
+    """Is it known what it holds? A leader that lacks records seems whole while another member is away."""
+    if content.matters(seen.snapshots) and content.unproven(seen):
+        return False
+    return content.whole(m, seen) is not None
 
 
 def _given_back(membership: Membership, note: ReplacementNote) -> Action | None:

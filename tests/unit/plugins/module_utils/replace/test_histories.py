@@ -29,7 +29,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.c
     difference,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import GroupView
-from hypothesis import given, settings
+from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from ..cluster.test_verdict import claim as bound
@@ -174,6 +174,7 @@ EVENTS = st.lists(st.sampled_from([*["nothing"] * 6, "killed", "forgotten", "lat
 
 
 @settings(max_examples=40)
+@example(TARGET, False, ["nothing", "nothing", "nothing", "1"])  # it leads, and seems whole for a moment
 @given(st.sampled_from(IDS), st.booleans(), EVENTS)
 def test_nothing_is_lost_or_written_twice_and_it_ends_whole(
     leader: int, cut_off: bool, events: list[str]
