@@ -11,11 +11,12 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from tests.integration.support.cluster import NAME, Object, Run, kubectl
+from tests.integration.support.call_health import codes
+from tests.integration.support.cluster import NAME, Object, kubectl
+from tests.integration.support.eventually import until
 from tests.integration.support.upgrade_runs import images, serving
 from tests.real.support.absence import Absence
 from tests.real.support.hardship import Load
-from tests.real.support.hollow import caught_up
 from tests.real.support.members import STEPS, Real, RealWriter
 
 from .conftest import Row
@@ -52,12 +53,11 @@ class Update(t.NamedTuple):
         )
 
 
-def _after_a_hang(cluster: Real, run: Run) -> None:
-    """A member of 0.4 may hang for a while after another's restart, and fall out of the log by that. The
-    update holds then, and this does what it says.
+def mended(cluster: Real) -> None:
+    """Back when all are whole. A member of 0.4 may hang for a while after its leader's restart, whoever has
+    caused that, and fall out of the log: this does what ``status`` says then.
     """
-    assert run.failure()["reason"] in ("no_answer", "content_missing"), run.screen
-    caught_up(cluster, 150)
+    until(cluster.look, lambda said: said["healthy"] or codes(said) == {"content_missing"}, 150)
     for ordinal in {r["member"] for r in cluster.look()["reasons"] if r["code"] == "content_missing"}:
         cluster.passes("replace_member", quick=False, pc_ordinal=ordinal, pc_pause_writes=60, **STEPS)
     cluster.whole()
@@ -65,7 +65,7 @@ def _after_a_hang(cluster: Real, run: Run) -> None:
 
 def updated(cluster: Real, image: str, **variables: t.Any) -> Update:
     """One update to an image under a writer; it must succeed."""
-    cluster.whole()
+    mended(cluster)
     leader = cluster.leaders()[PROFILES[cluster.profile].kv_group]
     with Absence(cluster, leader) as away, RealWriter(cluster) as writer:
         serving(writer)
@@ -73,7 +73,8 @@ def updated(cluster: Real, image: str, **variables: t.Any) -> Update:
         run = cluster.play("upgrade", quick=False, **wanted)
         held = run.failure()["reason"] if run.code else ""
         if held:
-            _after_a_hang(cluster, run)
+            assert held in ("no_answer", "content_missing"), run.screen
+            mended(cluster)
             run = cluster.play("upgrade", quick=False, **wanted)
         assert run.code == 0, run.screen
         serving(writer)
@@ -88,13 +89,13 @@ def restarted_by_hand(cluster: Real) -> float:
     """Seconds beyond the leader's own absence for which writes stop where somebody deletes one pod after the
     other, the leader's last: what this server on this machine costs whoever restarts it.
     """
-    cluster.whole()
+    mended(cluster)
     leader = cluster.leaders()[PROFILES[cluster.profile].kv_group]
     with Absence(cluster, leader) as away, RealWriter(cluster) as writer:
         serving(writer)
         for ordinal in sorted(cluster.ordinals, key=lambda each: (each == leader, -each)):
             kubectl("delete", "pod", f"{NAME}-{ordinal}", "-n", cluster.namespace)
-            cluster.whole()
+            mended(cluster)
         serving(writer)
     return writer.stopped - away.seconds
 
@@ -134,7 +135,6 @@ def test_an_update_with_the_leader_last_loses_nothing(cluster: Real, row: Row) -
 
 
 def test_ten_updates_lose_nothing_two_of_them_beside_a_process_at_full_load(cluster: Real, row: Row) -> None:
-    by_hand = statistics.median(restarted_by_hand(cluster) for _time in range(2))
     done: list[Update] = []
     for number in range(10):
         image = cluster.server.next if number % 2 == 0 else cluster.server.image
@@ -146,6 +146,7 @@ def test_ten_updates_lose_nothing_two_of_them_beside_a_process_at_full_load(clus
     row("held by a member that hung", f"{sum(bool(each.held) for each in done)} of {len(done)}")
 
     done = [each for each in done if not each.held]  # a second run has no forecast of the whole
+    by_hand = min(restarted_by_hand(cluster) for _time in range(2))  # a hang is no measure
     over = statistics.median(each.stopped - each.absence for each in done)
     row(
         "beyond the leader's own absence",
