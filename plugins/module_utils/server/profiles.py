@@ -315,7 +315,7 @@ PROFILES: dict[str, Profile] = {
             key: f"ROBUST_MQ_SERVER_ADMIN_{key.upper()}" for key in ("username", "password", "jwt_secret")
         },
         election_ms=(10000, 20000),
-        away_ms=2200,
+        away_ms=2500,  # 1.9 s were seen on a quick node, 3.3 to 3.8 s on slow ones
         grace_seconds=30,  # its own watchdog ends it after 20
         logger_file="logger.toml",
         logger_targets=True,

@@ -66,11 +66,13 @@ def test_each_of_ten_measured_updates_is_forecast_from_those_before_it() -> None
 FIRST: list[tuple[str, str, list[int | None], int, float]] = [
     ("the real v0.4.11, its image on the node", "v0_4", [1, 0, 1], 2150, 0.35),
     ("the same, leaders apart", "v0_4", [1, 1, 1], 2510, 0.35),
+    ("the same on a slow node", "v0_4", [1, 1, 1], 3580, 0.35),
+    ("and on a quick one", "v0_4", [1, 1, 1], 1860, 0.35),
     ("the service of the contract", "contract", [1, 1, 1], 1700, 0.35),
     ("a Kubernetes that does not tell", "v0_4", [None, None, None], 2200, 0.35),
     ("volumes that are attached for some seconds", "v0_4", [9, 10, 8], 10200, 0.35),
-    ("one pod that waited, of three", "v0_4", [1, 4, 1], 2200, 0.5),
-    ("one whose node was restarted a day later", "v0_4", [1, 86400, 1], 2200, 0.0),
+    ("one pod that waited, of three", "v0_4", [1, 4, 1], 2500, 0.5),
+    ("one whose node was restarted a day later", "v0_4", [1, 86400, 1], 2500, 0.0),
 ]
 
 
@@ -88,10 +90,10 @@ def test_the_first_update_forecasts_from_the_pods_that_are_there(
     "seconds, wanted",
     [
         ([2, 2, 2], 3000),  # three processors' worth of work on two of them: 3.3 s were measured
-        ([1, 1, 0], 2200),
+        ([1, 1, 0], 2500),
         ([95, 2, 300], 3000),  # two were cut off for a while after their start
-        ([None, None, None], 2200),
-        ([86400, 86400, 86400], 2200),  # all were not ready for a moment, a day later
+        ([None, None, None], 2500),
+        ([86400, 86400, 86400], 2500),  # all were not ready for a moment, a day later
     ],
 )
 def test_a_slow_machine_shows_in_how_long_its_members_took_to_start(
