@@ -117,7 +117,7 @@ def test_a_backup_of_a_hollow_member_loses_nothing(members: Real, hollow: Hollow
 
 def test_a_copy_of_a_whole_member_heals_it(members: Real, hollow: Hollow, row: Row) -> None:
     """Under a client that writes some forty values a second."""
-    with Flood(members, "healing", writers=2, pause=0.05) as flood:
+    with Flood(members, "healing", writers=2, pace=35) as flood:
         began = time.monotonic()
         run = members.passes("replace_member", quick=False, pc_ordinal=hollow.ordinal, **STEPS)
         seconds = time.monotonic() - began

@@ -69,7 +69,7 @@ def test_each_frozen_follower_is_found_and_healed_under_fast_writers(fresh: Real
         found = {(reason["code"], reason["member"]) for reason in fresh.look()["reasons"]}
         assert ("content_missing", hollow.ordinal) in found
 
-        with Flood(fresh, f"fast{number}-", writers=4, pause=0.02) as flood:
+        with Flood(fresh, f"fast{number}-", writers=4, pace=160) as flood:
             stops.append(healed(fresh, hollow.ordinal, "log_window", **UNFROZEN))
         floods += [hollow.flood, flood]
         row(

@@ -11,12 +11,11 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from tests.integration.support.call_health import codes
 from tests.integration.support.cluster import NAME, Object, kubectl
-from tests.integration.support.eventually import until
 from tests.integration.support.upgrade_runs import images, serving
 from tests.real.support.absence import Absence
 from tests.real.support.hardship import Load
+from tests.real.support.hollow import mended
 from tests.real.support.members import STEPS, Real, RealWriter
 
 from .conftest import Row
@@ -51,16 +50,6 @@ class Update(t.NamedTuple):
             f" {self.absence:.2f} s), elections {measured['elections']}, {lost}"
             f"{self.held and f'; held once: {self.held}'}"
         )
-
-
-def mended(cluster: Real) -> None:
-    """Back when all are whole. A member of 0.4 may hang for a while after its leader's restart, whoever has
-    caused that, and fall out of the log: this does what ``status`` says then.
-    """
-    until(cluster.look, lambda said: said["healthy"] or codes(said) == {"content_missing"}, 150)
-    for ordinal in {r["member"] for r in cluster.look()["reasons"] if r["code"] == "content_missing"}:
-        cluster.passes("replace_member", quick=False, pc_ordinal=ordinal, pc_pause_writes=60, **STEPS)
-    cluster.whole()
 
 
 def updated(cluster: Real, image: str, **variables: t.Any) -> Update:

@@ -21,13 +21,13 @@ class Flood:
     """
 
     def __init__(
-        self, cluster: Real, name: str, writers: int = 8, value: str = "", pause: float = 0.0
+        self, cluster: Real, name: str, writers: int = 8, value: str = "", pace: float | None = None
     ) -> None:
-        """``value`` is what each key gets behind its own name; ``pause`` seconds between two writes of one
-        writer.
+        """``value`` is what each key gets behind its own name; ``pace``: writes a second of all together,
+        at the most.
         """
         self.name, self.acknowledged, self.seconds = name, list[str](), 0.0
-        self._cluster, self._value, self._pause = cluster, value, pause
+        self._cluster, self._value, self._pause = cluster, value, writers / pace if pace else 0.0
         self._ended = threading.Event()
         self._threads = [threading.Thread(target=self._write, args=(n,), daemon=True) for n in range(writers)]
 
@@ -56,6 +56,7 @@ class Flood:
         number, ordinals, line = 0, list(self._cluster.ordinals), None
         while not self._ended.is_set():
             key = f"{self.name}{writer}-{number}"
+            due = time.monotonic() + self._pause
             try:
                 line = line or Line(host(self._cluster, ordinals[0]), service=self._cluster.service)
                 line.put(key, key + self._value)
@@ -66,4 +67,4 @@ class Flood:
                 continue
             self.acknowledged.append(key)
             number += 1
-            self._ended.wait(self._pause)
+            self._ended.wait(due - time.monotonic())

@@ -7,10 +7,11 @@ from __future__ import annotations
 import typing as t
 
 from tests.integration.support import faults
+from tests.integration.support.call_health import codes
 from tests.integration.support.eventually import until
 
 from .flood import Flood
-from .members import Real
+from .members import STEPS, Real
 
 MANY = 2500  # values; a member that misses more than 1,000 is filled by a snapshot
 CAUGHT_UP = 60  # seconds
@@ -72,3 +73,13 @@ def frozen(members: Real, ordinal: int, keys: str) -> Hollow:
         f"the frozen member {ordinal} is not hollow: {found} missing after {flood.seconds:.1f} s"
     )
     return Hollow(ordinal, found[ordinal], flood)
+
+
+def mended(cluster: Real) -> None:
+    """Back when all are whole. A member of 0.4 may hang for a while after its leader's restart, whoever has
+    caused that, and fall out of the log: this does what ``status`` says then.
+    """
+    until(cluster.look, lambda said: said["healthy"] or codes(said) == {"content_missing"}, 150)
+    for ordinal in {r["member"] for r in cluster.look()["reasons"] if r["code"] == "content_missing"}:
+        cluster.passes("replace_member", quick=False, pc_ordinal=ordinal, pc_pause_writes=60, **STEPS)
+    cluster.whole()

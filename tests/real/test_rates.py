@@ -1,0 +1,57 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Updates of RobustMQ 0.4 under writers of three speeds: nobody who lacks a value is called healthy."""
+
+from __future__ import annotations
+
+import os
+
+import pytest
+
+from tests.integration.support.typed_advice import named_pause
+from tests.integration.support.upgrade_runs import images
+from tests.real.support.flood import Flood
+from tests.real.support.hollow import lacks, mended
+from tests.real.support.members import Real
+
+from .conftest import Row
+
+ROUNDS = int(os.environ.get("ROUNDS", "10"))
+RATES = (50, 200, None)  # writes a second; None: as many as the server takes
+
+
+def updated(cluster: Real, image: str) -> list[str]:
+    """One update, with the pause where it asks for one; returns the codes with which runs have ended."""
+    wanted = {"pc_image": image, "pc_allow_downgrade": True, "pc_wait_patience": 3}
+    run = cluster.play("upgrade", **wanted)
+    if not run.code:
+        return []
+
+    refusal = run.failure()
+    if refusal["reason"] != "log_window":
+        return [refusal["reason"]]
+    run = cluster.play("upgrade", **wanted, pc_pause_writes=named_pause(refusal))
+    return ["log_window", *([run.failure()["reason"]] if run.code else [])]
+
+
+@pytest.mark.parametrize("number", range(ROUNDS))
+def test_an_update_leaves_nobody_hollow_unseen(members: Real, number: int, row: Row) -> None:
+    members.server.only("v0_4", "its snapshots bring everything")
+    rate = RATES[-1 - number % len(RATES)]
+    image = members.server.image if number % 2 else members.server.next
+
+    with Flood(members, f"rate{number}-", writers=16, pace=rate) as flood:
+        held = updated(members, image)
+    hollow = lacks(members, flood)
+    row(f"{rate or 'all'} a second", f"{flood.rate:.0f} with the stops; held by {held}; hollow: {hollow}")
+
+    told = {each["member"] for each in members.look()["reasons"] if each["code"] == "content_missing"}
+    assert told == set(hollow)
+    assert rate or held[:1] == ["log_window"], "the fastest writers did not hold it"
+    assert not hollow or held[-1:] not in ([], ["log_window"]), "it ended well beside a hollow member"
+
+    mended(members)
+    if set(held) - {"log_window"}:
+        assert not updated(members, image)
+    assert set(images(members)) == {image} and lacks(members, flood) == {}
+    row("missing at the end", f"0 of {len(flood.acknowledged)}")
