@@ -24,7 +24,7 @@ from ..k8s.client import Kube
 from ..k8s.objects import Taken, container_status, quantity, references, volume_claim
 from ..k8s.snapshots import Snapshots
 from ..server.calls import KeyValueClient, contents
-from ..server.content import Lists, joined
+from ..server.content import Lists, count
 from ..server.metrics import GroupView
 from ..server.profiles import container
 from ..volumes import model
@@ -276,13 +276,11 @@ class BackupRun:
         if missing > backup_fence.unapplied(said[group], copied.fence[group]):
             text = (
                 f"{group}: the copy of member {copied.member.ordinal} lacks {missing} of the"
-                f" {len(joined(self.witness.held))} records that were there before it was made and after it"
+                f" {count(self.witness.held)} records that were there before it was made and after it"
             )
             raise Refused("content_missing", text)
         self.content = backup_fence.content_facts(group, said[group], own)
-        self.say(
-            f"the copy has {len(joined(own))} records, and all that the members had before it and after it"
-        )
+        self.say(f"the copy has {count(own)} records, and all that the members had before it and after it")
 
     def clean(self) -> None:
         """Remove what was made, but for what the backup is."""

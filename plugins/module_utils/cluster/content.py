@@ -12,7 +12,7 @@ import typing as t
 
 from ..server.content import Comparison
 from ..server.metrics import GroupView
-from ..server.profiles import ADDITIVE, COMPLETE, EMPTY, PROFILES, Snapshots
+from ..server.profiles import ADDITIVE, COMPLETE, EMPTY, OWN_RECORDS, PROFILES, Snapshots
 from .model import Member, Observation, Reason, Verdict
 from .raft import follows, heads, lag
 
@@ -91,14 +91,25 @@ def differences(seen: Observation) -> t.Iterator[Reason]:
             continue
         if found.missing:
             text = f"{m.pod.name} lacks {found.missing} of the {found.records} records that the others hold"
-            yield Reason("content_missing", text, m.ordinal)
+            yield Reason("content_missing", text + _where(found, seen), m.ordinal)
         if found.surplus:
             whose = "the others do" if _leads(m, seen) else "its leader does"
             text = f"{m.pod.name} holds {found.surplus} records that {whose} not hold"
-            yield Reason("content_surplus", text, m.ordinal)
+            yield Reason("content_surplus", text + _where(found, seen), m.ordinal)
         if found.stale:
             text = f"{m.pod.name} has {found.stale} records in another version than the others hold"
             yield Reason("content_stale", text, m.ordinal)
+
+
+def _where(found: Comparison, seen: Observation) -> str:
+    """As much as is known: a server lists values and no keys, and any group may keep its own records."""
+    profile = PROFILES.get(seen.profile)
+    if profile is None or not found.initials:
+        return ""
+
+    group = "" if OWN_RECORDS in found.initials else f"{profile.kv_group}, "
+    ends = dict.fromkeys([found.initials[0], found.initials[-1]])
+    return f" ({group}keys that begin with {' to '.join(map(repr, ends))})"
 
 
 def _leads(m: Member, seen: Observation) -> bool:

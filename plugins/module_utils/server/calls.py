@@ -16,7 +16,19 @@ from ..k8s.rest import Reply
 from ..k8s.transport import POOL
 from ..wait import attempts
 from . import metrics, protocol
-from .content import Comparison, Decoder, Difference, Hashes, Lists, compared, difference, joined, lasting
+from .content import (
+    Comparison,
+    Decoder,
+    Difference,
+    Hashes,
+    Lists,
+    by_initial,
+    compared,
+    count,
+    difference,
+    lasting,
+    summed,
+)
 from .metrics import Answer, GroupView
 from .profiles import ADDITIVE, INITIALS, OWN_RECORDS, Profile
 from .protocol import HEADERS, MalformedReply
@@ -170,8 +182,8 @@ class Head(t.NamedTuple):
     """What the leader held when it was read, before the others."""
 
     pod: str
-    records: Hashes
-    initials: tuple[str, ...]  # of the keys that there are
+    records: Lists
+    initials: tuple[str, ...]  # of the keys for which the others are asked
     versions: Hashes | None  # of its own records, each as a whole; None where they are not compared
     applied: Indexes
 
@@ -203,10 +215,11 @@ class Comparer:
         others = {member: pod for member, pod in pods.items() if member != leader}
 
         try:
-            records, found = self._round(head, others)
-            differ = {m: others[m] for m, each in found.items() if isinstance(each, Difference) and each}
+            records, found = self._round(head, others, self.profile.compared)
+            differ = {m: each for m, each in found.items() if isinstance(each, Difference) and each}
             if differ:
-                records, again = self._round(head, differ)
+                initials = {initial for each in differ.values() for initial in each.initials}
+                _records, again = self._round(head, {m: others[m] for m in differ}, initials)
                 found |= {member: _in_both(found[member], each) for member, each in again.items()}
         except (PcError, MalformedReply) as exc:
             return dict.fromkeys(pods, Comparison(why=str(exc)))
@@ -221,22 +234,27 @@ class Comparer:
     def held(self, pod: str) -> Comparison:
         """How many records a member holds, beside nobody's."""
         try:
-            return Comparison(sum(map(len, self.lists(pod, self.profile.initials).values())))
+            return Comparison(count(self.lists(pod, self.profile.initials)))
         except (PcError, MalformedReply) as exc:
             return Comparison(why=str(exc))
 
-    def _round(self, leader: str, others: t.Mapping[int, str]) -> tuple[int, dict[int, Difference | str]]:
+    def _round(
+        self, leader: str, others: t.Mapping[int, str], initials: t.Collection[str]
+    ) -> tuple[int, dict[int, Difference | str]]:
         """How many records the leader has, and how each other member differs, or why it could not be read."""
-        lists = self.lists(leader, self.profile.compared)
+        lists = self.lists(leader, initials)
         try:
             versions = self._versions(leader) if self.whole_lists else None
         except MalformedReply:  # a release that does not have these lists
             versions = None
-        head = Head(leader, joined(lists), tuple(lists), versions, self._applied(leader))
+
+        # what a leader lacks, or has deleted, may begin with anything
+        fewer = self.whole_leader and not self.keeps_deleted
+        head = Head(leader, lists, tuple(lists if fewer else initials), versions, self._applied(leader))
 
         asked = {member: self.pool.submit(self._beside, head, pod) for member, pod in others.items()}
         found = {member: answer.result() for member, answer in asked.items()}
-        return len(head.records), found
+        return count(lists), found
 
     def _beside(self, head: Head, pod: str) -> Difference | str:
         """What the leader held before and after the member was read, and the member does not; and the
@@ -244,15 +262,12 @@ class Comparer:
         """
         try:
             self._wait_until_applied(pod, head)
-            # what a leader lacks, or has deleted, may begin with anything
-            fewer = self.whole_leader and not self.keeps_deleted
-            lists = self.lists(pod, head.initials if fewer else self.profile.compared)
-            own = joined(lists)
-            before = difference(head.records, own)
-            if before:
-                after = self.lists(head.pod, {*head.initials, *lists})
-                return lasting(before, difference(joined(after), own))
-            return before if head.versions is None else self._stale(head, head.versions, pod)
+            own = self.lists(pod, head.initials)
+            before = by_initial(head.records, own, head.initials)
+            after = by_initial(self.lists(head.pod, before), own, before)
+
+            found = summed({initial: lasting(before[initial], each) for initial, each in after.items()})
+            return found if found or head.versions is None else self._stale(head, head.versions, pod)
         except (PcError, MalformedReply) as exc:
             return str(exc)
 

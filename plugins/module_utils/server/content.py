@@ -134,17 +134,15 @@ class Difference(t.NamedTuple):
     missing: Found
     surplus: Found
     stale: bool = False
+    initials: frozenset[str] = frozenset()  # of the keys under which they differ
 
     def __bool__(self) -> bool:
         return bool(self.missing or self.surplus)
 
 
-def joined(lists: t.Mapping[str, Hashes]) -> Hashes:
-    """Several lists as one, in the order of their names."""
-    whole: Hashes = array("Q")
-    for _name, each in sorted(lists.items()):
-        whole.extend(each)
-    return whole
+def count(lists: Lists) -> int:
+    """How many records they have together."""
+    return sum(map(len, lists.values()))
 
 
 def difference(head: Hashes, own: Hashes) -> Difference:
@@ -159,6 +157,22 @@ def difference(head: Hashes, own: Hashes) -> Difference:
             side[each] = abs(more)
 
     return Difference(missing, surplus)
+
+
+def by_initial(head: Lists, own: Lists, initials: t.Iterable[str]) -> dict[str, Difference]:
+    """How ``own`` differs from ``head`` under each of these beginnings of keys, where it does."""
+    none: Hashes = array("Q")
+    found = {each: difference(head.get(each, none), own.get(each, none)) for each in initials}
+    return {initial: each for initial, each in found.items() if each}
+
+
+def summed(parts: t.Mapping[str, Difference]) -> Difference:
+    """Differences by the beginning of their keys, as one."""
+    whole = Difference(Counter(), Counter(), initials=frozenset(name for name in parts if parts[name]))
+    for each in parts.values():
+        whole.missing.update(each.missing)
+        whole.surplus.update(each.surplus)
+    return whole
 
 
 def _between_same_ends(one: Hashes, other: Hashes) -> tuple[Hashes, Hashes]:
@@ -235,7 +249,10 @@ def short_of(wanted: Digest, own: Digest, alone: bool) -> int:
 def lasting(one: Difference, other: Difference) -> Difference:
     """What both say: the rest has changed in between."""
     return Difference(
-        one.missing & other.missing, one.surplus & other.surplus, stale=one.stale and other.stale
+        missing=one.missing & other.missing,
+        surplus=one.surplus & other.surplus,
+        stale=one.stale and other.stale,
+        initials=one.initials & other.initials,
     )
 
 
@@ -247,6 +264,7 @@ class Comparison(t.NamedTuple):
     surplus: int = 0
     why: str = ""  # it could not be compared; empty where it was
     stale: int = 0  # that it has in another version than the others
+    initials: str = ""  # what the keys of those that are missing or surplus are among: their first characters
 
 
 def compared(
@@ -271,12 +289,13 @@ def compared(
 
     records += odd.total() - old.total()
     stale = bool(odd) and known[0].stale
-    told = {leader: _told(records, Difference(odd, old, stale))}
+    initials = frozenset.intersection(*(each.initials for each in known)) if known else frozenset()
+    told = {leader: _told(records, Difference(odd, old, stale, initials))}
     for member, each in others.items():
         if isinstance(each, str):
             told[member] = Comparison(why=each)
         else:
-            own = Difference(each.missing - old, each.surplus - odd, each.stale)
+            own = each._replace(missing=each.missing - old, surplus=each.surplus - odd)
             told[member] = _told(records, own)
     return told
 
@@ -286,7 +305,7 @@ def _told(records: int, own: Difference) -> Comparison:
     surplus = own.surplus.total()
     if own.stale:
         return Comparison(records, stale=max(missing, surplus))
-    return Comparison(records, missing, surplus)
+    return Comparison(records, missing, surplus, initials="".join(sorted(own.initials)) if own else "")
 
 
 def _held_by_all(found: t.Sequence[Found]) -> Found:

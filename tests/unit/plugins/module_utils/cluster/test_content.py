@@ -284,3 +284,17 @@ def test_a_column_says_how_members_differ(
     _said, heading, *rows = [line["text"] for line in report.screen(seen, verdict.judge(seen, Limits()))]
     start = heading.index("CONTENT")
     assert [row[start:].split()[0] for row in rows[:3]] == cells
+
+
+WHERE = {
+    "k": "(metadata_0, keys that begin with 'k')",
+    "akz": "(metadata_0, keys that begin with 'a' to 'z')",
+    "/k": "(keys that begin with '/' to 'k')",
+}
+
+
+@pytest.mark.parametrize("initials", WHERE)
+def test_what_is_missing_is_told_with_its_group_and_keys(initials: str) -> None:
+    seen = three(EMPTY, {**SAME, 3: Comparison(100, 7, initials=initials)})
+    (reason,) = content.differences(dataclasses.replace(seen, profile="v0_4"))
+    assert reason.message.endswith(WHERE[initials])

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import itertools
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
 from types import SimpleNamespace
@@ -60,24 +61,43 @@ def test_a_list_costs_no_more_while_the_server_has_no_records_of_its_own() -> No
     assert store.asked == len(PROFILES["v0_1"].compared)
 
 
-def test_a_leader_that_lacks_all_keys_of_one_beginning_is_the_odd_one(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+@pytest.fixture(autouse=True)
+def caught_up(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Every member has applied what its leader has."""
     monkeypatch.setattr(Comparer, "_applied", lambda *_who: {})
-    stores = {"pc-1": Store("a"), "pc-2": Store("a", "z1", "z2"), "pc-3": Store("a", "z1", "z2")}
+
+
+def differences(*members: Store) -> list[tuple[int, int, str]]:
+    """Missing, surplus, and under which keys, of each; the first one leads."""
+    stores = {f"pc-{number}": each for number, each in enumerate(members, 1)}
     kube = SimpleNamespace(proxy=lambda space, pod, *rest, **how: stores[pod].proxy(space, pod, *rest, **how))
 
     with ThreadPoolExecutor(max_workers=8) as pool:
         comparer = Comparer(t.cast(t.Any, kube), "n", PROFILES["v0_4"], pool)
         found = comparer.compare(dict(enumerate(stores, 1)), 1)
-    assert [(each.missing, each.surplus) for each in found.values()] == [(2, 0), (0, 0), (0, 0)]
+    return [(each.missing, each.surplus, each.initials) for each in found.values()]
+
+
+def test_a_leader_that_lacks_all_keys_of_one_beginning_is_the_odd_one() -> None:
+    found = differences(Store("a"), Store("a", "z1", "z2"), Store("a", "z1", "z2"))
+    assert found == [(2, 0, "z"), (0, 0, ""), (0, 0, "")]
+
+
+def test_only_the_keys_that_differ_are_read_again() -> None:
+    leader, hollow = Store("a", "b", "c"), Store("b")
+    assert differences(leader, Store("a", "b", "c"), hollow)[2] == (2, 0, "ac")
+
+    once = len(PROFILES["v0_4"].compared)
+    assert (leader.asked, hollow.asked) == (once + 3 * 2, once + 2)
 
 
 class Users:
     """Members who keep the same user, each with the password that it knows; some releases list no users."""
 
-    def __init__(self, passwords: dict[str, str], lists: bool) -> None:
-        self.passwords, self.lists = passwords, lists
+    def __init__(self, passwords: dict[str, str], lists: bool, written: bool) -> None:
+        """:param written: a client changes one value all the time."""
+        self.passwords, self.lists, self.written = passwords, lists, written
+        self.values = map(str, itertools.count())
 
     def proxy(
         self, _namespace: str, pod: str, _port: int, path: str, body: bytes, *_headers: t.Any, **how: t.Any
@@ -86,6 +106,8 @@ class Users:
             if not self.lists:
                 return Reply(200, {"grpc-status": "12"}, b"")
             how["sink"](listed([f"admin {self.passwords[pod]}"]))
+        elif self.written and body.endswith(b"w"):
+            how["sink"](listed([next(self.values)] if pod == "pc-1" else []))
         else:
             how["sink"](listed(["admin"] if body.endswith(b"/") else []))
         return Reply(200, {}, b"")
@@ -96,18 +118,19 @@ class Users:
     [("nnn", True, [0, 0, 0]), ("nno", True, [0, 0, 1]), ("onn", True, [1, 0, 0]), ("nno", False, [0, 0, 0])],
     ids=["the same", "one has the old password", "the leader has it", "an older release"],
 )
+@pytest.mark.parametrize("written", [False, True], ids=["quiet", "under a writer"])
 def test_who_has_missed_the_change_of_a_password_is_found(
-    monkeypatch: pytest.MonkeyPatch, passwords: str, lists: bool, stale: list[int]
+    written: bool, passwords: str, lists: bool, stale: list[int]
 ) -> None:
-    monkeypatch.setattr(Comparer, "_applied", lambda *_who: {})
     pods = {1: "pc-1", 2: "pc-2", 3: "pc-3"}
-    users = t.cast(t.Any, Users(dict(zip(pods.values(), passwords)), lists))
+    users = t.cast(t.Any, Users(dict(zip(pods.values(), passwords)), lists, written))
     profile = PROFILES["v0_4"]
     with ThreadPoolExecutor(max_workers=8) as pool:
         found = Comparer(users, "n", profile, pool, whole_lists=profile.whole_lists).compare(pods, 1)
     assert [found[member].stale for member in pods] == stale
     assert all(
-        (each.records, each.missing, each.surplus, each.why) == (1, 0, 0, "") for each in found.values()
+        (each.records, each.missing, each.surplus, each.why) == (1 + written, 0, 0, "")
+        for each in found.values()
     )
 
 
