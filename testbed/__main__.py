@@ -6,16 +6,19 @@
 import argparse
 import sys
 
-from testbed import artifacts, cleanup, cluster, images, paths, status
+from testbed import artifacts, cleanup, cluster, images, paths, status, topology
 from testbed.progress import Failure, say
+from testbed.settings import ZONES
 
 
 def _parser() -> argparse.ArgumentParser:
-    parser = argparse.ArgumentParser(
-        prog="python3 -m testbed", description="A one-node Kubernetes for tests."
-    )
+    parser = argparse.ArgumentParser(prog="python3 -m testbed", description="A Kubernetes for tests.")
     commands = parser.add_subparsers(dest="command", required=True, metavar="COMMAND")
-    commands.add_parser("up", help="make sure a healthy cluster runs")
+    up = commands.add_parser("up", help="make sure a healthy cluster runs")
+    up.add_argument("--nodes", type=int, choices=range(1, len(ZONES) + 1), default=1)
+    stop = commands.add_parser("stop", help="stop one of several nodes, or a part of it, until the next `up`")
+    stop.add_argument("node", help="as node-2")
+    stop.add_argument("part", nargs="?", choices=cluster.STOPS, default="all")
     commands.add_parser("down", help="leave nothing of it but the cache of binaries")
     commands.add_parser("build", help="only build the binaries")
     commands.add_parser("kubeconfig", help="print the path of the administrator's kubeconfig")
@@ -29,7 +32,9 @@ def _parser() -> argparse.ArgumentParser:
 def _run(options: argparse.Namespace) -> None:
     match options.command:
         case "up":
-            cluster.up()
+            cluster.up(options.nodes)
+        case "stop":
+            cluster.STOPS[options.part](topology.named(options.node))
         case "down":
             with cluster.alone():
                 cleanup.down()

@@ -12,7 +12,7 @@ from pathlib import Path
 from testbed import paths
 from testbed.api import Api
 from testbed.processes import Daemon
-from testbed.settings import BRIDGE_ADDRESS, DNS_DOMAIN, DNS_SERVICE
+from testbed.settings import BRIDGE_ADDRESS, DNS_DOMAIN, DNS_SERVICE, PAUSE_IMAGE
 
 _RBAC = "rbac.authorization.k8s.io"
 
@@ -95,6 +95,22 @@ def apply_objects(api: Api) -> None:
     ]
     for path, manifest in objects:
         api.apply(path, json.dumps(manifest))
+
+
+def name_firewall(api: Api) -> None:
+    """Write the DaemonSet by which kube-router is known elsewhere; here its pods idle, and it runs beside."""
+    labels = {"k8s-app": "kube-router"}
+    pod = {"hostNetwork": True, "containers": [{"name": "idle", "image": PAUSE_IMAGE}]}
+    manifest = {
+        "apiVersion": "apps/v1",
+        "kind": "DaemonSet",
+        "metadata": {"name": "kube-router"},
+        "spec": {
+            "selector": {"matchLabels": labels},
+            "template": {"metadata": {"labels": labels}, "spec": pod},
+        },
+    }
+    api.apply("/apis/apps/v1/namespaces/kube-system/daemonsets/kube-router", json.dumps(manifest))
 
 
 def coredns(binary: Path) -> Daemon:

@@ -128,6 +128,17 @@ RCLONE = Artifact(
     "builds/rclone",
     _go(linker_flags=_RCLONE_FLAGS),
 )
+# What only a cluster of several nodes has.
+FOR_NODES = (
+    Artifact("policies", "the firewall of policies (once, about 2 min)", "builds/nodes", _go("./policies")),
+    Artifact("registry", "the registry (once, about 2 min)", "builds/nodes", _go("./registry")),
+    Artifact(
+        "csi-attacher",
+        "the volume attacher (once, about 1 min)",
+        "builds/nodes",
+        _go("github.com/kubernetes-csi/external-attacher/v4/cmd/csi-attacher"),
+    ),
+)
 _CARGO_TARGET = paths.CACHE / "cargo-target"
 MEMBER = Artifact(
     "reference-member",

@@ -19,8 +19,8 @@ def _hierarchies() -> list[Path]:
     return sorted(path for path in _ROOT.iterdir() if path.is_dir() and not path.is_symlink())
 
 
-def _ours() -> list[Path]:
-    return [path for hierarchy in _hierarchies() if (path := hierarchy / CGROUP).is_dir()]
+def _ours(cgroup: str = CGROUP) -> list[Path]:
+    return [path for hierarchy in _hierarchies() if (path := hierarchy / cgroup).is_dir()]
 
 
 def _tree(top: Path) -> Iterator[Path]:
@@ -31,17 +31,17 @@ def _tree(top: Path) -> Iterator[Path]:
     yield top
 
 
-def daemons_procs() -> Path:
+def daemons_procs(cgroup: str) -> Path:
     """Name the file a daemon writes its own pid to before it starts; its children inherit the group."""
     hierarchies = _hierarchies()
     hierarchy = next((path for path in hierarchies if path.name == "pids"), hierarchies[0])
-    return hierarchy / CGROUP / "daemons" / "cgroup.procs"
+    return hierarchy / cgroup / "daemons" / "cgroup.procs"
 
 
-def create() -> None:
+def create(cgroup: str = CGROUP) -> None:
     """Make our group in every hierarchy; kubelet insists on finding its root there."""
     for hierarchy in _hierarchies():
-        group = hierarchy / CGROUP
+        group = hierarchy / cgroup
         group.mkdir(exist_ok=True)
         for name in ("cpuset.cpus", "cpuset.mems"):
             inherited = hierarchy / name
@@ -50,13 +50,13 @@ def create() -> None:
         controllers = group / "cgroup.controllers"
         if controllers.exists() and (names := controllers.read_text().split()):
             (group / "cgroup.subtree_control").write_text(" ".join(f"+{name}" for name in names))
-    daemons_procs().parent.mkdir(exist_ok=True)
+    daemons_procs(cgroup).parent.mkdir(exist_ok=True)
 
 
-def processes() -> set[int]:
+def processes(cgroup: str = CGROUP) -> set[int]:
     """List the pids of everything that runs in our groups: daemons, shims, containers."""
     found: set[int] = set()
-    for group in _ours():
+    for group in _ours(cgroup):
         for folder in _tree(group):
             found.update(int(pid) for pid in (folder / "cgroup.procs").read_text().split())
     return found

@@ -32,7 +32,7 @@ def down() -> None:
     """Leave no process, mount, loop device, network, control group or file of the testbed."""
     kill_all()
     _thaw()
-    _unmount()
+    unmount(paths.STATE)
     _free_loops()
     network.remove()
     cgroups.remove()
@@ -49,9 +49,9 @@ def _thaw() -> None:
             run(["fsfreeze", "--unfreeze", point])
 
 
-def _unmount() -> None:
-    """Unmount what lies below the state folder: volumes, pods' files, roots, network namespaces."""
-    for point in parse_mounts(Path("/proc/self/mounts").read_text(), paths.STATE):
+def unmount(folder: Path) -> None:
+    """Unmount what lies below a folder: volumes, pods' files, roots, network namespaces."""
+    for point in parse_mounts(Path("/proc/self/mounts").read_text(), folder):
         try:
             run(["umount", point])
         except Failure:

@@ -8,7 +8,7 @@ import hashlib
 import json
 import os
 import socket
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
@@ -25,14 +25,19 @@ from testbed import (
     node,
     packages,
     paths,
+    power,
+    registry,
+    topology,
     volumes,
 )
 from testbed.api import Api
-from testbed.processes import Daemon, running_pid, start
+from testbed.processes import Daemon, kill, running_pid, start
 from testbed.progress import Failure, say, wait_for
-from testbed.settings import API_PORT, BRIDGE_ADDRESS, CSI_DRIVERS, ETCD_PORT, NODE
+from testbed.settings import API_PORT, BRIDGE_ADDRESS, CSI_DRIVERS, ETCD_PORT
+from testbed.topology import MACHINE, Node
 
 _START_SECONDS = 60
+_AWAY = ("node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable")
 Binaries = Mapping[str, Path]
 
 
@@ -50,21 +55,22 @@ def alone() -> Iterator[None]:
         os.close(folder)
 
 
-def all_daemons(binaries: Binaries) -> list[Daemon]:
-    """List every daemon of the cluster, in an order in which they may start."""
+def all_daemons(binaries: Binaries, nodes: Sequence[Node]) -> list[Daemon]:
+    """List every daemon of the cluster but the firewalls, in an order in which they may start."""
     kube = binaries["kube"]
-    return [
-        node.containerd(),
-        *control_plane.daemons(kube),
-        node.kubelet(kube),
-        node.kube_proxy(kube),
-        addons.coredns(binaries["coredns"]),
-        *volumes.daemons(binaries),
-    ]
+    several = len(nodes) > 1
+    listed = control_plane.daemons(kube)
+    for each in nodes:
+        listed += [node.containerd(each), node.kubelet(each, kube), node.kube_proxy(each, kube)]
+        if several:
+            listed += volumes.drivers(each, binaries["csi-driver"], several)
+    if several:
+        listed.append(registry.daemon(binaries["registry"]))
+    return [*listed, addons.coredns(binaries["coredns"]), *volumes.daemons(binaries, several)]
 
 
-def fingerprint(binaries: Binaries) -> str:
-    """Name what a cluster is made of: the daemons' binaries and the testbed's own code.
+def fingerprint(binaries: Binaries, count: int) -> str:
+    """Name what a cluster is made of: so many nodes, the daemons' binaries and the testbed's own code.
 
     Programs that run in pods are not in it: their images are brought up to date in a cluster that runs.
     """
@@ -73,7 +79,7 @@ def fingerprint(binaries: Binaries) -> str:
     code = [*sorted(paths.TESTBED.glob("*.py")), paths.TESTBED / "csi" / "objects.yaml"]
     facts = sorted(path.parent.name for path in cluster.values())
     facts += [hashlib.sha256(path.read_bytes()).hexdigest() for path in code]
-    return hashlib.sha256("\n".join(facts).encode()).hexdigest()
+    return hashlib.sha256("\n".join([str(count), *facts]).encode()).hexdigest()
 
 
 def _running_fingerprint() -> str | None:
@@ -84,21 +90,24 @@ def _running_fingerprint() -> str | None:
         return None
 
 
-def up() -> None:
-    """Make sure a healthy cluster of exactly this checkout's content runs."""
+def up(count: int = 1) -> None:
+    """Make sure a healthy cluster of exactly this checkout's content runs, with so many nodes."""
     packages.ensure()
-    binaries = artifacts.ensure()
-    wanted = fingerprint(binaries)
+    binaries = artifacts.ensure(artifacts.ALL + (artifacts.FOR_NODES if count > 1 else ()))
+    nodes = topology.of(count)
+    wanted = fingerprint(binaries, count)
     with alone():
-        if not _adopt(binaries, wanted):
+        if not _adopt(binaries, nodes, wanted):
             cleanup.down()
-            _create(binaries)
+            _create(binaries, nodes)
             paths.CLUSTER_MARK.write_text(json.dumps({"fingerprint": wanted}))
+        for each in set(nodes) - {MACHINE}:
+            start(node.firewall(each, binaries["policies"]))
         images.load(images.all_specs(binaries))
     say(f"ready: export KUBECONFIG={paths.ADMIN_KUBECONFIG}; kubectl is {paths.BIN}/kubectl")
 
 
-def _adopt(binaries: Binaries, wanted: str) -> bool:
+def _adopt(binaries: Binaries, nodes: Sequence[Node], wanted: str) -> bool:
     """Keep a running cluster of the wanted content, and restart what died of it."""
     running = _running_fingerprint()
     if running is None:
@@ -106,46 +115,59 @@ def _adopt(binaries: Binaries, wanted: str) -> bool:
     if running != wanted:
         say("the running cluster was made from other content: making it anew")
         return False
-    daemons = all_daemons(binaries)
+    daemons = all_daemons(binaries, nodes)
     if not any(running_pid(daemon) for daemon in daemons):
         say("the last cluster was killed: making a new one")
         return False
-    network.create()
+    _start_nodes(nodes)
     for daemon in daemons:
         if start(daemon):
             say(f"restarted {daemon.name}")
-    _wait_healthy(Api())
+    _wait_healthy(Api(), nodes)
     return True
 
 
-def _create(binaries: Binaries) -> None:
+def _start_nodes(nodes: Sequence[Node]) -> None:
+    """Make sure that each has its network, and runs containers."""
+    network.create(nodes)
+    for each in nodes:
+        if each != MACHINE:
+            power.on(each, nodes)
+        network.configure_pods(each)
+        start(node.containerd(each))
+    for each in nodes:
+        wait_for("containerd", _listens(str(each.socket)), _START_SECONDS)
+
+
+def _create(binaries: Binaries, nodes: Sequence[Node]) -> None:
     """Start a cluster from nothing."""
     kube = binaries["kube"]
     paths.make_state()
     (paths.BIN / "kubectl").symlink_to(kube)
     cgroups.create()
-    network.create()
-    containerd = node.containerd()
-    start(containerd)
+    several = len(nodes) > 1
+    if several:
+        power.share_mounts()
+        registry.make_certificate()
+    _start_nodes(nodes)
+
     with ThreadPoolExecutor() as pool:
-        pause = pool.submit(_load_pause, binaries["pause"])
-        certificates.create(kube)
+        loaded = pool.submit(
+            lambda: images.load([images.pause_spec(binaries["pause"]), *images.all_specs(binaries)])
+        )
+        certificates.create(kube, nodes)
         say("certificates made")
         api = _start_control_plane(kube)
-        pause.result()
+        loaded.result()
     addons.apply_objects(api)
-    volumes.apply_objects(api, binaries["snapshot-crds"])
-    for daemon in all_daemons(binaries):
+    if several:
+        addons.name_firewall(api)
+    volumes.apply_objects(api, binaries["snapshot-crds"], several)
+    for daemon in all_daemons(binaries, nodes):
         start(daemon)
     say("every daemon started")
     wait_for("the snapshots' kinds", lambda: volumes.apply_snapshot_classes(api), _START_SECONDS)
-    _wait_healthy(api)
-
-
-def _load_pause(binary: Path) -> None:
-    """Import the one image that kubelet cannot start a pod without."""
-    wait_for("containerd", _listens(str(paths.CONTAINERD_SOCKET)), _START_SECONDS)
-    images.load([images.pause_spec(binary)])
+    _wait_healthy(api, nodes)
 
 
 def _start_control_plane(kube: Path) -> Api:
@@ -173,27 +195,44 @@ def _listens(address: str | tuple[str, int]) -> Callable[[], bool]:
     return ask
 
 
-def _wait_healthy(api: Api) -> None:
+def _wait_healthy(api: Api, nodes: Sequence[Node]) -> None:
     """Wait for all that a test takes for granted."""
     wait_for("the API server", api.ready, _START_SECONDS)
-    wait_for("the node to be Ready", lambda: _node_ready(api), _START_SECONDS)
-    say("node Ready")
-    wait_for("the volume drivers to register", lambda: _drivers_registered(api), _START_SECONDS)
+    wait_for("the nodes to be Ready", lambda: all(_node_ready(api, n.name) for n in nodes), _START_SECONDS)
+    say("every node Ready")
+    wait_for(
+        "the volume drivers to register",
+        lambda: all(_drivers_registered(api, n.name) for n in nodes),
+        _START_SECONDS,
+    )
     wait_for("the cluster's DNS", addons.dns_answers, _START_SECONDS)
     account = "/api/v1/namespaces/default/serviceaccounts/default"
     wait_for("the default service account", lambda: api.get(account) is not None, _START_SECONDS)
     say("DNS answers, volume drivers registered")
 
 
-def _node_ready(api: Api) -> bool:
-    seen = api.get(f"/api/v1/nodes/{NODE}")
-    if seen is None or seen["spec"].get("taints"):
+def _node_ready(api: Api, name: str) -> bool:
+    seen = api.get(f"/api/v1/nodes/{name}")
+    if seen is None or any(taint["key"] in _AWAY for taint in seen["spec"].get("taints", ())):
         return False
     conditions = {item["type"]: item["status"] for item in seen["status"].get("conditions", [])}
     return conditions.get("Ready") == "True"
 
 
-def _drivers_registered(api: Api) -> bool:
-    seen = api.get(f"/apis/storage.k8s.io/v1/csinodes/{NODE}")
+def _drivers_registered(api: Api, name: str) -> bool:
+    seen = api.get(f"/apis/storage.k8s.io/v1/csinodes/{name}")
     names = {driver["name"] for driver in (seen or {}).get("spec", {}).get("drivers") or []}
     return names.issuperset(CSI_DRIVERS)
+
+
+def stop_kubelet(of: Node) -> None:
+    """End a node's kubelet; its pods run on."""
+    kill(node.kubelet(of, (paths.BIN / "kubectl").resolve()))
+
+
+# What of one of several nodes can be stopped; `up` starts it again.
+STOPS: dict[str, Callable[[Node], None]] = {
+    "all": power.off,
+    "kubelet": stop_kubelet,
+    "network": network.unplug,
+}

@@ -7,11 +7,12 @@ tools.
 
 import re
 from collections.abc import Iterable, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
-from testbed import oci, paths
+from testbed import oci, topology
 from testbed.processes import run
 from testbed.progress import Failure, say
 from testbed.settings import PAUSE_IMAGE, RCLONE_VERSION, RESTIC_VERSION
@@ -114,8 +115,16 @@ def all_specs(binaries: Mapping[str, Path]) -> list[oci.Spec]:
     return [*release_specs(binaries["reference-member"]), *tool_specs(binaries["restic"], binaries["rclone"])]
 
 
+def ctr_on(node: topology.Node, *words: str, stdin: bytes | None = None) -> str:
+    """Tell one node's containerd, and give its answer."""
+    return run(["ctr", f"--address={node.socket}", "--namespace=k8s.io", *words], stdin)
+
+
 def ctr(*words: str, stdin: bytes | None = None) -> str:
-    return run(["ctr", f"--address={paths.CONTAINERD_SOCKET}", "--namespace=k8s.io", *words], stdin)
+    """Tell every node's containerd the same, and give the first one's answer."""
+    with ThreadPoolExecutor() as pool:
+        first, *_others = pool.map(lambda node: ctr_on(node, *words, stdin=stdin), topology.present())
+    return first
 
 
 def parse_listing(text: str) -> dict[str, str]:

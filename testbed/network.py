@@ -1,53 +1,92 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The pods' network: one bridge on the host, a route for services, nothing else."""
+"""The pods' network: one bridge on the host, with the pods on it or with nodes that route to theirs."""
 
 import json
+from collections.abc import Sequence
 from pathlib import Path
 
-from testbed import paths
 from testbed.processes import run
 from testbed.progress import Failure
-from testbed.settings import BRIDGE, BRIDGE_ADDRESS, FIRST_POD_ADDRESS, POD_SUBNET, SERVICE_SUBNET
-
-CNI_CONFIG = {
-    "cniVersion": "1.0.0",
-    "name": BRIDGE,
-    "plugins": [
-        {
-            "type": "bridge",
-            "bridge": BRIDGE,
-            # A pod may reach itself through its service.
-            "hairpinMode": True,
-            "ipam": {
-                "type": "host-local",
-                "dataDir": str(paths.RUN / "cni"),
-                "ranges": [
-                    [{"subnet": POD_SUBNET, "rangeStart": FIRST_POD_ADDRESS, "gateway": BRIDGE_ADDRESS}]
-                ],
-                "routes": [{"dst": "0.0.0.0/0"}],
-            },
-        }
-    ],
-}
+from testbed.settings import BRIDGE, BRIDGE_ADDRESS, FIRST_POD_ADDRESS, SERVICE_SUBNET
+from testbed.topology import MACHINE, Node
 
 
 def _bridge_exists() -> bool:
     return Path(f"/sys/class/net/{BRIDGE}").exists()
 
 
-def create() -> None:
-    """Make the bridge with the node's address and let the host forward between pods and services."""
-    folder = paths.CONFIG / "cni"
-    folder.mkdir(exist_ok=True)
-    (folder / "10-testbed.conflist").write_text(json.dumps(CNI_CONFIG, indent=2))
+def create(nodes: Sequence[Node]) -> None:
+    """Make the bridge, and let the host reach pods and services: those by the first node's kube-proxy."""
     if not _bridge_exists():
-        run(["ip", "link", "add", BRIDGE, "type", "bridge"])
+        # Without an address of its own it takes a port's, and another when that port goes.
+        run(["ip", "link", "add", BRIDGE, "address", _hardware_address(MACHINE), "type", "bridge"])
         run(["ip", "address", "add", f"{BRIDGE_ADDRESS}/24", "dev", BRIDGE])
         run(["ip", "link", "set", BRIDGE, "up"])
-        run(["ip", "route", "add", SERVICE_SUBNET, "dev", BRIDGE])
+        way = ["dev", BRIDGE] if MACHINE in nodes else ["via", nodes[0].address]
+        run(["ip", "route", "add", SERVICE_SUBNET, *way])
+        for node in set(nodes) - {MACHINE}:
+            run(["ip", "route", "add", node.pods, "via", node.address])
     Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
+
+
+def _hardware_address(node: Node) -> str:
+    """The same after each start, since the others remember it."""
+    return f"02:00:0a:e7:00:{node.number + 1:02x}"
+
+
+def configure_pods(node: Node) -> None:
+    """Tell containerd how a pod gets its network. Between several nodes every packet is routed, so that it
+    passes their firewalls and keeps its sender's address.
+    """
+    plugin: dict[str, object] = {"type": "ptp"}
+    addresses = {"subnet": node.pods}
+    if node == MACHINE:
+        # By the hairpin a pod may reach itself through its service.
+        plugin = {"type": "bridge", "bridge": BRIDGE, "hairpinMode": True}
+        addresses |= {"rangeStart": FIRST_POD_ADDRESS, "gateway": BRIDGE_ADDRESS}
+    plugin["ipam"] = {
+        "type": "host-local",
+        "dataDir": str(node.run / "cni"),
+        "ranges": [[addresses]],
+        "routes": [{"dst": "0.0.0.0/0"}],
+    }
+
+    folder = node.run / "cni.d"
+    folder.mkdir(exist_ok=True)
+    config = {"cniVersion": "1.0.0", "name": BRIDGE, "plugins": [plugin]}
+    (folder / "10-testbed.conflist").write_text(json.dumps(config, indent=2))
+
+
+def _cable(node: Node) -> str:
+    return f"{BRIDGE}-{node.number}"
+
+
+def wire(node: Node, pid: int, nodes: Sequence[Node]) -> None:
+    """Give the new network namespace of this process a link, an address, and the ways to all others."""
+    _remove_link(_cable(node))
+    peer = ["peer", "eth0", "address", _hardware_address(node), "netns", str(pid)]
+    run(["ip", "link", "add", _cable(node), "up", "type", "veth", *peer])
+    commands = [
+        "link set lo up",
+        "link set eth0 up",
+        f"address add {node.address}/24 dev eth0",
+        f"route add default via {BRIDGE_ADDRESS}",
+        f"route add blackhole {node.pods}",  # or what is sent to a pod that is gone goes round
+        *(f"route add {other.pods} via {other.address}" for other in nodes if other != node),
+    ]
+    run(node.inside(["ip", "-batch", "-"]), "\n".join(commands).encode())
+
+
+def plug(node: Node) -> None:
+    """Put a node on the bridge."""
+    run(["ip", "link", "set", _cable(node), "master", BRIDGE])
+
+
+def unplug(node: Node) -> None:
+    """Take it off: it runs on, and what it sends or is sent gets lost."""
+    run(["ip", "link", "set", _cable(node), "nomaster"])
 
 
 def remove() -> None:

@@ -1,35 +1,38 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The node's programs: containerd, kubelet and kube-proxy."""
+"""A node's programs: containerd, kubelet, kube-proxy, and the firewall that enforces policies."""
 
 from pathlib import Path
 
 from testbed import paths
 from testbed.processes import Daemon
 from testbed.settings import (
-    BRIDGE_ADDRESS,
-    CGROUP,
     DNS_DOMAIN,
     DNS_SERVICE,
     KUBELET_HEALTH_PORT,
     KUBELET_PORT,
-    NODE,
     PAUSE_IMAGE,
-    POD_SUBNET,
     PROXY_HEALTH_PORT,
     PROXY_METRICS_PORT,
+    REGISTRY,
+    SERVICE_SUBNET,
 )
+from testbed.topology import MACHINE, Node
 
-CONTAINERD_CONFIG = f"""\
+_ENV = {"GOGC": "60"}
+
+
+def _containerd_config(node: Node) -> str:
+    return f"""\
 version = 2
-root = "{paths.STATE}/containerd"
-state = "{paths.RUN}/containerd"
+root = "{node.state}/containerd"
+state = "{node.run}/containerd"
 disabled_plugins = ["io.containerd.snapshotter.v1.btrfs", "io.containerd.snapshotter.v1.zfs",
   "io.containerd.snapshotter.v1.aufs", "io.containerd.snapshotter.v1.devmapper",
   "io.containerd.internal.v1.opt"]
 [grpc]
-  address = "{paths.CONTAINERD_SOCKET}"
+  address = "{node.socket}"
 [plugins."io.containerd.grpc.v1.cri"]
   sandbox_image = "{PAUSE_IMAGE}"
   restrict_oom_score_adj = true              # for machines without CAP_SYS_RESOURCE
@@ -39,16 +42,20 @@ disabled_plugins = ["io.containerd.snapshotter.v1.btrfs", "io.containerd.snapsho
   [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
     runtime_type = "io.containerd.runc.v2"
   [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc.options]
-    Root = "{paths.RUN}/runc"
+    Root = "{node.run}/runc"
   [plugins."io.containerd.grpc.v1.cri".cni]
     bin_dir = "/usr/lib/cni"
-    conf_dir = "{paths.CONFIG}/cni"
+    conf_dir = "{node.run}/cni.d"
+  [plugins."io.containerd.grpc.v1.cri".registry.configs."{REGISTRY}".tls]
+    ca_file = "{paths.REGISTRY_CERTIFICATE}"
 """
 
-KUBELET_CONFIG = f"""\
+
+def _kubelet_config(node: Node) -> str:
+    return f"""\
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
-address: {BRIDGE_ADDRESS}
+address: {node.address}
 port: {KUBELET_PORT}
 healthzPort: {KUBELET_HEALTH_PORT}
 authentication:
@@ -57,7 +64,7 @@ authentication:
   x509: {{clientCAFile: {paths.PKI}/ca.crt}}
 authorization: {{mode: Webhook}}
 cgroupDriver: cgroupfs
-cgroupRoot: /{CGROUP}
+cgroupRoot: /{node.cgroup}
 failCgroupV1: false
 failSwapOn: false
 # Both for machines without CAP_SYS_RESOURCE: what kubelet may not set there is passed over.
@@ -68,12 +75,12 @@ makeIPTablesUtilChains: false
 clusterDNS: [{DNS_SERVICE}]
 clusterDomain: {DNS_DOMAIN}
 resolvConf: ""
-containerRuntimeEndpoint: unix://{paths.CONTAINERD_SOCKET}
+containerRuntimeEndpoint: unix://{node.socket}
 rotateCertificates: false
 evictionHard: {{nodefs.available: "1%", imagefs.available: "1%", memory.available: 100Mi}}
 imageGCHighThresholdPercent: 100
-podLogsDir: {paths.STATE}/pod-logs
-volumePluginDir: {paths.STATE}/volume-plugins
+podLogsDir: {node.state}/pod-logs
+volumePluginDir: {node.state}/volume-plugins
 registerNode: true
 nodeStatusUpdateFrequency: 10s
 nodeStatusReportFrequency: 1m
@@ -82,44 +89,58 @@ volumeStatsAggPeriod: 10s
 syncFrequency: 10s
 """
 
-# Every connection through a service is masqueraded: pods share one bridge, and an answer that crossed it
-# directly would carry the pod's address instead of the service's.
-PROXY_CONFIG = f"""\
+
+def _proxy_config(node: Node) -> str:
+    """On the machine itself every connection through a service is masqueraded: pods share one bridge, and an
+    answer that crossed it directly would carry the pod's address instead of the service's.
+    """
+    return f"""\
 apiVersion: kubeproxy.config.k8s.io/v1alpha1
 kind: KubeProxyConfiguration
 mode: nftables
-nftables: {{masqueradeAll: true}}
+nftables: {{masqueradeAll: {str(node == MACHINE).lower()}}}
 clientConnection: {{kubeconfig: {paths.SYSTEM_KUBECONFIG}}}
-clusterCIDR: {POD_SUBNET}
-hostnameOverride: {NODE}
+clusterCIDR: {node.pods}
+hostnameOverride: {node.name}
 healthzBindAddress: 127.0.0.1:{PROXY_HEALTH_PORT}
 metricsBindAddress: 127.0.0.1:{PROXY_METRICS_PORT}
 conntrack: {{maxPerCore: 0}}
 """
 
 
-def containerd() -> Daemon:
+def containerd(node: Node) -> Daemon:
     """Configure containerd, which neither knows nor needs the control plane."""
-    config = paths.write_config("containerd.toml", CONTAINERD_CONFIG)
-    return Daemon("containerd", ["containerd", f"--config={config}", "--log-level=warn"], {"GOGC": "60"})
+    config = paths.write_config(node.own("containerd.toml"), _containerd_config(node))
+    return node.daemon("containerd", ["containerd", f"--config={config}", "--log-level=warn"], _ENV)
 
 
-def kubelet(kube: Path) -> Daemon:
+def kubelet(node: Node, kube: Path) -> Daemon:
     """Configure kubelet."""
-    config = paths.write_config("kubelet.yaml", KUBELET_CONFIG)
+    config = paths.write_config(node.own("kubelet.yaml"), _kubelet_config(node))
     command = [
         str(kube), "kubelet",
         f"--config={config}",
-        f"--kubeconfig={paths.CONFIG}/kubelet.conf",
-        f"--hostname-override={NODE}",
-        f"--node-ip={BRIDGE_ADDRESS}",
-        f"--root-dir={paths.KUBELET}",
-        f"--cert-dir={paths.PKI}/kubelet",
+        f"--kubeconfig={paths.CONFIG / node.own('kubelet.conf')}",
+        f"--hostname-override={node.name}",
+        f"--node-ip={node.address}",
+        f"--root-dir={node.kubelet}",
+        f"--cert-dir={paths.PKI / node.own('kubelet')}",
     ]  # fmt: skip
-    return Daemon("kubelet", command, {"GOGC": "60", "GOMEMLIMIT": "150MiB"})
+    return node.daemon("kubelet", command, {**_ENV, "GOMEMLIMIT": "150MiB"})
 
 
-def kube_proxy(kube: Path) -> Daemon:
+def kube_proxy(node: Node, kube: Path) -> Daemon:
     """Configure kube-proxy."""
-    config = paths.write_config("kube-proxy.yaml", PROXY_CONFIG)
-    return Daemon("kube-proxy", [str(kube), "kube-proxy", f"--config={config}"], {"GOGC": "60"})
+    config = paths.write_config(node.own("kube-proxy.yaml"), _proxy_config(node))
+    return node.daemon("kube-proxy", [str(kube), "kube-proxy", f"--config={config}"], _ENV)
+
+
+def firewall(node: Node, binary: Path) -> Daemon:
+    """Configure what enforces NetworkPolicy; it ends at once unless its node has registered."""
+    command = [
+        str(binary),
+        f"--kubeconfig={paths.SYSTEM_KUBECONFIG}",
+        f"--hostname-override={node.name}",
+        f"--service-cluster-ip-range={SERVICE_SUBNET}",
+    ]
+    return node.daemon("policies", command, _ENV)

@@ -16,10 +16,10 @@ LOGS = STATE / "logs"
 PKI = STATE / "pki"
 RUN = STATE / "run"
 PROCESSES = RUN / "processes"
-KUBELET = STATE / "kubelet"
+NODES = STATE / "nodes"
 CLUSTER_MARK = STATE / "cluster.json"
 
-CONTAINERD_SOCKET = RUN / "containerd.sock"
+REGISTRY_CERTIFICATE = PKI / "registry.crt"
 ADMIN_KUBECONFIG = CONFIG / "admin.conf"
 # The administrator no binding can lock out: what the testbed itself uses.
 SYSTEM_KUBECONFIG = CONFIG / "super-admin.conf"
@@ -38,5 +38,5 @@ def write_config(name: str, content: str) -> Path:
 def make_state() -> None:
     """Make the state folder and its rooms, closed to other users."""
     STATE.mkdir(mode=0o700, parents=True, exist_ok=True)
-    for folder in (BIN, CONFIG, LOGS, PKI, RUN, PROCESSES, KUBELET):
+    for folder in (BIN, CONFIG, LOGS, PKI, RUN, PROCESSES):
         folder.mkdir(exist_ok=True)

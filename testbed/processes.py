@@ -13,15 +13,17 @@ from pathlib import Path
 
 from testbed import cgroups, paths
 from testbed.progress import Failure, wait_for
+from testbed.settings import CGROUP
 
 
 @dataclass(frozen=True)
 class Daemon:
-    """A process to keep running: its name, command and extra environment."""
+    """A process to keep running: its name, command, extra environment and control group."""
 
     name: str
     command: Sequence[str]
     env: Mapping[str, str] = field(default_factory=dict)
+    cgroup: str = CGROUP
 
     @property
     def log(self) -> Path:
@@ -73,7 +75,7 @@ def start(daemon: Daemon) -> bool:
     """Start the daemon unless it runs; tell whether it had to be started."""
     if running_pid(daemon):
         return False
-    enter_group = f'echo $$ > {cgroups.daemons_procs()} && exec "$@"'
+    enter_group = f'echo $$ > {cgroups.daemons_procs(daemon.cgroup)} && exec "$@"'
     with daemon.log.open("ab") as log:
         process = subprocess.Popen(
             ["/bin/sh", "-c", enter_group, "sh", *daemon.command],
@@ -91,11 +93,18 @@ def start(daemon: Daemon) -> bool:
     return True
 
 
-def kill_all() -> None:
-    """Kill whatever runs in our control groups, until nothing does."""
+def kill(daemon: Daemon) -> None:
+    """Kill the daemon if it runs, and wait for its end."""
+    if pid := running_pid(daemon):
+        os.kill(pid, signal.SIGKILL)
+        wait_for(f"{daemon.name} to end", lambda: running_pid(daemon) is None, seconds=20)
+
+
+def kill_all(cgroup: str = CGROUP) -> None:
+    """Kill whatever runs in a control group of ours, until nothing does."""
 
     def dead() -> bool:
-        living = [pid for pid in cgroups.processes() if read_stat(pid)]
+        living = [pid for pid in cgroups.processes(cgroup) if read_stat(pid)]
         for pid in living:
             try:
                 os.kill(pid, signal.SIGKILL)

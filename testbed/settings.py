@@ -7,7 +7,8 @@ KUBERNETES_VERSION = "1.37.2"
 RESTIC_VERSION = "0.18.1"
 RCLONE_VERSION = "1.76.0"
 
-NODE = "testbed"
+NODE = "testbed"  # the machine itself, where there is no other
+ZONES = ("zone-a", "zone-b", "zone-c", "zone-a")  # of node-1 and those after it
 BRIDGE = "pc-testbed"
 CGROUP = "pc-testbed"
 
@@ -29,6 +30,7 @@ PROXY_METRICS_PORT = 20249
 PROXY_HEALTH_PORT = 20256
 CONTROLLER_MANAGER_PORT = 20257
 SCHEDULER_PORT = 20259
+REGISTRY = f"{BRIDGE_ADDRESS}:15000"
 
 # The first stands in for the cloud driver that the collection's default class names.
 CSI_DRIVERS = ("ebs.csi.aws.com", "loop.csi.testbed")

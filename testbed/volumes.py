@@ -11,7 +11,8 @@ from pathlib import Path
 from testbed import paths
 from testbed.api import Api
 from testbed.processes import Daemon
-from testbed.settings import CSI_DRIVERS, NODE, SNAPSHOT_CLASSES
+from testbed.settings import CSI_DRIVERS, SNAPSHOT_CLASSES
+from testbed.topology import MACHINE, Node
 
 _ENV = {"GOGC": "60", "GOMEMLIMIT": "60MiB"}
 # Without it they look half a minute for the kinds of group snapshots, which nobody made, before they start.
@@ -19,9 +20,11 @@ _NO_GROUPS = "--feature-gates=CSIVolumeGroupSnapshot=false"
 _SNAPSHOT_API = "/apis/snapshot.storage.k8s.io/v1"
 
 
-def apply_objects(api: Api, crds: Path) -> None:
+def apply_objects(api: Api, crds: Path, several: bool) -> None:
     """Write what the daemons look for as they start: the drivers and the snapshots' kinds."""
     template = (paths.TESTBED / "csi" / "objects.yaml").read_text()
+    if several:
+        template = template.replace("attachRequired: false", "attachRequired: true")
     for name in CSI_DRIVERS:
         api.apply(f"/apis/storage.k8s.io/v1/csidrivers/{name}", template.replace("@NAME@", name))
     for name, definition in parse_crds(crds.read_text()).items():
@@ -51,32 +54,45 @@ def apply_snapshot_classes(api: Api) -> bool:
     return True
 
 
-def daemons(binaries: Mapping[str, Path]) -> list[Daemon]:
-    """List the controller of snapshots and, for each driver, the driver and its sidecars."""
+def _socket(node: Node, name: str) -> Path:
+    return node.kubelet / "plugins" / name / "csi.sock"
+
+
+def drivers(node: Node, binary: Path, several: bool) -> list[Daemon]:
+    """List a node's drivers; those of the machine itself also make the volumes of all."""
+    registration = node.kubelet / "plugins_registry"
+    registration.mkdir(parents=True, exist_ok=True)
+    listed = []
+    for name in CSI_DRIVERS:
+        _socket(node, name).parent.mkdir(parents=True, exist_ok=True)
+        serve = [
+            str(binary), f"--name={name}", f"--node-id={node.name}",
+            f"--endpoint=unix://{_socket(node, name)}",
+            f"--registration-dir={registration}", f"--state={paths.STATE}/csi/{name}",
+            f"--several={several}", f"--zone={node.zone}",
+        ]  # fmt: skip
+        listed.append(Daemon(node.own(f"csi-driver-{name}"), serve, _ENV, node.cgroup))
+    return listed
+
+
+def daemons(binaries: Mapping[str, Path], several: bool) -> list[Daemon]:
+    """List the machine's drivers, their sidecars, and the controller of snapshots."""
     flags = [f"--kubeconfig={paths.SYSTEM_KUBECONFIG}", "--leader-election=false"]
     snapshots = [str(binaries["snapshot-controller"]), *flags, "--retry-interval-max=5s", _NO_GROUPS]
-    listed = [Daemon("snapshot-controller", snapshots, _ENV)]
+    sidecars = {
+        "csi-provisioner": ["--extra-create-metadata", "--default-fstype=ext4", "--retry-interval-max=10s"],
+        "csi-resizer": ["--retry-interval-max=5s", "--handle-volume-inuse-error=false"],
+        "csi-snapshotter": ["--extra-create-metadata", "--retry-interval-max=5s", _NO_GROUPS],
+    }
+    if several:
+        sidecars["csi-attacher"] = ["--retry-interval-max=5s"]
+
+    listed = [
+        Daemon("snapshot-controller", snapshots, _ENV),
+        *drivers(MACHINE, binaries["csi-driver"], several),
+    ]
     for name in CSI_DRIVERS:
-        folder = paths.KUBELET / "plugins" / name
-        folder.mkdir(parents=True, exist_ok=True)
-        registration = paths.KUBELET / "plugins_registry"
-        registration.mkdir(exist_ok=True)
-        socket_url = f"unix://{folder}/csi.sock"
-        serve = [
-            str(binaries["csi-driver"]), f"--name={name}", f"--node-id={NODE}", f"--endpoint={socket_url}",
-            f"--registration-dir={registration}", f"--state={paths.STATE}/csi/{name}",
-        ]  # fmt: skip
-        common = [f"--csi-address={socket_url}", *flags, "--timeout=60s"]
-        sidecars = {
-            "csi-provisioner": [
-                "--extra-create-metadata",
-                "--default-fstype=ext4",
-                "--retry-interval-max=10s",
-            ],
-            "csi-resizer": ["--retry-interval-max=5s", "--handle-volume-inuse-error=false"],
-            "csi-snapshotter": ["--extra-create-metadata", "--retry-interval-max=5s", _NO_GROUPS],
-        }
-        listed.append(Daemon(f"csi-driver-{name}", serve, _ENV))
+        common = [f"--csi-address=unix://{_socket(MACHINE, name)}", *flags, "--timeout=60s"]
         listed += [
             Daemon(f"{program}-{name}", [str(binaries[program]), *common, *own], _ENV)
             for program, own in sidecars.items()

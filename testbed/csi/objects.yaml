@@ -7,7 +7,7 @@ kind: CSIDriver
 metadata:
   name: "@NAME@"
 spec:
-  attachRequired: false
+  attachRequired: false  # true with several nodes
   podInfoOnMount: false
   fsGroupPolicy: File
   storageCapacity: false

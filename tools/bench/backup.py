@@ -12,7 +12,7 @@ import subprocess
 import time
 import typing as t
 
-from testbed import paths
+from testbed import topology
 from tests.integration.support import backup_runs
 from tests.integration.support.background import Peak
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
@@ -73,7 +73,7 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
 def fill(cluster: Cluster) -> None:
     """A file of noise in the volume, through the node's mount of it."""
     uid = cluster.get("pod", f"{NAME}-{MEMBER}")["metadata"]["uid"]
-    folder = next((paths.KUBELET / "pods" / uid / "volumes").glob("*/*/mount/storage"))
+    folder = next((topology.MACHINE.kubelet / "pods" / uid / "volumes").glob("*/*/mount/storage"))
     subprocess.run(
         ["dd", "if=/dev/urandom", f"of={folder}/noise", "bs=1M", f"count={MIB}", "conv=fsync", "status=none"],
         check=True,

@@ -18,13 +18,17 @@ import (
 // ControllerGetCapabilities lists what the controller service can do.
 func (d *driver) ControllerGetCapabilities(context.Context, *csi.ControllerGetCapabilitiesRequest) (*csi.ControllerGetCapabilitiesResponse, error) {
 	resp := &csi.ControllerGetCapabilitiesResponse{}
-	for _, rpc := range []csi.ControllerServiceCapability_RPC_Type{
+	offered := []csi.ControllerServiceCapability_RPC_Type{
 		csi.ControllerServiceCapability_RPC_CREATE_DELETE_VOLUME,
 		csi.ControllerServiceCapability_RPC_EXPAND_VOLUME,
 		csi.ControllerServiceCapability_RPC_CREATE_DELETE_SNAPSHOT,
 		csi.ControllerServiceCapability_RPC_LIST_SNAPSHOTS,
 		csi.ControllerServiceCapability_RPC_SINGLE_NODE_MULTI_WRITER,
-	} {
+	}
+	if d.several {
+		offered = append(offered, csi.ControllerServiceCapability_RPC_PUBLISH_UNPUBLISH_VOLUME)
+	}
+	for _, rpc := range offered {
 		resp.Capabilities = append(resp.Capabilities, &csi.ControllerServiceCapability{
 			Type: &csi.ControllerServiceCapability_Rpc{Rpc: &csi.ControllerServiceCapability_RPC{Type: rpc}},
 		})
@@ -52,6 +56,7 @@ func (d *driver) CreateVolume(ctx context.Context, req *csi.CreateVolumeRequest)
 		if !existing.equals(wanted) {
 			return nil, status.Errorf(codes.AlreadyExists, "volume %q exists with %d bytes and parameters %v", existing.Name, existing.CapacityBytes, existing.Parameters)
 		}
+		wanted = existing
 	case errors.Is(err, fs.ErrNotExist):
 		if err := d.fill(ctx, wanted); err != nil {
 			return nil, internal(err)
@@ -64,6 +69,7 @@ func (d *driver) CreateVolume(ctx context.Context, req *csi.CreateVolumeRequest)
 	}
 	return &csi.CreateVolumeResponse{Volume: &csi.Volume{
 		VolumeId: wanted.ID, CapacityBytes: wanted.CapacityBytes, ContentSource: req.GetVolumeContentSource(),
+		AccessibleTopology: wanted.topology(),
 	}}, nil
 }
 
@@ -115,9 +121,13 @@ func (d *driver) wantedVolume(req *csi.CreateVolumeRequest) (*volume, error) {
 	if err != nil {
 		return nil, err
 	}
+	place, err := choosePlace(req)
+	if err != nil {
+		return nil, err
+	}
 	name := req.GetName()
 	return &volume{
-		ID: d.volumes.idOf(name), Name: name, CapacityBytes: size, FsType: fsType, Parameters: req.GetParameters(), SnapshotID: source.ID,
+		ID: d.volumes.idOf(name), Name: name, CapacityBytes: size, FsType: fsType, Parameters: req.GetParameters(), SnapshotID: source.ID, Place: place,
 	}, nil
 }
 

@@ -21,6 +21,10 @@ type driver struct {
 	volumes   *store
 	snapshots *store
 
+	// several says that there are other nodes, whose drivers share the state; this one is in zone.
+	several bool
+	zone    string
+
 	// fsType is what a volume gets for which none is named.
 	fsType string
 

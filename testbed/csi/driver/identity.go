@@ -17,9 +17,9 @@ func (d *driver) GetPluginInfo(context.Context, *csi.GetPluginInfoRequest) (*csi
 	return &csi.GetPluginInfoResponse{Name: d.name, VendorVersion: version}, nil
 }
 
-// GetPluginCapabilities says that volumes are made here, and grow in use. No topology: there is one node.
+// GetPluginCapabilities says that volumes are made here, grow in use, and among several nodes have a place.
 func (d *driver) GetPluginCapabilities(context.Context, *csi.GetPluginCapabilitiesRequest) (*csi.GetPluginCapabilitiesResponse, error) {
-	return &csi.GetPluginCapabilitiesResponse{
+	resp := &csi.GetPluginCapabilitiesResponse{
 		Capabilities: []*csi.PluginCapability{
 			{Type: &csi.PluginCapability_Service_{Service: &csi.PluginCapability_Service{
 				Type: csi.PluginCapability_Service_CONTROLLER_SERVICE,
@@ -28,7 +28,13 @@ func (d *driver) GetPluginCapabilities(context.Context, *csi.GetPluginCapabiliti
 				Type: csi.PluginCapability_VolumeExpansion_ONLINE,
 			}}},
 		},
-	}, nil
+	}
+	if d.several {
+		resp.Capabilities = append(resp.Capabilities, &csi.PluginCapability{Type: &csi.PluginCapability_Service_{
+			Service: &csi.PluginCapability_Service{Type: csi.PluginCapability_Service_VOLUME_ACCESSIBILITY_CONSTRAINTS},
+		}})
+	}
+	return resp, nil
 }
 
 // Probe always succeeds: there is nothing to warm up, an absent flag is true.

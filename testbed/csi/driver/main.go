@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
 
 // Command csi-driver is the testbed's storage: a CSI driver whose volumes are
-// ext4 or xfs filesystems in sparse files, loop-mounted on the one node there is.
+// ext4 or xfs filesystems in sparse files, loop-mounted on this machine.
 package main
 
 import (
@@ -24,6 +24,8 @@ type options struct {
 	endpoint        string
 	registrationDir string
 	stateDir        string
+	several         bool
+	zone            string
 }
 
 func parseOptions(args []string) (options, error) {
@@ -34,12 +36,14 @@ func parseOptions(args []string) (options, error) {
 	flags.StringVar(&o.endpoint, "endpoint", "", "socket of the driver: unix:///path")
 	flags.StringVar(&o.registrationDir, "registration-dir", "", "kubelet's plugins_registry folder")
 	flags.StringVar(&o.stateDir, "state", "", "folder of the volumes")
+	flags.BoolVar(&o.several, "several", false, "there are several nodes: volumes have a place, and are attached")
+	flags.StringVar(&o.zone, "zone", "", "zone of the node, where there are several")
 	if err := flags.Parse(args); err != nil {
 		return o, err
 	}
 	var missing []error
 	flags.VisitAll(func(f *flag.Flag) {
-		if f.Value.String() == "" {
+		if f.Value.String() == "" && f.Name != "zone" {
 			missing = append(missing, fmt.Errorf("--%s is required", f.Name))
 		}
 	})
@@ -57,6 +61,7 @@ func run(ctx context.Context, o options) error {
 	if err != nil {
 		return err
 	}
+	d.several, d.zone = o.several, o.zone
 	if err := thawAll(ctx, d.volumes.dir); err != nil {
 		return err
 	}

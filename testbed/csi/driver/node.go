@@ -14,9 +14,13 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// NodeGetInfo names the node. No limit of volumes, no topology.
+// NodeGetInfo names the node and its place. No limit of volumes.
 func (d *driver) NodeGetInfo(context.Context, *csi.NodeGetInfoRequest) (*csi.NodeGetInfoResponse, error) {
-	return &csi.NodeGetInfoResponse{NodeId: d.nodeID}, nil
+	info := &csi.NodeGetInfoResponse{NodeId: d.nodeID}
+	if d.several {
+		info.AccessibleTopology = &csi.Topology{Segments: map[string]string{hostLabel: d.nodeID, zoneLabel: d.zone}}
+	}
+	return info, nil
 }
 
 // NodeGetCapabilities lists what the node service can do.
@@ -50,6 +54,9 @@ func (d *driver) NodeStageVolume(ctx context.Context, req *csi.NodeStageVolumeRe
 	found, err := d.existing(req.GetVolumeId())
 	if err != nil {
 		return nil, err
+	}
+	if d.several && found.Node != d.nodeID {
+		return nil, status.Errorf(codes.FailedPrecondition, "volume %s is not attached to %s", found.ID, d.nodeID)
 	}
 	image := d.volumes.imagePath(found.ID)
 	staged, err := clearStaging(staging, image)

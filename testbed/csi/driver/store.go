@@ -25,6 +25,10 @@ type volume struct {
 	Parameters    map[string]string `json:"parameters"`
 	// SnapshotID names what the volume was filled from, if it was not made empty.
 	SnapshotID string `json:"snapshotID,omitempty"`
+	// Place has the labels of the nodes that reach it; none where all do.
+	Place map[string]string `json:"place,omitempty"`
+	// Node is the one that it is attached to.
+	Node string `json:"node,omitempty"`
 }
 
 // snapshot is what is remembered of a snapshot: it needs its volume no more.

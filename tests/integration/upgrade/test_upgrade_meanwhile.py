@@ -7,14 +7,12 @@ right.
 from __future__ import annotations
 
 import json
-import os
 import pathlib
-import signal
 import time
 
 import pytest
 
-from testbed import node, paths, processes
+from testbed import node, paths, processes, topology
 from tests.integration.support.api_proxy import api_server
 from tests.integration.support.client_writer import Writer
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
@@ -27,7 +25,6 @@ from tests.integration.support.upgrade_runs import (
     moving,
     serves,
     start,
-    until,
 )
 
 
@@ -82,14 +79,12 @@ def test_members_that_others_take_meanwhile_come_back_on_the_revision_that_is_th
 
 def restart_kubelet(seconds: float) -> None:
     """Kill the node's kubelet, and start it again as the testbed does."""
-    daemon = node.kubelet((paths.BIN / "kubectl").resolve())
-    pid = processes.running_pid(daemon)
-    assert pid, "the node has a kubelet"
-    os.kill(pid, signal.SIGKILL)
+    daemon = node.kubelet(topology.MACHINE, (paths.BIN / "kubectl").resolve())
+    assert processes.running_pid(daemon), "the node has a kubelet"
+    processes.kill(daemon)
     try:
         time.sleep(seconds)
     finally:
-        until(lambda: processes.running_pid(daemon) is None, "the old kubelet is gone")
         processes.start(daemon)
 
 
