@@ -130,11 +130,11 @@ RCLONE = Artifact(
 )
 # What only a cluster of several nodes has.
 FOR_NODES = (
-    Artifact("policies", "the firewall of policies (once, about 2 min)", "builds/nodes", _go("./policies")),
-    Artifact("registry", "the registry (once, about 2 min)", "builds/nodes", _go("./registry")),
+    Artifact("policies", "the firewall of policies (once, about 4 min)", "builds/nodes", _go("./policies")),
+    Artifact("registry", "the registry (once, about 1 min)", "builds/nodes", _go("./registry")),
     Artifact(
         "csi-attacher",
-        "the volume attacher (once, about 1 min)",
+        "the volume attacher (once, about 2 min)",
         "builds/nodes",
         _go("github.com/kubernetes-csi/external-attacher/v4/cmd/csi-attacher"),
     ),

@@ -4,6 +4,7 @@
 """The pods' network: one bridge on the host, with the pods on it or with nodes that route to theirs."""
 
 import json
+import socket
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -13,13 +14,13 @@ from testbed.settings import BRIDGE, BRIDGE_ADDRESS, FIRST_POD_ADDRESS, SERVICE_
 from testbed.topology import MACHINE, Node
 
 
-def _bridge_exists() -> bool:
-    return Path(f"/sys/class/net/{BRIDGE}").exists()
+def _exists(link: str) -> bool:
+    return any(name == link for _index, name in socket.if_nameindex())
 
 
 def create(nodes: Sequence[Node]) -> None:
     """Make the bridge, and let the host reach pods and services: those by the first node's kube-proxy."""
-    if not _bridge_exists():
+    if not _exists(BRIDGE):
         # Without an address of its own it takes a port's, and another when that port goes.
         run(["ip", "link", "add", BRIDGE, "address", _hardware_address(MACHINE), "type", "bridge"])
         run(["ip", "address", "add", f"{BRIDGE_ADDRESS}/24", "dev", BRIDGE])
@@ -91,7 +92,7 @@ def unplug(node: Node) -> None:
 
 def remove() -> None:
     """Remove the bridge, the ends of pods still on it, and kube-proxy's table if it is ours."""
-    if _bridge_exists():
+    if _exists(BRIDGE):
         for link in json.loads(run(["ip", "-json", "link", "show", "master", BRIDGE])):
             _remove_link(link["ifname"])
         _remove_link(BRIDGE)
@@ -105,7 +106,7 @@ def _remove_link(name: str) -> None:
     try:
         run(["ip", "link", "delete", name])
     except Failure:
-        if Path(f"/sys/class/net/{name}").exists():
+        if _exists(name):
             raise
 
 

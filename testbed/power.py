@@ -36,13 +36,15 @@ def on(node: Node, nodes: Sequence[Node]) -> None:
     init = Daemon(
         node.own("init"), [*apart, "sh", "-euc", _INIT, "sh", str(node.namespaces)], {}, node.cgroup
     )
-    if not running_pid(init):
+    wired = node.run / "wired"  # whoever has started it may have been killed before that
+    if not running_pid(init) or not wired.exists():
         off(node)
         node.run.mkdir(parents=True)
         cgroups.create(node.cgroup)
         start(init)
         wait_for(f"the namespaces of {node.name}", node.namespaces.exists, seconds=20)
         network.wire(node, int(node.namespaces.readlink().parent.name), nodes)
+        wired.touch()
     network.plug(node)
 
 
