@@ -4,13 +4,19 @@
 
 from __future__ import annotations
 
+import base64
 import contextlib
+import functools
 import json
 import pathlib
+import ssl
 import subprocess
+import tempfile
 import typing as t
 from dataclasses import dataclass, field
 from datetime import datetime
+
+import urllib3
 
 from . import playbook_runs
 from .raw_grpc import SERVICE, metrics
@@ -54,6 +60,47 @@ def kubectl(*words: str, check: bool = True, text: str | None = None) -> str:
     if check and done.returncode:
         raise AssertionError(f"kubectl {' '.join(words)}: {done.stderr}")
     return done.stdout
+
+
+# What tests ask for in loops: each start of kubectl takes a fifth of a second from the members.
+POLLED = {
+    "pod": "/api/v1/{}/pods",
+    "pods": "/api/v1/{}/pods",
+    "pvc": "/api/v1/{}/persistentvolumeclaims",
+    "configmap": "/api/v1/{}/configmaps",
+    "job": "/apis/batch/v1/{}/jobs",
+    "pdb": "/apis/policy/v1/{}/poddisruptionbudgets",
+    "statefulset": "/apis/apps/v1/{}/statefulsets",
+}
+
+
+@functools.cache
+def _api_server() -> tuple[str, urllib3.PoolManager]:
+    """Its address, and connections with the certificate that kubectl has."""
+    config = json.loads(kubectl("config", "view", "--raw", "--minify", "-o", "json"))
+    server, user = config["clusters"][0]["cluster"], config["users"][0]["user"]
+    tls = ssl.create_default_context(cadata=base64.b64decode(server["certificate-authority-data"]).decode())
+    with tempfile.NamedTemporaryFile(buffering=0) as login:
+        login.write(
+            b"".join(base64.b64decode(user[f"client-{part}-data"]) for part in ("certificate", "key"))
+        )
+        tls.load_cert_chain(login.name)
+    return server["server"], urllib3.PoolManager(ssl_context=tls, maxsize=16, timeout=120)
+
+
+def _read(path: str) -> Object:
+    """What kubectl would print."""
+    address, pool = _api_server()
+    reply = pool.request("GET", address + path)
+    assert reply.status in (200, 404), reply.data
+    if reply.status == 404:
+        return {}
+
+    found: Object = json.loads(reply.data)
+    for each in found.get("items", [found]):
+        each |= {"apiVersion": found["apiVersion"], "kind": found["kind"].removesuffix("List")}
+        each["metadata"].pop("managedFields", None)
+    return found
 
 
 @dataclass(frozen=True)
@@ -117,9 +164,17 @@ class Cluster:
 
     def get(self, kind: str, name: str = "") -> Object:
         """An object, or the list of its kind, as kubectl tells it."""
+        found = self.find(kind, name)
+        assert found, f"there is no {kind} {name} in namespace {self.namespace}"
+        return found
+
+    def find(self, kind: str, name: str = "") -> Object:
+        """The same; empty where there is no such object."""
+        if kind in POLLED:
+            return _read(POLLED[kind].format(f"namespaces/{self.namespace}") + (name and f"/{name}"))
+        named = [name, "--ignore-not-found"] if name else []
         return t.cast(
-            Object,
-            json.loads(kubectl("get", kind, *([name] if name else []), "-n", self.namespace, "-o", "json")),
+            Object, json.loads(kubectl("get", kind, *named, "-n", self.namespace, "-o", "json") or "{}")
         )
 
     def versions(self) -> dict[str, str]:

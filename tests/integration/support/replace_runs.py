@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 import typing as t
 
-from .cluster import NAME, Cluster, Object, Run, kubectl
+from .cluster import NAME, Cluster, Object, Run
 from .upgrade_runs import Running, note
 
 NO_SNAPSHOTS: Object = {"pc_storage_class": "no-snapshots", "pc_storage_provisioner": "loop.csi.testbed"}
@@ -26,15 +26,7 @@ def start(cluster: Cluster, ordinal: int, **variables: t.Any) -> Running:
 
 def claim(cluster: Cluster, ordinal: int) -> Object:
     """A member's claim; empty where it has none."""
-    return t.cast(
-        Object,
-        json.loads(
-            kubectl(
-                "get", "pvc", f"data-{NAME}-{ordinal}", "-n", cluster.namespace, "-o", "json", check=False
-            )
-            or "{}"
-        ),
-    )
+    return cluster.find("pvc", f"data-{NAME}-{ordinal}")
 
 
 def phase(cluster: Cluster) -> str:

@@ -35,12 +35,7 @@ def _given(backup: str, typed: bool, variables: Object) -> Object:
 
 def journal(cluster: Cluster) -> Object:
     """What the restore has noted; empty where there is no note."""
-    found = json.loads(
-        kubectl(
-            "get", "configmap", f"{NAME}-restore", "-n", cluster.namespace, "-o", "json", "--ignore-not-found"
-        )
-        or "{}"
-    )
+    found = cluster.find("configmap", f"{NAME}-restore")
     return t.cast(Object, json.loads(found["data"]["journal.json"])) if found else {}
 
 

@@ -17,7 +17,7 @@ import uuid
 
 from . import eventually
 from .client_writer import Writer
-from .cluster import COLLECTION, NAME, Cluster, Object, Run, kubectl
+from .cluster import COLLECTION, NAME, Cluster, Object, Run
 
 IMAGE = "robustmq/placement-center:"
 STEPS: Object = {"pc_stable_seconds": 1, "pc_wait_patience": 5, "pc_step_timeout": 90}
@@ -81,34 +81,19 @@ def down(cluster: Cluster) -> list[str]:
 
 def serves(cluster: Cluster, ordinal: int, version: str) -> bool:
     """A member is Ready and runs this version."""
-    pod = json.loads(
-        kubectl("get", "pod", f"{NAME}-{ordinal}", "-n", cluster.namespace, "-o", "json", check=False) or "{}"
-    )
+    pod = cluster.find("pod", f"{NAME}-{ordinal}")
     return _serves(pod) and pod["spec"]["containers"][0]["image"] == IMAGE + version
 
 
 def _serves(pod: Object) -> bool:
-    containers = pod.get("status", {}).get("containerStatuses", [])
-    return (
-        bool(containers)
-        and "deletionTimestamp" not in pod["metadata"]
-        and all(c["ready"] for c in containers)
-    )
+    conditions = {each["type"]: each["status"] for each in pod.get("status", {}).get("conditions", [])}
+    return conditions.get("Ready") == "True" and "deletionTimestamp" not in pod["metadata"]
 
 
 def identity(cluster: Cluster, ordinal: int) -> str:
     """The UID of a member's pod, or nothing where it has none that stays."""
-    words = kubectl(
-        "get",
-        "pod",
-        f"{NAME}-{ordinal}",
-        "-n",
-        cluster.namespace,
-        "-o",
-        "jsonpath={.metadata.uid} {.metadata.deletionTimestamp}",
-        check=False,
-    )
-    return words.strip() if len(words.split()) == 1 else ""
+    meta = cluster.find("pod", f"{NAME}-{ordinal}").get("metadata", {})
+    return "" if "deletionTimestamp" in meta else str(meta.get("uid", ""))
 
 
 def until(seen: t.Callable[[], t.Any], what: str, seconds: float = 120) -> None:
