@@ -103,6 +103,9 @@ def unit_tests(folder: Path, collections: Path, env: dict[str, str], row: Row) -
         "-q",
         "-p",
         "no:cacheprovider",
+        # Minutes of pure decisions, to which no release of Ansible makes a difference.
+        "-k",
+        "not test_simulation and not test_histories",
         "tests/unit/plugins",
         "tests/unit/test_contract.py",
     ]
