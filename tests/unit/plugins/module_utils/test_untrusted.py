@@ -10,6 +10,8 @@ import copy
 import functools
 import gzip
 import json
+import os
+import random
 import typing as t
 
 import pytest
@@ -295,6 +297,18 @@ def altered(of: str) -> list[bytes]:
 def test_a_part_of_another_type_ends_no_reader(reader: str) -> None:
     for said in altered(READERS[reader].of):
         ends(reader, said)
+
+
+@pytest.mark.parametrize("reader", READERS)
+def test_damaged_documents_end_no_reader(reader: str) -> None:
+    """Raw bytes seldom get past a parser's first line. ``make chaos`` asks for 100,000."""
+    chance = random.Random(reader)
+    documents = [each for each in altered(READERS[reader].of) if len(each) < 5000]
+    for _input in range(int(os.environ.get("INPUTS", "200"))):
+        said, other = chance.choices(documents, k=2)
+        at, size = chance.randrange(len(said)), chance.randrange(4)
+        piece = chance.choice([chance.randbytes(size), other[at : at + size], b""])
+        ends(reader, said[:at] + piece + said[at + size :])
 
 
 def test_a_signature_in_another_alphabet_is_a_bad_one() -> None:
