@@ -162,6 +162,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import raise_first
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.facts import but_for_new_nodes
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.observe import unenforced
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import open_budget
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import (
@@ -277,6 +278,9 @@ def _finished(job: Job, planned: Planned, brought: list[dict[str, str]]) -> dict
     if job.check_mode and members and want["record_claims"]:
         noted += apply.claims_to_come(where, facts)
 
+    first = members and members["network_policy"] and facts.stateful_set is None
+    exposed = unenforced(job.kube, facts.nodes or ()) if first else []
+
     steps = planned.steps + [step for step in planned.guards if step.action != "unchanged"]
     differing = [step for step in steps if step.action != "unchanged"]
     told = admin.teller(where, facts.admin, job.check_mode)
@@ -298,6 +302,7 @@ def _finished(job: Job, planned: Planned, brought: list[dict[str, str]]) -> dict
             *manifests.notes(where, want),
             *apply.open_to_all(where, want, facts),
             *record.warnings(recorded),
+            *(f"{each.code}: {each.message}" for each in exposed),
         ],
     }
 

@@ -130,14 +130,16 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import live_set
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, Progress, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import drain
+from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.observe import surroundings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import Lease
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import (
     checks,
-    drain,
     forecast,
     restart,
     stage,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.costs import read_costs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.run import (
     STEP_SPEC,
     check_times,
@@ -202,7 +204,7 @@ def _drain(job: Job, before: Before, progress: Progress) -> dict[str, t.Any]:
     """Restart who is on these nodes, which take nobody back."""
     seen, cordon = before.seen, job.params["cordon"]
     names = sorted(set(job.params["nodes"]))
-    around = _surroundings(job, before, names)
+    around = surroundings(job.kube, before.live, seen)
     moves = drain.moves(around, names)
     chosen = restart.begin(seen, f"on:{','.join(names)}", [move.ordinal for move in moves])
     there = [name for name in names if name in around.nodes]  # one may have gone since it was begun
@@ -245,7 +247,7 @@ def _go(
     """Say who goes and what it costs, and go."""
     seen, sts = before.seen, before.seen.set
     image, config_map, template = (sts.image, sts.config_map, sts.template) if sts else ("", "", "")
-    costs = stage.read(job.kube, job.namespace, seen, job.profile, config_map)
+    costs = read_costs(job.kube, job.namespace, seen, job.profile, config_map)
     going = chosen.left(seen)
     plan = forecast.plan(seen, before.verdict, image, "leader_last", costs, job.profile.clients_feel, going)
     for line in forecast.lines(plan):
@@ -261,16 +263,6 @@ def _go(
     if job.check_mode:
         return {**would_do(job, lambda _first: aim, chosen), "plan": plan}
     return {**roll(job, lambda _first: aim, STATES[operation], operation, chosen), "plan": plan}
-
-
-def _surroundings(job: Job, before: Before, names: t.Container[str]) -> drain.Surroundings:
-    nodes = {node["metadata"]["name"]: node for node in job.kube.find("Node").items}
-    pods = views.owned(job.kube.find("Pod", job.namespace).items, before.live)
-    volumes = {}
-    for m in before.seen.members:
-        if m.pod and m.pod.node in names and m.claim and m.claim.volume:
-            volumes[m.ordinal] = job.kube.get("PersistentVolume", m.claim.volume)
-    return drain.Surroundings(nodes, pods, volumes)
 
 
 def _cordon(job: Job, around: drain.Surroundings, names: t.Iterable[str]) -> bool:

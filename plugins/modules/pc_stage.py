@@ -185,6 +185,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import (
     template as upgrade_template,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.costs import read_costs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.forecast import lines, plan
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.pull import bring_image
 
@@ -240,7 +241,7 @@ def work(job: Job) -> dict[str, t.Any]:
     configs = [*configs, *again]
     limits = Limits(want["max_lag"], job.profile.quorum_ack_stale_ms, want["min_free_percent"])
     seen, verdict = stage.look(kube, job.namespace, job.name, job.profile, limits)
-    costs = stage.read(kube, job.namespace, seen, job.profile, config_map)
+    costs = read_costs(kube, job.namespace, seen, job.profile, config_map)
     container = views.container(staged.would_be["spec"]["template"]["spec"], job.profile.container)
     made = plan(seen, verdict, container["image"], want["order"], costs, job.profile.clients_feel)
     if staged.changed:

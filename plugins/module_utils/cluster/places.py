@@ -10,6 +10,9 @@ from ..aliases import Object
 from ..k8s.objects import selects
 
 CORDON = {"key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule"}  # a cordoned node counts as so
+HOST, ZONE = "kubernetes.io/hostname", "topology.kubernetes.io/zone"
+OUT_OF_SERVICE = "node.kubernetes.io/out-of-service"  # a person says that nothing runs there any more
+REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 KEEPS_AWAY = ("NoSchedule", "NoExecute")
 OPERATORS = ("In", "NotIn", "Exists", "DoesNotExist")  # others compare numbers, and are left to the scheduler
 
@@ -39,12 +42,18 @@ def open_to(
 ) -> list[str]:
     """The nodes that would take this pod with its volume. :param taken: the node of each other member."""
     wanted = {"matchLabels": pod["spec"].get("nodeSelector") or {}}
-    eligible = [node for node in nodes if selects(wanted, _labels(node))]
+    required = ((pod["spec"].get("affinity") or {}).get("nodeAffinity") or {}).get(REQUIRED) or {}
+    eligible = [node for node in nodes if selects(wanted, _labels(node)) and _among(node, required)]
     return [
         node["metadata"]["name"]
         for node in eligible
-        if not closed(node, pod) and _reaches(node, volume) and _apart(node, pod, eligible, taken)
+        if not closed(node, pod) and reaches(node, volume) and _apart(node, pod, eligible, taken)
     ]
+
+
+def zone(node: Object) -> str:
+    """Empty where it has none."""
+    return _labels(node).get(ZONE, "")
 
 
 def _labels(obj: Object) -> dict[str, str]:
@@ -58,7 +67,7 @@ def _apart(node: Object, pod: Object, nodes: t.Iterable[Object], taken: t.Sequen
     repels = (spec.get("affinity") or {}).get("podAntiAffinity") or {}
     spreads = spec.get("topologySpreadConstraints") or ()
     rules = [
-        *(repels.get("requiredDuringSchedulingIgnoredDuringExecution") or ()),
+        *(repels.get(REQUIRED) or ()),
         *(each for each in spreads if each["whenUnsatisfiable"] == "DoNotSchedule"),
     ]
     for rule in rules:
@@ -66,14 +75,20 @@ def _apart(node: Object, pod: Object, nodes: t.Iterable[Object], taken: t.Sequen
             continue
         places = {each["metadata"]["name"]: _labels(each).get(rule["topologyKey"]) for each in nodes}
         others = [places.get(name) for name in taken]
-        emptiest = min(others.count(place) for place in set(places.values())) if "maxSkew" in rule else 0
+        counts = [others.count(place) for place in set(places.values())]
+        emptiest = min(counts) if "maxSkew" in rule and len(counts) >= rule.get("minDomains", 1) else 0
         if others.count(places[node["metadata"]["name"]]) + 1 - emptiest > rule.get("maxSkew", 1):
             return False
     return True
 
 
-def _reaches(node: Object, volume: Object | None) -> bool:
+def reaches(node: Object, volume: Object | None) -> bool:
+    """Can it mount this volume?"""
     required = ((volume or {}).get("spec", {}).get("nodeAffinity") or {}).get("required") or {}
+    return _among(node, required)
+
+
+def _among(node: Object, required: Object) -> bool:
     terms = required.get("nodeSelectorTerms") or ()
     return not terms or any(_matches(term, _labels(node)) for term in terms)
 

@@ -170,6 +170,11 @@ class Kube:
         review = self._json("POST", path, f"ask for permission to {verb} {resource}", body) or {}
         return bool(review.get("status", {}).get("allowed"))
 
+    def user(self) -> str:
+        """Whom the API server takes us for."""
+        review = self._json("POST", rest.path("SelfSubjectReview"), "ask whose login this is", {}) or {}
+        return str(review["status"]["userInfo"]["username"])
+
     def answers(self, seconds: float = 1.0) -> bool:
         """Does the API server itself answer now? Asked once."""
         try:

@@ -15,12 +15,13 @@ from ..untrusted import parse
 
 FIELD_MANAGER = "robustmq.placement_center"
 
-
+_ADMISSION = "apis/admissionregistration.k8s.io/v1"
 # kind -> (API prefix, plural, namespaced)
 KINDS: dict[str, tuple[str, str, bool]] = {
     "ConfigMap": ("api/v1", "configmaps", True),
     "ControllerRevision": ("apis/apps/v1", "controllerrevisions", True),
     "CSIDriver": ("apis/storage.k8s.io/v1", "csidrivers", False),
+    "DaemonSet": ("apis/apps/v1", "daemonsets", False),  # asked for in all namespaces
     "EndpointSlice": ("apis/discovery.k8s.io/v1", "endpointslices", True),
     "Event": ("api/v1", "events", True),
     "Job": ("apis/batch/v1", "jobs", True),
@@ -36,9 +37,12 @@ KINDS: dict[str, tuple[str, str, bool]] = {
     "ResourceQuota": ("api/v1", "resourcequotas", True),
     "Secret": ("api/v1", "secrets", True),
     "SelfSubjectAccessReview": ("apis/authorization.k8s.io/v1", "selfsubjectaccessreviews", False),
+    "SelfSubjectReview": ("apis/authentication.k8s.io/v1", "selfsubjectreviews", False),
     "Service": ("api/v1", "services", True),
     "StatefulSet": ("apis/apps/v1", "statefulsets", True),
     "StorageClass": ("apis/storage.k8s.io/v1", "storageclasses", False),
+    "ValidatingAdmissionPolicy": (_ADMISSION, "validatingadmissionpolicies", False),
+    "ValidatingAdmissionPolicyBinding": (_ADMISSION, "validatingadmissionpolicybindings", False),
     "VolumeAttachment": ("apis/storage.k8s.io/v1", "volumeattachments", False),
     "VolumeSnapshot": ("apis/snapshot.storage.k8s.io/v1", "volumesnapshots", True),
     "VolumeSnapshotClass": ("apis/snapshot.storage.k8s.io/v1", "volumesnapshotclasses", False),

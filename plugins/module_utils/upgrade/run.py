@@ -28,6 +28,7 @@ from ..volumes.claims import note_data
 from ..volumes.data_note import of_members
 from . import stage
 from .act import Update
+from .costs import read_costs
 from .decide import WORDS, Action, Goal, ReplacePod, RestoreStrategy, State, decide, remember
 from .forecast import rest_of
 from .progress import record
@@ -337,7 +338,7 @@ class UpgradeRecorder:
         job = self._job
         goal = self._goal
         config_map = seen.set.config_map if seen.set else ""
-        costs = stage.read(job.kube, job.namespace, seen, job.profile, config_map)
+        costs = read_costs(job.kube, job.namespace, seen, job.profile, config_map)
         expected = rest_of(seen, verdict, job.profile.kv_group, goal.leader_last, goal.back, costs)
         self._receipt = replace(self._receipt, forecast=expected)
 

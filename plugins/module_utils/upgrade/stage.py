@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import typing as t
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 from ..aliases import Object, Options
 from ..cluster import verdict as cluster_verdict
@@ -19,18 +19,16 @@ from ..deploy.config import of_another_version
 from ..deploy.manifests import config_maps
 from ..deploy.plan import too_large
 from ..deploy.settings import Cluster
-from ..errors import PcError, Refused
+from ..errors import Refused
 from ..k8s.client import Kube, missing_names
 from ..k8s.facts import but_for_new_nodes
 from ..k8s.objects import references
-from ..operation import away, records
-from ..server import keys, toml, versions
+from ..server import versions
 from ..server.profiles import Profile
 from ..volumes.record import passing
 from ..wait import Clock, until_stable
 from . import checks
 from . import template as upgrade_template
-from .forecast import Costs
 
 PATIENCE = 15.0  # seconds for a member that has answered late, or an election
 
@@ -211,20 +209,3 @@ def write(kube: Kube, staged: Staged) -> Object:
     """The template."""
     meta = staged.live["metadata"]
     return kube.merge("StatefulSet", meta["namespace"], meta["name"], staged.patch)
-
-
-def read(kube: Kube, namespace: str, seen: Observation, profile: Profile, config_map: str) -> Costs:
-    """What cannot be read is assumed: a forecast is worth no refusal."""
-    first = away.restart(profile.away_ms, [m.pod for m in seen.members])
-    known = Costs(first, profile.election_ms, profile.settle_ms, profile.upsets, profile.cut_off_seconds)
-
-    try:
-        live = kube.get("ConfigMap", config_map, namespace) if config_map else None
-        data = (live or {}).get("data", {})
-        config = toml.parse(data.get(profile.config_file, ""))
-        elections = keys.elections(profile, config)
-        receipts = records.stored(kube, namespace, seen.set.name) if seen.set else []
-        measured = away.measured(receipts, profile.kv_group, first)
-        return replace(known, away_ms=measured, election_ms=elections)
-    except (PcError, ValueError, TypeError):
-        return known

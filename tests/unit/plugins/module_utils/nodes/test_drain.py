@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.drain import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.drain import (
     Move,
     Surroundings,
     lines,

@@ -18,7 +18,7 @@ class Surroundings(t.NamedTuple):
 
     nodes: t.Mapping[str, Object]
     pods: t.Mapping[int, Object]  # of the members, by ordinal
-    volumes: t.Mapping[int, Object | None]  # of those that are to leave
+    volumes: t.Mapping[int, Object | None]  # likewise
 
 
 class Move(t.NamedTuple):
@@ -89,12 +89,15 @@ def _stays(sts: str, move: Move) -> Refused:
 
 def lines(name: str, wanted: t.Iterable[Move]) -> list[str]:
     """Who goes where, for people. :param name: the StatefulSet's."""
-    found = []
-    for move in wanted:
-        others = len(move.to) - SHOWN
-        to = ", ".join(move.to[:SHOWN]) + (f" or {others} more" if others > 0 else "")
-        found.append(f"plan: {name}-{move.ordinal} leaves {move.node}, and can go to {to}")
-    return found
+    return [f"plan: {name}-{move.ordinal} leaves {move.node}, and {whither(move)}" for move in wanted]
+
+
+def whither(move: Move) -> str:
+    """Where it can go, as the end of a sentence."""
+    if not move.to:
+        return "needs a new volume elsewhere" if move.bound else "can go nowhere"
+    others = len(move.to) - SHOWN
+    return f"can go to {', '.join(move.to[:SHOWN])}" + (f" or {others} more" if others > 0 else "")
 
 
 def takes_pods(around: Surroundings, name: str) -> bool:

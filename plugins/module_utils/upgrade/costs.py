@@ -1,0 +1,32 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a restart and an election cost in this cluster: by its configuration and its receipts."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ..cluster.model import Observation
+from ..errors import PcError
+from ..k8s.client import Kube
+from ..operation import away, records
+from ..server import keys, toml
+from ..server.profiles import Profile
+from .forecast import Costs
+
+
+def read_costs(kube: Kube, namespace: str, seen: Observation, profile: Profile, config_map: str) -> Costs:
+    """What cannot be read is assumed: a forecast is worth no refusal."""
+    first = away.restart(profile.away_ms, [m.pod for m in seen.members])
+    known = Costs(first, profile.election_ms, profile.settle_ms, profile.upsets, profile.cut_off_seconds)
+
+    try:
+        live = kube.get("ConfigMap", config_map, namespace) if config_map else None
+        data = (live or {}).get("data", {})
+        config = toml.parse(data.get(profile.config_file, ""))
+        elections = keys.elections(profile, config)
+        receipts = records.stored(kube, namespace, seen.set.name) if seen.set else []
+        measured = away.measured(receipts, profile.kv_group, first)
+        return replace(known, away_ms=measured, election_ms=elections)
+    except (PcError, ValueError, TypeError):
+        return known
