@@ -131,10 +131,13 @@ options:
             the others need none.
         type: dict
       spread:
-        description: What to do when members cannot be spread over nodes.
+        description:
+          - What to do when members cannot be spread over nodes.
+          - V(auto) keeps what a cluster has. A new one is spread over nodes and zones, and without exception
+            where there are more of them than members.
         type: str
-        choices: [ScheduleAnyway, DoNotSchedule]
-        default: ScheduleAnyway
+        choices: [auto, ScheduleAnyway, DoNotSchedule]
+        default: auto
       disruption_budget:
         description: Make a PodDisruptionBudget that lets at most one member be evicted.
         type: bool

@@ -231,8 +231,10 @@ def _pod(pod: Object, dress: Dress, ranges: t.Sequence[Object]) -> Object:
     gates = {} if QUEUE in labels else SERVES_NOBODY
     spec = _with({**gates, **dress.spec, **pod["spec"]}, joined)
     spec = _with(spec, dress.told)
-    if "nodeSelector" in dress.told and "affinity" not in pod["spec"]:  # other nodes than the members'
-        spec.pop("affinity", None)
+    spec.pop("affinity", None)
+    inherited = {} if "nodeSelector" in dress.told else dress.spec.get("affinity", {})  # else other nodes
+    if affinity := {**inherited, **pod["spec"].get("affinity", {})}:
+        spec["affinity"] = affinity
     if spec.get("nodeName"):  # its node was chosen; these could only keep it away
         for keeps_away in ("nodeSelector", "affinity"):
             spec.pop(keeps_away, None)

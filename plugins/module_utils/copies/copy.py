@@ -21,6 +21,7 @@ from ..k8s.facts import events_about, known_servers
 from ..k8s.objects import NOWHERE, exit_code, references
 from ..k8s.pod_trouble import taken_away
 from ..k8s.ways_in import api_sources
+from ..nodes import spread
 from ..redact import LONGEST, WORDS, quoted
 from ..server.metrics import GroupView
 from ..wait import attempts, retry_while_unreachable, stand_by
@@ -114,8 +115,10 @@ def pod(sts: Object, ordinal: int, claim: str, name: str, labels: t.Mapping[str,
     for each in spec["containers"]:
         for probe in PROBES:
             each.pop(probe, None)
-    for gone in ("topologySpreadConstraints", "affinity", "hostNetwork", "hostAliases", "subdomain"):
+    for gone in (spread.RULES, "hostNetwork", "hostAliases", "subdomain"):
         spec.pop(gone, None)
+    # A member whose node is gone gets its volume where this one is made.
+    spec["affinity"] = spread.away_from(sts["spec"]["selector"])
 
     meta = {
         "name": name,

@@ -16,6 +16,8 @@ from ..k8s.client import Kube
 from ..k8s.facts import api_servers, cluster_domain
 from ..k8s.permissions import ADMIN, GUARD, HEALTH, Right
 from ..k8s.transport import POOL
+from ..nodes import spread
+from ..nodes.observe import listed_nodes
 from . import admin as deploy_admin
 from . import admin_secret, existing, founding, fresh, manifests, network, plan, remains
 from . import config as deploy_config
@@ -53,7 +55,7 @@ def gather(kube: Kube, where: Cluster, params: Options) -> Facts:
         drivers = ask(storage, kube.find, "CSIDriver")
         claim_list = ask(inside, kube.find, "PersistentVolumeClaim", space)
         quotas = ask(members, kube.find, "ResourceQuota", space)
-        nodes = ask(members, _nodes, kube)
+        nodes = ask(members, listed_nodes, kube)
         servers = ask(members, _api_servers, kube, members)
         policies = ask(members and members["network_policy"], _policies, kube, space)
         asked = {
@@ -133,6 +135,8 @@ def _stateful_set(
     name, data = _mounted(where, params, facts)
     admin = deploy_admin.mounted(where, facts.admin, data)
     made = manifests.stateful_set(where, params["statefulset"], name, data, generation, admin)
+    rules = plan.spread_of(where, made, params["storage"], facts)
+    made["spec"]["template"]["spec"][spread.RULES] = spread.as_asked(rules, params["statefulset"]["spread"])
 
     live = facts.stateful_set
     # The partition of an update that is under way is not a deployment's to move.
@@ -354,13 +358,6 @@ def _volumes_left(kube: Kube, where: Cluster, claims: t.Mapping[str, Object]) ->
         return remains.left(where, claims, kube.find("PersistentVolume").items)
     except Forbidden:
         return {}
-
-
-def _nodes(kube: Kube) -> tuple[Object, ...] | None:
-    try:
-        return tuple(kube.find("Node").items)
-    except Forbidden:
-        return None  # a check less, not a failure: the scheduler will say it
 
 
 def _policies(kube: Kube, namespace: str) -> tuple[Object, ...]:

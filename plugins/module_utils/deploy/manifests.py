@@ -16,6 +16,7 @@ from ..cluster import dress
 from ..cluster.names import PROFILE, TEMPLATE
 from ..k8s.asked import resources, size
 from ..k8s.objects import CONTAINER_SECURITY, USER, pod_security, texts
+from ..nodes import spread
 from ..server import keys, versions
 from ..server.profiles import Profile, Version
 from ..volumes import model
@@ -199,13 +200,6 @@ def _pod_spec(
     more: list[Object],
 ) -> Object:
     profile = where.profile
-    spread = {
-        "maxSkew": 1,
-        "topologyKey": "kubernetes.io/hostname",
-        "whenUnsatisfiable": options["spread"],
-        "labelSelector": {"matchLabels": where.labels},
-    }
-
     env = [*_env(profile, options["env"], generation), *more]
     container = {
         "name": profile.container,
@@ -233,7 +227,7 @@ def _pod_spec(
         # A Service called like the server's prefix would inject variables that override its configuration.
         "enableServiceLinks": False,
         "automountServiceAccountToken": False,
-        "topologySpreadConstraints": [spread],
+        spread.RULES: spread.as_asked(spread.kept({}, where.labels), options["spread"]),
         **_some(
             imagePullSecrets=[{"name": n} for n in options["pull_secrets"]],
             nodeSelector=texts("statefulset.node_selector", options["node_selector"]),

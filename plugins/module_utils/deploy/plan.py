@@ -9,12 +9,13 @@ from collections import Counter
 from dataclasses import dataclass, field
 from fractions import Fraction
 
-from ..aliases import Object
+from ..aliases import Object, Options
 from ..cluster.names import CLAIMS, profile_refusals
 from ..errors import Refused
 from ..k8s import rest
 from ..k8s.limits import claims_need, exceeded_quotas
 from ..k8s.objects import quantity
+from ..nodes import spread
 from ..server.profiles import container
 from ..volumes import data_note
 from ..volumes.data_note import DataNote
@@ -254,6 +255,20 @@ def _quota(where: Cluster, wanted: Object, facts: Facts) -> t.Iterator[Refused]:
     for short, _more in exceeded_quotas(facts.quotas, need, pod):
         text = f"{short}, {where.replicas} members need more"
         yield Refused("quota_exceeded", text, "raise the quota, or ask for less")
+
+
+def spread_of(where: Cluster, wanted: Object, storage: Options | None, facts: Facts) -> list[Object]:
+    """The rules that keep members apart: a node that comes or goes changes no template."""
+    there = [facts.stateful_set["spec"]["template"]] if facts.stateful_set else list(facts.orphans.values())
+    if there and not facts.founding:
+        return spread.kept(there[0]["spec"], where.labels)
+
+    kind = facts.storage_class or {"volumeBindingMode": storage and storage["binding_mode"]}
+    follows = kind.get("volumeBindingMode") == "WaitForFirstConsumer" and not kind.get("allowedTopologies")
+    notes = (facts.namespace or {}).get("metadata", {}).get("annotations") or {}
+    pinned = any(value and key.endswith("/node-selector") for key, value in notes.items())
+    new = facts.founding or not facts.met(where)
+    return spread.founded(wanted, facts.nodes or (), free=follows and new and not pinned)
 
 
 def too_large(requests: t.Mapping[str, t.Any], every: t.Iterable[Object]) -> t.Iterator[Refused]:

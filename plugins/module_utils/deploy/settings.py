@@ -50,7 +50,7 @@ STATEFULSET: dict[str, t.Any] = {
     "user": {"type": "int"},
     "grace_period": {"type": "int"},
     "pre_stop": {"type": "dict"},
-    "spread": {"type": "str", "default": "ScheduleAnyway", "choices": ["ScheduleAnyway", "DoNotSchedule"]},
+    "spread": {"type": "str", "default": "auto", "choices": ["auto", "ScheduleAnyway", "DoNotSchedule"]},
     "disruption_budget": {"type": "bool", "default": True},
     "network_policy": {"type": "bool", "default": True},
     "clients": {

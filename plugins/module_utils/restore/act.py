@@ -15,6 +15,8 @@ from ..errors import Conflict, Forbidden, PcError, raise_first
 from ..k8s.client import Kube
 from ..k8s.objects import discard, reclaim, reserve
 from ..k8s.volumes import patch_volume
+from ..nodes import spread
+from ..nodes.observe import listed_nodes
 from ..operation.model import Gain
 from ..operation.reconcile import Operation, Pass
 from ..reasons import rule_of
@@ -77,6 +79,9 @@ class Executor:
     # The journal
 
     def _begin(self, look: State, _action: model.WriteJournal) -> None:
+        for name in set(map(self.wanted.claim, self.wanted.ordinals)) & self.eye.seen.claims.keys():
+            claims.delete_claim(self.kube, self.eye.seen.claims[name], dry_run=True)  # a policy may forbid it
+
         before = look.journal
         if before is not None and not before.ended:
             self._store(self.eye.begun(before))
@@ -107,7 +112,7 @@ class Executor:
 
     def _copy(self, look: State, action: model.Copy) -> None:
         journal = _journal(look)
-        places = {}
+        places = self._apart(journal)
         for ordinal in action.ordinals:
             old = journal.old.get(ordinal)
             place = self._place(old.volume) if old and old.volume in look.volumes else None
@@ -123,6 +128,15 @@ class Executor:
                 self._store(journal)
 
         self.filler.bring(journal, action.ordinals, places, done)
+
+    def _apart(self, journal: Journal) -> dict[int, Object]:
+        """Where volumes are made that have no predecessor: left to itself the scheduler may take one zone."""
+        sts = belongings.described(self.paper).get(f"StatefulSet/{journal.name}")
+        return (
+            spread.dealt(sts["spec"]["template"], listed_nodes(self.kube) or (), journal.ordinals)
+            if sts
+            else {}
+        )
 
     def _place(self, volume: str) -> Object:
         """Where the old volume could be mounted the new one has to be: members stay spread as they were."""

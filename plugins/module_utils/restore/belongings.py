@@ -17,6 +17,7 @@ from ..deploy import network
 from ..deploy.settings import Cluster
 from ..errors import Refused
 from ..k8s.objects import references
+from ..nodes import spread
 from .clients import narrowed
 from .journal import Journal
 
@@ -175,6 +176,8 @@ def again(wanted: Object, journal: Journal, servers: t.Sequence[str] = ()) -> Ob
     found["metadata"]["namespace"] = journal.namespace
     if found["kind"] == "StatefulSet":
         found["spec"]["replicas"] = 0
+        template = found["spec"]["template"]
+        template["spec"] = spread.elsewhere(template["spec"])
     if found["kind"] == "NetworkPolicy":
         patch = narrowed(found, journal.backup, servers)
         found["spec"] |= patch["spec"]

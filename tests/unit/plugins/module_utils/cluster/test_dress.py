@@ -134,6 +134,13 @@ def test_nodes_that_are_told_are_not_narrowed_by_the_members_own() -> None:
     assert dress.put_on(pod(affinity=volume), told, "n")["spec"]["affinity"] == volume
 
 
+def test_a_pod_that_shuns_the_members_stays_on_their_kind_of_node() -> None:
+    shuns = {"podAntiAffinity": {"of": "the members"}}
+    assert (
+        dress.put_on(pod(affinity=shuns), dress.like(SET, wish()), "n")["spec"]["affinity"] == NODES | shuns
+    )
+
+
 def test_it_asks_for_what_the_namespace_allows() -> None:
     limits = [{"type": "Container", "min": {"cpu": "50m", "memory": "64Mi"}, "max": {"memory": "512Mi"}}]
     pull = {"name": "pull", "resources": {"requests": {"cpu": "1m"}, "limits": {"cpu": "100m"}}}

@@ -135,7 +135,8 @@ def test_it_is_that_member_on_another_claim() -> None:
 def test_it_runs_where_a_member_might_but_beside_any() -> None:
     spec = opened(DRESSED)["spec"]
     assert spec["nodeSelector"] == {"disk": "fast"} and spec["tolerations"] == [{"operator": "Exists"}]
-    assert not {"topologySpreadConstraints", "affinity"} & spec.keys()
+    assert "topologySpreadConstraints" not in spec
+    assert list(spec["affinity"]["podAntiAffinity"]) == ["preferredDuringSchedulingIgnoredDuringExecution"]
 
 
 def test_the_set_that_it_is_made_of_is_not_touched() -> None:

@@ -1,0 +1,118 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""How members are kept apart: decided when a cluster is founded, and kept. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object
+from ..cluster import places
+from ..cluster.places import HOST, ZONE
+
+AUTO, SOFT, HARD = "auto", "ScheduleAnyway", "DoNotSchedule"
+PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution"
+RULES = "topologySpreadConstraints"
+
+
+def rule(key: str, how: str, labels: t.Mapping[str, str]) -> Object:
+    """One constraint: evenly over the values of a node's label."""
+    return {
+        "maxSkew": 1,
+        "topologyKey": key,
+        "whenUnsatisfiable": how,
+        "labelSelector": {"matchLabels": labels},
+    }
+
+
+def candidates(template: Object, nodes: t.Sequence[Object]) -> list[Object]:
+    """The nodes that would take a first pod of this template now."""
+    names = places.open_to(template, None, nodes, ())
+    return [node for node in nodes if node["metadata"]["name"] in names]
+
+
+def founded(wanted: Object, nodes: t.Sequence[Object], free: bool) -> list[Object]:
+    """The rules of a new set: hard only where there are more places than members, so that one may be lost.
+
+    :param free: nothing but the template says where members and their volumes can be.
+    """
+    spec = wanted["spec"]
+    usable = candidates(spec["template"], nodes)
+    counts = {HOST: len(usable)}
+    zones = set(map(places.zone, usable))
+    if len(zones) > 1 and "" not in zones:  # the scheduler shuns a node that lacks the label
+        counts[ZONE] = len(zones)
+
+    labels = spec["selector"]["matchLabels"]
+    return [
+        rule(key, HARD, labels) | {"minDomains": spec["replicas"]}
+        if free and count > spec["replicas"] > 1
+        else rule(key, SOFT, labels)
+        for key, count in counts.items()
+    ]
+
+
+def kept(pod_spec: Object, labels: t.Mapping[str, str]) -> list[Object]:
+    """The rules that members run by, as far as they are of our kind; one for hosts in any case."""
+    ours = [
+        each
+        for each in pod_spec.get(RULES) or ()
+        if each["topologyKey"] in (HOST, ZONE)
+        and each.get("labelSelector") == {"matchLabels": labels}
+        and each["maxSkew"] == 1
+    ]
+    return ours if any(each["topologyKey"] == HOST for each in ours) else [rule(HOST, SOFT, labels)]
+
+
+def as_asked(rules: t.Sequence[Object], how: str) -> list[Object]:
+    """These rules under the option ``spread``: softness is asked of all, hardness of hosts alone."""
+    found = {}
+    for each in rules:
+        key = each["topologyKey"]
+        changes = how != each["whenUnsatisfiable"] and (how == SOFT or (how, key) == (HARD, HOST))
+        made = rule(key, how, each["labelSelector"]["matchLabels"]) if changes else each
+        found[key, made["whenUnsatisfiable"]] = made
+    return list(found.values())
+
+
+def elsewhere(pod_spec: Object) -> Object:
+    """A pod's specification for other nodes and volumes than it was founded on: no rule counts on those."""
+    rules = [
+        {**{key: each[key] for key in each if key != "minDomains"}, "whenUnsatisfiable": SOFT}
+        if "minDomains" in each
+        else each
+        for each in pod_spec.get(RULES) or ()
+    ]
+    return {**pod_spec, RULES: rules} if rules else pod_spec
+
+
+def dealt(template: Object, nodes: t.Sequence[Object], ordinals: t.Sequence[int]) -> dict[int, Object]:
+    """Ordinal -> the affinity of a pod that makes its volume, so that volumes are as far apart as can be.
+
+    It is a preference: a class may not serve every zone, and a node may be full.
+    """
+    left = sorted(candidates(template, nodes), key=lambda node: node["metadata"]["name"])
+    own = (template["spec"].get("affinity") or {}).get("nodeAffinity") or {}
+    zones: list[str] = []
+    found = {}
+    for ordinal in ordinals[: len(left)]:
+        node = min(left, key=lambda each: zones.count(places.zone(each)))
+        left.remove(node)
+        zones.append(places.zone(node))
+
+        labels = node["metadata"].get("labels") or {}
+        wishes = [
+            {"key": key, "operator": "In", "values": [labels[key]]} for key in (ZONE, HOST) if key in labels
+        ]
+        terms = [{"weight": 100, "preference": {"matchExpressions": [each]}} for each in wishes]
+        found[ordinal] = {"nodeAffinity": {**own, PREFERRED: terms}}
+    return found
+
+
+def away_from(selector: Object) -> Object:
+    """The affinity of a pod that prefers a zone and a node without any of these."""
+    terms = [
+        {"weight": 100, "podAffinityTerm": {"labelSelector": selector, "topologyKey": key}}
+        for key in (ZONE, HOST)
+    ]
+    return {"podAntiAffinity": {PREFERRED: terms}}
