@@ -89,6 +89,10 @@ RULES: t.Mapping[str, Rule] = {
     "would_break_quorum": Rule("Bring the other members back first."),
     "nowhere_to_go": Rule("Let whoever works on the nodes end, or open one: ``kubectl uncordon NODE``."),
     "node_missing": Rule("Set ``pc_node`` to names that Kubernetes has."),
+    "node_alive": Rule("Mend it, or switch it off and wait a minute; ``drain`` frees one that works."),
+    "not_its_node": Rule(
+        "Type the one that ``status`` names; where that was deleted, leave ``pc_node_off`` out."
+    ),
     "node_open": Rule("Cordon it first, or say ``cordon: true`` (``pc_cordon=true``)."),
     "node_without_member": Rule("Nothing: it is free of members."),
     "foreign_pod": Rule("Usually a scale-in that is still going on."),
@@ -210,7 +214,9 @@ RULES: t.Mapping[str, Rule] = {
     "raft_stopped": Rule("Keep the log; restart that member once it is safe.", curable=True),
     "wrong_id": Rule("Stop it before it votes as another, and look at its claim.", rank=4, bars_backup=True),
     "unknown_fact": Rule("Run again; what is not known is not healthy.", quiet=("restore",)),
-    "node_not_ready": Rule("Look after the node; a member there may be gone without anybody knowing."),
+    "node_not_ready": Rule(
+        "Look after the node; a member there may be gone without anybody knowing.", rank=16
+    ),
     "node_pressure": Rule("Free what the node is short of."),
     "not_in_service": Rule(
         "Passes in a moment after a start; else compare the service's selector with the pod's labels.",
@@ -250,6 +256,14 @@ RULES: t.Mapping[str, Rule] = {
     "budget_missing": Rule("Deploy, which makes one."),
     "budget_exhausted": Rule("Let one budget alone cover them, one member at a time.", consequence=True),
     "budget_closed": Rule("Wait for that operation; if it was killed, run it again, or ``deploy``."),
+    "voters_together": Rule(
+        "Once there is another place, ``restart`` one (``pc_ordinal``); ``replace_member`` with"
+        " ``pc_discard`` where its volume cannot move."
+    ),
+    "spread_possible": Rule("``deploy`` with ``pc_spread=DoNotSchedule``, which updates them one by one."),
+    "policies_unenforced": Rule(
+        "Have the network plugin enforce them; nothing, if yours does under another name."
+    ),
     "revisions_differ": Rule("Finish the update, or roll it back."),
     "restarted": Rule("Read why it ended."),
     "live_copy_refused": Rule("Take ``snapshot`` or ``cold``, or ``grade_c: true`` (``pc_grade_c=true``)."),

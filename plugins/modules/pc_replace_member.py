@@ -44,6 +44,14 @@ options:
       - Empty replaces only what is lost; any other name is refused.
     type: str
     default: ""
+  node_off:
+    description:
+      - The name of the member's node, typed by an operator who knows that it is switched off. A node that is
+        only cut off looks the same from here, and its member would then run twice.
+      - Unless its kubelet reports or a member answers from it within 15 seconds, it gets the taint
+        C(node.kubernetes.io/out-of-service), by which Kubernetes removes all of its pods. The member keeps
+        its volume where another node reaches that, and gets a new one otherwise, or with O(discard).
+    type: str
   fill:
     description:
       - V(join) gives it an empty volume, which the others fill.
@@ -148,6 +156,7 @@ plan:
     - {"step": "leave", "object": "placement-center-1", "groups": ["metadata_0"]}
     - {"step": "release", "object": "data-placement-center-1"}
     - {"step": "join", "object": "placement-center-1", "groups": ["metadata_0"]}
+  # with node_off first: taint, and move or replace
   # with a copy: hold, delete, stop, copy (and "why" it is one), release, start
   # before the copy of a stopped member: pause, with "why", the "seconds" expected, and "bytes" of files
 groups:
@@ -213,11 +222,15 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
     Goal,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.run import replace_member
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.run import (
+    from_dead_node,
+    replace_member,
+)
 
 SPEC: dict[str, t.Any] = {
     "ordinal": {"type": "int", "required": True},
     "discard": {"type": "str", "default": ""},
+    "node_off": {"type": "str"},
     "fill": {"type": "str", "choices": list(seed.FILLS), "default": seed.AUTO},
     "seed_from": {"type": "int"},
     "snapshot_class": {"type": "str", "default": ""},
@@ -269,7 +282,7 @@ def work(job: Job) -> dict[str, t.Any]:
         source=want["seed_from"],
         cut_off_seconds=job.profile.cut_off_seconds,
     )
-    return replace_member(job, goal, fill)
+    return (from_dead_node if want["node_off"] else replace_member)(job, goal, fill)
 
 
 def _fill(want: t.Mapping[str, t.Any]) -> str:

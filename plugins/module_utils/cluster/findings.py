@@ -53,9 +53,7 @@ def concerns(seen: Observation) -> t.Iterator[Reason]:
         )
 
     yield from _exhausted(seen)
-    for ordinal, why in sorted(seen.nowhere_to_go.items()):
-        yield Reason("nowhere_to_go", f"member {ordinal} could not start again: {why}", ordinal)
-
+    yield from _bound(seen)
     yield from _revisions(seen)
     yield from _strangers(seen)
     for m in seen.members:
@@ -69,6 +67,15 @@ def concerns(seen: Observation) -> t.Iterator[Reason]:
     for m in seen.members:
         if m.claim is not None:
             yield from claim_findings.made_again(m.claim, annotations)
+
+
+def _bound(seen: Observation) -> t.Iterator[Reason]:
+    """Members that could not start again; a node that is not Ready has its own reason and advice."""
+    for m in seen.members:
+        node = seen.nodes.get(m.pod.node) if m.pod else None
+        why = seen.nowhere_to_go.get(m.ordinal)
+        if why and (node is None or node.ready):
+            yield Reason("nowhere_to_go", f"member {m.ordinal} could not start again: {why}", m.ordinal)
 
 
 def _revisions(seen: Observation) -> t.Iterator[Reason]:
@@ -308,9 +315,11 @@ def _node(m: Member, seen: Observation) -> t.Iterator[Reason]:
             yield Reason("unknown_fact", f"node {m.pod.node} of {m.pod.name} could not be read", m.ordinal)
         return
     if not node.ready:
-        yield Reason(
-            "node_not_ready", f"{m.pod.name} stands on node {node.name}, which is not Ready", m.ordinal
-        )
+        text = f"{m.pod.name} stands on node {node.name}, which is not Ready"
+        if m.raft_error.reason == "no_answer":
+            step = f"replace_member -e pc_ordinal={m.ordinal} -e pc_node_off={node.name}"
+            text += f"; if it is off for sure: {step}"
+        yield Reason("node_not_ready", text, m.ordinal)
     for pressure in node.pressures:
         yield Reason(
             "node_pressure",

@@ -18,6 +18,7 @@ from ..cluster.content import log_ends
 from ..cluster.model import Claim, Member
 from ..cluster.names import SEED, SEED_KINDS, ReplacementNote, data_template, hold_pod
 from ..cluster.observe import Observer
+from ..cluster.places import OUT_OF_SERVICE
 from ..copies import copy, isolation
 from ..copies.copy import Opener
 from ..copies.jobs import Mover
@@ -33,7 +34,7 @@ from ..wait import attempts, stand_by
 from .model import State
 
 NODE = "volume.kubernetes.io/selected-node"  # where a claim's volume is to be, without a pod that asks for it
-OUT_OF_SERVICE = "node.kubernetes.io/out-of-service"  # a person says that nothing runs there any more
+
 SNAPSHOT_GROUP = "snapshot.storage.k8s.io"
 LOOK_SECONDS = 0.2
 UNMOUNT_SECONDS = 1  # from the end of a pod until its disk has everything
@@ -132,7 +133,9 @@ class VolumeCopier:
         taints = live["spec"].get("taints") or []
         if not any(taint["key"] == OUT_OF_SERVICE for taint in taints):
             text = f"node {node} is not Ready: nobody knows whether the member's process there has ended"
-            raise Refused("node_not_ready", text, f"bring it back, or give it the taint {OUT_OF_SERVICE}")
+            raise Refused(
+                "node_not_ready", text, f"bring it back; or switch it off, and say ``pc_node_off={node}``"
+            )
 
     def _made(self, name: str, source: Member, look: State, node: str) -> Seed:
         """Two claims of one snapshot: one to be opened, and one that nobody has ever started on."""

@@ -21,6 +21,7 @@ from ..errors import (
     raise_first,
 )
 from ..module import Job, Progress
+from ..nodes import dead, dead_act
 from ..operation import reconcile
 from ..operation.lease import LazyLease, guard, unfinished_restore
 from ..operation.model import Hold
@@ -162,3 +163,26 @@ def _told(
         way_out = f"run ``replace_member`` for that one now: ``pc_ordinal={left.member}``"
         raise Refused(left.code, f"{text}; but {left.message}", way_out, partial={**facts, "state": state})
     return {**facts, "state": state, "summary": text}
+
+
+def from_dead_node(job: Job, goal: Goal, fill: str) -> dict[str, t.Any]:
+    """The result of ``pc_replace_member`` with ``node_off``: a new volume only where its own will not do."""
+    wanted = dead.Goal(
+        goal.ordinal,
+        job.params["node_off"],
+        goal.stable_seconds,
+        goal.step_timeout,
+        goal.limits,
+        goal.discard,
+    )
+    left, needs_volume = dead_act.leave(job, wanted)
+    if not needs_volume:
+        return left
+
+    try:
+        done = replace_member(job, goal, fill)
+    except PcError as exc:
+        exc.partial["changed"] = left["changed"] or bool(exc.partial.get("changed"))
+        raise
+    both = {name: [*left[name], *done[name]] for name in ("plan", "concerns")}
+    return {**done, **both, "changed": left["changed"] or done["changed"]}

@@ -15,6 +15,9 @@ argument_specs:
         description: The name of the member's pod, where its volume is to be replaced although nothing says that it is lost.
         type: str
         default: ""
+      replace_member_node_off:
+        description: The name of the member's node, typed by whoever knows that it is switched off. It is taken out of service.
+        type: str
       replace_member_fill:
         description: >-
           What the new volume starts with. C(join): nothing, and the others fill it. C(seed): a copy of a whole voter's volume; nobody leaves or joins.

@@ -10,6 +10,7 @@
         profile: "{{ replace_member_profile }}"
         ordinal: "{{ replace_member_ordinal }}"
         discard: "{{ replace_member_discard }}"
+        node_off: "{{ replace_member_node_off | default(omit) }}"
         fill: "{{ replace_member_fill | default(omit) }}"
         seed_from: "{{ replace_member_seed_from | default(omit) }}"
         snapshot_class: "{{ replace_member_snapshot_class | default(omit) }}"

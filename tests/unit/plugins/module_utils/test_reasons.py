@@ -26,6 +26,7 @@ RANKED = [
     "filled_by_snapshot",
     "claim_unknown",
     "snapshot_unfinished",
+    "node_not_ready",
 ]
 # Property -> exactly the codes that have it.
 CODES = {

@@ -1,0 +1,102 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A node is taken out of service on a person's word, and only where nothing speaks against that."""
+
+from __future__ import annotations
+
+import typing as t
+from dataclasses import replace
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.places import (
+    HOST,
+    OUT_OF_SERVICE,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import Limits
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
+from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import (
+    dead,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
+    Gain,
+    Hold,
+    Stability,
+    Wait,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import Answer
+
+from ..cluster.test_places import Object, pod, volume
+from ..cluster.test_verdict import recorded
+from .test_outage import around
+
+GOAL = dead.Goal(3, "n2", stable_seconds=5)
+
+
+def look(
+    ready: str = "Unknown",
+    tainted: bool = False,
+    answer: str = "no_answer",
+    on: str = "n2",
+    going: bool = False,
+    local: bool = False,
+    watched: float = dead.SILENCE,
+    trouble: str = "",
+    steady: float | None = None,
+) -> dead.State:
+    """Of node n2 and member 3. :param answer: why that gives none; empty where it does."""
+    places = around("abc", "012")._replace(volumes={3: volume(HOST, "n2") if local else {"spec": {}}})
+    node = places.nodes["n2"]
+    node["status"]["conditions"][0]["status"] = ready
+    node["spec"]["taints"] = [{"key": OUT_OF_SERVICE, "effect": "NoExecute"}] if tainted else []
+
+    seen = recorded("whole")
+    *others, m = seen.members
+    assert m.pod
+    m = replace(m, pod=replace(m.pod, node=on, terminating=going, trouble=trouble))
+    if answer:
+        m = replace(m, raft=None, raft_error=Answer(False, answer))
+    seen = replace(seen, members=(*others, m))
+    roll = Stability(gain=Gain(waited=watched), steady={} if steady is None else {3: steady})
+    return dead.State(seen, judge(seen, Limits()), places, pod(), roll, watched)
+
+
+MOVED: Object = {"tainted": True, "on": "n0", "answer": ""}
+STRANDED: Object = {"tainted": True, "on": "", "local": True, "trouble": "pod_unschedulable"}
+CASES: dict[str, tuple[Object, t.Any]] = {
+    "it is Ready": ({"ready": "True"}, "node_alive"),
+    "it says itself that it is not": ({"ready": "False"}, "node_alive"),
+    "the API server fails": ({"answer": "unreachable"}, "unreachable"),
+    "only its kubelet has stopped": ({"answer": ""}, "node_alive"),
+    "its kernel refuses a connection": ({"answer": "port_closed"}, "node_alive"),
+    "it is back after the taint": ({"tainted": True, "answer": ""}, "node_alive"),
+    "nobody may ask the member": ({"answer": "forbidden"}, "forbidden"),
+    "the member is elsewhere": ({"on": "n0"}, "not_its_node"),
+    "one look proves nothing": ({"watched": 0}, Wait),
+    "it stays silent": ({}, dead.Taint),
+    "the pod tolerates the taint": ({"tainted": True}, dead.Evict),
+    "the pod is not yet removed": ({"tainted": True, "going": True}, Wait),
+    "its volume stays behind": (STRANDED, dead.Done(moved=False)),
+    "an autoscaler has had no time": (STRANDED | {"watched": 1}, Wait),
+    "an autoscaler brings a node": (STRANDED | {"trouble": ""}, Wait),
+    "its volume is on its way": ({"tainted": True, "on": "n0"}, Wait),
+    "it is not yet proven": (MOVED | {"steady": 1}, Wait),
+    "it is proven": (MOVED | {"steady": 5}, dead.Done(moved=True)),
+}
+
+
+@pytest.mark.parametrize("facts, expected", CASES.values(), ids=CASES)
+def test_what_is_done_next(facts: Object, expected: t.Any) -> None:
+    action = dead.decide(look(**facts), GOAL)
+    assert expected in ((action.reasons[0].code,) if isinstance(action, Hold) else (action, type(action)))
+
+
+def test_no_volume_is_given_up_for_a_cordon() -> None:
+    state = look()
+    for node in state.around.nodes.values():
+        node["spec"]["unschedulable"] = True
+    assert dead.keeps_volume(state, GOAL) and dead.refusal(state, GOAL)
+
+
+def test_it_goes_on_where_the_cloud_deletes_the_node_and_does_not_begin_without_one() -> None:
+    state, goal = look(**MOVED, steady=5), replace(GOAL, node="deleted")
+    assert dead.decide(state, goal) == dead.Done(moved=True) and dead.refusal(state, goal)
