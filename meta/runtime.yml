@@ -17,6 +17,8 @@ action_groups:
     - pc_history
     - pc_partition_step
     - pc_pause
+    - pc_placement
+    - pc_protect
     - pc_pvc_check
     - pc_pvc_grow
     - pc_replace_member
@@ -52,6 +54,8 @@ plugin_routing:
       action_plugin: robustmq.placement_center.pc_partition_step
     pc_drill:
       action_plugin: robustmq.placement_center.pc_partition_step
+    pc_placement:
+      action_plugin: robustmq.placement_center.pc_health
     pc_pvc_grow:
       action_plugin: robustmq.placement_center.pc_partition_step
     pc_replace_member:

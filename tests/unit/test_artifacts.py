@@ -65,7 +65,7 @@ def test_the_artifact_has_a_line_for_people(role: str) -> None:
     handed, modules = str(left), registering(whole)
     told = {module.rpartition(".")[2] for result, module in modules.items() if result in handed}
     assert told, "nothing is handed on"
-    for module in told - {"pc_stage"}:  # what follows it says more
+    for module in told - {"pc_stage", "pc_placement"}:  # what follows them says more
         text = (ROOT / f"plugins/modules/{module}.py").read_text()
         returned = yaml.safe_load(text.partition('RETURN = r"""')[2].partition('"""')[0])
         assert returned["summary"]["type"] in ("str", "list"), module

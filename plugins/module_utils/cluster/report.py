@@ -22,8 +22,8 @@ def result(seen: Observation, verdict: Verdict) -> dict[str, t.Any]:
     return {
         "healthy": verdict.healthy,
         "writes_possible": bool(verdict.groups) and all(g.writes_possible for g in verdict.groups),
-        "reasons": [_reason(r) for r in verdict.reasons],
-        "concerns": [_reason(r) for r in verdict.concerns],
+        "reasons": [with_next(r) for r in verdict.reasons],
+        "concerns": [with_next(r) for r in verdict.concerns],
         "members": [_member(m, seen, verdict) for m in seen.members],
         "groups": [
             {
@@ -60,10 +60,10 @@ def screen(seen: Observation, verdict: Verdict) -> list[dict[str, str]]:
     for m, row in zip(seen.members, rows):
         lines.append((row, "bad" if m.ordinal in hurt else "good"))
 
-    for text in _advice(verdict.reasons):
+    for text in advice(verdict.reasons):
         hint = text.startswith(" ")
         lines.append((text, "note" if hint else "bad"))
-    for text in _advice(verdict.concerns):
+    for text in advice(verdict.concerns):
         lines.append((text, "note"))
 
     profile = PROFILES.get(seen.profile)
@@ -147,7 +147,7 @@ def summary(seen: Observation, verdict: Verdict) -> str:
     return f"not healthy: {first.code}: {first.message}{more}"
 
 
-def _advice(found: tuple[Reason, ...]) -> list[str]:
+def advice(found: tuple[Reason, ...]) -> list[str]:
     """Each finding, and once for each code what to do next."""
     lines: list[str] = []
     for code in dict.fromkeys(r.code for r in found):
@@ -218,7 +218,8 @@ def _records(found: Comparison | None) -> dict[str, t.Any] | None:
     }
 
 
-def _reason(r: Reason) -> dict[str, t.Any]:
+def with_next(r: Reason) -> dict[str, t.Any]:
+    """A finding as results have it, with what to do about it."""
     return {**r.row(), "next": rule_of(r.code).next}
 
 

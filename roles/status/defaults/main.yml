@@ -8,3 +8,4 @@ status_measure_timeout: 90
 status_checks: []
 status_format: screen
 status_must_pass: false
+status_what_if: []

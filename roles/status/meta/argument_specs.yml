@@ -47,3 +47,8 @@ argument_specs:
         description: Fail unless the cluster is healthy.
         type: bool
         default: false
+      status_what_if:
+        description: Nodes and zones of which it says what their loss would cost.
+        type: list
+        elements: str
+        default: []

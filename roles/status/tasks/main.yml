@@ -16,14 +16,33 @@
         show: "{{ status_format == 'screen' }}"
         must_pass: "{{ status_must_pass }}"
       register: status_health
+
+    - name: Look at the nodes
+      robustmq.placement_center.pc_placement:
+        namespace: "{{ status_namespace }}"
+        name: "{{ status_name }}"
+        profile: "{{ status_profile }}"
+        what_if: "{{ status_what_if }}"
+        show: "{{ status_format == 'screen' }}"
+      register: status_placement
+      when: status_health.members | length > 0
   always:
     - name: Leave the outcome to the job
       ansible.builtin.set_stats:
         aggregate: false
         data:
-          placement_center_status: "{{ [status_health | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"
+          placement_center_status: "{{ status_results | robustmq.placement_center.outcome(inventory_hostname) }}"
+      vars:
+        status_results:  # the first failure is told, else the last of them
+          - "{{ status_placement | default({}) }}"
+          - "{{ status_health | default({}) }}"
 
     - name: Show the facts as JSON
       ansible.builtin.debug:
         var: status_health
       when: status_format == 'json'
+
+    - name: Show those of the nodes
+      ansible.builtin.debug:
+        var: status_placement
+      when: status_format == 'json' and status_placement.concerns is defined

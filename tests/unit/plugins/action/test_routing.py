@@ -23,7 +23,7 @@ ROUTED = [
     *("restart", "restore", "rollback", "stage"),
 ]
 OWN = ["health", "history", "variables"]
-OTHERS = ["apply", "backup_info", "destroy", "evidence", "pause", "pvc_check", "report"]
+OTHERS = ["apply", "backup_info", "destroy", "evidence", "pause", "protect", "pvc_check", "report"]
 
 ASKING = """
 import json, sys

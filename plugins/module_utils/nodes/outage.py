@@ -1,0 +1,94 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What the loss of a node or a zone would cost. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object
+from ..cluster import places
+from ..cluster.model import Observation, Reason, Verdict
+from ..errors import Refused
+from . import drain, spread
+from .drain import Move, Surroundings
+
+
+def concerns(around: Surroundings, live: Object) -> t.Iterator[Reason]:
+    """Members that one failure takes together, or that nothing keeps from coming together."""
+    members = live["spec"]["replicas"]
+    shared = _shared(around)
+    for ordinals, place in shared.items():
+        cost = (
+            "stops all writes"
+            if 2 * len(ordinals) >= members
+            else f"leaves {members - len(ordinals)} of {members}"
+        )
+        yield Reason(
+            "voters_together", f"members {_listed(ordinals)} are in one place: losing {place} {cost}"
+        )
+
+    template = live["spec"]["template"]
+    rules = template["spec"].get(spread.RULES) or ()
+    soft = bool(rules) and all(each["whenUnsatisfiable"] == spread.SOFT for each in rules)
+    taken = {pod["spec"].get("nodeName") for pod in around.pods.values()} - {None}
+    usable = len(spread.candidates(template, list(around.nodes.values())))
+    if soft and usable > len(taken) == members > 1:
+        text = f"two members may come to one node, and with {usable} nodes that could be ruled out"
+        yield Reason("spread_possible", text)
+
+
+def _shared(around: Surroundings) -> dict[tuple[int, ...], str]:
+    """Ordinals -> the smallest place that has them all, where they are several."""
+    nodes: dict[str, list[int]] = {}
+    zones: dict[str, list[int]] = {}
+    for ordinal, pod in sorted(around.pods.items()):
+        name = pod["spec"].get("nodeName")
+        if name:
+            nodes.setdefault(f"node {name}", []).append(ordinal)
+        if name in around.nodes and (zone := places.zone(around.nodes[name])):
+            zones.setdefault(f"zone {zone}", []).append(ordinal)
+    return {tuple(ordinals): place for place, ordinals in (zones | nodes).items() if len(ordinals) > 1}
+
+
+class Outage(t.NamedTuple):
+    """A node or a zone that is lost without warning, as the cluster is now."""
+
+    place: str
+    moves: tuple[Move, ...]  # of the members that are there
+    stopped: tuple[str, ...]  # groups that are left without a majority of members that are well
+    elections: tuple[str, ...]  # other groups that lose their leader
+
+
+def what_if(place: str, around: Surroundings, seen: Observation, verdict: Verdict) -> Outage:
+    """:raises Refused: there is no such node or zone."""
+    lost = [name for name, node in around.nodes.items() if place and place in (name, places.zone(node))]
+    if not lost:
+        raise Refused("node_missing", f"there is no node or zone {place}", "correct ``pc_what_if``")
+
+    moves = drain.moves(around, lost)
+    gone = {m.id for m in seen.members if m.ordinal in {move.ordinal for move in moves}}
+    unwell = {reason.member for reason in verdict.reasons}
+    left = {m.id for m in seen.members if m.ordinal not in unwell} - gone
+
+    stopped = [g.name for g in verdict.groups if 2 * len(left & set(g.voters)) <= len(g.voters)]
+    elections = [g.name for g in verdict.groups if g.leader in gone and g.name not in stopped]
+    return Outage(place, tuple(moves), tuple(stopped if verdict.groups else ["all groups"]), tuple(elections))
+
+
+def lines(name: str, outage: Outage, election_ms: int) -> list[str]:
+    """It for people. :param name: the StatefulSet's."""
+    cost = "writes go on"
+    if outage.stopped:
+        cost = f"writes stop, for want of a majority that is well in {_listed(outage.stopped)}"
+    elif outage.elections:
+        cost = f"writes wait some {election_ms / 1000:.0f} s for a new leader of {_listed(outage.elections)}"
+
+    members = [
+        f"    {name}-{move.ordinal} is on {move.node}, and {drain.whither(move)}" for move in outage.moves
+    ]
+    return [f"without {outage.place}: {cost}", *(members or ["    no member is there"])]
+
+
+def _listed(things: t.Iterable[object]) -> str:
+    return ", ".join(map(str, things))

@@ -1,0 +1,136 @@
+#!/usr/bin/python
+# -*- coding: utf-8 -*-
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0 or later (see LICENSES/GPL-3.0-or-later.txt)
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: pc_placement
+short_description: Says what the loss of a node or a zone would cost a placement-center cluster
+version_added: "0.1.0"
+author: The robustmq.placement_center developers (@robustmq)
+description:
+  - Tells of members that share a node or a zone, and of network policies that nothing is seen to enforce.
+    None of it speaks against health. Changes nothing.
+  - What the account may not list, nodes and DaemonSets, is left out; O(what_if) needs the nodes.
+extends_documentation_fragment:
+  - robustmq.placement_center.auth
+  - robustmq.placement_center.cluster
+  - robustmq.placement_center.attributes
+options:
+  what_if:
+    description: Names of nodes and zones. Of each it says whether writes would stop without it, for how long,
+      and where its members could go.
+    type: list
+    elements: str
+    default: []
+  show:
+    description: Show RV(screen) when the module has ended.
+    type: bool
+    default: false
+  progress_file:
+    description: Set by the action plugin; nothing is written to it.
+    type: path
+"""
+
+EXAMPLES = r"""
+- name: Would writes go on without this zone?
+  robustmq.placement_center.pc_placement:
+    namespace: robustmq
+    what_if: [eu-west-1a]
+  register: placement
+  failed_when: placement.outages[0].stopped | length > 0
+"""
+
+RETURN = r"""
+concerns:
+  description: Worth knowing, as M(robustmq.placement_center.pc_health) has them.
+  type: list
+  elements: dict
+  returned: success
+outages:
+  description: One for each of O(what_if).
+  type: list
+  elements: dict
+  returned: success
+  contains:
+    place: {description: The node or zone., type: str}
+    stopped: {description: Raft groups that would have no majority of members that are well., type: list}
+    elections: {description: Other groups that would lose their leader., type: list}
+    election_ms: {description: For how long writes are expected to wait for a new one., type: int}
+    moves: {description: Its members as M(robustmq.placement_center.pc_restart) has them., type: list}
+screen:
+  description: All of it for people, line by line, each with a state that gives its colour.
+  type: list
+  elements: dict
+  returned: success
+reason:
+  description: Stable code of the refusal or failure.
+  type: str
+  returned: failure
+"""
+
+import typing as t
+
+from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import Object
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import report
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import Observer
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import Limits
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import live_set
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import observe, outage
+from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import readable
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.costs import read_costs
+
+SPEC: dict[str, t.Any] = {
+    "what_if": {"type": "list", "elements": "str", "default": []},
+    "show": {"type": "bool", "default": False},
+    "progress_file": {"type": "path"},
+}
+
+
+def work(job: Job) -> dict[str, t.Any]:
+    """Look at the nodes; at the members only where an outage is asked about."""
+    live = live_set(job.kube, job.namespace, job.name)
+    around = observe.at_a_glance(job.kube, live)
+    concerns = (*outage.concerns(around, live), *observe.unenforced(job.kube, around.nodes.values()))
+    outages, election_ms = _outages(job, live) if job.params["what_if"] else ([], 0)
+
+    screen = [(text, "note") for text in report.advice(concerns)]
+    for each in outages:
+        screen += [
+            (text, "bad" if each.stopped else "good") for text in outage.lines(job.name, each, election_ms)
+        ]
+
+    return {
+        "changed": False,
+        "concerns": [report.with_next(each) for each in concerns],
+        "outages": [
+            {**each._asdict(), "moves": [move._asdict() for move in each.moves], "election_ms": election_ms}
+            for each in outages
+        ],
+        "screen": [{"text": readable(text), "state": state} for text, state in screen],
+    }
+
+
+def _outages(job: Job, live: Object) -> tuple[list[outage.Outage], int]:
+    """Those that were asked about, and the milliseconds of an election."""
+    profile = job.profile_of(live)
+    seen = Observer(job.kube, job.namespace, job.name, profile, measure=False).look()
+    verdict = judge(seen, Limits(quorum_ack_ms=profile.quorum_ack_stale_ms, min_free_percent=0))
+    around = observe.surroundings(job.kube, live, seen)
+    costs = read_costs(job.kube, job.namespace, seen, profile, seen.set.config_map if seen.set else "")
+
+    found = [outage.what_if(place, around, seen, verdict) for place in job.params["what_if"]]
+    return found, costs.election(max(1, len(seen.members) - 1))
+
+
+def main() -> None:
+    """Entry point."""
+    run(work, SPEC)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,64 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What is said of members in one place, and of a place that is lost."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import Limits
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import (
+    outage,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.drain import Surroundings
+
+from ..cluster.test_places import pod
+from ..cluster.test_verdict import recorded
+from .test_spread import nodes, wanted
+
+
+def around(zones: str, members: str) -> Surroundings:
+    """:param members: the number of each one's node; ordinals count from 1."""
+    pods = {ordinal: pod(nodeName=f"n{n}") for ordinal, n in enumerate(members, 1)}
+    return Surroundings({each["metadata"]["name"]: each for each in nodes(zones)}, pods, {})
+
+
+@pytest.mark.parametrize(
+    "zones, members, said",
+    [
+        ("abc", "012", []),
+        ("---", "012", []),
+        ("abc", "011", ["losing node n1 stops all writes"]),
+        ("aab", "012", ["losing zone a stops all writes"]),
+        ("aa", "001", ["losing zone a stops all writes", "losing node n0 stops all writes"]),
+        ("abcd", "01233", ["losing node n3 leaves 3 of 5"]),
+        ("abca", "012", ["with 4 nodes that could be ruled out"]),
+        ("ab", "0", []),
+    ],
+)
+def test_members_in_one_place_are_told_with_what_it_costs(zones: str, members: str, said: list[str]) -> None:
+    found = outage.concerns(around(zones, members), wanted(len(members)))
+    assert all(each.message.endswith(end) for each, end in zip(found, said, strict=True))
+
+
+@pytest.mark.parametrize(
+    "state, place, cost",
+    [
+        ("whole", "n0", "writes wait some 30 s"),
+        ("whole", "n1", "writes go on"),
+        ("whole", "b", "writes stop"),
+        ("whole", "n3", "writes go on"),
+        ("two-of-three-quorum", "n0", "writes stop"),
+    ],
+)
+def test_a_loss_is_weighed_by_who_leads_and_who_is_well(state: str, place: str, cost: str) -> None:
+    seen = recorded(state)
+    found = outage.what_if(place, around("abbc", "012"), seen, judge(seen, Limits()))
+    assert outage.lines("pc", found, 30_000)[0].startswith(f"without {place}: {cost}")
+
+
+def test_a_place_that_does_not_exist_is_not_called_harmless() -> None:
+    seen = recorded("whole")
+    with pytest.raises(Refused, match="no node or zone x"):
+        outage.what_if("x", around("abc", "012"), seen, judge(seen, Limits()))
