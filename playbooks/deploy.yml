@@ -37,3 +37,10 @@
         preflight_storage: "{{ storage_options if pc_shared_managed else omit }}"
         preflight_config: "{{ config_options }}"
         preflight_statefulset: "{{ statefulset_options }}"
+  tasks:
+    - name: Rehearse the protection from deletion
+      robustmq.placement_center.pc_protect:
+        namespace: "{{ statefulset_namespace }}"
+        name: "{{ statefulset_name }}"
+        users: "{{ statefulset_protect_users }}"
+      when: ansible_check_mode and statefulset_protect

@@ -8,4 +8,4 @@ kind: ClusterRole
 metadata:
   name: placement-center-drain
 rules:
-  - {apiGroups: [""], resources: [nodes], verbs: [patch]}
+  - {apiGroups: [""], resources: [nodes], verbs: [list, patch]}

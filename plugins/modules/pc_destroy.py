@@ -13,6 +13,7 @@ author: The robustmq.placement_center developers (@robustmq)
 description:
   - Deletes the StatefulSet, services, disruption budget, network policy and ConfigMaps of one cluster, each
     under its UID, and waits until its pods are gone; the network policy goes after them.
+  - The policy of M(robustmq.placement_center.pc_protect) goes last, where the account may read it.
   - Refuses while another operation is at work on the cluster, or a restore is not finished.
   - Pods that a deleted StatefulSet has left behind (C(--cascade=orphan)) go too.
   - Claims and volumes stay, also where the set says that they are deleted with it

@@ -23,12 +23,12 @@ from ..k8s.snapshots import Snapshots
 from ..k8s.volumes import ClaimRef, claim_ref, is_for, patch_volume
 from ..module import Job
 from ..server.profiles import PROFILES
-from ..volumes import data_note
+from ..volumes import data_note, protection
 from ..volumes.claims import delete_claim, note_data, retain
 from ..volumes.data_note import DataNote
 from ..wait import Clock, until_stable
 
-POLICY = "NetworkPolicy"
+LAST = ("NetworkPolicy", protection.POLICY, protection.BINDING)
 PAUSE = 0.3  # seconds between two looks at claims that go
 
 
@@ -49,7 +49,7 @@ class Found:
 def find(kube: Kube, namespace: str, name: str) -> Found:
     """Read what is there."""
     objects = _named(kube, namespace, name)
-    objects += _config_maps(kube, namespace, name)
+    objects += _config_maps(kube, namespace, name) + protection.known(kube, namespace, name)
     logins = _logins(kube, namespace, name)
     objects += [each for each in logins if names.is_copy(each, name)]
 
@@ -324,11 +324,11 @@ def taken_down(job: Job, found: Found) -> dict[str, t.Any]:
     if not going and not stays:  # gone already, or never there: a slip in a name looks the same
         nothing = f"there is no cluster {job.name} in namespace {job.namespace}"
         return {**facts, "summary": f"{nothing}; {facts['summary']}"}
+    for obj in found.objects:
+        job.kube.delete(obj, dry_run=True)
+    for claim in claims:
+        delete_claim(job.kube, claim, dry_run=True)
     if job.check_mode:
-        for obj in found.objects:
-            job.kube.delete(obj, dry_run=True)
-        for claim in claims:
-            delete_claim(job.kube, claim, dry_run=True)
         return _given_up(job, found, facts)
 
     if not job.params["delete_claims"]:
@@ -364,8 +364,8 @@ def _keep_claims(job: Job, found: Found, owner: Object | None) -> None:
 
 
 def _delete(job: Job, found: Found, claims: list[Object]) -> list[str]:
-    """What does not go in time. The policy keeps strangers away until the last pod is gone."""
-    last = [obj for obj in found.objects if obj["kind"] == POLICY]
+    """What does not go in time. Policies keep strangers away until the last pod is gone."""
+    last = [obj for obj in found.objects if obj["kind"] in LAST]
     for obj in found.objects:
         if obj not in last:
             job.kube.delete(obj)

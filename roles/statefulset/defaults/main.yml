@@ -26,3 +26,5 @@ statefulset_wait_timeout: 900
 statefulset_min_free_percent: 0
 statefulset_evidence: true
 statefulset_evidence_dest: ""
+statefulset_protect: false
+statefulset_protect_users: []

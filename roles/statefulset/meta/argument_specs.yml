@@ -62,9 +62,18 @@ argument_specs:
           C(v0_1), which does not heed SIGTERM, and none for the others.
         type: dict
       statefulset_spread:
-        description: What to do when members cannot be spread over nodes.
+        description: What to do when members cannot be spread over nodes; V(auto) decides by the nodes that a new cluster finds, and keeps that.
         type: str
-        choices: [ScheduleAnyway, DoNotSchedule]
+        choices: [auto, ScheduleAnyway, DoNotSchedule]
+      statefulset_protect:
+        description: Let only this account delete the set, its claims and its namespace. A protection that is there stays without it.
+        type: bool
+        default: false
+      statefulset_protect_users:
+        description: Users and groups who may in its place, as the accounts of restore, expand, replace_member and destroy have to.
+        type: list
+        elements: str
+        default: []
       statefulset_disruption_budget:
         description: Make a PodDisruptionBudget that lets at most one member be evicted.
         type: bool

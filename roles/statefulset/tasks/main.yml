@@ -96,6 +96,14 @@
         adopt: "{{ statefulset_adopt }}"
         record_claims: true
       when: not ansible_check_mode and (statefulset_applied.unguarded + statefulset_applied.unrecorded) | length > 0
+
+    - name: Protect it from deletion
+      robustmq.placement_center.pc_protect:
+        namespace: "{{ statefulset_namespace }}"
+        name: "{{ statefulset_name }}"
+        users: "{{ statefulset_protect_users }}"
+      register: statefulset_protected
+      when: statefulset_protect | robustmq.placement_center.given(false)
   always:
     - name: Leave the outcome to the job
       ansible.builtin.set_stats:
@@ -106,6 +114,7 @@
         # What moving the members left counts only where this run has moved them.
         statefulset_moved: "{{ (statefulset_staged | default({})).staged is defined }}"
         statefulset_results:
+          - "{{ statefulset_protected | default({}) }}"
           - "{{ statefulset_applied | default({}) }}"
           - "{{ statefulset_staged | default({}) }}"
           - "{{ upgrade_steps | default({}) if statefulset_moved else {} }}"

@@ -1,0 +1,60 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A protected cluster is deleted by its own account alone."""
+
+from __future__ import annotations
+
+import subprocess
+import typing as t
+
+from tests.integration.support import restore_runs
+from tests.integration.support.backup_runs import made
+from tests.integration.support.cluster import NAME, Cluster, kubectl
+from tests.integration.support.eventually import until
+from tests.integration.support.operator_account import Operator, documented
+from tests.integration.support.upgrade_runs import deployed, down
+
+
+def may_delete(cluster: Cluster, *what: str) -> bool:
+    """The administrator, who is not that account."""
+    words = ["kubectl", "delete", *what, "-n", cluster.namespace]
+    done = subprocess.run(
+        words if "--raw" in what else [*words, "--dry-run=server"],
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert not done.returncode or "is protected" in done.stderr, done.stderr
+    return not done.returncode
+
+
+def test_only_destroy_takes_a_protected_cluster_away(
+    cluster: Cluster, operator: t.Callable[..., Operator]
+) -> None:
+    account = operator("observe", "deploy", "api-server")
+    (role,) = documented("protect")
+    role["rules"][0]["resourceNames"] = [f"{NAME}.{cluster.namespace}.placement-center.robustmq.io"]
+    account.grant(role)
+    cluster.env["K8S_AUTH_KUBECONFIG"] = str(account.kubeconfig)
+
+    assert cluster.play("deploy", "--check", pc_protect=True).last("pc_protect")["changed"]
+    deployed(cluster, pc_protect=True)
+    until(lambda: not may_delete(cluster, "statefulset", NAME))
+    assert not may_delete(cluster, "pvc", f"data-{NAME}-1")
+    assert not may_delete(cluster, "namespace", cluster.namespace)
+    assert not may_delete(cluster, "--raw", f"/api/v1/namespaces/{cluster.namespace}/persistentvolumeclaims")
+    assert may_delete(cluster, "pod", f"{NAME}-1")
+    for users in ([], [f"system:serviceaccount:{cluster.namespace}:operator"]):
+        assert not cluster.module("pc_protect", users=users)["changed"]
+
+    other = Cluster(cluster.namespace)
+    before = down(other), restore_runs.bound(other)
+    for run in (restore_runs.restore(other, made(other)["id"]), other.play("destroy", pc_confirm=NAME)):
+        assert "is protected" in run.failure()["msg"], run.screen
+    assert (down(other), restore_runs.bound(other)) == before
+
+    run = cluster.play("destroy", pc_confirm=NAME, pc_destroy_claims=True)
+    assert run.code == 0, run.screen
+    assert cluster.namespace not in kubectl(
+        "get", "validatingadmissionpolicy,validatingadmissionpolicybinding"
+    )
