@@ -10,7 +10,7 @@ OLDEST := $(PYTHON) -m tools.environment oldest
 TESTBED := $(PYTHON) -m testbed
 
 .DEFAULT_GOAL := help
-.PHONY: help demo test lint unit sanity package docs reference matrix testbed-checks up down integration molecule bench chaos real env pins clean
+.PHONY: help demo test lint unit sanity package docs reference matrix testbed-checks up down integration molecule nodes bench chaos real env pins clean
 
 help:  ## Show this list
 	@$(PYTHON) -m tools.make_help $(firstword $(MAKEFILE_LIST))
@@ -57,10 +57,15 @@ integration: up  ## Each module against the cluster; what fails beside others is
 molecule: up  ## Each role and playbook against the cluster
 	@$(INSIDE) molecule test --all --workers 4
 
+nodes:  ## Drains, dead nodes and enforced policies, on a cluster of four nodes in place of the usual one
+	@$(TESTBED) up --nodes 4
+	@$(INSIDE) pytest -v -rP tests/nodes
+
 bench: up  ## Measure what the collection's operations cost
 	@$(INSIDE) python -m tools.bench
 
 chaos: up  ## The long proofs, then the cluster broken at random while the gates hold
+	@INPUTS=100000 $(INSIDE) pytest -n 2 -q -k damaged_documents tests/unit/plugins/module_utils/test_untrusted.py
 	@KILLS=$(or $(KILLS),10) $(INSIDE) pytest -n 2 -q -m long tests/integration
 	@$(INSIDE) python -m tools.bench.chaos
 

@@ -175,6 +175,7 @@ job_templates:
           - *name
           - *profile
           - {<<: *no, variable: pc_must_pass, question_name: Fail unless healthy, question_description: ""}
+          - {<<: *text, variable: pc_what_if, question_name: What if, question_description: Nodes or zones whose loss is to be weighed.}
           - {<<: *choice, variable: pc_status_format, question_name: Format, question_description: "", default: screen, choices: [screen, json]}
     natural_key: *status
   - <<: *template
@@ -447,6 +448,7 @@ job_templates:
           - *name
           - *profile
           - {<<: *number, variable: pc_ordinal, question_name: Member, question_description: Its ordinal., required: true, max: 8, default: ""}
+          - {<<: *text, variable: pc_node_off, question_name: Node that is off, question_description: "Its name, typed, if it is switched off for sure."}
           - {<<: *text, variable: pc_discard, question_name: Pod, question_description: "Its name, typed, where a volume is to go although it is not lost."}
           - {<<: *standstill, question_description: "Once, where the member that is copied has to stop for it; 0 allows none."}
           - *timeout

@@ -9,6 +9,6 @@ sections:
   - title: When it is bad
     toctree: [disaster, reason_codes]
   - title: How it works
-    toctree: [gates, profiles, server_versions, admin, permissions, dependencies, options]
+    toctree: [gates, nodes, profiles, server_versions, admin, permissions, dependencies, options]
   - title: Working on it
     toctree: [testbed, extending]

@@ -4,53 +4,15 @@
 
 from __future__ import annotations
 
-import json
 import pathlib
-import subprocess
 import time
 
 import pytest
 
-from tests.integration.support.backup_runs import PASSWORD, made, refused, secret
-from tests.integration.support.cluster import Cluster, Object, kubectl, wait_healthy
-from tests.integration.support.s3 import KEY, SECRET
+from tests.integration.support.backup_runs import made, refused
+from tests.integration.support.cluster import Cluster, wait_healthy
+from tests.integration.support.s3 import certified
 from tests.integration.support.upgrade_runs import deployed
-
-PORT = 9000
-
-
-def certified(cluster: Cluster, folder: pathlib.Path) -> Object:
-    """Runs an S3 service with a certificate that nobody knows; returns the variables of a backup into it."""
-    host = f"safe.{cluster.namespace}.svc.cluster.local"
-    key, certificate = folder / "tls.key", folder / "tls.crt"
-    words = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]
-    words += ["-keyout", str(key), "-out", str(certificate), "-days", "2", "-subj", f"/CN={host}"]
-    subprocess.run([*words, "-addext", f"subjectAltName=DNS:{host}"], check=True, capture_output=True)
-    files = (f"--cert={certificate}", f"--key={key}")
-    kubectl("create", "secret", "tls", "safe", *files, "-n", cluster.namespace)
-
-    serving = ["serve", "s3", "--addr", f":{PORT}", "--auth-key", f"{KEY},{SECRET}", "/buckets"]
-    container = {
-        "name": "rclone",
-        "image": "rclone/rclone:1.76.0",
-        "args": [*serving, "--cert", "/tls/tls.crt", "--key", "/tls/tls.key"],
-        "volumeMounts": [{"name": "tls", "mountPath": "/tls"}, {"name": "buckets", "mountPath": "/buckets"}],
-        "readinessProbe": {"tcpSocket": {"port": PORT}, "periodSeconds": 1},
-    }
-    volumes = [{"name": "tls", "secret": {"secretName": "safe"}}, {"name": "buckets", "emptyDir": {}}]
-    meta = {"name": "safe", "labels": {"app": "safe"}}
-    pod = {"kind": "Pod", "metadata": meta, "spec": {"containers": [container], "volumes": volumes}}
-    service = {
-        "kind": "Service",
-        "metadata": {"name": "safe"},
-        "spec": {"selector": meta["labels"], "ports": [{"port": PORT}]},
-    }
-    items = [{"apiVersion": "v1", **each} for each in (pod, service)]
-    text = json.dumps({"apiVersion": "v1", "kind": "List", "items": items})
-    kubectl("apply", "-n", cluster.namespace, "-f", "-", text=text)
-    kubectl("wait", "-n", cluster.namespace, "pod/safe", "--for=condition=Ready", "--timeout=60s")
-    secret(cluster, RESTIC_PASSWORD=PASSWORD, AWS_ACCESS_KEY_ID=KEY, AWS_SECRET_ACCESS_KEY=SECRET)
-    return {"pc_backup_method": "restic", "pc_backup_repository": f"s3:https://{host}:{PORT}/bucket/pc"}
 
 
 @pytest.mark.long

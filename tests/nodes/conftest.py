@@ -1,0 +1,42 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Three nodes in three zones, and a fourth that is cordoned. Tests here change nodes: one at a time."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from testbed import cluster as testbed
+from testbed import topology
+from tests.integration.conftest import cluster, operator, pytest_runtest_makereport
+from tests.integration.support.cluster import kubectl
+
+from .support import CLASSES, NODES, SPARE
+
+__all__ = ["cluster", "operator", "pytest_runtest_makereport"]
+
+
+@pytest.fixture(autouse=True)
+def nodes() -> None:
+    """All run, and are as they were made, whatever the test before has done to them."""
+    if len(topology.present()) != NODES:
+        pytest.exit(f"these tests need {NODES} nodes: run 'make nodes'", returncode=3)
+    testbed.up(NODES)
+    kubectl("taint", "nodes", "--all", "node.kubernetes.io/out-of-service-", check=False)
+    kubectl("uncordon", "-l", f"kubernetes.io/hostname!={SPARE}")
+    kubectl("cordon", SPARE)
+
+    for name, parameters in CLASSES.items():
+        wanted = {
+            "apiVersion": "storage.k8s.io/v1",
+            "kind": "StorageClass",
+            "metadata": {"name": name},
+            "provisioner": "ebs.csi.aws.com",
+            "parameters": parameters,
+            "allowVolumeExpansion": True,
+            "reclaimPolicy": "Retain",
+            "volumeBindingMode": "WaitForFirstConsumer",
+        }
+        kubectl("apply", "-f", "-", text=json.dumps(wanted))

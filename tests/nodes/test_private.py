@@ -1,0 +1,49 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Every pod of ours pulls from a registry with a password; backups go to an S3 with a CA of its own."""
+
+from __future__ import annotations
+
+import pathlib
+
+from testbed import registry
+from testbed.settings import RCLONE_VERSION, REGISTRY, RESTIC_VERSION
+from tests.integration.support import backup_runs
+from tests.integration.support.cluster import Cluster, kubectl
+from tests.integration.support.s3 import certified
+from tests.integration.support.upgrade_runs import (
+    IMAGE,
+    deployed,
+)
+
+from .support import (
+    passes,
+)
+
+
+def test_nothing_needs_a_public_registry_or_authority(cluster: Cluster, tmp_path: pathlib.Path) -> None:
+    old, new, restic, rclone = (
+        registry.push(f"docker.io/{image}", cluster.namespace)
+        for image in (
+            f"{IMAGE}0.3.0",
+            f"{IMAGE}0.4.0",
+            f"restic/restic:{RESTIC_VERSION}",
+            f"rclone/rclone:{RCLONE_VERSION}",
+        )
+    )
+    failure = cluster.play("deploy", pc_image=old, pc_wait_patience=1).failure()
+    assert failure["reason"] == "pod_image" and "auth" in failure["msg"], failure["msg"]
+
+    login = [
+        f"--docker-server={REGISTRY}",
+        f"--docker-username={registry.USER}",
+        f"--docker-password={registry.PASSWORD}",
+    ]
+    kubectl("create", "secret", "docker-registry", "registry", *login, "-n", cluster.namespace)
+    deployed(cluster, pc_image=old, pc_pull_secrets=["registry"])
+    passes(cluster, "upgrade", pc_image=new)
+
+    given = certified(cluster, tmp_path)
+    given |= {"pc_backup_ca": str(tmp_path / "tls.crt"), "pc_restic_image": restic, "pc_rclone_image": rclone}
+    backup = backup_runs.made(cluster, **given)
+    assert passes(cluster, "drill", **given).last("pc_drill")["id"] == backup["id"]
