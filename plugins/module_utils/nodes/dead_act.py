@@ -136,7 +136,7 @@ def _run(departure: Departure, facts: Object, closed: bool) -> Left:
 
     text = f"{facts['member']} has left node {departure.goal.node}"
     if ended.writes:
-        end = End.of("replace_member", began, ended.state.at, ended.action, "done", text)
+        end = End.of("node_off", began, ended.state.at, ended.action, "done", text)
         told = {name: facts[name] for name in ("member", "plan", "kept", "groups")}
         facts["receipt_path"], unkept = reconcile.record(job, end, told)
         progress.tell(facts["concerns"])

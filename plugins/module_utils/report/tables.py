@@ -156,7 +156,7 @@ def overview(ops: t.Sequence[Operation]) -> list[tuple[str, ...]]:
         "",
         words.duration(sum(took)),
         words.milliseconds(max(gaps, default=None)),
-        f"{sum(elections):g}",
+        f"{sum(elections):g}" if elections else "unknown",
         str(sum(holds)),
     )
     return [*rows, last]

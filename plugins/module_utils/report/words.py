@@ -19,11 +19,13 @@ KINDS = {
     "drain": "Drain",
     "expand": "Growth of the volumes",
     "replace_member": "New volume",
+    "node_off": "Dead node",
     "restore": "Restore",
 }
 # What a kind that does not go member by member says once it is done; {} is what it was about.
 ENDS = {
     "replace_member": "{} serves from a new volume.",
+    "node_off": "{} has left a node that is out of service.",
     "restore": "The members serve from backup {}.",
 }
 # What a state is called, and what it means for whoever looks: good, bad or note.
