@@ -1,11 +1,13 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an older Python lacks, and what to type where a library is missing."""
+"""What an older Python lacks, how it imports us, and what to type where a library is missing."""
 
 from __future__ import annotations
 
+import os
 import shlex
 import sys
+import zipimport
 
 from .errors import MissingLibrary
 
@@ -33,7 +35,6 @@ def missing(doing: str, exc: ImportError) -> MissingLibrary:
 def _install(package: str) -> str:
     """How this Python gets it: a distribution's own lets nobody install into it, and some have no pip."""
     import importlib.util
-    import os
     import sysconfig
 
     python = shlex.quote(sys.executable)
@@ -62,3 +63,26 @@ except ImportError as exc:
 
 
 __all__ = ["UTC", "tomllib"]
+
+
+class _Archive(zipimport.zipimporter):
+    """Ansible ships a module as an archive of sources, and Python compiles each merely to learn its name."""
+
+    def get_filename(self, fullname: str) -> str:
+        """The name, without that."""
+        stem = os.path.join(self.archive, self.prefix, fullname.rpartition(".")[2])
+        return os.path.join(stem, "__init__.py") if self.is_package(fullname) else f"{stem}.py"
+
+
+def compile_once() -> None:
+    """Spare the files of this library that are imported from now on the first of two compilations."""
+    home = os.path.dirname(__file__)
+
+    def ours(path: str) -> _Archive:
+        if not path.startswith(home):
+            raise ImportError(path)
+        return _Archive(path)
+
+    if isinstance(sys.path_importer_cache.get(home), zipimport.zipimporter):
+        sys.path_importer_cache[home] = ours(home)
+        sys.path_hooks.insert(0, ours)

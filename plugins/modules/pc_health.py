@@ -239,6 +239,10 @@ reason:
 
 import typing as t
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils import compat
+
+compat.compile_once()  # most of the time of a look is that of its imports
+
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import report
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
     verdict as cluster_verdict,

@@ -131,7 +131,7 @@ CALM = {
     "zlib",
 }
 # ``compat`` asks which Python runs it; nothing else that it takes reaches out.
-ASKS_PYTHON = ("compat", {"importlib.util", "os", "sys", "sysconfig", "tomllib"})
+ASKS_PYTHON = ("compat", {"importlib.util", "os", "sys", "sysconfig", "tomllib", "zipimport"})
 # The one file that may import each of these.
 DOORS = {
     "ansible.module_utils.basic": "module",

@@ -8,9 +8,11 @@ import datetime
 import importlib
 import importlib.util
 import pathlib
+import subprocess
 import sys
 import sysconfig
 import typing as t
+import zipfile
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils import compat
@@ -113,3 +115,26 @@ def test_a_path_with_a_space_can_be_typed(monkeypatch: pytest.MonkeyPatch) -> No
     assert compat.missing("no", ImportError("x", name="kubernetes")).hint.startswith(
         "'/opt/my python/bin/python3' -m pip"
     )
+
+
+COUNTING = """
+import sys
+sys.path.insert(0, sys.argv[1])
+from library import compat
+compat.compile_once()
+sys.addaudithook(lambda event, given: event == "compile" and print(given[1]))
+from library.part import file
+print(file.__file__)
+"""
+
+
+def test_a_file_of_the_archive_is_compiled_once_and_knows_its_name(tmp_path: pathlib.Path) -> None:
+    path = tmp_path / "payload.zip"
+    with zipfile.ZipFile(path, "w") as archive:
+        for file in pathlib.Path(compat.__file__).parent.glob("*.py"):
+            archive.write(file, f"library/{file.name}")
+        for name in ("__init__", "part/__init__", "part/file"):
+            archive.writestr(f"library/{name}.py", "")
+
+    said = subprocess.check_output([sys.executable, "-c", COUNTING, path], text=True)
+    assert said.split() == [f"{path}/library/part/{name}.py" for name in ("__init__", "file", "file")]
