@@ -97,7 +97,7 @@ def killed(cluster: Cluster, moment: tuple[str, Seen], **variables: t.Any) -> No
     old = [name for kind in ("pod", "job", "pvc", "volumesnapshot") for name in names(cluster, kind)]
     run = start(cluster, playbook="backup", **variables)
     try:
-        run.until(lambda: seen(cluster, run, old), what)
+        run.until(lambda: seen(cluster, run, old), what, 300)
     finally:
         run.kill()
     print(f"killed when {what}: {tools(cluster)}")
