@@ -31,6 +31,7 @@ from .support import (
     places,
     refused,
     status,
+    taints,
 )
 
 
@@ -75,6 +76,16 @@ def test_a_cordon_in_the_middle_of_an_update_holds_it_before_that_member_goes(cl
 
         kubectl("uncordon", node)
         passes(cluster, "upgrade", pc_image=f"{IMAGE}0.4.0")
+
+
+def test_a_second_drain_is_refused_and_cordons_nothing(cluster: Cluster) -> None:
+    deployed(cluster, **MOVING)
+    _leader, other, node = places(cluster).values()
+    run = start(cluster, playbook="drain", pc_node=node, pc_cordon=True, pc_stable_seconds=25)
+    run.until(lambda: down(cluster), "its member leaves")
+    assert refused(cluster, "drain", pc_node=other, pc_cordon=True) == "operation_running"
+    assert run.ends() == 0 and not taints(other), run.screen
+    assert passes(cluster, "drain", pc_node=node).last("pc_restart")["reason"] == "node_without_member"
 
 
 OPERATIONS: dict[str, Object] = {

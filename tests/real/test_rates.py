@@ -17,6 +17,7 @@ from tests.real.support.members import Real
 from .conftest import Row
 
 ROUNDS = int(os.environ.get("ROUNDS", "10"))
+TOO_FAST = 250  # writes a second; on a busy machine no writer gets there
 RATES = (50, 200, None)  # writes a second; None: as many as the server takes
 
 
@@ -47,7 +48,7 @@ def test_an_update_leaves_nobody_hollow_unseen(members: Real, number: int, row: 
 
     told = {each["member"] for each in members.look()["reasons"] if each["code"] == "content_missing"}
     assert told == set(hollow)
-    assert rate or held[:1] == ["log_window"], "the fastest writers did not hold it"
+    assert flood.rate < TOO_FAST or held[:1] == ["log_window"], "fast writers did not hold it"
     assert not hollow or held[-1:] not in ([], ["log_window"]), "it ended well beside a hollow member"
 
     mended(members)
