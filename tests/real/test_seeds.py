@@ -56,7 +56,8 @@ def healed(cluster: Real, ordinal: int, code: str, **variables: t.Any) -> Stop:
         serving(writer)
     assert writer.lacking() == {}
 
-    (told,) = [step["seconds"] for step in run.last("pc_replace_member")["plan"] if step["step"] == "pause"]
+    # none where writers were slow at first: the first run has made a copy then, and held only afterwards
+    told = sum(step["seconds"] for step in run.last("pc_replace_member")["plan"] if step["step"] == "pause")
     return Stop(writer.gap, told, again)
 
 
@@ -78,7 +79,7 @@ def test_each_frozen_follower_is_found_and_healed_under_fast_writers(fresh: Real
         )
 
     assert [lacks(fresh, each) for each in floods] == [{}] * len(floods)
-    off = statistics.median(abs(stop.told - stop.seen) / stop.seen for stop in stops)
+    off = statistics.median(abs(stop.told - stop.seen) / stop.seen for stop in stops if stop.told)
     row("second runs", [stop.again for stop in stops if stop.again] or "none")
     row("missing at the end", f"0 of {sum(len(each.acknowledged) for each in floods)}")
     row(

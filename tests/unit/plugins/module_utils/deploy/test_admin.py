@@ -234,7 +234,11 @@ def test_another_password_is_another_template() -> None:
 def test_a_set_whose_configuration_is_of_an_older_release_keeps_its_template() -> None:
     older = deploy_config.config_data(cluster("v0_4"), {}, "", None, deploy_config.FIRST)
     there = plan.Facts(
-        None, {"spec": {"updateStrategy": {}}}, None, {"data": older}, admin=admin.Source(secret(**GOOD))
+        None,
+        {"spec": {"updateStrategy": {}, "template": {"spec": {}}}},
+        None,
+        {"data": older},
+        admin=admin.Source(secret(**GOOD)),
     )
     made = apply.wanted(cluster("v0_4"), params(), there)
     assert not [o for o in made if o["kind"] == "Secret"] and not admin.named(
@@ -252,7 +256,11 @@ def test_a_set_whose_configuration_is_of_an_older_release_keeps_its_template() -
 def test_it_gets_the_login_with_the_next_change_that_is_asked_for(change: dict[str, t.Any]) -> None:
     older = deploy_config.config_data(cluster("v0_4"), {}, "", None, deploy_config.FIRST)
     there = plan.Facts(
-        None, {"spec": {"updateStrategy": {}}}, None, {"data": older}, admin=admin.Source(secret(**GOOD))
+        None,
+        {"spec": {"updateStrategy": {}, "template": {"spec": {}}}},
+        None,
+        {"data": older},
+        admin=admin.Source(secret(**GOOD)),
     )
     wish = params()
     wish["config"] |= change

@@ -50,7 +50,7 @@ class Cluster:
         return {"metadata": {"resourceVersion": "2"}}
 
     def delete(self, obj: Object, dry_run: bool = False) -> None:
-        self.done.append(f"delete {obj['kind']}")
+        self.done.append(f"{'try' if dry_run else 'delete'} {obj['kind']}")
         if not dry_run:
             del self.live[(obj["kind"], obj["metadata"]["name"])]
 
@@ -66,7 +66,8 @@ def test_the_policy_goes_after_the_pods_and_the_lease_is_had_meanwhile() -> None
     cluster = Cluster()
     assert destroyed(cluster)["changed"]
     order = [each for each in cluster.done if each != "look at pods"]
-    assert order == ["create Lease", "delete StatefulSet", "delete NetworkPolicy", "patch Lease"]
+    tried = ["try StatefulSet", "try NetworkPolicy"]
+    assert order == ["create Lease", *tried, "delete StatefulSet", "delete NetworkPolicy", "patch Lease"]
     at = cluster.done.index("delete NetworkPolicy")
     assert cluster.done[at - 1] == "look at pods", "after they were seen to be gone"
 

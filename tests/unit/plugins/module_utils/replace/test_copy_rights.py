@@ -119,7 +119,7 @@ def copying() -> tuple[Recorded, VolumeCopier, State]:
         {
             "kind": "StatefulSet",
             "metadata": meta,
-            "spec": {"template": template, "volumeClaimTemplates": claims},
+            "spec": {"selector": {}, "template": template, "volumeClaimTemplates": claims},
         },
         *({"kind": "PersistentVolume", "metadata": {"name": name}, "spec": DRIVER} for name in volumes),
         {"kind": "VolumeSnapshotClass", "metadata": {"name": "fast"}, "driver": "ebs"},
