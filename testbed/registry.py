@@ -4,9 +4,10 @@
 """A private registry: with a password, and a certificate that only the nodes trust."""
 
 import json
+from dataclasses import replace
 from pathlib import Path
 
-from testbed import images, paths, topology
+from testbed import artifacts, images, oci, paths, topology
 from testbed.processes import Daemon, run
 from testbed.settings import BRIDGE_ADDRESS, REGISTRY
 
@@ -38,8 +39,17 @@ def daemon(binary: Path) -> Daemon:
 
 
 def push(image: str, project: str) -> str:
-    """Copy one of the testbed's images into it, and give its name there: no node has it under that."""
+    """Put one like an image of the testbed into it, and give its name there.
+
+    It is not the same: a kubelet wants a password for an image that it has once pulled with one, by any name.
+    """
+    (public,) = (spec for spec in images.all_specs(artifacts.ensure(artifacts.IN_PODS)) if spec.name == image)
     name = f"{REGISTRY}/{project}/{image.rpartition('/')[2]}"
+    private = replace(public, name=name, env={**public.env, "PROJECT": project})
+
+    node = topology.present()[0]
     login = [f"--user={USER}:{PASSWORD}", f"--tlscacert={paths.REGISTRY_CERTIFICATE}"]
-    images.ctr_on(topology.present()[0], "images", "push", *login, name, image)
+    images.ctr_on(node, "images", "import", "-", stdin=oci.pack([private]))
+    images.ctr_on(node, "images", "push", *login, name)
+    images.ctr_on(node, "images", "remove", name)
     return name
