@@ -10,18 +10,16 @@ from ..aliases import Object
 from ..cluster import views
 from ..cluster.model import Observation, Reason
 from ..cluster.surroundings import learned
-from ..errors import Forbidden, attempt
+from ..errors import attempt
 from ..k8s.client import Kube
 from . import policies
 from .drain import Surroundings
 
 
 def listed_nodes(kube: Kube) -> tuple[Object, ...] | None:
-    """All of them; None for whoever may not know, which is a check less and no failure."""
-    try:
-        return tuple(kube.find("Node").items)
-    except Forbidden:
-        return None
+    """All of them; None where they may not be listed, or are too many: a check less, and no failure."""
+    found = learned(attempt(Reason, kube.find, "Node"))
+    return tuple(found.items) if found else None
 
 
 def surroundings(kube: Kube, live: Object, seen: Observation) -> Surroundings:
