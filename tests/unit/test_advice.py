@@ -37,11 +37,13 @@ KUBECTL = {
     ("cordon", "{}"): False,
     ("create", "secret"): True,
     ("delete", "secret"): True,
+    ("delete", "validatingadmissionpolicybinding"): False,
     ("describe", "pvc"): True,
     ("patch", "pv"): False,
     ("patch", "secret"): True,
     ("rollout", "history"): True,
     ("scale", "statefulset"): True,
+    ("taint", "node"): False,
     ("uncordon", "NODE"): False,
 }
 # What other programs and files call their own, and values that no specification lists.

@@ -41,7 +41,7 @@ def objects(namespace: str, name: str, template: str, users: t.Iterable[str]) ->
         "operations": ["DELETE"],
         "resources": list(patterns),
     }
-    way_out = f"use the playbook destroy, or lift that: kubectl delete {BINDING.lower()} {own}"
+    way_out = f"use the playbook destroy, or lift that: kubectl delete validatingadmissionpolicybinding {own}"
     named = "each == request.userInfo.username || each in request.userInfo.groups"
 
     policy = {
