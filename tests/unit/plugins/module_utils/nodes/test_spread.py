@@ -85,5 +85,6 @@ def test_new_volumes_are_in_as_many_zones_and_nodes_as_there_are(zones: str) -> 
 
 def test_no_volume_is_made_outside_the_members_pool() -> None:
     pool = {places.REQUIRED: volume(HOST, "n2")["spec"]["nodeAffinity"]["required"]}
-    (found,) = spread.dealt(pod(affinity={"nodeAffinity": pool}), nodes("abc"), range(3)).values()
-    assert pool.items() <= found["nodeAffinity"].items() and "n0" not in str(found)
+    found = spread.dealt(pod(affinity={"nodeAffinity": pool}), nodes("abc"), range(3))
+    assert list(found) == [0]
+    assert pool.items() <= found[0]["nodeAffinity"].items() and "n0" not in str(found)
