@@ -27,6 +27,11 @@ def closed(node: Object, pod: Object) -> str:
     return ""
 
 
+def out_of_service(node: Object | None) -> bool:
+    """Has anybody said that nothing runs there any more? To delete it says the same."""
+    return node is None or any(each["key"] == OUT_OF_SERVICE for each in node["spec"].get("taints") or ())
+
+
 def _tolerates(toleration: Object, taint: Object) -> bool:
     if toleration.get("effect") and toleration["effect"] != taint["effect"]:
         return False

@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from ..aliases import Object
 from ..cluster import content, members, names, places
 from ..cluster.model import Member, Observation, Pod, Reason, Verdict
+from ..cluster.places import out_of_service
 from ..cluster.raft import Limits
 from ..operation import model
 from ..operation.model import Hold, Stability, Wait
@@ -74,13 +75,6 @@ class Done:
     moved: bool
 
 
-def tainted(node: Object | None) -> bool:
-    """Has anybody said that it is out of service? To delete it says the same."""
-    return node is None or any(
-        each["key"] == places.OUT_OF_SERVICE for each in node["spec"].get("taints") or ()
-    )
-
-
 def refusal(look: State, goal: Goal) -> Reason | None:
     """Why nothing is begun."""
     if goal.node not in look.around.nodes:
@@ -101,9 +95,9 @@ def _against(look: State, goal: Goal) -> Reason | None:
     for each in there:
         if _lives(each):
             return Reason("node_alive", f"member {each.ordinal} answers from node {goal.node}", each.ordinal)
-        if each.raft_error.reason in UNASKED and not tainted(node):
+        if each.raft_error.reason in UNASKED and not out_of_service(node):
             return Reason(each.raft_error.reason, each.raft_error.detail, each.ordinal)
-    if m not in there and not tainted(node):
+    if m not in there and not out_of_service(node):
         return Reason("not_its_node", f"member {m.ordinal} is not on node {goal.node}", m.ordinal)
     return None
 
@@ -125,7 +119,9 @@ def keeps_volume(look: State, goal: Goal) -> bool:
     volume = look.around.volumes.get(goal.ordinal)
     if volume is None or goal.discard:
         return False
-    others = [node for name, node in look.around.nodes.items() if name != goal.node and not tainted(node)]
+    others = [
+        node for name, node in look.around.nodes.items() if name != goal.node and not out_of_service(node)
+    ]
     return any(places.reaches(node, volume) for node in others)
 
 
@@ -148,7 +144,7 @@ def _nowhere(look: State, goal: Goal) -> Reason | None:
 
 def plan(look: State, goal: Goal, member: str) -> list[Object]:
     """The steps that are still to be taken. :param member: its pod's name."""
-    steps = [] if tainted(look.around.nodes[goal.node]) else [{"step": "taint", "object": goal.node}]
+    steps = [] if out_of_service(look.around.nodes[goal.node]) else [{"step": "taint", "object": goal.node}]
     if not keeps_volume(look, goal):
         return [*steps, {"step": "replace", "object": member}]
     return steps if members.serving(look.seen, goal.ordinal) else [*steps, {"step": "move", "object": member}]
@@ -160,7 +156,7 @@ def decide(look: State, goal: Goal) -> Taint | Evict | Done | Wait | Hold:
         return Hold.of(reason)
 
     node = look.around.nodes.get(goal.node)
-    if node and not tainted(node):
+    if node and not out_of_service(node):
         if look.watched < SILENCE:
             return Wait((Reason("node_not_ready", f"node {goal.node} is watched for a sign of life"),))
         return model.barred(look.roll.gain, goal.step_timeout + SILENCE) or Taint(node)
@@ -209,5 +205,5 @@ def _coming(m: Member, look: State, goal: Goal) -> Done | Wait | Hold:
 
 def facts(look: State, goal: Goal) -> t.Iterator[model.Fact]:
     """How far it is."""
-    yield "node", tainted(look.around.nodes.get(goal.node))
+    yield "node", out_of_service(look.around.nodes.get(goal.node))
     yield from ((m.ordinal, members.stage(m), m.pod and m.pod.node == goal.node) for m in look.seen.members)

@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..cluster.observe import Observer
-from ..cluster.places import OUT_OF_SERVICE
+from ..cluster.places import OUT_OF_SERVICE, out_of_service
 from ..cluster.verdict import judge
 from ..errors import PcError, Refused
 from ..k8s.client import live_set
@@ -106,7 +106,7 @@ def leave(job: Job, goal: Goal) -> Left:
     look = departure.observe(None)
     if reason := dead.refusal(look, goal):
         raise Refused(reason.code, reason.message)
-    if not dead.tainted(node := look.around.nodes[goal.node]):
+    if not out_of_service(node := look.around.nodes[goal.node]):
         departure.taint(node, dry_run=True)
 
     member = f"{job.name}-{goal.ordinal}"

@@ -9,6 +9,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster import places
 from ..cluster.model import Observation, Reason, Verdict
+from ..cluster.raft import majorities
 from ..errors import Refused
 from . import drain, spread
 from .drain import Move, Surroundings
@@ -30,10 +31,12 @@ def concerns(around: Surroundings, live: Object) -> t.Iterator[Reason]:
 
     template = live["spec"]["template"]
     rules = template["spec"].get(spread.RULES) or ()
-    soft = bool(rules) and all(each["whenUnsatisfiable"] == spread.SOFT for each in rules)
+    if {each["whenUnsatisfiable"] for each in rules} != {spread.SOFT}:
+        return
+
     taken = {pod["spec"].get("nodeName") for pod in around.pods.values()} - {None}
     usable = len(spread.candidates(template, list(around.nodes.values())))
-    if soft and usable > len(taken) == members > 1:
+    if usable > len(taken) == members > 1:
         text = f"two members may come to one node, and with {usable} nodes that could be ruled out"
         yield Reason("spread_possible", text)
 
@@ -71,7 +74,7 @@ def what_if(place: str, around: Surroundings, seen: Observation, verdict: Verdic
     unwell = {reason.member for reason in verdict.reasons}
     left = {m.id for m in seen.members if m.ordinal not in unwell} - gone
 
-    stopped = [g.name for g in verdict.groups if 2 * len(left & set(g.voters)) <= len(g.voters)]
+    stopped = [g.name for g in verdict.groups if not majorities((frozenset(g.voters),), left)]
     elections = [g.name for g in verdict.groups if g.leader in gone and g.name not in stopped]
     return Outage(place, tuple(moves), tuple(stopped if verdict.groups else ["all groups"]), tuple(elections))
 

@@ -18,7 +18,7 @@ from ..cluster.content import log_ends
 from ..cluster.model import Claim, Member
 from ..cluster.names import SEED, SEED_KINDS, ReplacementNote, data_template, hold_pod
 from ..cluster.observe import Observer
-from ..cluster.places import OUT_OF_SERVICE
+from ..cluster.places import out_of_service
 from ..copies import copy, isolation
 from ..copies.copy import Opener
 from ..copies.jobs import Mover
@@ -130,8 +130,7 @@ class VolumeCopier:
         live = self.kube.get("Node", node) if node else None
         if live is None or "Ready" in true_conditions(live):
             return
-        taints = live["spec"].get("taints") or []
-        if not any(taint["key"] == OUT_OF_SERVICE for taint in taints):
+        if not out_of_service(live):
             text = f"node {node} is not Ready: nobody knows whether the member's process there has ended"
             raise Refused(
                 "node_not_ready", text, f"bring it back; or switch it off, and say ``pc_node_off={node}``"

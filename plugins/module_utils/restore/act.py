@@ -131,7 +131,7 @@ class Executor:
 
     def _apart(self, journal: Journal) -> dict[int, Object]:
         """Where volumes are made that have no predecessor: left to itself the scheduler may take one zone."""
-        sts = belongings.described(self.paper).get(f"StatefulSet/{journal.name}")
+        sts = belongings.set_of(self.paper)
         return (
             spread.dealt(sts["spec"]["template"], listed_nodes(self.kube) or (), journal.ordinals)
             if sts

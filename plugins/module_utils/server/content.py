@@ -162,7 +162,8 @@ def difference(head: Hashes, own: Hashes) -> Difference:
 def by_initial(head: Lists, own: Lists, initials: t.Iterable[str]) -> dict[str, Difference]:
     """How ``own`` differs from ``head`` under each of these beginnings of keys, where it does."""
     none: Hashes = array("Q")
-    found = {each: difference(head.get(each, none), own.get(each, none)) for each in initials}
+    unequal = [each for each in initials if head.get(each) != own.get(each)]
+    found = {each: difference(head.get(each, none), own.get(each, none)) for each in unequal}
     return {initial: each for initial, each in found.items() if each}
 
 

@@ -12,13 +12,11 @@ import pytest
 import yaml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names, verdict
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import HELD
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.places import OUT_OF_SERVICE
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import Mover
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.copying import (
-    OUT_OF_SERVICE,
-    VolumeCopier,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.copying import VolumeCopier
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import State
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import Answer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
