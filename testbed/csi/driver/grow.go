@@ -6,6 +6,7 @@ package main
 import (
 	"context"
 	"errors"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -103,10 +104,28 @@ func (d *driver) NodeExpandVolume(ctx context.Context, req *csi.NodeExpandVolume
 	if err := d.volumes.fault(found.ID, nodeFault); err != nil {
 		return nil, err
 	}
+	if found.Parameters[growth] == "offline" && stagedSmaller(device, found.CapacityBytes) {
+		return nil, status.Errorf(codes.FailedPrecondition, "volume %s does not grow while it is in use", found.ID)
+	}
 	if err := growFilesystem(ctx, found.FsType, device, path); err != nil {
 		return nil, internal(err)
 	}
 	return &csi.NodeExpandVolumeResponse{CapacityBytes: found.CapacityBytes}, nil
+}
+
+// growth is a parameter of a class: with "offline" a filesystem grows only when
+// its volume is staged anew.
+const growth = "growth"
+
+// stagedSmaller says whether a device was set up before its image had this size.
+func stagedSmaller(device string, size int64) bool {
+	file, err := os.Open(device)
+	if err != nil {
+		return true
+	}
+	defer file.Close()
+	end, err := file.Seek(0, io.SeekEnd)
+	return err != nil || end < size
 }
 
 // deviceAt names the loop device behind a path where the image is mounted.

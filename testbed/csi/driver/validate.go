@@ -69,7 +69,7 @@ func checkCapabilities(capabilities ...*csi.VolumeCapability) error {
 
 func checkParameters(parameters map[string]string) error {
 	for name := range parameters {
-		if !slices.Contains(knownParameters, name) && name != reach && name != detachDelay {
+		if !slices.Contains(knownParameters, name) && name != reach && name != detachDelay && name != growth {
 			return status.Errorf(codes.InvalidArgument, "unknown parameter %q", name)
 		}
 	}
