@@ -7,6 +7,7 @@ Each has a stable ``reason`` code, which docs/docsite/rst/reason_codes.rst expla
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 
 from .reasons import next_step
@@ -173,3 +174,13 @@ def retry_conflicts(write: t.Callable[[], T], attempts: int = 5) -> T:
         except Conflict:
             continue
     return write()
+
+
+@contextlib.contextmanager
+def after(changed: bool) -> t.Iterator[None]:
+    """Whatever fails in here also tells whether something was changed before."""
+    try:
+        yield
+    except PcError as exc:
+        exc.partial["changed"] = changed or bool(exc.partial.get("changed"))
+        raise

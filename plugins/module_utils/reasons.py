@@ -130,7 +130,7 @@ RULES: t.Mapping[str, Rule] = {
     "process_unresponsive": Rule("The liveness probe restarts it; keep the log.", curable=True),
     "critical_threads_dead": Rule("The liveness probe restarts it; keep the log.", curable=True),
     "no_leader": Rule(
-        "An election ends it while a majority lives; else bring members back. Restart nothing.",
+        "An election ends it while a majority lives; else ``recover`` says what is left. Restart nothing.",
         rank=7,
         bars_backup=True,
         passes=True,
@@ -138,8 +138,7 @@ RULES: t.Mapping[str, Rule] = {
     "member_empty": Rule("It joins now, or its volume is empty: look at its claim before any restart."),
     "two_of_one_id": Rule("Stop the newer one before both vote, and look at their claims.", rank=3),
     "split_brain": Rule(
-        "Restart nothing and write nothing. Stop the member that stands alone, keep its volume, and ask for"
-        " help.",
+        "Restart nothing and write nothing. ``recover`` stops who stands alone, and keeps its volume.",
         rank=1,
         bars_backup=True,
         lasting=True,
@@ -178,10 +177,7 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "voter_unexpected": Rule("A member left without leaving raft."),
     "join_blocked": Rule(
-        "While all members serve, as ``leaders_apart`` says. With one lost, end the process (never the pod)"
-        " of the one that leads fewer groups, each time it is back, until Kubernetes keeps it away for longer"
-        " than an election takes: 10 s after the second time, then 20, 40; the other takes its groups."
-        " Nothing is written meanwhile. A replacement by a copy needs none of this.",
+        "Have the leaders gathered first: ``pc_gather=true``. A replacement by a copy needs none of this.",
         consequence=True,
         lasting=True,
     ),
@@ -199,13 +195,10 @@ RULES: t.Mapping[str, Rule] = {
     "claim_unknown": Rule("``deploy`` accepts it, or says what is wrong.", rank=14, stuck=True, no_room=True),
     "snapshot_unfinished": Rule("As for ``content_missing``, if it stays so.", rank=15, stuck=True),
     "leaders_apart": Rule(
-        "Nothing, while all serve: writes go on, and a restart gathers nothing, since a leader that is back"
-        " in time leads on. Keep a young backup; in a quiet hour, what ``join_blocked`` says of one that is"
-        " lost gathers them with even odds each time."
+        "Nothing, while all serve: writes go on. In a quiet hour, the playbook ``gather``."
     ),
     "member_leads": Rule(
-        "What leads has its data. If its volume is to go all the same, let another member lead every group"
-        " first, as ``join_blocked`` says.",
+        "What leads has its data. If it is to go all the same, let another lead first: ``pc_gather=true``.",
         lasting=True,
     ),
     "too_few_voters": Rule("Bring the missing voters back first.", lasting=True),
@@ -401,6 +394,52 @@ RULES: t.Mapping[str, Rule] = {
         " method, or allow a replacement the pause that it names."
     ),
     "retention_delete": Rule("Set both of its fields to ``Retain``."),
+    "asleep": Rule(
+        "Run the playbook ``wake``; where a member does not, ``recover`` with its ordinal in ``pc_lost``.",
+        rank=17,
+        stuck=True,
+        bars_backup=True,
+    ),
+    "scale_unfinished": Rule(
+        "Run ``scale`` again with the number that is wanted (``pc_replicas``); it goes on, or back."
+        " Without a leader for good, ``restore`` a backup.",
+        stuck=True,
+        bars_backup=True,
+    ),
+    "member_fenced": Rule(
+        "Run ``fence`` with its ordinal and ``pc_fence=false``; or ``replace_member``, to give its volume"
+        " up.",
+        rank=18,
+        stuck=True,
+    ),
+    "note_damaged": Rule("Put it back as it was; or take it away, and see what ``status`` says."),
+    "replicas_too_few": Rule("Keep three: ``pc_replicas=3``."),
+    "peers_unknown": Rule("Let ``deploy`` give the members a configuration of its own first."),
+    "volume_left": Rule(
+        "``scale`` to the number of before where a change was begun; else keep its volume, and delete"
+        " that claim."
+    ),
+    "volume_changed": Rule("Run the playbook ``recover``."),
+    "woke_behind": Rule("``restore`` the backup that was made before it stopped.", lasting=True),
+    "writes_would_stop": Rule(
+        "Type the cluster's name as the message has it; or let ``replace_member`` make a copy, which"
+        " stops nothing."
+    ),
+    "not_gathered": Rule("Run again."),
+    "nothing_to_recover": Rule(
+        "Do what ``status`` says; where volumes are damaged for sure, name their ordinals in ``pc_lost``."
+    ),
+    "no_survivor": Rule("``restore`` a backup: ``pc_backup_id=latest``."),
+    "quorum_lives": Rule(
+        "Give who lacks one a whole volume by ``replace_member``; or scale the set to zero, and run again."
+    ),
+    "survivor_foreign": Rule("Name its ordinal in ``pc_lost``; or ``restore`` a backup."),
+    "two_histories": Rule("Say from which the cluster goes on: ``pc_survivor``."),
+    "survivor_lacks": Rule("``restore`` the backup; or take the survivor all the same: ``pc_survivor``."),
+    "not_resized": Rule(
+        "Make room and run again; or have the members restart, wherever they fit: ``pc_in_place=false``."
+    ),
+    "resize_offline": Rule("Let ``expand`` restart that member: ``pc_expand_restart=true``."),
     "changed_meanwhile": Rule("Run again."),
     "lease_lost": Rule("Let the other operation end, then run again: it goes on.", not_ours=True),
     "abandoned": Rule("Run again; it goes on from what it finds.", not_ours=True),

@@ -13,7 +13,7 @@ import typing as t
 from .aliases import Map
 
 T = t.TypeVar("T")
-VERBS = "annotate|config|cordon|create|delete|describe|patch|rollout|scale|taint|uncordon"
+VERBS = "annotate|config|cordon|create|delete|describe|exec|patch|rollout|scale|taint|uncordon"
 COMMAND = re.compile(rf"(?<![\w/-])kubectl(?= (?:{VERBS}) )")
 
 

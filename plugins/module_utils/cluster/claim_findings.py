@@ -180,6 +180,16 @@ def growth(claim: Claim) -> t.Iterator[Reason]:
         yield about(claim, "resize_pending", text)
 
 
+def awaits_node(claim: Claim) -> bool:
+    """Has its volume grown, and would the next mount grow its file system? That one is in use a driver says
+    by FailedPrecondition; after any other failure the mount may fail too, and its member would not start.
+    """
+    if "code = FailedPrecondition" in claim.conditions.get("NodeResizeError", ""):
+        return True
+    pending = "FileSystemResizePending" in claim.conditions or claim.resize.startswith("Node")
+    return pending and {reason.code for reason in growth(claim)} == {"resize_pending"}
+
+
 def _small(claim: Claim) -> bool:
     """Has it less than it asks for, or nobody knows how much?"""
     if claim.phase != "Bound" or claim.capacity == claim.size:

@@ -253,6 +253,7 @@ def window(snapshots: Snapshots, away_ms: int) -> list[str]:
 MEASURE_SECONDS = 2.0  # a shorter time says little
 MEASUREMENTS = 20  # that are kept: writers who paused for a restart write on as fast as before it
 STEADY = 5  # measurements that tell how it is now
+START_SECONDS = 8.0  # from the release of a member until it follows
 MARGIN = 1.5  # writers are not steady, nor is an absence
 
 
@@ -317,3 +318,27 @@ def steadily_fast(pace: Pace, snapshots: Snapshots, seconds: float) -> bool:
         return False
     missed = min(newest) * seconds
     return missed >= snapshots.window
+
+
+def overtaken(
+    seen: Observation,
+    verdict: Verdict,
+    pace: Pace,
+    marks: t.Mapping[str, int],
+    seconds: float = START_SECONDS,
+) -> bool:
+    """Would a member that follows in so many seconds not find its next entry in its leader's log?
+
+    :param marks: group -> where its own log ends.
+    """
+    if not matters(seen.snapshots):
+        return False
+
+    coming = max(pace.rates, default=0.0) * seconds
+    for name, head in heads(seen, verdict).items():
+        end = marks.get(name)
+        if end is None or head.last_log is None:
+            continue
+        if (head.purged or 0) > end or head.last_log - end + coming >= seen.snapshots.window:
+            return True
+    return False

@@ -11,6 +11,7 @@ from ..k8s.objects import ONLY_A_STATE
 from ..server.profiles import PROFILES, Profile
 from ..server.versions import tag
 from . import claim_findings, names
+from .members import unsettled
 from .model import Event, Member, Observation, Pod, Reason, SetView
 from .views import RECENT_SECONDS, seconds
 
@@ -164,7 +165,8 @@ def _set(seen: Observation, sts: SetView) -> t.Iterator[Reason]:
     if not sts.has_claims:
         yield claim_findings.NO_TEMPLATE
     yield from _services(seen, sts)
-    if not seen.members:
+    yield from unsettled(sts.annotations)
+    if not seen.members and names.ASLEEP not in sts.annotations:
         yield Reason("no_members", "the StatefulSet is scaled to zero: nothing serves")
     for name in seen.foreign_pods:
         yield Reason("foreign_pod", f"pod {name} belongs to the set but is none of its ordinals")

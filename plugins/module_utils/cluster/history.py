@@ -67,7 +67,9 @@ def previous(revisions: t.Iterable[Object], set_object: Object) -> Object | None
     others = {r["metadata"]["name"]: r for r in owned(revisions, set_object)}
     others.pop(_status(set_object, "updateRevision"), None)
 
-    noted = note(set_object, "previous")
+    # What an update has noted says nothing of a template that somebody has put there since.
+    ours = note(set_object, "staged") in ("", views.digest(set_object["spec"]["template"]))
+    noted = note(set_object, "previous") if ours or unfinished(set_object) else ""
     current = _status(set_object, "currentRevision")
     for name in (noted, current, *others):
         if name in others:

@@ -8,7 +8,8 @@ import re
 import typing as t
 
 from ..aliases import Object
-from .model import Member, Observation, Pod, SetView
+from .model import Member, Observation, Pod, Reason, SetView
+from .names import ASLEEP, FENCED, SCALING
 
 
 def index(m: Member, sts: SetView) -> int:
@@ -115,3 +116,13 @@ def runs(seen: Observation, ordinal: int) -> bool:
     """Does a container of its own run, so that it may be asked?"""
     m = find(seen, ordinal)
     return m is not None and m.pod is not None and m.pod.started and not m.pod.terminating
+
+
+def unsettled(annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
+    """Why the set has other members than usual by our own doing; nothing else changes it meanwhile."""
+    if ASLEEP in annotations:
+        yield Reason("asleep", "the cluster hibernates, or has not ended to wake")
+    if SCALING in annotations:
+        yield Reason("scale_unfinished", "a change of the number of members was begun and has not ended")
+    if FENCED in annotations:
+        yield Reason("member_fenced", "a member is kept from starting: the others cannot lose one more")

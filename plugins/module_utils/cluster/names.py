@@ -20,6 +20,7 @@ STAGED, PREVIOUS, STATE, WHY, PAUSED, RETURNING = (
 )
 FINISHED = f"{PREFIX}finished"  # the staged template that all have proven; STATE may be a later hold's
 RESTARTING = f"{PREFIX}restarting"  # what is being restarted, and the UIDs of the pods that it had
+SCALING, ASLEEP, FENCED = (PREFIX + word for word in ("scaling", "asleep", "fenced"))
 CLOSED = f"{PREFIX}closed"  # on the disruption budget: what it allowed before an operation closed it
 CLAIMS = f"{PREFIX}claims"  # which claim each member stands on
 PROFILE = f"{PREFIX}profile"  # which generation of the server the set has
@@ -177,6 +178,7 @@ GUARD = f"{PREFIX}guard"
 HOLD = f"{PREFIX}replacing"  # while its member's volume is replaced
 GIVEN_UP = f"{PREFIX}given-up"  # annotation of a volume: UID of its claim that was deleted on purpose
 
+LEFT_RAFT = f"{PREFIX}left"  # annotation of a volume: its member has left, and nobody votes from it again
 COPY_OF = f"{PREFIX}copy-of"  # label of a pod in which the server opens a copy: the cluster's name
 
 
@@ -193,6 +195,11 @@ SEED_KINDS = ("Pod", "PersistentVolumeClaim", "VolumeSnapshot")  # in the order 
 def hold_pod(name: str) -> str:
     """The pod that keeps the source of such a copy from starting."""
     return f"{name}-seed-hold"
+
+
+def fence_pod(name: str) -> str:
+    """The pod that keeps a fenced member from starting, and reads its volume."""
+    return f"{name}-fence"
 
 
 def is_seed(obj: Object, name: str) -> bool:

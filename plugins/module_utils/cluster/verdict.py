@@ -80,6 +80,12 @@ def with_reasons(verdict: Verdict, more: t.Sequence[Reason]) -> Verdict:
     return replace(verdict, healthy=verdict.healthy and not more, reasons=verdict.reasons + tuple(more))
 
 
+def without_reasons(verdict: Verdict, codes: t.Container[str]) -> Verdict:
+    """The verdict as an operation needs it that is itself the cause of these."""
+    left = tuple(r for r in verdict.reasons if r.code not in codes)
+    return replace(verdict, reasons=left, healthy=not left)
+
+
 def with_concern(verdict: Verdict, more: Reason) -> Verdict:
     """The verdict with something else worth knowing."""
     return replace(verdict, concerns=(*verdict.concerns, more))

@@ -15,6 +15,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster.names import COPY_OF, MEMBER, copies_policy
 from ..cluster.views import container
+from ..operation.pods import owner
 
 # A mesh's proxy could not reach its mesh, and the server would wait for it.
 NO_MESH = {
@@ -106,3 +107,9 @@ def reachable(groups: t.Mapping[str, t.Mapping[str, t.Any]]) -> str:
                     f"raft knows member {number} as {address}, where a copy would find it and be a second one"
                 )
     return ""
+
+
+def beside_members(set_object: Object, meta: Object, pod_spec: Object) -> Object:
+    """A pod that goes with the set, and that no mesh takes in. :param meta: its name, labels and notes."""
+    own = {"namespace": set_object["metadata"]["namespace"], "ownerReferences": [owner(set_object)]}
+    return {"apiVersion": "v1", "kind": "Pod", "metadata": outside_meshes(meta | own), "spec": pod_spec}

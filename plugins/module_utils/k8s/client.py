@@ -232,13 +232,13 @@ class Kube:
         return self._json("POST", path, doing, obj) or {}
 
     def merge(
-        self, kind: str, namespace: str, name: str, patch: dict[str, t.Any], dry_run: bool = False
+        self, kind: str, namespace: str, name: str, patch: Object, dry_run: bool = False, part: str = ""
     ) -> dict[str, t.Any]:
         """JSON merge patch: null removes a field; a ``metadata.resourceVersion`` in it is its precondition.
 
-        :raises Conflict: the object is of another version.
+        :param part: a subresource. :raises Conflict: the object is of another version.
         """
-        path = rest.path(kind, namespace, name, _written(dry_run))
+        path = rest.path(kind, namespace, name, _written(dry_run), part)
         doing = f"patch {kind} {name}"
         return self._json("PATCH", path, doing, patch, content="application/merge-patch+json") or {}
 

@@ -96,8 +96,10 @@ def resource(kind: str) -> tuple[str, str]:
     return prefix.split("/")[1] if prefix.startswith("apis/") else "", plural
 
 
-def path(kind: str, namespace: str = "", name: str = "", query: t.Mapping[str, str] | None = None) -> str:
-    """Where the API server keeps an object, or with no name all of a kind."""
+def path(
+    kind: str, namespace: str = "", name: str = "", query: t.Mapping[str, str] | None = None, part: str = ""
+) -> str:
+    """Where the API server keeps an object, a subresource (``part``), or with no name all of a kind."""
     prefix, plural, namespaced = KINDS[kind]
     parts = [prefix]
     if namespaced:
@@ -105,6 +107,8 @@ def path(kind: str, namespace: str = "", name: str = "", query: t.Mapping[str, s
     parts.append(plural)
     if name:
         parts.append(quote(name, safe=""))
+    if part:
+        parts.append(part)
 
     where = "/" + "/".join(parts)
     return f"{where}?{urlencode(query)}" if query else where

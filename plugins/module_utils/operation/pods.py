@@ -117,12 +117,14 @@ def hold_spec(set_object: Object, profile: Profile, held: t.Iterable[int], like:
 
     :param like: a member's pod, whose image and node it has.
     """
-    name = set_object["metadata"]["name"]
     waits = {"name": HOLD, "image": like.image, "envFrom": [{"configMapRef": {"name": f"never-{like.uid}"}}]}
+    spec = brief_spec(set_object, profile, waits, like.node, seconds)
+    return {**spec, "affinity": repelling(set_object, held)}
+
+
+def repelling(set_object: Object, held: t.Iterable[int]) -> Object:
+    """The affinity of a pod that keeps the next pods of these ordinals from every node."""
+    name = set_object["metadata"]["name"]
     pods = {"key": POD_NAME, "operator": "In", "values": [f"{name}-{ordinal}" for ordinal in held]}
     repels = {"labelSelector": {"matchExpressions": [pods]}, "topologyKey": EVERY_NODE}
-
-    return {
-        **brief_spec(set_object, profile, waits, like.node, seconds),
-        "affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [repels]}},
-    }
+    return {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [repels]}}

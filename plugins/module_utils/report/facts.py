@@ -174,7 +174,7 @@ def operation(said: t.Any) -> Operation | None:
         forecast=numbers(receipt.get("forecast")),
         measured=numbers(receipt.get("measured")),
         claims=_claims(facts),
-        about=text(facts.get("member")) or text(table(facts.get("backup")).get("id")),
+        about=text(facts.get("member") or facts.get("cluster")) or text(table(facts.get("backup")).get("id")),
         notes=tuple(filter(None, map(text, items(receipt.get("notes"))))),
     )
 

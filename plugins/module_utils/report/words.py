@@ -21,12 +21,28 @@ KINDS = {
     "replace_member": "New volume",
     "node_off": "Dead node",
     "restore": "Restore",
+    "scale": "Number of members",
+    "gather": "Leaders gathered",
+    "hibernate": "Hibernation",
+    "wake": "Waking",
+    "fence": "Fence",
+    "unfence": "Fence lifted",
+    "recover": "Recovery",
+    "resize": "Resize in place",
 }
 # What a kind that does not go member by member says once it is done; {} is what it was about.
 ENDS = {
     "replace_member": "{} serves from a new volume.",
     "node_off": "{} has left a node that is out of service.",
     "restore": "The members serve from backup {}.",
+    "scale": "{} has as many members as were asked for.",
+    "gather": "Leaders of {} have given up their groups.",
+    "hibernate": "{} is asleep.",
+    "wake": "{} is awake.",
+    "fence": "A member of {} is kept from starting.",
+    "unfence": "Every member of {} serves again.",
+    "recover": "The members of {} that are left have their volumes.",
+    "resize": "Pods of {} have other resources, without a restart.",
 }
 # What a state is called, and what it means for whoever looks: good, bad or note.
 STATES = {

@@ -33,6 +33,7 @@ from .metrics import Answer, GroupView
 from .profiles import ADDITIVE, INITIALS, OWN_RECORDS, Profile
 from .protocol import HEADERS, MalformedReply
 
+CHANGE_SECONDS = 20.0  # a member that is taken in is first filled
 EMPTY_MESSAGE = b"\0\0\0\0\0"  # a gRPC-web frame of an empty request
 
 
@@ -67,6 +68,15 @@ def raft(
         return metrics.groups(profile, said.status, said.headers, said.body)
     except MalformedReply as exc:
         return NoAnswer(Answer(False, "garbled", f"raft metrics: {exc}"))
+
+
+def change(
+    kube: Kube, namespace: str, pod: str, profile: Profile, call: protocol.Call
+) -> protocol.WriteResult:
+    """Ask a leader, exactly once, to change who votes. :raises Unreachable: it does not answer."""
+    port = profile.grpc_port
+    reply = kube.proxy(namespace, pod, port, *call, HEADERS, repeat=False, seconds=CHANGE_SECONDS)
+    return protocol.written(*reply)
 
 
 def _ask(call: t.Callable[[], Reply]) -> Reply | NoAnswer:

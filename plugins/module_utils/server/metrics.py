@@ -41,6 +41,7 @@ class GroupView:
     members_at: int | None = None  # the log entry that says who votes; it holds for good once it is applied
     purged: int | None = None  # up to there its log is gone; None where it reaches back to its beginning
     snapshot: int | None = None  # up to there its newest snapshot goes
+    applied_term: int | None = None  # in which the entry was written that it has applied last
 
 
 NOT_READY = {"raft_not_ready", "cluster_disconnected", "storage_error"}
@@ -127,6 +128,7 @@ def view(metrics: t.Mapping[str, t.Any]) -> GroupView:
         members_at=_index(config.get("log_id")),
         purged=_index(metrics.get("purged")),
         snapshot=_index(metrics.get("snapshot")),
+        applied_term=_int(_dict(_dict(metrics.get("last_applied")).get("leader_id")).get("term")),
     )
 
 

@@ -96,6 +96,7 @@ class Profile:
     admin_env: t.Mapping[str, str]
     # files of the data directory that name the member; without any it starts on any member's copy
     identity: tuple[str, ...]
+    peers_key: tuple[str, ...] = ("node", "nodes")  # where its configuration lists the members
     snapshots: Snapshots = WHOLE
     env: t.Mapping[str, str] = field(default_factory=dict)  # of its container; the operator's goes before it
     unwritten_seconds: int = 0  # how long the disk may lack what was acknowledged; 0: the server syncs it
@@ -301,6 +302,7 @@ PROFILES: dict[str, Profile] = {
         program="/robustmq/libs/broker-server",
         arguments=("--conf={config}",),
         base=_broker_server,
+        peers_key=("meta_addrs",),
         config_dir="/robustmq/config",
         config_file="server.toml",
         http_port=58080,

@@ -27,6 +27,8 @@ RANKED = [
     "claim_unknown",
     "snapshot_unfinished",
     "node_not_ready",
+    "asleep",
+    "member_fenced",
 ]
 # Property -> exactly the codes that have it.
 CODES = {
@@ -40,16 +42,16 @@ CODES = {
     "stuck": (
         "pod_cannot_be_created pod_unschedulable pod_image pod_config pod_crashing content_missing"
         " content_surplus content_stale filled_by_snapshot claim_unknown founded_apart service_missing"
-        " snapshot_unfinished"
+        " snapshot_unfinished asleep scale_unfinished member_fenced"
     ),
     "bars_backup": (
         "set_missing set_not_observed split_brain no_leader quorum_stale membership_changing"
-        " membership_differs leader_deposed wrong_id founded_apart"
+        " membership_differs leader_deposed wrong_id founded_apart asleep scale_unfinished"
     ),
     "passes": (
         "set_not_observed no_leader quorum_stale membership_changing membership_differs leader_deposed"
     ),
-    "lasting": "founded_apart join_blocked member_leads split_brain too_few_voters",
+    "lasting": "founded_apart join_blocked member_leads split_brain too_few_voters woke_behind",
     "no_room": (
         "volume_full free_space_unknown claim_missing claim_lost claim_pending content_missing"
         " content_surplus content_stale filled_by_snapshot claim_unknown"

@@ -22,6 +22,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import expiry, rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import quantity
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import notes
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import Redactor
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report import facts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal, verify
@@ -149,6 +150,7 @@ DOCUMENTS: t.Mapping[str, t.Any] = {
     "groups": {"g": GROUP},
     "set": SET,
     "replacement": REPLACEMENT,
+    "asleep": notes.Asleep(0, 1, "digest", ["pv"], [{"a": 2}], [{"a": 9}])._asdict(),
     "snapshots": [SNAPSHOT],
     "status": STATUS,
     "health": {"status": "not_ready", "reason": "raft", "checks": {"raft": True}},
@@ -220,6 +222,9 @@ READERS = {
     "a set to make again": Reader(SET_AGAIN, "set", (Refused,)),
     "a replacement": Reader(
         text(lambda said: names.read_replacement({names.REPLACING: said})), "replacement"
+    ),
+    "a hibernation": Reader(
+        text(lambda said: notes.read(notes.Asleep, {"": said}, "")), "asleep", (Refused,)
     ),
     "an identity": Reader(text(lambda said: verify.rewritten(said, Who(1, "a"), Who(2, "b"))), "who"),
     "a receipt": Reader(lambda said: facts.operation(parse(said)), "journal", (ValueError,)),

@@ -1,0 +1,279 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs an operation of plain writes: refusals, plan, loop and receipt. It decides nothing itself."""
+
+from __future__ import annotations
+
+import abc
+import contextlib
+import time
+import typing as t
+from dataclasses import replace
+
+from ..aliases import Object
+from ..cluster import content, history, members, views
+from ..cluster.model import Reason
+from ..cluster.observe import Observer
+from ..cluster.raft import LAG_SPEC, Limits
+from ..cluster.verdict import judge, without_reasons
+from ..errors import BadInput, PcError, Refused, Unreachable, raise_first
+from ..k8s import rest
+from ..k8s.client import Kube, live_set
+from ..k8s.sets import patch_beside_pods
+from ..k8s.volumes import patch_volume
+from ..module import Job, Progress
+from ..reasons import rule_of
+from ..server import calls
+from ..server.profiles import Profile
+from ..wait import attempts
+from . import model, pods, reconcile, steps
+from .lease import LazyLease, guard, unfinished_restore
+from .model import Hold, Stability, Wait
+from .reconcile import End, Ended, Loop, Operation, Pass
+from .steps import CLAIM, VOLUME, Action, Ask, Create, Delete, Done, Look, MakePod, Patch, Times, Write
+
+WAIT_SPEC: dict[str, t.Any] = {
+    "stable_seconds": {"type": "int", "default": 10},
+    "step_timeout": {"type": "int", "default": 900},
+    "wait_patience": {"type": "int", "default": 15},
+    **LAG_SPEC,
+    "receipt_dest": {"type": "path"},
+    "progress_file": {"type": "path"},
+}
+STARTING = ("pod_not_ready", "port_closed", "not_in_service", "leaders_differ", "lagging")  # of one just back
+
+
+def times_of(job: Job) -> Times:
+    """What the options of ``WAIT_SPEC`` mean."""
+    want, profile = job.params, job.profile
+    lasting = model.lasting(want["step_timeout"], profile.cut_off_seconds, want["stable_seconds"])
+    limits = Limits(want["max_lag"], profile.quorum_ack_stale_ms, 0)
+    return Times(want["stable_seconds"], lasting, want["wait_patience"], limits)
+
+
+def confirmed(job: Job) -> bool:
+    """Has the operator typed the cluster's name? :raises BadInput: another one."""
+    typed = job.params["confirm"]
+    if typed not in ("", job.name):
+        hint = "type the name of the StatefulSet: ``pc_confirm``"
+        raise BadInput("confirm", typed, f"is not the cluster's name {job.name}", hint, "not_confirmed")
+    return bool(typed)
+
+
+def next_pod(kube: Kube, live: Object, profile: Profile, ordinal: int) -> Object:
+    """The pod that the controller would make for an ordinal now. :raises Refused: nobody knows it."""
+    view = views.set_view(live, profile)
+    wanted = members.next_revision(ordinal, view)
+    if view.observed and wanted == view.update_revision:
+        return pods.member_pod(live, live["spec"]["template"], wanted, ordinal)
+
+    # Below a partition the controller too has nothing but a revision's word, whose form nobody checks.
+    revisions = kube.find("ControllerRevision", live["metadata"]["namespace"]).items
+    named = {each["metadata"]["name"]: each for each in history.owned(revisions, live)}
+    try:
+        return pods.member_pod(live, history.template_of(named[wanted]), wanted, ordinal)
+    except (KeyError, TypeError, AttributeError) as exc:
+        raise Refused("pause_impossible", f"revision {wanted} is gone, or has no pod template") from exc
+
+
+class Stepper(Operation[Look]):
+    """An operation says what it refuses, plans and does next; all else is here."""
+
+    ends = (Done,)
+    pause = 0.5
+    goal: Times
+
+    operation: str  # as Lease and receipt name it
+    own: tuple[str, ...] = ()  # codes that speak against health by its own doing
+    rights: tuple[tuple[str, str], ...] = ()  # verb and kind, asked for before the first write
+
+    def __init__(self, job: Job) -> None:
+        self.job = job
+        self.goal = times_of(job)
+        self.progress = Progress(job.params["progress_file"])
+        self.observer = Observer(
+            job.kube, job.namespace, job.name, job.profile, measure=False, leaving=members.leaving
+        )
+        self.stack = contextlib.ExitStack()
+        self.lease = LazyLease(job, self.operation, self.stack, self.progress.say, closes=True)
+        self.check_lease = guard(self.lease, self.progress)
+        self.written: list[Write] = []
+        self._pace = content.Pace()
+        self._said = ""
+
+    @abc.abstractmethod
+    def refusals(self, look: Look) -> t.Iterable[Reason]:
+        """Why it neither begins nor goes on."""
+
+    @abc.abstractmethod
+    def plan(self, look: Look) -> list[str]:
+        """What is left to do and what it costs, line by line; nothing where all is as wanted."""
+
+    @abc.abstractmethod
+    def step(self, look: Look) -> Action:
+        """The next action. Pure."""
+
+    def reads(self, look: Look) -> t.Iterable[Object | None]:
+        """What else its rules stand on."""
+        return ()
+
+    # One run
+
+    def first_look(self) -> Look:
+        """The look that a plan stands on: an election is waited for, and writers are measured."""
+        look = self._look(Stability())
+        for _attempt in attempts(self.goal.patience, self.pause):
+            if not any(rule_of(r.code).passes or r.code in STARTING for r in look.verdict.reasons):
+                break
+            look = self._look(look.roll)
+
+        if content.matters(look.seen.snapshots) and look.verdict.groups and not look.roll.pace.rates:
+            time.sleep(content.MEASURE_SECONDS)
+            look = self._look(look.roll)
+        self._pace = look.roll.pace
+        return look
+
+    def run(self, look: Look, at_rest: str) -> Object:
+        """A module's result. :param at_rest: its summary where nothing is to be done.
+
+        :raises PcError: it is refused, or holds.
+        """
+        job = self.job
+        raise_first(unfinished_restore(job.kube, job.namespace, job.name))
+        raise_first([Refused(r.code, r.message) for r in self.refusals(look)])
+
+        plan = self.plan(look)
+        facts: Object = {"changed": bool(plan), "plan": plan, "receipt_path": "", "concerns": []}
+        if plan:
+            raise_first(list(self._denied()))
+            self.progress.tell([f"plan: {line}" for line in plan])
+        if job.check_mode:
+            return {**facts, "state": "planned", "summary": plan[0] if plan else at_rest}
+
+        with self.stack:
+            if plan or look.seen.budget_closed:  # by a run that was killed; who has the Lease opens it
+                self.lease.take()
+            if not plan:
+                return {**facts, "state": "done", "summary": at_rest}
+            try:
+                return self._told(look.at, Loop(self, self.lease, self.progress).run(), facts)
+            except PcError as exc:
+                exc.partial["changed"] = bool(self.written)
+                raise
+
+    def _denied(self) -> t.Iterator[Refused]:
+        for verb, kind in self.rights:
+            group, plural = rest.resource(kind)
+            if not self.job.kube.allowed(verb, group, plural, "" if kind == VOLUME else self.job.namespace):
+                hint = "grant ``docs/permissions/membership.yml``"
+                yield Refused("forbidden", f"this user may not {verb} {plural}", hint)
+
+    def _told(self, began: float, ended: Ended[Look], facts: Object) -> Object:
+        summary = ended.action.summary if isinstance(ended.action, Done) else ""
+        facts["changed"] = bool(self.written)
+        if self.written:
+            end = End.of(self.operation, began, ended.state.at, ended.action, "done", summary)
+            done = [each.line for each in self.written]
+            kept = {"cluster": self.job.name, "plan": facts["plan"], "done": done}
+            facts["receipt_path"], unkept = reconcile.record(self.job, end, kept)
+            facts["concerns"] = [each.message for each in unkept]
+
+        if isinstance(ended.action, Hold):
+            raise reconcile.refusal(self.operation, ended.action, facts)
+        return {**facts, "state": "done", "summary": summary}
+
+    # One pass
+
+    def observe(self, before: Pass[Look] | None) -> Look:
+        """One look, judged and remembered."""
+        if before is None:
+            return self._look(Stability(pace=self._pace))
+        return self._look(before.state.roll, before.wrote)
+
+    def _look(self, earlier: Stability, wrote: bool = False) -> Look:
+        """Objects are read before the members are asked: their versions are never newer than the verdict."""
+        kube, namespace = self.job.kube, self.job.namespace
+        live = live_set(kube, namespace, self.job.name)
+        listed = _by_name(each for kind in ("Pod", CLAIM) for each in kube.find(kind, namespace).items)
+        seen = self.observer.look()
+        if seen.set is None or seen.set.terminating:
+            raise Refused("set_missing", f"StatefulSet {self.job.name} is being deleted")
+
+        verdict = without_reasons(judge(seen, self.goal.limits), self.own)
+        tracked = model.track(earlier, seen, verdict)
+        look = Look(seen, verdict, live, listed, self.goal, tracked, tuple(self.written))
+        roll = model.gained(earlier, tracked, steps.facts(look), wrote)
+        return replace(look, roll=roll, objects=listed | _by_name(self.reads(look)))
+
+    def decide(self, state: Look) -> Action:
+        """The next action; a write only as long as writes gain anything."""
+        action = self.step(state)
+        if not isinstance(action, Write):
+            return action
+        return model.barred(state.roll.gain, self.goal.step_timeout + self.goal.stable_seconds) or action
+
+    def lines(self, state: Look, action: Action) -> t.Iterator[str]:
+        """Each write, and each new thing that is waited for."""
+        if isinstance(action, (Wait, Hold)):
+            first = action.reasons[0]
+            news = f"{'waits' if isinstance(action, Wait) else 'holds'}: {first.code}"
+            line = f"{news}: {first.message}"
+        else:
+            news = line = action.line if isinstance(action, Write) else action.summary
+
+        if news != self._said:
+            self._said = news
+            yield line
+
+    def idle(self, done: Pass[Look]) -> Pass[Look]:
+        """Until a pod changes."""
+        if not done.wrote:
+            self.job.kube.wait_for_change("Pod", self.job.namespace, done.state.seen.version, self.pause)
+        return done
+
+    def act(self, action: Write, state: Look) -> bool:
+        """One write, or one call to the leader."""
+        if not isinstance(action, Ask):
+            self.write(action, state)
+        elif words := self._refused(action, state):
+            self.progress.tell([f"{state.name(action.leader)} does not do it: {words}"])
+            return False
+        self.written.append(action)
+        return True
+
+    def _refused(self, action: Ask, look: Look) -> str:
+        job = self.job
+        try:
+            said = calls.change(job.kube, job.namespace, look.name(action.leader), job.profile, action.call)
+        except Unreachable as silence:
+            return str(silence)
+        return "" if said.acknowledged else said.words
+
+    def write(self, action: Write, look: Look) -> None:
+        """:raises Conflict: its object has changed since it was read."""
+        kube = self.job.kube
+        if isinstance(action, Patch):
+            self._patch(action.live, action.patch)
+        elif isinstance(action, Create):
+            kube.create(action.wanted)
+        elif isinstance(action, Delete):
+            kube.delete(action.live)
+        elif isinstance(action, MakePod):
+            kube.create(next_pod(kube, look.live, look.profile, action.ordinal))
+
+    def _patch(self, live: Object, change: Object) -> None:
+        kube, namespace, meta = self.job.kube, self.job.namespace, live["metadata"]
+        patch = {
+            **change,
+            "metadata": {**change.get("metadata", {}), "resourceVersion": meta["resourceVersion"]},
+        }
+        if live["kind"] == VOLUME:
+            patch_volume(kube, meta["name"], patch, lambda ref: ref.namespace == namespace)
+        elif live["kind"] == "StatefulSet" and "template" not in patch["spec"] and live["spec"]["replicas"]:
+            patch_beside_pods(kube, live, patch)
+        else:
+            kube.merge(live["kind"], namespace, meta["name"], patch)
+
+
+def _by_name(found: t.Iterable[Object | None]) -> dict[tuple[str, str], Object]:
+    return {(each["kind"], each["metadata"]["name"]): each for each in found if each}
