@@ -14,6 +14,7 @@ items:
       name: placement-center-restore
     rules:
       - {apiGroups: [batch], resources: [jobs], verbs: [get, list, create, delete]}
+      - {apiGroups: [""], resources: [pods], verbs: [delete]} # where several members are not Ready, Kubernetes stops none
       - {apiGroups: [""], resources: [pods/log], verbs: [get]}
       - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, create, patch, delete]}
       - {apiGroups: [snapshot.storage.k8s.io], resources: [volumesnapshots], verbs: [get]}

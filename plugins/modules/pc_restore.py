@@ -70,6 +70,11 @@ options:
     description: Restore the backup that was restored last once more. Without it that changes nothing.
     type: bool
     default: false
+  recovery:
+    description: It is the last part of a recovery. Only a survivor's copy is taken, and it is undone if the
+      members take writes again before they are stopped.
+    type: bool
+    default: false
   clone:
     description: Take a backup that was made in another Kubernetes cluster, under the same namespace and name.
     type: bool
@@ -206,6 +211,7 @@ SPEC: dict[str, t.Any] = {
     "on_failure": {"type": "str", "choices": ["hold", "rollback"], "default": "hold"},
     "again": {"type": "bool", "default": False},
     "admin_secret": {"type": "str", "default": "", "no_log": False},  # its name
+    "recovery": {"type": "bool", "default": False},
     "clone": {"type": "bool", "default": False},
     "accept_unsigned": {"type": "bool", "default": False},
     "stable_seconds": {"type": "int", "default": 10},

@@ -28,6 +28,7 @@ SET, BACKUP, STATE = f"{PREFIX}set", f"{PREFIX}backup", f"{PREFIX}backup-state"
 BESIDE = f"{PREFIX}manifest"  # the annotation that carries it on the storage's side
 UNFINISHED, COMPLETE = "unfinished", "complete"
 ID = re.compile(r"[0-9]{8}-[0-9]{6}-[0-9a-f]{4}")
+SURVIVOR = "survivor"  # part of a paper that a recovery has made: the ordinal
 PROOF = "proof.json"
 GZIP = 31  # zlib's word for data with gzip's header
 LARGEST = 900_000  # bytes; an object of Kubernetes holds a million

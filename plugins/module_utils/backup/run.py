@@ -230,7 +230,7 @@ def maker_of(
         clock_offset=clock_offset,
         snapshot_class=want["snapshot_class"],
         settling=settling,
-        verify=want["verify"],
+        verify=want.get("verify", True),
         concerns=_clock_off(clock_offset),
     )
 

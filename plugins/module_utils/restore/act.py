@@ -61,6 +61,7 @@ class Executor:
             model.IsolateClients: self._narrow,
             model.RecordStopping: self._stopped,
             model.Scale: self._scale,
+            model.StopPod: self._stop,
             model.Remove: self._remove,
             model.ReserveVolume: self._reserve,
             model.CreateClaim: self._claim,
@@ -197,10 +198,15 @@ class Executor:
             return
         # Every member gets another volume, so a replacement that was given up has nothing left to do.
         patch = names.replacement_patch(look.set.version, None)
+        patch["metadata"]["annotations"] |= dict.fromkeys((names.ASLEEP, names.SCALING))
         patch["spec"] = {"replicas": action.replicas}
         if action.replicas:
             patch["metadata"]["annotations"] |= model.recorded_claims(look, _journal(look))
         self.kube.merge("StatefulSet", self.wanted.namespace, self.wanted.name, patch)
+
+    def _stop(self, _look: State, action: model.StopPod) -> None:
+        meta = {"name": action.pod.name, "namespace": self.wanted.namespace, "uid": action.pod.uid}
+        self.kube.delete({"kind": "Pod", "metadata": meta})
 
     def _delete_set(self, _look: State, _action: model.DeleteSet) -> None:
         live = t.cast(Object, self.eye.seen.sts)
@@ -310,7 +316,7 @@ class Restoration(Operation[State]):
 
         if rule_of(failure.reason).not_ours:
             return None
-        if not (self.undo or (failure.reason == "data_damaged" and not journal.stopped)):
+        if not (self.undo or (failure.reason in ("data_damaged", "quorum_lives") and not journal.stopped)):
             return None
         self.goal = replace(self.goal, back=True)
         return replace(state, memory=replace(state.memory, gain=Gain()))  # the way back has its own time

@@ -118,6 +118,8 @@ def _stopped(look: State, journal: Journal, goal: Goal) -> Action | None:
     """Clients are kept away first, so that what the members tell last is the last that there is."""
     if in_place(look, journal, journal.new):
         return None
+    if goal.recovery and look.serving and not journal.stopped:
+        return Hold.of(Reason("quorum_lives", "the members take writes again, which the copy lacks"))
     if running(look) and goal.guard and look.policy == OPEN:
         return IsolateClients()
     if not journal.stopped:

@@ -162,7 +162,7 @@ class Driller:
                 since = time.monotonic()
 
             if since and time.monotonic() - since >= self.stable:
-                self.say("every copy is healthy, has all that the manifest says, and gives the canary back")
+                self.say("every copy is healthy, and has all that the manifest says")
                 return
             if doubts and doubts[0].code != told:
                 told = doubts[0].code
@@ -186,7 +186,8 @@ class Driller:
         unproven = verify.unproven(self.paper, seen, verdict, marks)
         if unproven:
             return unproven
-        return verify.canary(self.paper["canary"], self._canaries()) or self._lost()
+        canary = self.paper.get("canary")  # a survivor's copy has none
+        return (verify.canary(canary, self._canaries()) if canary else ()) or self._lost()
 
     def _lost(self) -> tuple[Reason, ...]:
         """Which copies lack records; asked until none does. Nobody else reaches them: nothing is new."""

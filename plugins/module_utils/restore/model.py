@@ -8,7 +8,7 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ..cluster import claim_findings, names
-from ..cluster.model import Claim, Reason, SetView
+from ..cluster.model import Claim, Pod, Reason, SetView
 from ..operation import model
 from ..operation.model import Hold, Wait
 from ..volumes.model import Volume
@@ -29,6 +29,7 @@ class Goal:
     guard: bool = True  # clients can be kept away
     stable_seconds: float = 0.0
     step_timeout: float = 900.0
+    recovery: bool = False  # it stands on a quorum that is lost
 
 
 @dataclass(frozen=True)
@@ -65,6 +66,8 @@ class State:
     # why the restored members are not yet what they must be; None: they were not asked
     unproven: tuple[Reason, ...] | None = None
     memory: Memory = Memory()
+    unready: tuple[Pod, ...] = ()  # of the set, and not yet being deleted
+    serving: bool = False  # the members of before take writes, with all of them as voters
 
 
 def running(look: State) -> bool:
@@ -131,6 +134,8 @@ def stop(look: State, goal: Goal) -> Action | None:
         text = f"somebody has scaled {name} to {look.set.replicas} while it is restored"
         return Hold.of(Reason("scaled_back", text))
 
+    if len(look.unready) > 1 and look.set is not None and look.set.observed:
+        return StopPod(look.unready[-1])
     if look.pods:
         return patiently(look, goal, Reason("pod_terminating", f"{', '.join(look.pods)} still there"))
     if look.mounted:
@@ -266,6 +271,12 @@ class Scale(t.NamedTuple):
     replicas: int
 
 
+class StopPod(t.NamedTuple):
+    """Delete a member's pod: the controller takes none that is not Ready while a lower one is not either."""
+
+    pod: Pod
+
+
 class Remove(t.NamedTuple):
     """Delete a claim."""
 
@@ -354,6 +365,7 @@ Write: t.TypeAlias = (
     | IsolateClients
     | RecordStopping
     | Scale
+    | StopPod
     | Remove
     | ReserveVolume
     | CreateClaim

@@ -91,12 +91,14 @@ class RestoreObserver:
             made = [tool for kind in tools for tool in kind.result().items]
 
         journal = self.journal()
-        pods = views.owned(found["Pod"], seen.sts).values()
+        owned = sorted(views.owned(found["Pod"], seen.sts).items())
+        pods = [views.pod_view(pod, self.observer.profile.container) for _ordinal, pod in owned]
         look = State(
             time.time(),
             journal,
             views.set_view(seen.sts, self.observer.profile) if seen.sts else None,
-            pods=tuple(sorted(pod["metadata"]["name"] for pod in pods)),
+            pods=tuple(pod.name for pod in pods),
+            unready=tuple(pod for pod in pods if not pod.ready and not pod.terminating),
             policy=self._policy(journal),
             memory=memory or Memory(),
         )
@@ -221,7 +223,10 @@ class RestoreObserver:
             look = replace(look, missing=self.missing())
         if not restored:
             if look.pods and not journal.ended:
-                look = replace(look, newest=verify.newest(self.observer.look()))
+                seen = self.observer.look()
+                groups = cluster_verdict.judge(seen, self.limits).groups
+                serving = any(g.writes_possible and len(g.voters) == journal.replicas for g in groups)
+                look = replace(look, newest=verify.newest(seen), serving=serving)
             return look
 
         whole = look.set is not None and look.set.replicas == journal.replicas

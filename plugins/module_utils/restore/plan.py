@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from ..aliases import Object
 from ..backup import manifest
-from ..cluster.names import AUTO, FIRST, data_template, profile_refusals
+from ..cluster.names import AUTO, FIRST, data_template, note, profile_refusals
 from ..cluster.views import container
 from ..errors import Refused
 from ..k8s.limits import claims_need, exceeded_quotas
@@ -56,6 +56,7 @@ class RestoreOptions:
     profile: Profile
     clone: bool = False
     accept_unsigned: bool = False
+    recovery: bool = False  # nobody has typed the backup's id
 
 
 def profile(paper: t.Mapping[str, t.Any], asked: str) -> Profile:
@@ -113,6 +114,8 @@ def _names(paper: t.Mapping[str, t.Any], facts: Facts, wish: RestoreOptions) -> 
             "other_cluster",
             f"it was made in another Kubernetes cluster ({cluster['uid'] or 'unknown'})",
         )
+    if wish.recovery and manifest.SURVIVOR not in paper:
+        yield Refused("survivor_foreign", f"backup {paper['id']} is no survivor's copy")
     yield from other_profile(paper, wish.profile)
 
 
@@ -131,9 +134,12 @@ def _set(paper: t.Mapping[str, t.Any], facts: Facts, wish: RestoreOptions) -> t.
         text = f"it is of a server of generation {cluster['profile']}; {contradiction}"
         yield Refused("other_profile", text)
 
+    if note(sts, "fenced"):
+        yield Refused("member_fenced", "a member is fenced, and the pod that does it reads its claim")
+
     spec = sts["spec"]
     replicas = spec.get("replicas", 1)
-    if replicas not in (0, cluster["replicas"]):
+    if replicas not in (0, cluster["replicas"]) and not note(sts, "scaling"):
         text = f"the StatefulSet has {replicas} members, the backup knows {cluster['replicas']}"
         yield Refused("replicas_differ", text)
     if spec.get("persistentVolumeClaimRetentionPolicy", {}).get("whenScaled") == "Delete":

@@ -124,7 +124,7 @@ def make_plan(job: Job, keys: Keys | None, progress: Progress) -> Plan:
     stored, wrong = source.find(job, wanted, keys, want["accept_unsigned"], progress)
     paper = stored.paper
     profile = restore_plan.profile(paper, want["profile"])
-    wish = restore_plan.RestoreOptions(profile, want["clone"], want["accept_unsigned"])
+    wish = restore_plan.RestoreOptions(profile, want["clone"], want["accept_unsigned"], want["recovery"])
     raise_first(restore_plan.manifest_refusals(stored.id, wrong, wish))
     raise_first(belongings.refusals(paper, job.name))
     facts = source.gather(job, paper, progress, unfinished is not None)
@@ -275,6 +275,7 @@ def restoration(job: Job, plan: Plan, lease: LazyLease, progress: Progress) -> R
     goal = Goal(
         run=journal.run,
         back=want["rollback"],
+        recovery=want["recovery"],
         guard=servers is not None or bool(journal.policy),
         stable_seconds=want["stable_seconds"],
         step_timeout=want["step_timeout"],
