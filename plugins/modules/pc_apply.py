@@ -27,9 +27,8 @@ extends_documentation_fragment:
   - robustmq.placement_center.parts
 options:
   replicas:
-    description: Number of members. Must be odd.
+    description: Number of members; odd. When unset as many as there are, and 3 of a new cluster.
     type: int
-    default: 3
   cluster_domain:
     description: DNS domain of the Kubernetes cluster.
     type: str
@@ -141,7 +140,6 @@ import typing as t
 from dataclasses import dataclass, replace
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import dress
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import AUTO, FIRST
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import (
     PURGED,
     Observer,
@@ -164,7 +162,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.fact
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.observe import unenforced
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import open_budget
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import (
     data_note,
     data_note_act,
@@ -174,7 +171,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.record import Recorded
 
 SPEC: dict[str, t.Any] = {
-    "replicas": {"type": "int", "default": 3},
+    "replicas": {"type": "int"},
     "cluster_domain": {"type": "str", "default": "cluster.local"},
     "create_namespace": {"type": "bool", "default": True},
     "force": {"type": "bool", "default": False},
@@ -218,7 +215,7 @@ def work(job: Job) -> dict[str, t.Any]:
 def _planned(job: Job) -> Planned:
     """:raises Refused: something speaks against it; nothing is changed."""
     want, members = job.params, job.params["statefulset"]
-    where = _cluster(job)
+    where = founding.cluster_of(job)
     named = settings.settle_image(members)
     manifests.check(where, want, named)
     job.kube.dress = job.dressing(None)  # a deployment says what there is to be, whatever the set had
@@ -323,16 +320,6 @@ def _recorded(job: Job) -> tuple[Recorded, list[str], list[str]]:
     return record_act.record_claims(observer, job.check_mode), *data_note_act.note_members(
         observer, job.check_mode
     )
-
-
-def _cluster(job: Job) -> settings.Cluster:
-    """Names, size and profile: the option's here, since a first deployment that never got on its feet may
-    have had a wrong one; the plan refuses it elsewhere.
-    """
-    want, asked = job.params, job.params["profile"]
-    where = settings.cluster(want, PROFILES[FIRST if asked == AUTO else asked])
-    members = want["config"] or want["statefulset"]  # a StorageClass needs no right to see the set
-    return replace(where, profile=job.profile) if members and asked == AUTO else where
 
 
 def _pruned(

@@ -329,3 +329,22 @@ def unnamed_copies(
         and (each["kind"], each["metadata"]["name"]) not in kept
         and (each["kind"], each["metadata"]["name"]) not in current
     ]
+
+
+def peers(profile: Profile, config_map: Object | None) -> dict[str, str]:
+    """Raft id -> address of the members that a configuration lists; none where it cannot be read."""
+    text = ((config_map or {}).get("data") or {}).get(profile.config_file, "")
+    try:
+        found = _at(toml.parse(text), ".".join(profile.peers_key))
+    except ValueError:
+        return {}
+    return {key: str(address) for key, address in found.items()} if isinstance(found, dict) else {}
+
+
+def with_peers(profile: Profile, data: t.Mapping[str, str], listed: t.Mapping[str, str]) -> dict[str, str]:
+    """The files of a configuration that lists members, with these in their place."""
+    config = toml.parse(data[profile.config_file])
+    table = _at(config, ".".join(profile.peers_key))
+    table.clear()
+    table.update(listed)
+    return {**data, profile.config_file: toml.render(config)}

@@ -12,22 +12,44 @@ from __future__ import annotations
 
 import shlex
 import typing as t
+from dataclasses import replace
 
 from ..aliases import Object
 from ..cluster.history import template_of, without
-from ..cluster.names import TEMPLATE, claim_name, claim_ordinal, going
+from ..cluster.names import AUTO, FIRST, TEMPLATE, claim_name, claim_ordinal, going
 from ..errors import Refused, TimedOut
 from ..k8s.client import Kube
 from ..k8s.objects import true_conditions
+from ..module import Job
 from ..operation.lease import Lease
-from ..server.profiles import container
+from ..server.profiles import PROFILES, container
 from ..volumes import data_note
 from ..wait import attempts
+from . import settings
 from .plan import SHOWN, Facts, Step, changed_paths
 from .settings import Cluster
 
 OBSERVED_SECONDS = 30.0
 NULL = (None,)  # as some API servers write a time that there is none of
+
+
+def cluster_of(job: Job) -> Cluster:
+    """Names, size and profile: the option's here, since a first deployment that never got on its feet may
+    have had a wrong one; the plan refuses it elsewhere.
+    """
+    want, asked = job.params, job.params["profile"]
+    where = settings.cluster(want, PROFILES[FIRST if asked == AUTO else asked])
+    if not (want["config"] or want["statefulset"]):  # a StorageClass needs no right to see the set
+        return where
+
+    if asked == AUTO:
+        where = replace(where, profile=job.profile)
+    return where if want["replicas"] else replace(where, replicas=_members(job) or where.replicas)
+
+
+def _members(job: Job) -> int | None:
+    live = job.kube.get("StatefulSet", job.name, job.namespace)
+    return data_note.members_of(job.name, live, job.kube.find("PersistentVolumeClaim", job.namespace).items)
 
 
 def stale(pod: Object | None, revision: str) -> bool:

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from fractions import Fraction
 
 from ..aliases import Object, Options
+from ..cluster.members import unsettled
 from ..cluster.names import CLAIMS, profile_refusals
 from ..errors import Refused
 from ..k8s import rest
@@ -103,6 +104,10 @@ def refusals(where: Cluster, facts: Facts, wanted: t.Sequence[Object], require_d
     found = [denied(d) for d in facts.denied]
     if any("namespace" in o["metadata"] for o in wanted):
         found += _namespace(facts)
+
+    if facts.stateful_set:
+        noted = unsettled(facts.stateful_set.get("metadata", {}).get("annotations") or {})
+        found += [Refused(reason.code, reason.message) for reason in noted]
 
     by_kind = {o["kind"]: o for o in wanted}
     # a first deployment that never got on its feet may have had a wrong one; of a single member nobody can

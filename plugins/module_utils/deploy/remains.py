@@ -124,7 +124,7 @@ def scaled(
     if not replicas:
         yield from refusals(where, claims, gone)
     text = f"the set has {replicas} replicas, wanted are {where.replicas}"
-    hint = "members join and leave raft one by one; changing their number is no deployment"
+    hint = "members join and leave raft one by one, by the playbook scale"
     if replicas:
         hint = f"name the number that it has, ``pc_replicas={replicas}``: {hint}"
     yield Refused("replicas_changed", text, hint)

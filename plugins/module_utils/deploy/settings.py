@@ -19,6 +19,7 @@ from ..server.profiles import Profile
 _LABEL = re.compile(r"[a-z0-9]([-a-z0-9]*[a-z0-9])?")
 LONGEST_NAME = 52  # the controller appends a dash and a revision hash of 10, and a label holds 63
 
+REPLICAS = 3  # of a new cluster for which no number is named
 IMAGE = "robustmq/placement-center:0.3.0"  # of a new cluster for which none is named
 
 STORAGE: dict[str, t.Any] = {
@@ -130,11 +131,16 @@ def cluster(params: Options, profile: Profile) -> Cluster:
                 " both ends"
             )
             raise BadInput(option, value, "is no valid name", rule, "name_invalid")
-    replicas = params["replicas"]
+    replicas = REPLICAS if params["replicas"] is None else odd(params["replicas"])
+    return Cluster(params["namespace"], params["name"], replicas, params["cluster_domain"], profile)
+
+
+def odd(replicas: int) -> int:
+    """A number of members, checked."""
     if replicas < 1 or replicas % 2 == 0:
         hint = "raft wants an odd number: 3 survives one loss, 5 survives two"
         raise BadInput("replicas", replicas, "is not odd", hint, "replicas_even")
-    return Cluster(params["namespace"], params["name"], replicas, params["cluster_domain"], profile)
+    return replicas
 
 
 def image(value: str) -> str:

@@ -12,10 +12,11 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster.model import Observation, Pod, SetView
-from ..cluster.names import CLAIMS, PREFIX, PROFILE, claim_name, data_template, going
+from ..cluster.names import CLAIMS, PREFIX, PROFILE, claim_name, claims_of, data_template, going
 from ..cluster.views import pod_view, set_view
 from ..errors import Refused
 from ..k8s.objects import ordinals_of
+from ..operation.notes import MOST
 from ..server import versions
 from ..server.profiles import Profile, container
 from ..untrusted import fits, parse_object
@@ -41,6 +42,16 @@ def read(claim: Object) -> DataNote | None:
         return None
     known = fits(said, {"image": str, "members": int}) and _IMAGE.fullmatch(said["image"])
     return DataNote(said["image"], said["members"]) if known and said["members"] >= 0 else None
+
+
+def members_of(name: str, live: Object | None, claims: t.Iterable[Object]) -> int | None:
+    """How many members a cluster has: as its claims say, which outlast whoever scales its set by hand; else
+    as the set does. None where nothing tells it.
+    """
+    notes = [read(claim) for claim in claims_of(claims, name, live, ())]
+    noted = {note.members for note in notes if note and note.members <= MOST} - {0}
+    replicas = live["spec"].get("replicas", 1) if live else 0
+    return next((count for count in (max(noted, default=0), replicas) if count % 2), None)
 
 
 def patch(claim: Object, note: DataNote) -> Object | None:

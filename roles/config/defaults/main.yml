@@ -4,7 +4,6 @@
 config_namespace: robustmq
 config_name: placement-center
 config_profile: auto
-config_replicas: 3
 config_cluster_domain: cluster.local
 config_values: {}
 config_log_level: ""

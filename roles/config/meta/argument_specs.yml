@@ -20,9 +20,8 @@ argument_specs:
         type: str
         default: auto
       config_replicas:
-        description: Number of members, which the configuration lists as peers.
+        description: Number of members, which the configuration lists as peers. Not given, as many as there are, and 3 of a new cluster.
         type: int
-        default: 3
       config_cluster_domain:
         description: DNS domain of the Kubernetes cluster.
         type: str

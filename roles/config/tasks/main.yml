@@ -8,7 +8,7 @@
         namespace: "{{ config_namespace }}"
         name: "{{ config_name }}"
         profile: "{{ config_profile }}"
-        replicas: "{{ config_replicas }}"
+        replicas: "{{ config_replicas | default(omit) }}"
         cluster_domain: "{{ config_cluster_domain }}"
         config: "{{ config_options }}"
         force: "{{ config_force }}"

@@ -4,7 +4,6 @@
 preflight_namespace: robustmq
 preflight_name: placement-center
 preflight_profile: auto
-preflight_replicas: 3
 preflight_cluster_domain: cluster.local
 preflight_adopt: false
 preflight_force: false

@@ -21,9 +21,8 @@ argument_specs:
         type: str
         default: auto
       preflight_replicas:
-        description: Number of members.
+        description: Number of members. Not given, as many as there are, and 3 of a new cluster.
         type: int
-        default: 3
       preflight_cluster_domain:
         description: DNS domain of the Kubernetes cluster.
         type: str

@@ -8,7 +8,7 @@
         namespace: "{{ preflight_namespace }}"
         name: "{{ preflight_name }}"
         profile: "{{ preflight_profile }}"
-        replicas: "{{ preflight_replicas }}"
+        replicas: "{{ preflight_replicas | default(omit) }}"
         cluster_domain: "{{ preflight_cluster_domain }}"
         storage: "{{ preflight_storage | default(omit) }}"
         config: "{{ preflight_config | default(omit) }}"

@@ -4,7 +4,6 @@
 statefulset_namespace: robustmq
 statefulset_name: placement-center
 statefulset_profile: auto
-statefulset_replicas: 3
 statefulset_cluster_domain: cluster.local
 statefulset_storage_class: ssd
 statefulset_config_versioned: true

@@ -21,9 +21,8 @@ argument_specs:
         type: str
         default: auto
       statefulset_replicas:
-        description: Number of members; odd.
+        description: Number of members; odd. Not given, as many as there are, and 3 of a new cluster.
         type: int
-        default: 3
       statefulset_cluster_domain:
         description: DNS domain of the Kubernetes cluster.
         type: str
