@@ -29,6 +29,11 @@ extends_documentation_fragment:
   - robustmq.placement_center.lag
   - robustmq.placement_center.steps
 options:
+  in_place:
+    description: Where only CPU and memory change and all members are to go (O(to=all)), resize their pods as
+      they run, if Kubernetes and the account's rights allow it. A lower limit of memory always restarts them.
+    type: bool
+    default: true
   to:
     description:
       - How far to go. V(next) moves one member, V(all) every one; an ordinal moves members until that one is
@@ -139,11 +144,13 @@ import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import LABELS_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, after
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import live_set
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.resize_run import resized
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.run import (
     STEP_SPEC,
+    check_times,
     goal_of,
     roll,
     would_do,
@@ -151,6 +158,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 
 SPEC: dict[str, t.Any] = {
     "to": {"type": "str", "default": "next"},
+    "in_place": {"type": "bool", "default": True},
     **STEP_SPEC,
     **LABELS_SPEC,
 }
@@ -166,7 +174,12 @@ def work(job: Job) -> dict[str, t.Any]:
 
     if job.check_mode:
         return would_do(job, goal)
-    return roll(job, goal, "rolling", "update")
+
+    check_times(job)
+    first = resized(job, live) if job.params["in_place"] and job.params["to"] == "all" else {}
+    with after(changed=bool(first.get("changed"))):
+        done = roll(job, goal, "rolling", "update")
+    return {**done, **{name: first[name] for name in ("changed", "receipt_path") if first and not done[name]}}
 
 
 def _most(to: str, seen: Observation, leader_last: bool) -> int | None:

@@ -124,8 +124,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import Limits
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import (
     BadInput,
-    PcError,
     Refused,
+    after,
     raise_first,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import live_set
@@ -218,11 +218,8 @@ def _drain(job: Job, before: Before, progress: Progress) -> dict[str, t.Any]:
         progress.say("goes on with the drain that was begun")
     for line in drain.lines(job.name, moves):
         progress.say(line)
-    try:
+    with after(changed=cordoned):
         done = _go(job, before, chosen, "drain", progress)
-    except PcError as exc:
-        exc.partial["changed"] = cordoned or bool(exc.partial.get("changed"))
-        raise
     done = {**done, "changed": cordoned or done["changed"], "moves": [move._asdict() for move in moves]}
     return done if job.check_mode else {**done, "free": _free(job, before.live, names, done, progress)}
 

@@ -157,7 +157,9 @@ def work(job: Job) -> dict[str, t.Any]:
         job.namespace, job.name, live["spec"].get("replicas", 1), "cluster.local", job.profile
     )
     again = stage.copy_again(kube, where, template)
-    raise_first([*moved, *stage.unable(kube, staged, again, what)])
+    raise_first(
+        [*moved, *stage.unable(kube, staged, again, what), *stage.other_peers(kube, job.profile, staged)]
+    )
     facts = {
         "revision": target["metadata"]["name"],
         "changes": sorted(

@@ -67,8 +67,9 @@ options:
         old revision.
       - With V(leader_last) followers go first and leaders last. Kubernetes has no partition for that, so the
         set is C(OnDelete) while it lasts, and a pod that is evicted meanwhile comes back on the new revision.
+      - V(auto) is the one in which writes are expected to wait less, and V(ordinal) where that is the same.
     type: str
-    choices: [ordinal, leader_last]
+    choices: [auto, ordinal, leader_last]
     default: ordinal
   allow_downgrade:
     description: An older version is meant.
@@ -163,6 +164,7 @@ refusals:
 """
 
 import typing as t
+from dataclasses import replace
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import Object
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import members, views
@@ -181,7 +183,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     Lease,
     unfinished_restore,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import stage
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import resize_run, stage
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import (
     template as upgrade_template,
 )
@@ -199,7 +201,7 @@ SPEC: dict[str, t.Any] = {
     "env": {"type": "dict"},
     "grace_period": {"type": "int"},
     "pre_stop": {"type": "dict"},
-    "order": {"type": "str", "choices": ["ordinal", "leader_last"], "default": "ordinal"},
+    "order": {"type": "str", "choices": ["auto", "ordinal", "leader_last"], "default": "ordinal"},
     "allow_downgrade": {"type": "bool", "default": False},
     "allow_unknown_version": {"type": "bool", "default": False},
     "force": {"type": "bool", "default": False},
@@ -234,9 +236,7 @@ def work(job: Job) -> dict[str, t.Any]:
     template = want["template"] or upgrade_template.changed(
         where, live["spec"]["template"], want, configs[-1]["metadata"]["name"] if configs else ""
     )
-    rules = stage.Rules(
-        want["allow_downgrade"], want["allow_unknown_version"], want["order"] == "leader_last"
-    )
+    rules = stage.Rules(want["allow_downgrade"], want["allow_unknown_version"])
     staged = stage.rehearse(kube, live, template, rules)
     configs = [*configs, *again]
     limits = Limits(want["max_lag"], job.profile.quorum_ack_stale_ms, want["min_free_percent"])
@@ -244,7 +244,10 @@ def work(job: Job) -> dict[str, t.Any]:
     costs = read_costs(kube, job.namespace, seen, job.profile, config_map)
     container = views.container(staged.would_be["spec"]["template"]["spec"], job.profile.container)
     made = plan(seen, verdict, container["image"], want["order"], costs, job.profile.clients_feel)
+    if made["order"] == "leader_last":
+        staged = stage.rehearse(kube, live, template, replace(rules, leader_last=True))
     if staged.changed:
+        made["notes"] += resize_run.notes(job, live, staged.would_be["spec"]["template"])
         raise_first(unfinished_restore(job.kube, job.namespace, job.name))
         stage.apply(kube, configs, want["force"], dry_run=True)
         raise_first(

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ..cluster.claim_findings import awaits_node
 from ..cluster.members import on_delete, outdated, released, returning, serves, updated
 from ..cluster.model import Member, Observation, SetView, Verdict
 from ..cluster.raft import follows, heads, majorities
@@ -90,7 +91,8 @@ def only_it_is_broken(verdict: Verdict, m: Member) -> bool:
     """All that speaks against health is its own and curable by a new pod, or follows from its absence."""
     causes = [reason for reason in verdict.reasons if not rule_of(reason.code).consequence]
     for cause in causes:
-        if cause.member != m.ordinal or not rule_of(cause.code).curable:
+        mounts = cause.code == "claim_resizing" and m.claim is not None and awaits_node(m.claim)
+        if cause.member != m.ordinal or not (mounts or rule_of(cause.code).curable):
             return False
     return bool(causes)
 

@@ -19,6 +19,8 @@ from ..cluster.model import Observation, Verdict
 from ..server.versions import tag
 from . import candidates
 
+AUTO = "auto"  # the order that is expected to cost less
+
 
 @dataclass(frozen=True)
 class Costs:
@@ -97,6 +99,15 @@ def possible_orders(
     }
 
 
+def cheaper(forecasts: t.Mapping[str, t.Mapping[str, t.Any]], costs: Costs) -> str:
+    """The order in which writes wait less; by ordinal where it is the same, since that keeps a partition.
+
+    Also where members that are back may be cut off: leaders last took 20 s on v0.1.28, and the other 3 s.
+    """
+    saves = forecasts["leader_last"]["write_gap_ms"] < forecasts["ordinal"]["write_gap_ms"]
+    return "leader_last" if saves and not costs.cut_off_seconds else "ordinal"
+
+
 def plan(
     seen: Observation,
     verdict: Verdict,
@@ -116,6 +127,9 @@ def plan(
     for name, ordinals in orders.items():
         expected = forecast(ordinals, len(seen.members), leads, costs)
         forecasts[name] = {"order": list(ordinals), **expected._asdict()}
+
+    if order == AUTO:
+        order = cheaper(forecasts, costs)
 
     pods = {m.ordinal: m.pod for m in seen.members}
     members = []

@@ -17,6 +17,7 @@ from ..cluster.names import STAGED
 from ..cluster.observe import Observer
 from ..cluster.raft import LAG_SPEC, Limits
 from ..errors import BadInput, PcError, Refused, attempt, raise_first
+from ..k8s.client import live_set
 from ..module import Job, Progress
 from ..operation import away, model, receipt, records
 from ..operation.canary import CanaryWriter
@@ -28,11 +29,12 @@ from ..volumes.claims import note_data
 from ..volumes.data_note import of_members
 from . import stage
 from .act import Update
+from .checks import update_under_way
 from .costs import read_costs
 from .decide import WORDS, Action, Goal, ReplacePod, RestoreStrategy, State, decide, remember
 from .forecast import rest_of
 from .progress import record
-from .restart import Restart
+from .restart import Restart, begin
 
 STEP_SPEC: dict[str, t.Any] = {
     "stable_seconds": {"type": "int", "default": 10},
@@ -188,6 +190,18 @@ def roll(
         recorder.note_data(ended)
         lost = recorder.finish(ended, left)
     return _told(ended, left, recorder, lost, operation)
+
+
+def restart_one(job: Job, ordinal: int) -> None:
+    """For a module that has only some of ``STEP_SPEC``. :raises Refused: a gate is shut."""
+    usual = {name: option.get("default") for name, option in STEP_SPEC.items()}
+    job = replace(job, params=usual | job.params)
+    live = live_set(job.kube, job.namespace, job.name)
+    seen = _looking(job, NO_RESTART)[0].look()
+    raise_first([*update_under_way(seen), *stage.unable(job.kube, stage.Staged(live, live, {}))])
+
+    goal = replace(goal_of(job, True, None), rest=None, template=seen.set.template if seen.set else "")
+    roll(job, lambda _first: goal, "restarting", "restart", begin(seen, str(ordinal), [ordinal]))
 
 
 def _looking(job: Job, restart: Restart) -> tuple[Observer, Limits]:

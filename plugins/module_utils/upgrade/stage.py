@@ -10,12 +10,13 @@ from dataclasses import dataclass
 from ..aliases import Object, Options
 from ..cluster import verdict as cluster_verdict
 from ..cluster import views
+from ..cluster.members import unsettled
 from ..cluster.model import Observation, Verdict
 from ..cluster.names import STAGED
 from ..cluster.observe import Observer
 from ..cluster.raft import Limits
 from ..deploy import fresh
-from ..deploy.config import of_another_version
+from ..deploy.config import of_another_version, peers
 from ..deploy.manifests import config_maps
 from ..deploy.plan import too_large
 from ..deploy.settings import Cluster
@@ -110,6 +111,7 @@ def unable(
     wanted = staged.would_be
     named = references(wanted["spec"]["template"])
     found = missing_names(kube, wanted["metadata"]["namespace"], named, coming, what)
+    found += [Refused(r.code, r.message) for r in unsettled(staged.live["metadata"].get("annotations") or {})]
     if words := fresh.shut_out(kube, wanted):
         text = f"a member that goes would not come back: {words}"
         hint = (
@@ -118,6 +120,22 @@ def unable(
         )
         found.append(Refused("pod_cannot_be_created", text, hint))
     return found
+
+
+def other_peers(kube: Kube, profile: Profile, staged: Staged) -> list[Refused]:
+    """Why a revision from before a change of the number of members is none to go back to."""
+    name = views.config_volume(staged.would_be["spec"]["template"])["configMap"].get("name")
+    mounted = kube.get("ConfigMap", name, staged.live["metadata"]["namespace"]) if name else None
+    listed, there = len(peers(profile, mounted)), staged.live["spec"].get("replicas", 1)
+    if name == views.config_volume(staged.live["spec"]["template"])["configMap"].get("name") or listed in (
+        0,
+        there,
+    ):
+        return []
+    hint = "name what it had to ``upgrade``; the number of members is changed by the playbook scale"
+    return [
+        Refused("replicas_changed", f"its configuration lists {listed} members, and there are {there}", hint)
+    ]
 
 
 def look(

@@ -21,3 +21,5 @@ upgrade_write_probe: true
 upgrade_rest_partition: 0
 upgrade_evidence: true
 upgrade_evidence_dest: ""
+upgrade_order: auto
+upgrade_in_place: true

@@ -50,9 +50,14 @@ argument_specs:
         description: A Kubernetes lifecycle handler, run before a member is told to stop; not given leaves it, C({}) removes it.
         type: dict
       upgrade_order:
-        description: C(ordinal), or C(leader_last).
+        description: C(ordinal), C(leader_last), or C(auto) for the one in which writes are expected to wait less.
         type: str
-        choices: [ordinal, leader_last]
+        choices: [auto, ordinal, leader_last]
+        default: auto
+      upgrade_in_place:
+        description: Where only CPU and memory change, resize the pods as they run, if Kubernetes can.
+        type: bool
+        default: true
       upgrade_canary:
         description: Stop after the first member; run again with it off to go on.
         type: bool

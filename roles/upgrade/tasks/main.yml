@@ -16,7 +16,8 @@
         env: "{{ upgrade_env | default(omit, true) }}"
         grace_period: "{{ upgrade_grace_period | default(omit) }}"
         pre_stop: "{{ upgrade_pre_stop | default(omit) }}"
-        order: "{{ upgrade_order | default(omit) }}"
+        # Only a partition keeps evicted pods from a canary's revision, and lets a second member restart as it is.
+        order: "{{ 'ordinal' if upgrade_order == 'auto' and upgrade_partitioned else upgrade_order }}"
         allow_downgrade: "{{ upgrade_allow_downgrade }}"
         allow_unknown_version: "{{ upgrade_allow_unknown_version }}"
         force: "{{ upgrade_force }}"
@@ -28,6 +29,8 @@
         proof_max_age: "{{ upgrade_proof_max_age | default(omit) }}"
         signing_key_file: "{{ upgrade_signing_key_file | default(omit) }}"
       register: upgrade_staged
+      vars:
+        upgrade_partitioned: "{{ upgrade_canary | robustmq.placement_center.given(false) or upgrade_pause_writes | default(0) | int > 0 }}"
 
     - name: Move the members
       ansible.builtin.include_tasks: steps.yml

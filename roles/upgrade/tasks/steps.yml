@@ -10,6 +10,7 @@
         name: "{{ upgrade_name }}"
         profile: "{{ upgrade_profile }}"
         to: "{{ upgrade_canary | robustmq.placement_center.given(false) | ternary('canary', 'all') }}"
+        in_place: "{{ upgrade_in_place }}"
         stable_seconds: "{{ upgrade_stable_seconds | default(omit) }}"
         step_timeout: "{{ upgrade_step_timeout | default(omit) }}"
         wait_patience: "{{ upgrade_wait_patience | default(omit) }}"

@@ -1,0 +1,113 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Other CPU and memory for members that go on running. Pure.
+
+The template is staged as for any update. Each pod that has got its resources is then counted as of the new
+revision, so that the update finds nobody left to restart; whoever is not, it restarts as ever.
+"""
+
+from __future__ import annotations
+
+import copy
+import json
+import typing as t
+from dataclasses import dataclass
+
+from ..aliases import Object
+from ..cluster import members, names
+from ..cluster.history import without
+from ..cluster.model import Reason
+from ..k8s.objects import container_status, quantity
+from ..operation import steps
+from ..operation.model import Hold
+from ..operation.steps import Action, Done, Look, Write
+from ..server.profiles import container
+
+NOTHING: tuple[t.Any, ...] = (None, {})  # a template with these values is the same as without them
+
+
+@dataclass(frozen=True)
+class Resize(Write):
+    """Ask the kubelet for these resources."""
+
+    pod: Object
+    resources: Object
+
+
+@dataclass(frozen=True)
+class TakeBack(Resize):
+    """Ask for those that it has: the others would come one day, when nobody watches."""
+
+    then: Hold
+
+
+def resources(template: Object) -> Object:
+    """Those of the member's container, in a pod or its template."""
+    return container(template["spec"], names.MEMBER).get("resources") or {}
+
+
+def with_resources(template: Object, wanted: Object) -> Object:
+    """A pod or its template, with these."""
+    found = copy.deepcopy(template)
+    container(found["spec"], names.MEMBER)["resources"] = wanted
+    return found
+
+
+def only_resources(old: Object, new: Object) -> bool:
+    """Do two templates differ in the member's resources, and in nothing else?"""
+    same = without(with_resources(old, {}), NOTHING) == without(with_resources(new, {}), NOTHING)
+    return same and resources(old) != resources(new)
+
+
+def _amounts(given: Object) -> dict[tuple[str, str], t.Any]:
+    return {(k, name): quantity(v) for k in ("requests", "limits") for name, v in given.get(k, {}).items()}
+
+
+def needs_restart(old: Object, new: Object) -> str:
+    """Why such a change is none for a process that runs, in words; what Kubernetes refuses it says itself."""
+    before, after = _amounts(resources(old)), _amounts(resources(new))
+    memory, endless = ("limits", "memory"), float("inf")
+    if after.get(memory, endless) < before.get(memory, endless):
+        return "less memory may end a process that runs"
+    if before.keys() - after.keys():
+        return "a request or a limit is taken away"
+
+    policies = container(new["spec"], names.MEMBER).get("resizePolicy") or ()
+    if any(each["restartPolicy"] != "NotRequired" for each in policies):
+        return "its resizePolicy asks for a restart"
+    return "it reads its resources when it starts" if "resourceFieldRef" in json.dumps(new) else ""
+
+
+def decide(look: Look, template: str, pods: t.Container[str]) -> Action:
+    """The next action. :param template: digest of what was staged. :param pods: UIDs that can be resized."""
+    sts = look.sts
+    if sts.template != template:
+        return Hold.of(Reason("foreign_change", "somebody has changed the pod template meanwhile"))
+    if not sts.observed:
+        return steps.patiently(look, Reason("set_not_observed", "the controller has not seen the template"))
+
+    left = [look.pod(m.ordinal) for m in reversed(members.outdated(look.seen, sts))]
+    pod = next((each for each in left if each and each["metadata"]["uid"] in pods), None)
+    if pod is None:
+        return Done("the pods have their new resources, and nobody was restarted for it")
+
+    wanted = resources(look.live["spec"]["template"])
+    if _amounts(wanted).items() <= _amounts(resources(pod)).items():
+        return _asked(look, pod, wanted)
+    if sts.annotations.get(names.PAUSED) == "true":
+        return Done("paused")
+    return steps.unproven(look) or Resize(f"{pod['metadata']['name']}  is resized as it runs", pod, wanted)
+
+
+def _asked(look: Look, pod: Object, wanted: Object) -> Action:
+    name = pod["metadata"]["name"]
+    has = container_status(pod, container(pod["spec"], names.MEMBER)["name"]).get("resources") or {}
+    said = [each for each in pod["status"].get("conditions") or () if each["type"].startswith("PodResize")]
+    if not said and _amounts(wanted).items() <= _amounts(has).items():
+        return steps.relabel(look, pod)
+
+    words = "; ".join(f"{each['reason']}: {each.get('message', '')}" for each in said if each.get("reason"))
+    reason = Reason("not_resized", f"{name}: {words or 'its kubelet is at it'}")
+    if words and has and look.roll.gain.waited >= look.times.patience:
+        return TakeBack(f"{name}  keeps the resources that it has", pod, has, Hold.of(reason))
+    return steps.patiently(look, reason)

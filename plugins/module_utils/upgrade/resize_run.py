@@ -1,0 +1,112 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Asks whether pods can be resized as they run, and has it done."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object
+from ..cluster import history, names, views
+from ..cluster.model import Reason
+from ..errors import PcError, Unreachable
+from ..k8s.objects import true_conditions
+from ..module import Job
+from ..operation.pods import REVISION
+from ..operation.stepper import Stepper
+from ..operation.steps import Action, Look, Write
+from . import resize
+from .resize import Resize
+
+PLAN = "only CPU and memory change: each pod is resized as it runs; nobody restarts, and no write waits"
+
+
+def notes(job: Job, live: Object, template: Object) -> list[str]:
+    """What a plan says of it; nothing where more changes than resources."""
+    old = live["spec"]["template"]
+    if not resize.only_resources(old, template):
+        return []
+    why = resize.needs_restart(old, template) or _refused(job, _pods(job, live), template)
+    if why:
+        return [f"members restart for their new resources: {why}"]
+    return [f"{PLAN}; the forecast is for a canary, and for pc_in_place=false"]
+
+
+def resized(job: Job, live: Object) -> Object:
+    """Resize whoever differs from the staged template in nothing else; a module's result, or nothing."""
+    template = live["spec"]["template"]
+    if names.note(live, "staged") != views.digest(template) or not history.unfinished(live):
+        return {}
+
+    revisions = history.owned(job.kube.find("ControllerRevision", job.namespace).items, live)
+    before = {each["metadata"]["name"]: history.template_of(each) for each in revisions}
+    near = {
+        name
+        for name, old in before.items()
+        if resize.only_resources(old, template) and not resize.needs_restart(old, template)
+    }
+    pods = [
+        pod for pod in (_pods(job, live) if near else ()) if pod["metadata"]["labels"].get(REVISION) in near
+    ]
+    if not pods or _refused(job, pods, template):
+        return {}
+
+    resizing = Resizing(job, views.digest(template), {pod["metadata"]["uid"] for pod in pods})
+    return resizing.run(resizing.observe(None), "")
+
+
+def _pods(job: Job, live: Object) -> list[Object]:
+    return list(views.owned(job.kube.find("Pod", job.namespace).items, live).values())
+
+
+def _refused(job: Job, pods: t.Iterable[Object], template: Object) -> str:
+    """Why not, in the API server's words: an older one, another class of service, a quota, a right."""
+    for pod in pods:
+        if "Ready" not in true_conditions(pod):
+            return f"{pod['metadata']['name']} is not Ready, and a new pod may be its cure"
+        try:
+            _ask(job, pod, resize.resources(template), dry_run=True)
+            job.kube.merge("Pod", job.namespace, pod["metadata"]["name"], {}, dry_run=True)
+        except Unreachable:
+            raise
+        except PcError as exc:
+            return str(exc)
+    return ""
+
+
+def _ask(job: Job, pod: Object, wanted: Object, dry_run: bool = False) -> None:
+    meta = {} if dry_run else {"resourceVersion": pod["metadata"]["resourceVersion"]}
+    patch = {
+        "metadata": meta,
+        "spec": {"containers": resize.with_resources(pod, wanted)["spec"]["containers"]},
+    }
+    job.kube.merge("Pod", job.namespace, pod["metadata"]["name"], patch, dry_run, part="resize")
+
+
+class Resizing(Stepper):
+    """Of some pods, by their UIDs, to the template of this digest."""
+
+    operation = "resize"
+
+    def __init__(self, job: Job, template: str, pods: t.Container[str]) -> None:
+        super().__init__(job)
+        self._template = template
+        self._pods = pods
+
+    def refusals(self, look: Look) -> t.Iterable[Reason]:
+        """Whoever has staged the template has refused."""
+        return ()
+
+    def plan(self, look: Look) -> list[str]:
+        """The same for all."""
+        return [PLAN]
+
+    def step(self, look: Look) -> Action:
+        """See ``resize``."""
+        return resize.decide(look, self._template, self._pods)
+
+    def write(self, action: Write, look: Look) -> None:
+        """Its own action too."""
+        if isinstance(action, Resize):
+            _ask(self.job, action.pod, action.resources)
+        super().write(action, look)
