@@ -12,7 +12,7 @@ version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
   - Asks for the new size of one claim, waits until its file system has it, and goes on only while the cluster
-    is healthy. No pod is restarted.
+    is healthy. No pod is restarted, unless the driver grows no file system that is mounted.
   - Everything is checked first and all refusals are told at once. The class must allow growth, no claim may
     get smaller, the quota must have room, no update may be under way, and every member must be well; only a
     member whose volume is full may be ill, and its claim grows first.
@@ -33,6 +33,11 @@ options:
     description: The size of every claim, as a Kubernetes quantity.
     type: str
     required: true
+  restart:
+    description: Restart a member, behind the gates of an update, whose file system has not grown within
+      O(wait_patience) while it is mounted. Without it that holds (C(resize_offline)).
+    type: bool
+    default: true
   measure:
     description:
       - Wait until the kubelet has measured that the file system itself has the size, where the account may
@@ -145,10 +150,11 @@ refusals:
 
 import contextlib
 import typing as t
+from dataclasses import replace
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import LABELS_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import LAG_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError, Refused, after
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import asked
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, Progress, run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import (
@@ -156,11 +162,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     guard,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.reconcile import Loop
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.run import restart_one
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import expand_act, expand_run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.expand import Goal
 
 SPEC: dict[str, t.Any] = {
     "size": {"type": "str", "required": True},
+    "restart": {"type": "bool", "default": True},
     "measure": {"type": "bool", "default": True},
     "stable_seconds": {"type": "int", "default": 10},
     "step_timeout": {"type": "int", "default": 900},
@@ -173,11 +181,28 @@ SPEC: dict[str, t.Any] = {
 
 
 def work(job: Job) -> dict[str, t.Any]:
-    """Finish what was begun, look, refuse; then grow."""
+    """Grow; a member whose file system does not while it is mounted is restarted, and it goes on."""
     want = job.params
     size = asked.size("size", want["size"])
     goal = Goal(size, want["stable_seconds"], want["step_timeout"], want["wait_patience"], want["measure"])
-    progress = Progress(want["progress_file"])
+    while True:
+        with after(changed=bool(goal.restarted)):
+            try:
+                done = _grown(job, goal)
+                return {**done, "changed": done["changed"] or bool(goal.restarted)}
+            except Refused as held:
+                if held.reason != "resize_offline" or not want["restart"]:
+                    raise
+                ordinal = held.partial["reasons"][0]["member"]
+
+        with after(changed=True):
+            restart_one(job, ordinal)
+        goal = replace(goal, restarted=goal.restarted | {ordinal})
+
+
+def _grown(job: Job, goal: Goal) -> dict[str, t.Any]:
+    """Finish what was begun, look, refuse; then grow."""
+    progress = Progress(job.params["progress_file"])
     say = progress.say
     with contextlib.ExitStack() as stack:
         lease = LazyLease(job, "expand", stack, say)

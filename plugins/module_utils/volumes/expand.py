@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field, replace
 
-from ..cluster.claim_findings import forgone, growth, unmeasurable
+from ..cluster.claim_findings import awaits_node, forgone, growth, unmeasurable
 from ..cluster.model import Claim, Observation, Reason, Usage, Verdict
 from ..k8s.objects import quantity
 from ..operation import model
@@ -18,6 +18,7 @@ from . import findings
 from .model import Facts, Template
 
 FRESH_SECONDS = 60  # a warning that is older may be of an attempt before this one
+KUBELET_SECONDS = 180  # within which a kubelet has tried to grow a file system that is mounted
 FULL_PERCENT = 5  # a member with less free may be ill of it, and growth is the cure
 SMALL, GROWING, FAILED, UNMEASURED, GROWN = "small", "growing", "failed", "unmeasured", "grown"
 
@@ -31,6 +32,7 @@ class Goal:
     step_timeout: float = 900.0
     patience: float = 15.0
     measure: bool = True  # the kubelet's own figure is asked for, else the claim's status is believed
+    restarted: frozenset[int] = frozenset()  # ordinals, by this run, so that their file systems grow
 
 
 @dataclass(frozen=True)
@@ -158,6 +160,8 @@ def full(seen: Facts) -> set[int]:
 def blockers(look: State) -> tuple[Reason, ...]:
     """What speaks against going on; not what a full volume does to its member, since growth is the cure."""
     ill = full(look.claims)
+    if 2 * len(ill) > len(expected(look.claims)):  # nobody is well before a majority has room again
+        return tuple(r for r in look.verdict.reasons if r.code == "split_brain")
     return tuple(
         r
         for r in look.verdict.reasons
@@ -207,12 +211,24 @@ def _under_way(claim: Claim, where: str, look: State, goal: Goal) -> Action:
     if where == UNMEASURED:
         return _patiently((_unmeasured(claim),), look, goal)
 
+    if awaits_node(claim) and claim.ordinal not in goal.restarted:
+        return _mounted(claim, look, goal)
+
     reasons = tuple(growth(claim))
     if where == FAILED:
         reasons = tuple(replace(r, code="resize_failed") for r in reasons)
         if look.memory.failed_for >= goal.patience:
             return Hold(reasons)
     return _patiently(reasons, look, goal)
+
+
+def _mounted(claim: Claim, look: State, goal: Goal) -> Wait | Hold:
+    """Its node is given time to grow the file system under the member."""
+    begun = claim.resize == "NodeResizeInProgress"
+    if look.memory.gain.waited < max(goal.patience, 0 if begun else KUBELET_SECONDS):
+        return _patiently(tuple(growth(claim)), look, goal)
+    text = f"the file system of {claim.name} does not grow while it is mounted"
+    return Hold.of(Reason("resize_offline", text, claim.ordinal), *growth(claim))
 
 
 def _unmeasured(claim: Claim) -> Reason:

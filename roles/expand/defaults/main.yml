@@ -5,3 +5,4 @@ expand_namespace: robustmq
 expand_name: placement-center
 expand_profile: auto
 expand_measure: true
+expand_restart: true

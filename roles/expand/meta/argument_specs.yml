@@ -5,7 +5,7 @@ argument_specs:
   main:
     short_description: Grows the members' claims while they serve, one at a time
     description:
-      - No pod is restarted. May be killed at any moment; run again it goes on.
+      - No pod is restarted where the driver grows mounted volumes. May be killed at any moment; run again it goes on.
     options:
       expand_size:
         description: The size of every claim, as a Kubernetes quantity.
@@ -23,6 +23,10 @@ argument_specs:
         description: Generation of the server; C(auto) is what the cluster itself says, C(contract) for a first deployment.
         type: str
         default: auto
+      expand_restart:
+        description: Restart a member, behind the gates, whose file system does not grow while it is mounted.
+        type: bool
+        default: true
       expand_measure:
         description: Wait until the kubelet has measured the file system's new size, where the account may read node statistics.
         type: bool

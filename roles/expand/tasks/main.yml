@@ -9,6 +9,7 @@
         name: "{{ expand_name }}"
         profile: "{{ expand_profile }}"
         size: "{{ expand_size }}"
+        restart: "{{ expand_restart }}"
         measure: "{{ expand_measure }}"
         stable_seconds: "{{ expand_stable_seconds | default(omit) }}"
         step_timeout: "{{ expand_step_timeout | default(omit) }}"
