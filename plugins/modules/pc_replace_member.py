@@ -28,6 +28,9 @@ extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
   - robustmq.placement_center.lag
+  - robustmq.placement_center.waits
+  - robustmq.placement_center.seed
+  - robustmq.placement_center.gather
   - robustmq.placement_center.labels
   - robustmq.placement_center.rclone
   - robustmq.placement_center.pods
@@ -69,47 +72,6 @@ options:
         lack anything, it says which one is right.
       - When unset, the best of those that hold everything.
     type: int
-  snapshot_class:
-    description: The VolumeSnapshotClass for a copy; empty is the driver's only one, or its default.
-    type: str
-    default: ""
-  pause_writes:
-    description:
-      - Seconds for which writes may stand still, once, where a member cannot be copied while it serves. That
-        is where more is written than the log keeps (C(log_window)), or the storage makes no snapshots
-        (C(no_snapshot_class)). The refusal names the seconds; V(0) allows none. Where they are allowed,
-        they are also taken for a server that does not sync its files.
-      - The member that is copied is stopped then. It starts again within these seconds, whether the copy is
-        ready or not. Three members are needed.
-    type: int
-    default: 0
-  stable_seconds:
-    description: How long in seconds everything must be healthy without a break before it is done.
-    type: int
-    default: 10
-  step_timeout:
-    description:
-      - How long in seconds nothing may be gained before it holds.
-      - With the profile C(v0_1) at least 140 and the stable window, since a member that is new or back may be
-        cut off for so long.
-    type: int
-    default: 900
-  wait_patience:
-    description: How long in seconds to bear a state that seldom mends by itself, and how long a join may
-      stand still before it is finished.
-    type: int
-    default: 15
-  receipt_dest:
-    description:
-      - Folder for the receipt as a file, on the host where the task runs, in NAMESPACE/NAME below it; the
-        last ten are kept. An empty string means no file.
-      - When unset, C(robustmq-placement-center/receipts) in the user's state directory (C($XDG_STATE_HOME),
-        else C(~/.local/state)).
-    type: path
-  progress_file:
-    description: Set by the action plugin. A file on the host that runs the module, to which progress is
-      appended.
-    type: path
 """
 
 EXAMPLES = r"""
@@ -210,20 +172,19 @@ refusals:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import DRESS_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import LAG_SPEC, Limits
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import RCLONE_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import (
     BadInput,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import model
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import seed
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
-    Goal,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.gather_run import (
+    GATHER_SPEC,
+    after_gathering,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import seed
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.run import (
+    SEED_SPEC,
     from_dead_node,
+    goal_of,
     replace_member,
 )
 
@@ -233,16 +194,8 @@ SPEC: dict[str, t.Any] = {
     "node_off": {"type": "str"},
     "fill": {"type": "str", "choices": list(seed.FILLS), "default": seed.AUTO},
     "seed_from": {"type": "int"},
-    "snapshot_class": {"type": "str", "default": ""},
-    "pause_writes": {"type": "int", "default": 0},
-    **RCLONE_SPEC,
-    "stable_seconds": {"type": "int", "default": 10},
-    "step_timeout": {"type": "int", "default": 900},
-    "wait_patience": {"type": "int", "default": 15},
-    **LAG_SPEC,
-    "receipt_dest": {"type": "path"},
-    "progress_file": {"type": "path"},
-    **DRESS_SPEC,
+    **GATHER_SPEC,
+    **SEED_SPEC,
 }
 
 
@@ -266,23 +219,9 @@ def work(job: Job) -> dict[str, t.Any]:
     if fill == seed.SEED and job.profile.identity:
         problem = f"needs a server that starts on any member's copy, and {job.profile.name}'s does not"
         raise BadInput("fill", fill, problem, "take join, or leave it out")
-    limits = Limits(want["max_lag"], job.profile.quorum_ack_stale_ms, 0)
-    lasting = model.lasting(want["step_timeout"], job.profile.cut_off_seconds, want["stable_seconds"])
-    times = want["stable_seconds"], lasting, want["wait_patience"]
-    goal = Goal(
-        want["ordinal"],
-        bool(want["discard"]),
-        *times,
-        taken_in=bool(job.profile.learner_path),
-        namespace=job.namespace,
-        limits=limits,
-        pause_seconds=want["pause_writes"],
-        away_ms=job.profile.away_ms,
-        syncs=not job.profile.unwritten_seconds,
-        source=want["seed_from"],
-        cut_off_seconds=job.profile.cut_off_seconds,
-    )
-    return (from_dead_node if want["node_off"] else replace_member)(job, goal, fill)
+    goal = goal_of(job, want["ordinal"], bool(want["discard"]), want["seed_from"])
+    replacement = from_dead_node if want["node_off"] else replace_member
+    return after_gathering(job, [goal.ordinal], lambda: replacement(job, goal, fill))
 
 
 def _fill(want: t.Mapping[str, t.Any]) -> str:

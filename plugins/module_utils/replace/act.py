@@ -42,6 +42,7 @@ from .model import (
     Join,
     Keep,
     Leave,
+    LiftFence,
     MakeClaim,
     MakePod,
     Memory,
@@ -53,7 +54,6 @@ from .model import (
 from .progress import Reported, progress_lines
 
 LOOK_SECONDS = 0.5
-CALL_SECONDS = 20.0  # a member that is taken in is first filled
 
 
 @dataclass
@@ -282,6 +282,8 @@ class Replacement(Operation[State]):
             kube.delete(pod, dry_run)
         elif isinstance(action, EndHold):
             self.holder.end(action.source)
+        elif isinstance(action, LiftFence):
+            self.holder.lift_fence()
         elif isinstance(action, MakePod):
             self.holder.make_pod(action.ordinal)
         elif isinstance(action, MakeClaim):
@@ -289,20 +291,10 @@ class Replacement(Operation[State]):
 
     def _call(self, action: Leave | Join, look: State) -> bool:
         """Asks the leader; False where it refuses."""
-        call = self._request(action, look)
+        observer = self.observer
         leader = next(m for m in look.seen.members if m.id == action.leader)
-        reply = self.kube.proxy(
-            self.observer.namespace,
-            f"{self.observer.name}-{leader.ordinal}",
-            self.observer.profile.grpc_port,
-            call.path,
-            call.body,
-            protocol.HEADERS,
-            repeat=False,
-            seconds=CALL_SECONDS,
-        )
-
-        said = protocol.written(*reply)
+        pod = f"{observer.name}-{leader.ordinal}"
+        said = calls.change(self.kube, observer.namespace, pod, observer.profile, self._request(action, look))
         self.refused = "" if said.acknowledged else said.words
         return said.acknowledged
 

@@ -28,6 +28,7 @@ from .model import (
     Goal,
     Join,
     Leave,
+    LiftFence,
     MakeClaim,
     MakePod,
     Memory,
@@ -195,6 +196,8 @@ def _going(look: State, goal: Goal, membership: Membership, note: ReplacementNot
             return first
         if pod is not None and names.held(claim.finalizers):
             return stop(pod, look, goal)
+        if interlock.fenced(membership.member, look.seen):
+            return LiftFence()
 
     if note.by_copy and membership.votes:
         return seed.copy(look, goal, claim, note)
@@ -290,7 +293,9 @@ def _coming(look: State, goal: Goal, membership: Membership, note: ReplacementNo
     if first := _half_way(look, goal, membership, note):
         return first
 
-    next_in_line = interlock.others_incomplete(m.ordinal, look.seen)
+    next_in_line = interlock.others_incomplete(m.ordinal, look.seen) + interlock.others_aside(
+        look.seen, look.verdict
+    )
     if against := [reason for reason in look.verdict.reasons if reason not in next_in_line]:
         own_first = sorted(against, key=lambda r: r.member != goal.ordinal)
         return patiently(look, goal, *own_first)

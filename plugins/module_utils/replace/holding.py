@@ -10,15 +10,16 @@ import typing as t
 from dataclasses import dataclass
 
 from ..aliases import Object
-from ..cluster import history, members, names, views
+from ..cluster import names, views
 from ..cluster.model import Member, Pod
 from ..cluster.observe import Observer
-from ..copies.isolation import outside_meshes
+from ..copies.isolation import beside_members
 from ..copies.waiting import kept
 from ..errors import Conflict, Refused, TimedOut, Unreachable
 from ..k8s.client import Kube, live_set
 from ..k8s.facts import events_about
 from ..operation import pods
+from ..operation.stepper import next_pod
 from ..wait import attempts
 
 LOOK_SECONDS = 0.1
@@ -122,6 +123,14 @@ class Holder:
         """:raises Conflict: the controller was first."""
         self.kube.create(self._member(ordinal))
 
+    def lift_fence(self) -> None:
+        """That of the member which is replaced; its claim keeps it from starting by now."""
+        name = self.observer.name
+        if live := self._pod(names.fence_pod(name)):
+            self.kube.delete(live)
+        patch = {"metadata": {"annotations": {names.FENCED: None}}}
+        self.kube.merge("StatefulSet", self.observer.namespace, name, patch)
+
     def make_claim(self) -> None:
         """That of the member which is replaced. :raises Conflict: the controller was first."""
         live = self._set()
@@ -149,33 +158,11 @@ class Holder:
         live = self._set()
         pod = t.cast(Pod, source.pod)
         held = (source.ordinal, self.ordinal)
-        meta = {
-            "name": names.hold_pod(self.observer.name),
-            "namespace": self.observer.namespace,
-            "labels": {names.SEED: self.observer.name},
-            "ownerReferences": [pods.owner(live)],
-        }
-        return {
-            "apiVersion": "v1",
-            "kind": "Pod",
-            "metadata": outside_meshes(meta),
-            "spec": pods.hold_spec(live, self.observer.profile, held, pod, seconds),
-        }
+        meta = {"name": names.hold_pod(self.observer.name), "labels": {names.SEED: self.observer.name}}
+        return beside_members(live, meta, pods.hold_spec(live, self.observer.profile, held, pod, seconds))
 
     def _member(self, ordinal: int) -> Object:
-        live = self._set()
-        view = views.set_view(live, self.observer.profile)
-        wanted = members.next_revision(ordinal, view)
-        if view.observed and wanted == view.update_revision:
-            return pods.member_pod(live, live["spec"]["template"], wanted, ordinal)
-
-        # Below a partition the controller too has nothing but a revision's word, whose form nobody checks.
-        revisions = self.kube.find("ControllerRevision", self.observer.namespace).items
-        named = {each["metadata"]["name"]: each for each in history.owned(revisions, live)}
-        try:
-            return pods.member_pod(live, history.template_of(named[wanted]), wanted, ordinal)
-        except (KeyError, TypeError, AttributeError) as exc:
-            raise Refused("pause_impossible", f"revision {wanted} is gone, or has no pod template") from exc
+        return next_pod(self.kube, self._set(), self.observer.profile, ordinal)
 
     def _make_hold(self, source: Member, seconds: int, dry_run: bool = False) -> Object:
         try:

@@ -10,11 +10,15 @@ group, and a majority of voters lives and is caught up without it.
 from __future__ import annotations
 
 import typing as t
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
+from ..cluster import names
 from ..cluster.content import differences, doubts, whole
 from ..cluster.model import Member, Observation, Reason, Verdict
 from ..cluster.raft import Limits, caught_up, empty, follows, heads, lag, majorities
+from ..cluster.verdict import without_reasons
+from ..operation import notes
+from ..reasons import rule_of
 from ..server.metrics import GroupView
 
 FEWEST = 3  # voters from which one may be taken
@@ -77,6 +81,13 @@ def others_incomplete(ordinal: int, seen: Observation) -> list[Reason]:
     return [reason for reason in (*differences(seen), *doubts(seen)) if reason.member in others]
 
 
+def others_aside(seen: Observation, verdict: Verdict) -> list[Reason]:
+    """The same of members whose claim is set aside, as where two of five are lost, or that are fenced."""
+    aside = {m.ordinal for m in seen.members if m.pod is None and m.claim and m.claim.terminating}
+    aside |= {m.ordinal for m in seen.members if fenced(m, seen)}
+    return [r for r in verdict.reasons if aside and (r.member in aside or rule_of(r.code).consequence)]
+
+
 def leader(verdict: Verdict) -> int | None:
     """The raft id of the one member that leads every group."""
     ids = {g.leader for g in verdict.groups}
@@ -93,7 +104,7 @@ def blockers(
     found = []
     for reason in verdict.reasons:
         shared = reason.code == "claim_shared" and reason.member == membership.member.ordinal
-        if shared or reason.code == "split_brain":
+        if shared or reason.code in ("split_brain", "asleep"):
             found.append(reason)
 
     if not seen.claims_known:
@@ -101,16 +112,23 @@ def blockers(
     if not verdict.groups:
         found += verdict.reasons[:1]
 
-    found += [*_readers(membership.member), *_quorum(membership, verdict)]
+    found += [*_readers(membership.member, seen), *_quorum(membership, verdict)]
     if keeps_vote:
         return (*found, *_followers(membership, seen, limits))
     return (*found, *_needed(membership, verdict), *join_blockers(membership, verdict))
 
 
-def _readers(m: Member) -> t.Iterator[Reason]:
+def fenced(m: Member, seen: Observation) -> bool:
+    """Is it the member that the playbook ``fence`` keeps from starting?"""
+    note = notes.read(notes.Held, seen.set.annotations if seen.set else {}, names.FENCED)
+    return note is not None and note.ordinal == m.ordinal
+
+
+def _readers(m: Member, seen: Observation) -> t.Iterator[Reason]:
     """Who only reads its volume harms no data, and keeps Kubernetes from taking the claim away."""
+    fence = names.fence_pod(seen.set.name) if seen.set else ""
     for mount in m.claim.mounts if m.claim else ():
-        if mount.reads and mount.ordinal != m.ordinal:
+        if mount.reads and mount.ordinal != m.ordinal and mount.pod != fence:
             text = f"pod {mount.pod} reads the volume of member {m.ordinal}: its claim cannot go meanwhile"
             yield Reason("claim_shared", text, m.ordinal)
 
@@ -233,6 +251,5 @@ def address(membership: Membership, seen: Observation) -> str:
 
 
 def without_own(verdict: Verdict) -> Verdict:
-    """The verdict without what the replacement itself says."""
-    left = tuple(r for r in verdict.reasons if r.code != "replacement_unfinished")
-    return replace(verdict, reasons=left, healthy=not left)
+    """The verdict without what the replacement itself says, and operations that may wait for it."""
+    return without_reasons(verdict, ("replacement_unfinished", "scale_unfinished", "member_fenced"))

@@ -145,6 +145,11 @@ class EndHold:
 
 
 @dataclass(frozen=True)
+class LiftFence:
+    """Delete the pod that has fenced the member: it reads the claim that is to go."""
+
+
+@dataclass(frozen=True)
 class HandOver:
     """Have the copy wait for the member's next claim."""
 
@@ -195,6 +200,7 @@ Action: t.TypeAlias = (
     | MakePod
     | MakeClaim
     | EndHold
+    | LiftFence
     | HandOver
     | DiscardCopy
     | RemoveFinalizer

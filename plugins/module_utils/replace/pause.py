@@ -13,7 +13,7 @@ import typing as t
 from dataclasses import replace
 
 from ..cluster import content, members
-from ..cluster.model import Member, Pod, Reason
+from ..cluster.model import Member, Observation, Pod, Reason
 from ..errors import Refused
 from ..operation import away
 from .model import Goal, State
@@ -105,13 +105,12 @@ def _against(look: State, goal: Goal) -> str:
         return "whoever is back later than the other would miss more than the log keeps"
 
     others = [m for m in look.seen.members if m.ordinal != goal.ordinal]
-    said = [stays_away(m, look) for m in others if goal.source in (None, m.ordinal)]
+    said = [stays_away(m, look.seen) for m in others if goal.source in (None, m.ordinal)]
     return "; ".join(said) if all(said) else ""
 
 
-def stays_away(m: Member, look: State) -> str:
+def stays_away(m: Member, seen: Observation) -> str:
     """Why a member that is stopped would not come back as it is; empty where it would."""
-    seen = look.seen
     if m.pod is None or seen.set is None:
         return f"member {m.ordinal} has no pod"
     if m.claim is None or m.claim.terminating:
@@ -131,7 +130,7 @@ def pod_to_stop(source: Member, now: State) -> Pod:
     snapshots = now.seen.snapshots
     if m is None or m.pod is None or content.process(m, snapshots) != content.process(source, snapshots):
         raise Refused("changed_meanwhile", f"member {source.ordinal} is not what it was when it was chosen")
-    if why := stays_away(m, now):
+    if why := stays_away(m, now.seen):
         raise Refused("pause_impossible", why)
     return m.pod
 

@@ -28,6 +28,7 @@ from .model import (
     Join,
     Keep,
     Leave,
+    LiftFence,
     MakePod,
     RemoveFinalizer,
     State,
@@ -52,6 +53,7 @@ STEPS: t.Mapping[type, str] = {
     Stop: "its pod is stopped",
     DiscardCopy: "the copy has grown too old for the log: another is made",
     HandOver: "the copy waits for its next claim",
+    LiftFence: "its fence is lifted",
     EndHold: "nobody is held any longer",
 }
 

@@ -8,16 +8,18 @@ import contextlib
 import time
 import typing as t
 
-from ..aliases import Object
+from ..aliases import Object, Say
 from ..cluster import names
 from ..cluster.content import MEASURE_SECONDS
+from ..cluster.dress import DRESS_SPEC
 from ..cluster.members import find, leaving
 from ..cluster.observe import Observer
-from ..copies.options import rclone_mover
+from ..copies.options import RCLONE_SPEC, rclone_mover
 from ..deploy import destroy
 from ..errors import (
     PcError,
     Refused,
+    after,
     raise_first,
 )
 from ..module import Job, Progress
@@ -26,12 +28,52 @@ from ..operation import reconcile
 from ..operation.lease import LazyLease, guard, unfinished_restore
 from ..operation.model import Hold
 from ..operation.reconcile import End, Ended, Loop
+from ..operation.stepper import WAIT_SPEC, times_of
 from ..volumes import data_note_act
 from . import checks, decide, interlock, seed
 from .act import Replacement
 from .copying import VolumeCopier
 from .model import Done, Goal, Memory, State
 from .progress import groups
+
+SEED_SPEC: dict[str, t.Any] = {
+    "snapshot_class": {"type": "str", "default": ""},
+    "pause_writes": {"type": "int", "default": 0},
+    **RCLONE_SPEC,
+    **WAIT_SPEC,
+    **DRESS_SPEC,
+}
+
+
+def goal_of(job: Job, ordinal: int, discard: bool, source: int | None = None) -> Goal:
+    """The goal that the options of ``SEED_SPEC`` mean for a member."""
+    times, profile = times_of(job), job.profile
+    return Goal(
+        ordinal,
+        discard,
+        times.stable_seconds,
+        times.step_timeout,
+        times.patience,
+        taken_in=bool(profile.learner_path),
+        namespace=job.namespace,
+        limits=times.limits,
+        pause_seconds=job.params["pause_writes"],
+        away_ms=profile.away_ms,
+        syncs=not profile.unwritten_seconds,
+        source=source,
+        cut_off_seconds=profile.cut_off_seconds,
+    )
+
+
+def copier_of(
+    job: Job, observer: Observer, live: Object | None, say: Say, check_lease: t.Callable[[], None]
+) -> VolumeCopier:
+    """Who makes seeds by those options. :param live: the StatefulSet."""
+    want = job.params
+    mover = rclone_mover(job, {names.SEED: job.name}, live["spec"]["template"]["spec"] if live else {})
+    return VolumeCopier(
+        job.kube, observer, want["snapshot_class"], say, check_lease, want["step_timeout"], mover
+    )
 
 
 def replace_member(job: Job, goal: Goal, fill: str) -> dict[str, t.Any]:
@@ -43,19 +85,9 @@ def replace_member(job: Job, goal: Goal, fill: str) -> dict[str, t.Any]:
     observer = Observer(job.kube, job.namespace, job.name, job.profile, measure=False, leaving=leaving)
     progress = Progress(want["progress_file"])
     live = job.kube.get("StatefulSet", job.name, job.namespace)
-    mover = rclone_mover(job, {names.SEED: job.name}, live["spec"]["template"]["spec"] if live else {})
-
     with contextlib.ExitStack() as stack:
         lease = LazyLease(job, "replace_member", stack, progress.say, closes=True)
-        copier = VolumeCopier(
-            job.kube,
-            observer,
-            want["snapshot_class"],
-            progress.say,
-            guard(lease, progress),
-            want["step_timeout"],
-            mover,
-        )
+        copier = copier_of(job, observer, live, progress.say, guard(lease, progress))
         replacement = Replacement(job.kube, observer, copier, goal, fill)
         loop = Loop(replacement, lease, progress)
         try:
@@ -179,10 +211,7 @@ def from_dead_node(job: Job, goal: Goal, fill: str) -> dict[str, t.Any]:
     if not needs_volume:
         return left
 
-    try:
+    with after(changed=left["changed"]):
         done = replace_member(job, goal, fill)
-    except PcError as exc:
-        exc.partial["changed"] = left["changed"] or bool(exc.partial.get("changed"))
-        raise
     both = {name: [*left[name], *done[name]] for name in ("plan", "concerns")}
     return {**done, **both, "changed": left["changed"] or done["changed"]}

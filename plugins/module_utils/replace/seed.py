@@ -18,7 +18,6 @@ from ..backup.fence import incomplete_members, voter
 from ..cluster import content, names
 from ..cluster.model import Claim, Member, Observation, Reason, Verdict
 from ..cluster.names import HELD, RELEASED, ReplacementNote
-from ..cluster.raft import heads
 from ..operation.model import Hold, Wait
 from ..server.profiles import ADDITIVE, EMPTY
 from . import interlock, pause
@@ -27,7 +26,6 @@ from .model import Action, CopyVolume, DiscardCopy, Goal, HandOver, RemoveFinali
 from .steps import patiently, stop
 
 SEEDS = 3  # of one run
-START_SECONDS = 8.0  # from the release of a seed until the member on it follows
 LARGE = 2 << 20  # bytes of records; a snapshot of 5 MB was seen that is never done
 
 AUTO, SEED, JOIN = FILLS = "auto", "seed", "join"
@@ -143,9 +141,9 @@ def _stopped(look: State, goal: Goal, best: Member) -> Action:
     others = [m.ordinal for m in look.seen.members] if goal.source is None else []
     for ordinal in (best.ordinal, *others):
         source = _source(look, replace(goal, source=ordinal))
-        if isinstance(source, Member) and not pause.stays_away(source, look):
+        if isinstance(source, Member) and not pause.stays_away(source, look.seen):
             return CopyVolume(source, pause.hold_seconds(look, goal))
-    return patiently(look, goal, Reason("pause_impossible", pause.stays_away(best, look), best.ordinal))
+    return patiently(look, goal, Reason("pause_impossible", pause.stays_away(best, look.seen), best.ordinal))
 
 
 def _source(look: State, goal: Goal) -> Member | Reason:
@@ -171,7 +169,7 @@ def hand_over(look: State, goal: Goal, m: Member, note: ReplacementNote) -> Acti
     without = note._replace(phase=HELD, seed="", marks={})
     if volume is None:
         return WriteNote(without)
-    if note.source is None and _overtaken(look, note.marks):
+    if note.source is None and content.overtaken(look.seen, look.verdict, look.memory.roll.pace, note.marks):
         return DiscardCopy(note.seed, claim.name, without)
 
     waits = (volume.namespace, volume.claim, volume.claim_uid) == (goal.namespace, claim.name, "")
@@ -181,27 +179,6 @@ def hand_over(look: State, goal: Goal, m: Member, note: ReplacementNote) -> Acti
         text = f"volume {note.seed}, the copy, is {volume.phase}"
         return patiently(look, goal, Reason("claim_pending", text, goal.ordinal))
     return RemoveFinalizer(claim)
-
-
-def _overtaken(look: State, marks: t.Mapping[str, int]) -> bool:
-    """Would a member that started on the seed now not find the next entry in its leader's log?
-
-    :param marks: group -> where the seed's log ends.
-    """
-    snapshots = look.seen.snapshots
-    if not content.matters(snapshots):
-        return False
-
-    coming = max(look.memory.roll.pace.rates, default=0.0) * START_SECONDS
-    for name, head in heads(look.seen, look.verdict).items():
-        end = marks.get(name)
-        if end is None or head.last_log is None:
-            continue
-        if head.purged is not None and head.purged > end:
-            return True
-        if head.last_log - end + coming >= snapshots.window:
-            return True
-    return False
 
 
 def _without(seen: Observation, ordinal: int) -> Observation:

@@ -5,3 +5,4 @@ replace_member_namespace: robustmq
 replace_member_name: placement-center
 replace_member_profile: auto
 replace_member_discard: ""
+replace_member_gather: false

@@ -23,6 +23,13 @@ argument_specs:
           What the new volume starts with. C(join): nothing, and the others fill it. C(seed): a copy of a whole voter's volume; nobody leaves or joins.
           C(auto): a copy where the server might not fill an empty one.
         type: str
+      replace_member_gather:
+        description: Gather the leaders first, where nobody could join or leave otherwise.
+        type: bool
+        default: false
+      replace_member_confirm:
+        description: The cluster's name, typed, where gathering the leaders stops all writes.
+        type: str
       replace_member_seed_from:
         description: The ordinal of the member whose volume is copied; not given, the best of those that hold everything.
         type: int

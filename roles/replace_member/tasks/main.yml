@@ -12,6 +12,8 @@
         discard: "{{ replace_member_discard }}"
         node_off: "{{ replace_member_node_off | default(omit) }}"
         fill: "{{ replace_member_fill | default(omit) }}"
+        gather: "{{ replace_member_gather }}"
+        confirm: "{{ replace_member_confirm | default(omit) }}"
         seed_from: "{{ replace_member_seed_from | default(omit) }}"
         snapshot_class: "{{ replace_member_snapshot_class | default(omit) }}"
         pause_writes: "{{ replace_member_pause_writes | default(omit) }}"

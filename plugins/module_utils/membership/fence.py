@@ -1,0 +1,159 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One member kept from starting, so that its disk can be looked at. Pure.
+
+One pod does both: it reads the member's claim, and the scheduler places the member nowhere while it is there.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object
+from ..cluster import content, members, names, views
+from ..cluster.model import Member, Reason
+from ..copies import jobs
+from ..copies.isolation import beside_members
+from ..operation import notes, pods, steps
+from ..operation.model import Hold
+from ..operation.notes import Held
+from ..operation.steps import Action, Create, Done, Look
+from .gather import held_note, led
+
+# The first process of a container ends by no signal that it does not ask for.
+IDLE = "trap exit TERM; while :; do sleep 1; done"
+ELECTION_SECONDS = 80.0  # two of the longest: only a leader tells whether the log has passed a member by
+
+
+def note_of(look: Look) -> Held | None:
+    """Who is fenced."""
+    return notes.read(Held, look.sts.annotations, names.FENCED)
+
+
+def _reader(look: Look) -> Object | None:
+    return look.objects.get(("Pod", names.fence_pod(look.sts.name)))
+
+
+def _placed(look: Look, ordinal: int) -> Object | None:
+    """The member's pod, where it has a node."""
+    pod = look.pod(ordinal)
+    return pod if pod and pod["spec"].get("nodeName") else None
+
+
+def refusals(look: Look, ordinal: int, fenced: bool) -> t.Iterator[Reason]:
+    """Why not. The member itself may be ill: that is what it is fenced for."""
+    note, m = note_of(look), members.find(look.seen, ordinal)
+    if note and note.ordinal != ordinal:
+        yield Reason("member_fenced", f"it is member {note.ordinal} that is fenced", note.ordinal)
+    elif m is None and (fenced or note is None):
+        yield Reason("ordinal_unknown", f"there is no member {ordinal}")
+    elif m and fenced and (note is None or members.runs(look.seen, ordinal)):
+        yield from _needed(look, m)
+
+
+def _needed(look: Look, m: Member) -> t.Iterator[Reason]:
+    yield from steps.ill(look, [m.ordinal])
+    if m.claim is None or m.claim.phase != "Bound" or m.claim.terminating:
+        yield Reason("claim_missing", f"member {m.ordinal} has no claim that would stay", m.ordinal)
+    for each in look.verdict.restarts:
+        if each.ordinal == m.ordinal and not each.ok:
+            yield Reason(each.code, f"member {m.ordinal} may not go: {each.reason}", m.ordinal)
+
+
+def how_to_look(look: Look, ordinal: int) -> str:
+    """What is said of a member that is fenced."""
+    shell = f"``kubectl exec -it {names.fence_pod(look.sts.name)} -n {look.namespace} -- sh``"
+    return f"{look.name(ordinal)} is fenced; its files are in {jobs.SOURCE}: {shell}"
+
+
+def plan(look: Look, ordinal: int, fenced: bool) -> list[str]:
+    """What becomes of it, and of the others."""
+    note, name = note_of(look), look.name(ordinal)
+    if not fenced:
+        unproven = any(reason.member == ordinal for reason in look.verdict.reasons)
+        return [f"{name}  starts again on its own volume"] if note or unproven else []
+    if note and _reader(look) and not _placed(look, ordinal):
+        return ["the others are started, and proven"] if steps.ill(look, [ordinal]) else []
+
+    lines = [f"{name}  stops, and starts no more until its fence is lifted; its volume stays as it is"]
+    if groups := led(look, t.cast(Member, members.find(look.seen, ordinal))):
+        lines.append(f"no writes to {', '.join(groups)} until the others have elected")
+    return lines
+
+
+def fence(look: Look, ordinal: int, mover: jobs.Mover) -> Action:
+    """The next action."""
+    name, reader = look.name(ordinal), _reader(look)
+    if against := tuple(refusals(look, ordinal, True)):
+        return steps.patiently(look, *against)
+
+    m = t.cast(Member, members.find(look.seen, ordinal))
+    if first := _start_others(look, ordinal):
+        return first
+    if note_of(look) is None:
+        noted = steps.patch_set(look, f"{name}  is noted as fenced", {names.FENCED: notes.text(held_note(m))})
+        return steps.unproven(look, [ordinal]) or noted
+    if reader is None:
+        return Create(f"{name}  its volume gets a reader", _reading(look, m, mover))
+
+    view = views.pod_view(reader, "rclone")
+    if view.terminating or view.phase in ("Failed", "Succeeded"):
+        return t.cast(Action, steps.remove(look, reader, f"{view.name} has ended"))
+    if not view.started:
+        text = f"{view.name} is {view.phase} {view.message}".strip()
+        return steps.patiently(look, Reason(view.trouble or "not_started", text))
+
+    stops = steps.remove(look, _placed(look, ordinal), f"{name}  stops")
+    return stops or steps.unproven(look, [ordinal]) or Done(how_to_look(look, ordinal))
+
+
+def _start_others(look: Look, ordinal: int) -> Action | None:
+    """The controller makes no pod above one that is not Ready."""
+    return steps.start(look, [m.ordinal for m in look.seen.members if m.ordinal > ordinal])
+
+
+def _reading(look: Look, m: Member, mover: jobs.Mover) -> Object:
+    task = jobs.Task(
+        names.fence_pod(look.sts.name),
+        "rclone",
+        (IDLE,),
+        node=m.pod.node if m.pod else "",
+        affinity=pods.repelling(look.live, [m.ordinal]),
+        source=look.sts.claim(m.ordinal),
+        command=("/bin/sh", "-c"),
+    )
+    made = jobs.job(mover, task)["spec"]["template"]
+    meta = {**made["metadata"], "name": task.name}
+    return beside_members(look.live, meta, {**made["spec"], "restartPolicy": "Always"})
+
+
+def needs_seed(look: Look, ordinal: int) -> bool:
+    """Has the log passed it by, where a snapshot would not make up for that? Without a majority no copy is
+    made, and the member is what brings one back.
+    """
+    note, groups = note_of(look), look.verdict.groups
+    if note is None or note.ordinal != ordinal or _placed(look, ordinal):
+        return False
+    marks = {group.name: note.marks.get(group.name, 0) for group in groups}
+    return look.takes_writes and content.overtaken(look.seen, look.verdict, look.roll.pace, marks)
+
+
+def lift(look: Look, ordinal: int) -> Action:
+    """The next action."""
+    name, reader = look.name(ordinal), _reader(look)
+    if note_of(look) is None:
+        back = [m.ordinal for m in look.seen.members if m.ordinal == ordinal]
+        return steps.released(look, back) or steps.unproven(look) or Done(f"{name} serves again")
+
+    if first := _start_others(look, ordinal):
+        return first
+    if reader and not names.going(reader):
+        others = [m for m in look.seen.members if m.ordinal != ordinal and m.pod and not m.pod.trouble]
+        electing = 2 * len(others) > len(look.seen.members) and look.roll.gain.waited < ELECTION_SECONDS
+        if electing and not look.takes_writes:
+            return steps.patiently(look, Reason("no_leader", "the others are yet to elect"))
+        if needs_seed(look, ordinal):
+            return Hold.of(Reason("changed_meanwhile", f"member {ordinal} needs a copy by now", ordinal))
+
+    lifted = steps.patch_set(look, f"{name}  is fenced no longer", {names.FENCED: None})
+    return steps.remove(look, reader, f"{name}  the reader of its volume goes") or lifted

@@ -1,0 +1,237 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Has one member lead every raft group: what is refused, planned and done next. Pure.
+
+No call moves a leader, and one that is back in time leads on. So a leader is kept from starting until the
+others have elected; whom, nobody can choose, and it may take several rounds.
+"""
+
+from __future__ import annotations
+
+import math
+import typing as t
+from dataclasses import dataclass
+
+from ..aliases import Object
+from ..cluster import content, members, names, views
+from ..cluster.model import Member, Pod, Reason
+from ..copies.isolation import beside_members
+from ..operation import notes, pods, steps
+from ..operation.model import Hold
+from ..operation.notes import Held
+from ..operation.steps import Action, Create, Delete, Done, Look
+from ..replace.pause import stays_away
+from ..upgrade.forecast import Costs
+
+HELD = f"{names.PREFIX}held"  # annotation of the pod that holds a leader
+ROUNDS = 9
+# A process draws its election timeouts when it starts, and one that has drawn long ones never wins: in every
+# third round the member that leads most is held, and draws anew.
+TURN = 3
+
+
+class Goal(t.NamedTuple):
+    """Who may lead, and what an election costs."""
+
+    costs: Costs
+    not_on: frozenset[int] = frozenset()  # ordinals that are not to lead
+    absent: frozenset[int] = frozenset()  # that were not well before, and are not waited for
+    confirmed: bool = False  # all writes may stop
+    rounds: int = 0  # that there were already
+
+
+@dataclass(frozen=True)
+class Reseed(Done):
+    """This member would miss more than the log keeps: its round is a replacement by a copy."""
+
+    ordinal: int
+
+
+def hold_name(name: str) -> str:
+    """The pod that holds a leader of this StatefulSet."""
+    return f"{name}-gather-hold"
+
+
+def _hold(look: Look) -> tuple[Object, Held] | None:
+    live = look.objects.get(("Pod", hold_name(look.sts.name)))
+    note = notes.read(Held, live["metadata"].get("annotations") or {}, HELD) if live else None
+    return (live, note) if live and note else None
+
+
+def absent(look: Look) -> frozenset[int]:
+    """The members that are not well, and not by a hold."""
+    hold = _hold(look)
+    ill = {r.member for r in look.verdict.reasons if r.member is not None}
+    if hold:  # whoever answers beside a leader that is held may have reasons for that alone
+        ill = {m.ordinal for m in look.seen.members if not m.raft} - {hold[1].ordinal}
+    return frozenset(ill)
+
+
+def led(look: Look, m: Member) -> list[str]:
+    """The groups that a member leads."""
+    return [group.name for group in look.verdict.groups if group.leader == m.id]
+
+
+def _round(look: Look, goal: Goal) -> int:
+    return goal.rounds + sum(isinstance(each, Create) for each in look.written) + 1
+
+
+def next_held(look: Look, goal: Goal) -> Member | None:
+    """Who gives up its groups next; None where one leads that may."""
+    leaders = [m for m in look.seen.members if led(look, m)]
+    leaders.sort(key=lambda m: (len(led(look, m)), -m.ordinal))
+    if unwanted := [m for m in leaders if m.ordinal in goal.not_on]:
+        return unwanted[0]
+    if len(leaders) < 2:
+        return None
+    return leaders[0 if _round(look, goal) % TURN else -1]
+
+
+def _spare(look: Look, m: Member) -> bool:
+    """Does every group keep a majority without it?"""
+    return any(each.ok for each in look.verdict.restarts if each.ordinal == m.ordinal)
+
+
+def stop_seconds(look: Look, goal: Goal, m: Member) -> float:
+    """For how long its groups take no writes; without a majority nobody is elected before it is back."""
+    costs = goal.costs
+    if _spare(look, m):
+        return costs.election(len(look.seen.members) - 1) / 1000
+    return (costs.election(1) + max(costs.away_ms, sum(costs.election_ms) / 2)) / 1000
+
+
+def _too_fast(look: Look, goal: Goal, m: Member) -> bool:
+    """A member that leads every group, or that no majority does without, misses nothing meanwhile."""
+    if not _spare(look, m):
+        return False
+    waits = stop_seconds(look, goal, m) if len(led(look, m)) < len(look.verdict.groups) else 0.0
+    away = content.MARGIN * (waits + content.START_SECONDS)
+    return content.too_fast(look.roll.pace, look.seen.snapshots, m.ordinal, away) is not None
+
+
+def refusals(look: Look, goal: Goal) -> list[Reason]:
+    """Why no round begins; nothing keeps anybody from ending a hold."""
+    if _hold(look):
+        return []
+    m = next_held(look, goal)
+    return list(_against(look, goal, m)) if m else steps.ill(look)
+
+
+def _against(look: Look, goal: Goal, m: Member) -> t.Iterator[Reason]:
+    yield from steps.ill(look, goal.absent - {m.ordinal})
+    yield from content.differences(look.seen)  # whoever lacks records may be elected
+    yield from content.doubts(look.seen)
+
+    if all(other.ordinal in goal.not_on | goal.absent for other in look.seen.members):
+        yield Reason("too_few_voters", "no member is left that may lead")
+    if why := stays_away(m, look.seen):
+        yield Reason("pause_impossible", why, m.ordinal)
+    elif not _spare(look, m) and not goal.confirmed:
+        seconds = stop_seconds(look, goal, m)
+        text = f"without member {m.ordinal} there is no majority: all writes stop for some {seconds:.0f} s"
+        yield Reason("writes_would_stop", f"{text} in each round (pc_confirm={look.sts.name})", m.ordinal)
+
+
+def plan(look: Look, goal: Goal) -> list[str]:
+    """The first round, and what it costs."""
+    if hold := _hold(look):
+        return [f"{look.name(hold[1].ordinal)}  was held by a run before this one, which is gone on with"]
+    m = next_held(look, goal)
+    if m is None:
+        return []
+
+    lines = [_cost(look, goal, m)]
+    if _too_fast(look, goal, m):
+        lines.append("it misses more than the log keeps, and comes back on a copy; its own volume is kept")
+    return [*lines, f"nobody can choose who is elected: up to {ROUNDS} rounds, which may stop any group so"]
+
+
+def _cost(look: Look, goal: Goal, m: Member) -> str:
+    groups = ", ".join(led(look, m)) if _spare(look, m) else "all groups"
+    return (
+        f"{look.name(m.ordinal)}  is held: no writes to {groups} for some {stop_seconds(look, goal, m):.0f} s"
+    )
+
+
+def decide(look: Look, goal: Goal) -> Action:
+    """The next action."""
+    if hold := _hold(look):
+        return _holding(look, goal, *hold)
+
+    present = [m.ordinal for m in look.seen.members if m.ordinal not in goal.absent]
+    if first := steps.released(look, present) or steps.unproven(look, goal.absent):
+        return first
+
+    m = next_held(look, goal)
+    if m is None:
+        leader = next(each for each in look.seen.members if led(look, each))
+        return Done(f"{look.name(leader.ordinal)} leads every group")
+    if _round(look, goal) > ROUNDS:
+        return Hold.of(Reason("not_gathered", f"the leaders are not together after {ROUNDS} rounds"))
+    if against := tuple(_against(look, goal, m)):
+        return Hold(against)
+    if _too_fast(look, goal, m):
+        return Reseed(f"round {_round(look, goal)}: {_cost(look, goal, m)}, and gets a copy", m.ordinal)
+    return _begin(look, goal, m)
+
+
+def held_note(m: Member) -> Held:
+    """What is noted of a member before it is held."""
+    marks = {name: view.last_log or 0 for name, view in (m.raft or {}).items()}
+    return Held(m.ordinal, m.pod.uid if m.pod else "", marks)
+
+
+def _begin(look: Look, goal: Goal, m: Member) -> Create:
+    """The hold ends by itself, after a stop that takes all of its time and two elections; and before the
+    log has passed the member by.
+    """
+    grace = look.live["spec"]["template"]["spec"].get("terminationGracePeriodSeconds", 30)
+    seconds = grace + math.ceil(2 * goal.costs.election(1) / 1000)
+    if content.matters(look.seen.snapshots) and _spare(look, m) and any(rates := look.roll.pace.rates):
+        still = stop_seconds(look, goal, m) if len(led(look, m)) == len(look.verdict.groups) else 0.0
+        within = still + look.seen.snapshots.window / max(rates) - content.START_SECONDS
+        seconds = min(seconds, math.ceil(within))
+
+    spec = pods.hold_spec(look.live, look.profile, [m.ordinal], t.cast(Pod, m.pod), seconds)
+    meta = {"name": hold_name(look.sts.name), "annotations": {HELD: notes.text(held_note(m))}}
+    return Create(
+        f"round {_round(look, goal)}: {_cost(look, goal, m)}", beside_members(look.live, meta, spec)
+    )
+
+
+def _holding(look: Look, goal: Goal, live: Object, note: Held) -> Action:
+    hold = views.pod_view(live, pods.HOLD)
+    m, pod, name = members.find(look.seen, note.ordinal), look.pod(note.ordinal), look.name(note.ordinal)
+    end = t.cast(Action, steps.remove(look, live, f"{name}  is held no longer"))
+    if m is None:
+        return end
+
+    # The hold says whose pod may be missing, and stays until that has its next one.
+    if pod is None:
+        return steps.start(look, [m.ordinal]) or end
+    if names.going(pod):
+        return t.cast(Action, steps.remove(look, pod, ""))
+    if hold.terminating or hold.phase in ("Failed", "Succeeded"):
+        return end
+
+    if pod["metadata"]["uid"] == note.pod:
+        if not led(look, m) or any(_against(look, goal, m)):
+            return end
+        if hold.trouble != "pod_config":  # its node counts the time, and still has the member's image
+            return steps.patiently(
+                look, Reason(hold.trouble or "not_started", f"{hold.name} is not in place")
+            )
+        return Delete(f"{name}  stops", pod)
+
+    late = content.overtaken(look.seen, look.verdict, look.roll.pace, note.marks)
+    if pod["spec"].get("nodeName") or late or _given_up(look, goal, m):
+        return end
+    return steps.patiently(look, Reason("no_leader", f"the others are yet to elect in place of {name}"))
+
+
+def _given_up(look: Look, goal: Goal, m: Member) -> bool:
+    """Have the others elected? Too few for that have at least begun a term in which it does not lead."""
+    others = [o.raft for o in look.seen.members if o is not m and o.raft and o.ordinal not in goal.absent]
+    if 2 * len(others) > len(look.seen.members):
+        return look.takes_writes
+    return all(view.leader != m.id for said in others for view in said.values())

@@ -1,0 +1,111 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Gathers the leaders: by itself, or for a join or a leave that was refused."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object
+from ..cluster import names
+from ..cluster.model import Reason
+from ..deploy import fresh
+from ..errors import Refused, after
+from ..k8s.client import live_set
+from ..module import Job
+from ..operation.stepper import Stepper, confirmed
+from ..operation.steps import Action, Create, Look
+from ..replace.run import goal_of, replace_member
+from ..replace.seed import SEED
+from ..upgrade.costs import read_costs
+from . import gather
+from .gather import Goal, Reseed
+
+GATHER_SPEC: dict[str, t.Any] = {
+    "gather": {"type": "bool", "default": False},
+    "confirm": {"type": "str", "default": ""},
+}
+CURED = {"join_blocked", "member_leads"}
+
+
+class Gathering(Stepper):
+    """Rounds by a hold, until one leads or a round needs a copy."""
+
+    operation = "gather"
+    own = ("scale_unfinished", "replacement_unfinished", "membership_differs")  # may wait for it
+    rights = (("create", "Pod"), ("delete", "Pod"))
+    wanted: Goal
+    reseed: Reseed | None = None
+
+    def result(self, not_on: t.Iterable[int], rounds: int) -> Object:
+        """A module's. :param rounds: that there were already."""
+        job = self.job
+        typed = confirmed(job)
+        look = self.first_look()
+        costs = read_costs(job.kube, job.namespace, look.seen, job.profile, look.sts.config_map)
+        self.wanted = Goal(costs, frozenset(not_on), gather.absent(look), typed, rounds)
+        return self.run(look, "one member leads every group")
+
+    def refusals(self, look: Look) -> t.Iterator[Reason]:
+        """See ``gather``; and whether a member that goes would be let in again."""
+        yield from gather.refusals(look, self.wanted)
+        if gather.next_held(look, self.wanted) and (words := fresh.shut_out(self.job.kube, look.live)):
+            yield Reason("pod_cannot_be_created", f"a member that goes would not come back: {words}")
+
+    def plan(self, look: Look) -> list[str]:
+        """See ``gather``."""
+        return gather.plan(look, self.wanted)
+
+    def step(self, look: Look) -> Action:
+        """See ``gather``."""
+        action = gather.decide(look, self.wanted)
+        self.reseed = action if isinstance(action, Reseed) else None
+        return action
+
+
+def gathered(job: Job, not_on: t.Sequence[int] = ()) -> Object:
+    """The result of ``pc_gather``. :raises PcError: it is refused, or holds."""
+    live = live_set(job.kube, job.namespace, job.name)
+    begun = names.replacement_under_way(live["metadata"].get("annotations") or {})
+    reseed = begun.ordinal if begun and begun.by_copy else None
+    if reseed is not None and job.check_mode:
+        raise Refused("replacement_unfinished", f"member {reseed} is being given a copy, which ends first")
+
+    rounds, plan = 0, list[str]()
+    while True:
+        with after(changed=rounds > 0):
+            if reseed is not None:
+                replace_member(job, goal_of(job, reseed, discard=True), SEED)
+                rounds += 1
+            gathering = Gathering(job)
+            done = gathering.result(not_on, rounds)
+
+        rounds += sum(isinstance(each, Create) for each in gathering.written)
+        plan = plan or done["plan"]
+        if gathering.reseed is None:
+            return {**done, "plan": plan, "rounds": rounds, "changed": done["changed"] or rounds > 0}
+        reseed = gathering.reseed.ordinal
+
+
+def after_gathering(job: Job, going: t.Sequence[int], operation: t.Callable[[], Object]) -> Object:
+    """An operation's result; where only its leaders speak against it they are gathered, if that is asked for.
+
+    :param going: ordinals that are to leave.
+    """
+    if not job.params["gather"]:
+        return operation()
+
+    if not job.kube.exists("Pod", gather.hold_name(job.name), job.namespace):
+        try:
+            return operation()
+        except Refused as refused:
+            every = {refused.reason, *(each["reason"] for each in refused.partial.get("refusals", ()))}
+            if not every <= CURED:
+                raise
+
+    first = gathered(job, going)
+    if job.check_mode:
+        return first
+    with after(changed=first["changed"]):
+        done = operation()
+    return {**done, "changed": first["changed"] or done["changed"]}

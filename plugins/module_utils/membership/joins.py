@@ -1,0 +1,264 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""How the highest ordinal joins the raft groups, and how it leaves them. Pure.
+
+Who has left never votes from that volume again: its claim is deleted, so that no pod meets it; the volume is
+marked; and nobody is made a voter who has data that is not this change's own copy.
+"""
+
+from __future__ import annotations
+
+import typing as t
+from dataclasses import dataclass
+
+from ..aliases import Object
+from ..backup.fence import voter
+from ..cluster import content, members, names
+from ..cluster.model import Member, Reason
+from ..cluster.raft import heads
+from ..k8s.objects import reclaim
+from ..operation import notes, pods, steps
+from ..operation.model import Hold
+from ..operation.notes import NOBODY, Scaling
+from ..operation.steps import Action, Ask, Create, Look, Patch, Write
+from ..replace import interlock
+from ..replace.interlock import OUTSIDE, STALLED, Membership
+from ..replace.seed import SEEDS
+from ..server import protocol
+from ..volumes.model import volume_view
+
+JOIN_SECONDS = 2.0  # from the look that a join stands on until every group sends its log
+
+
+class Goal(t.NamedTuple):
+    """How many members, and whether a new one starts on a copy."""
+
+    replicas: int
+    by_copy: bool = False
+
+
+@dataclass(frozen=True)
+class MakeSeed(Write):
+    """Copy a whole voter's volume, prove the copy, and note it; many writes."""
+
+    source: Member
+    note: Scaling
+
+
+@dataclass(frozen=True)
+class HandOver(Write):
+    """Have the copy wait for the new member's claim."""
+
+    note: Scaling
+
+
+def noted(look: Look, note: Scaling, line: str, more: t.Mapping[str, str] | None = None) -> Patch:
+    """Write the note. :param more: other annotations of the set."""
+    return steps.patch_set(look, line, {names.SCALING: notes.text(note), **(more or {})})
+
+
+def votes(look: Look, ordinal: int) -> bool:
+    """Has it a vote in any group, whether the set has it or not?"""
+    return look.profile.member_id(ordinal) in _voters(look)
+
+
+def taken(look: Look, ordinal: int) -> t.Iterator[Reason]:
+    """A claim that a new member would meet: nobody knows what it would remember."""
+    if look.claim(ordinal) and not votes(look, ordinal):
+        text = f"claim {look.sts.claim(ordinal)} is there already, and a new member starts on no old data"
+        yield Reason("volume_left", text, ordinal)
+
+
+def led_wrongly(look: Look, going: t.Container[int] = ()) -> t.Iterator[Reason]:
+    """Why nobody could be asked to change every group. :param going: ordinals that are to leave."""
+    leaders = {group.leader for group in look.verdict.groups}
+    leading = [m.ordinal for m in look.seen.members if m.id in leaders]
+    if len(leading) > 1:
+        yield Reason("join_blocked", f"joining and leaving need one leader, and members {leading} lead")
+    elif leading and leading[0] in going:
+        yield Reason("member_leads", f"member {leading[0]} is to leave, and leads", leading[0])
+
+
+def _unled(look: Look) -> list[Reason]:
+    """Why it is not known who votes."""
+    if look.takes_writes:
+        return []
+    return steps.ill(look) or [Reason("no_leader", "not every group has a leader")]
+
+
+def _ask(look: Look, line: str, call: protocol.Call) -> Action:
+    if apart := list(led_wrongly(look)):
+        return steps.patiently(look, *apart)
+    leader = next(m for m in look.seen.members if m.id == interlock.leader(look.verdict))
+    return Ask(line, leader.ordinal, call)
+
+
+def _voters(look: Look) -> set[int]:
+    """Raft ids of all that have a vote in any group."""
+    return {i for head in heads(look.seen, look.verdict).values() for config in head.voters for i in config}
+
+
+# Joining
+
+
+def join(look: Look, note: Scaling, goal: Goal) -> Action:
+    """The next action for the member that joins; one that is no longer wanted leaves again."""
+    ordinal = note.joining
+    claim = look.claim(ordinal)
+    if claim is None and note.seed:
+        return _on_seed(look, note)
+    if ordinal >= look.sts.first_ordinal + goal.replicas:
+        return _undo(look, note, "is not wanted any more")
+    if claim is None:
+        return _copy(look, note) if goal.by_copy else _claim(look, ordinal)
+
+    volume = look.volume(ordinal)
+    if volume and names.LEFT_RAFT in (volume["metadata"].get("annotations") or {}):
+        return _undo(look, note, f"has met volume {volume['metadata']['name']} of a member that has left")
+
+    m = members.find(look.seen, ordinal)
+    if m is None:
+        return _start(look, note, claim)
+    if unled := _unled(look):
+        return steps.patiently(look, *unled)
+
+    membership = interlock.membership_of(m, look.seen, look.verdict)
+    if membership.votes != membership.heads.keys():
+        return _take_in(look, note, membership)
+    line = f"{look.name(ordinal)}  votes in every group, and has proven itself"
+    return steps.unproven(look) or noted(look, note._replace(joining=NOBODY, seed=""), line)
+
+
+def _undo(look: Look, note: Scaling, why: str) -> Patch:
+    back = note._replace(joining=NOBODY, leaving=note.joining, seed="")
+    return noted(look, back, f"{look.name(note.joining)}  {why}")
+
+
+def _copy(look: Look, note: Scaling) -> Action:
+    made = sum(isinstance(each, MakeSeed) and each.note.joining == note.joining for each in look.written)
+    if made >= SEEDS:
+        text = f"{made} copies were too old for the log before member {note.joining} could join on one"
+        return Hold.of(Reason("log_window", text, note.joining))
+
+    source = voter(look.seen, look.verdict, look.times.limits)
+    if isinstance(source, Reason):
+        return steps.patiently(look, source)
+    line = f"{look.name(note.joining)}  gets copy {made + 1} of the volume of member {source.ordinal}"
+    return steps.unproven(look) or MakeSeed(line, source, note)
+
+
+def _on_seed(look: Look, note: Scaling) -> Action:
+    live = look.objects.get((steps.VOLUME, note.seed))
+    if live is None:
+        return noted(look, note._replace(seed=""), f"the copy on {note.seed} is gone")
+
+    volume = volume_view(live)
+    wanted = look.namespace, look.sts.claim(note.joining)
+    if (volume.namespace, volume.claim) != wanted:
+        return HandOver(f"{look.name(note.joining)}  the copy waits for its claim", note)
+    if volume.claim_uid:
+        return _undo(look, note, "has lost its claim")
+    return _claim(look, note.joining, volumeName=note.seed)
+
+
+def _claim(look: Look, ordinal: int, **spec: str) -> Create:
+    """As the controller would make it, and guarded where the others are."""
+    (template,) = look.live["spec"]["volumeClaimTemplates"]
+    first = look.claim(look.sts.first_ordinal)
+    meta = {
+        "name": look.sts.claim(ordinal),
+        "finalizers": [names.GUARD] if first and names.guarded(first) else [],
+    }
+    made = pods.member_claim(look.live, template, meta)
+    return Create(f"{look.name(ordinal)}  gets its claim", {**made, "spec": {**made["spec"], **spec}})
+
+
+def _start(look: Look, note: Scaling, claim: Object) -> Action:
+    """Who starts empty, and finds no leader, founds a cluster of its own."""
+    if against := _unled(look) or list(led_wrongly(look)):
+        return steps.patiently(look, *against)
+    if note.seed and claim.get("status", {}).get("phase") != "Bound":
+        return steps.patiently(look, Reason("claim_pending", "the claim waits for the copy", note.joining))
+    return steps.patch_set(look, f"{look.name(note.joining)}  starts", {}, replicas=look.sts.replicas + 1)
+
+
+def _take_in(look: Look, note: Scaling, membership: Membership) -> Action:
+    """One that starts empty may join by itself, and is given time for it."""
+    m, profile = membership.member, look.profile
+    seeded = bool(note.seed) and m.claim is not None and m.claim.volume == note.seed
+    half = interlock.stalled_join(membership, look.times.limits, bool(profile.learner_path))
+    at_once = seeded or (profile.learner_path and half != OUTSIDE)
+    others = [r for r in steps.ill(look, [m.ordinal]) if r.member is not None]
+
+    if not half or others or not (at_once or look.roll.gain.waited >= look.times.patience):
+        own = [r for r in look.verdict.reasons if r.member == m.ordinal]
+        return steps.patiently(
+            look, *others, *own, Reason("not_voter", f"member {m.ordinal} joins", m.ordinal)
+        )
+    if half == OUTSIDE and not seeded:
+        return Hold.of(
+            Reason("volume_left", f"member {m.ordinal} has data, and no group knows it", m.ordinal)
+        )
+
+    ends = {name: view.last_log or 0 for name, view in (m.raft or {}).items() if name not in membership.known}
+    if seeded and content.overtaken(look.seen, look.verdict, look.roll.pace, ends, JOIN_SECONDS):
+        return _undo(look, note, "has a copy that is too old for the log by now")
+
+    address, name = interlock.address(membership, look.seen), look.name(m.ordinal)
+    if not address:
+        return Hold.of(Reason("peers_unknown", "raft does not know the members by their pods' names"))
+    if profile.learner_path and half != STALLED:
+        return _ask(look, f"{name}  is made a learner", protocol.take_in(profile, m.id, address))
+    return _ask(look, f"{name}  is made a voter", protocol.join(profile, m.id, address, _voters(look)))
+
+
+# Leaving
+
+
+def leave(look: Look, note: Scaling) -> Action:
+    """The next action for the member that leaves: every group first, then the set, then its claim."""
+    ordinal, name = note.leaving, look.name(note.leaving)
+    m = members.find(look.seen, ordinal)
+    if unled := _unled(look):
+        return steps.patiently(look, *unled)
+
+    member = look.profile.member_id(ordinal)
+    if member in _voters(look):
+        if len(_voters(look)) < interlock.FEWEST:
+            return noted(
+                look, note._replace(leaving=NOBODY, joining=ordinal), f"{name}  votes already, and stays"
+            )
+        if m and (against := _needed(look, m)):
+            return steps.patiently(look, *against)
+        return _ask(look, f"{name}  leaves every group", protocol.leave(look.profile, member, _voters(look)))
+
+    if first := _mark(look, ordinal):
+        return first
+    if m:
+        return steps.patch_set(look, f"{name}  stops", {}, replicas=look.sts.replicas - 1)
+
+    gone = note._replace(leaving=NOBODY)
+    stops = steps.remove(look, look.pod(ordinal), f"{name}  stops")
+    return stops or steps.remove_claim(look, ordinal) or noted(look, gone, f"{name}  has left")
+
+
+def _needed(look: Look, m: Member) -> list[Reason]:
+    membership = interlock.membership_of(m, look.seen, look.verdict)
+    against = interlock.blockers(membership, look.seen, look.verdict, look.times.limits)
+    lacking = interlock.others_incomplete(m.ordinal, look.seen)
+    lacking += filter(None, [content.disputed(look.seen)])  # it may be the one that has it all
+    return [*lacking, *against, *led_wrongly(look, [m.ordinal])]
+
+
+def _mark(look: Look, ordinal: int) -> Patch | None:
+    """Its volume outlives the claim, and no deployment or recovery takes it for a member's."""
+    volume = look.volume(ordinal)
+    if volume is None:
+        return None
+
+    seen = volume_view(volume)
+    marks = {names.LEFT_RAFT: look.name(ordinal), names.GIVEN_UP: seen.claim_uid}
+    if seen.reclaim == "Retain" and marks.items() <= (volume["metadata"].get("annotations") or {}).items():
+        return None
+    line = f"{look.name(ordinal)}  its volume {volume['metadata']['name']} is kept, and marked"
+    return Patch(line, volume, {"metadata": {"annotations": marks}, **reclaim("Retain")})

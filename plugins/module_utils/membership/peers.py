@@ -1,0 +1,90 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Brings the list of members in their configuration to another number, and restarts nobody for it. Pure.
+
+A server reads that list when it starts; one that runs learns of others by raft. So the template changes
+behind a partition, and the pods that run are counted as of its revision.
+"""
+
+from __future__ import annotations
+
+import copy
+import typing as t
+from dataclasses import dataclass
+
+from ..aliases import Object
+from ..cluster import members, names, views
+from ..cluster.model import Reason
+from ..deploy import config, manifests
+from ..deploy.settings import Cluster
+from ..operation import steps
+from ..operation.steps import Action, Look, Patch
+
+
+@dataclass(frozen=True)
+class Configure(Patch):
+    """Write these ConfigMaps, and then the template that names one of them."""
+
+    config_maps: t.Sequence[Object]
+
+
+def mounted(look: Look) -> Object | None:
+    """The ConfigMap that the template names."""
+    return look.objects.get(("ConfigMap", look.sts.config_map))
+
+
+def addresses(look: Look, replicas: int) -> dict[str, str]:
+    """Raft id -> address of so many members, named as the first one is; none where it is not by its pod."""
+    first = look.sts.first_ordinal
+    pod, dot, rest = config.peers(look.profile, mounted(look)).get("1", "").partition(".")
+    if pod != look.name(first):
+        return {}
+    return {str(index + 1): f"{look.name(first + index)}{dot}{rest}" for index in range(replicas)}
+
+
+def shape(look: Look) -> str:
+    """A digest of the pod template that is the same with any configuration."""
+    return views.digest(_mounting(look, ""))
+
+
+def guarded(look: Look, partition: int) -> Object:
+    """The set's field with this partition; nothing where its controller replaces no pod anyway."""
+    rolls = look.sts.strategy == "RollingUpdate"
+    return {"updateStrategy": {"rollingUpdate": {"partition": partition}}} if rolls else {}
+
+
+def update(look: Look, replicas: int) -> Action | None:
+    """The next step; None once the next pod of any ordinal would know so many members."""
+    sts, live = look.sts, mounted(look)
+    wanted = addresses(look, replicas)
+    if live is None or not wanted:
+        return steps.patiently(look, Reason("named_missing", f"ConfigMap {sts.config_map} lists no members"))
+    if config.peers(look.profile, live) != wanted:
+        return _configure(look, config.with_peers(look.profile, live["data"], wanted), replicas)
+
+    for m in members.outdated(look.seen, sts) if sts.observed else ():
+        if pod := look.pod(m.ordinal):
+            return steps.relabel(look, pod)
+
+    if not sts.observed or not members.on_delete(sts):
+        waits = Reason("set_not_observed", "the controller has not yet counted all pods as up to date")
+        return steps.patiently(look, *steps.ill(look), waits)
+    return None
+
+
+def _configure(look: Look, data: t.Mapping[str, str], replicas: int) -> Configure:
+    sts = look.sts
+    where = Cluster(look.namespace, sts.name, replicas, "", look.profile)
+    made = manifests.config_maps(where, data, versioned=sts.config_map != where.config_map)
+
+    template = _mounting(look, made[-1]["metadata"]["name"])
+    spec = {"template": template, **guarded(look, max(replicas, sts.replicas))}
+    of_updates = dict.fromkeys((names.STAGED, names.FINISHED, names.PREVIOUS, names.RETURNING))
+    patch = {"metadata": {"annotations": of_updates}, "spec": spec}
+    return Configure(f"the configuration lists {replicas} members", look.live, patch, made)
+
+
+def _mounting(look: Look, config_map: str) -> Object:
+    template: Object = copy.deepcopy(look.live["spec"]["template"])
+    views.config_volume(template)["configMap"]["name"] = config_map
+    return template

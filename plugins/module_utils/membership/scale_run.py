@@ -1,0 +1,147 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One change of the number of members, from its options to its result."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object
+from ..cluster import content, names
+from ..cluster.model import Member, Reason
+from ..cluster.names import ReplacementNote
+from ..cluster.observe import NOT_STARTED
+from ..deploy import fresh
+from ..deploy.settings import odd
+from ..errors import Conflict, raise_first, retry_conflicts
+from ..k8s.client import live_set
+from ..k8s.limits import claims_need, exceeded_quotas
+from ..k8s.objects import ordinals_of, quantity, removal
+from ..module import Job
+from ..operation import notes
+from ..operation.stepper import Stepper
+from ..operation.steps import CLAIM, VOLUME, Action, Look, Patch, Write
+from ..replace.copying import VolumeCopier
+from ..replace.model import State
+from ..replace.run import copier_of
+from ..server.profiles import EMPTY
+from . import scale
+from .gather_run import after_gathering
+from .joins import Goal, HandOver, MakeSeed
+from .peers import Configure
+
+
+class Scale(Stepper):
+    """Of one cluster to so many members."""
+
+    operation = "scale"
+    own = ("scale_unfinished",)
+    rights = (
+        *((verb, CLAIM) for verb in ("create", "patch", "delete")),
+        *(("patch", kind) for kind in ("StatefulSet", "Pod", "ConfigMap", VOLUME)),
+        ("delete", "Pod"),
+    )
+
+    def __init__(self, job: Job, replicas: int) -> None:
+        super().__init__(job)
+        self.wanted = Goal(replicas)
+
+    def result(self) -> Object:
+        """That of ``pc_scale``."""
+        look = self.first_look()
+        self.wanted = self.wanted._replace(by_copy=self._by_copy(look))
+        done = self.run(look, f"{self.job.name} has {self.wanted.replicas} members")
+
+        patched = [each.live for each in self.written if isinstance(each, Patch)]
+        kept = [each["metadata"]["name"] for each in patched if each["kind"] == VOLUME]
+        return {**done, "kept": [{"volume": name, "remove": removal(name)} for name in kept]}
+
+    def _by_copy(self, look: Look) -> bool:
+        """Where raft may not fill an empty volume. :raises Refused: it would not, and no copy can be made."""
+        new = scale.coming(look, self.wanted)
+        hollow, purged = look.seen.snapshots.carry == EMPTY, content.purged(look.seen.members)
+        growing = new or scale.note_of(look)  # a copy that has grown too old is made again
+        if not growing or not content.matters(look.seen.snapshots) or not (hollow or purged):
+            return False
+
+        nobody = Member(new.start, 0, None, None, NOT_STARTED, NOT_STARTED, None, NOT_STARTED)
+        against = self._copier(look).rehearse(State(look.seen, look.verdict, None), nobody)
+        if new and hollow and purged:
+            raise_first(against)
+        return not against or (hollow and purged)
+
+    def _copier(self, look: Look) -> VolumeCopier:
+        return copier_of(self.job, self.observer, look.live, self.progress.say, self.check_lease)
+
+    def reads(self, look: Look) -> t.Iterator[Object | None]:
+        """The configuration, and the volumes of whoever is on its way."""
+        kube = self.job.kube
+        if look.sts.config_map:
+            yield kube.get("ConfigMap", look.sts.config_map, self.job.namespace)
+        if note := scale.note_of(look):
+            claim = look.claim(max(note.joining, note.leaving)) or {"spec": {}}
+            for name in {note.seed, claim["spec"].get("volumeName", "")} - {""}:
+                yield kube.get(VOLUME, name)
+
+    def refusals(self, look: Look) -> list[Reason]:
+        """See ``scale``; and whether the namespace lets new members in."""
+        found = list(scale.refusals(look, self.wanted))
+        more = len(scale.coming(look, self.wanted))
+        if more and look.sts.has_claims and not scale.note_of(look):
+            found += self._without_room(look.live, more)
+        return found
+
+    def _without_room(self, live: Object, more: int) -> t.Iterator[Reason]:
+        kube = self.job.kube
+        if words := fresh.shut_out(kube, live):
+            yield Reason("pod_cannot_be_created", words)
+
+        claim = live["spec"]["volumeClaimTemplates"][0]["spec"]
+        size, twin = claim["resources"]["requests"]["storage"], self.wanted.by_copy
+        need = {"pods": quantity(more), **claims_need(claim.get("storageClassName", ""), size, more + twin)}
+        quotas = kube.find("ResourceQuota", self.job.namespace).items
+        for short, _more in exceeded_quotas(quotas, need, live["spec"]["template"]["spec"]):
+            yield Reason("quota_exceeded", f"{short}, {more} more members need more")
+
+    def plan(self, look: Look) -> list[str]:
+        """See ``scale``."""
+        return scale.plan(look, self.wanted)
+
+    def step(self, look: Look) -> Action:
+        """See ``scale``."""
+        return scale.decide(look, self.wanted)
+
+    def write(self, action: Write, look: Look) -> None:
+        """Its own actions too."""
+        if isinstance(action, MakeSeed):
+            state = State(look.seen, look.verdict, None)
+            made = self._copier(look).make(action.source, state, ReplacementNote(action.note.joining))
+            retry_conflicts(lambda: self._note_seed(action.note, made.volume))
+        elif isinstance(action, HandOver):
+            self._copier(look).hand_over(action.note.seed, look.sts.claim(action.note.joining))
+        elif isinstance(action, Configure):
+            for each in action.config_maps:
+                self.job.kube.apply(each)
+        super().write(action, look)
+
+    def _note_seed(self, note: notes.Scaling, volume: str) -> None:
+        """After something that has lasted the set has another version."""
+        job = self.job
+        self.check_lease()
+        live = live_set(job.kube, job.namespace, job.name)
+        if notes.read(notes.Scaling, live["metadata"].get("annotations") or {}, names.SCALING) != note:
+            raise Conflict("the note of this change was changed by somebody")
+
+        noted = {names.SCALING: notes.text(note._replace(seed=volume))}
+        self._patch(live, {"metadata": {"annotations": noted}, "spec": {}})
+
+
+def scaled(job: Job) -> Object:
+    """The result of ``pc_scale``. :raises PcError: it is refused, or holds."""
+    asked = job.params["replicas"]
+    if asked is not None:
+        odd(asked)
+
+    there = ordinals_of(live_set(job.kube, job.namespace, job.name))
+    replicas = asked or odd(len(there))
+    return after_gathering(job, there[replicas:], lambda: Scale(job, replicas).result())

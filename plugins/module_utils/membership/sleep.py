@@ -1,0 +1,179 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A cluster that hibernates, and wakes: what is refused, planned and done next. Pure.
+
+Followers stop together, and all start together: two members that take writes would leave the third behind the
+log. A set is shrunk from its highest ordinal, so for a moment its only ordinal is the leader's.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object
+from ..cluster import claim_findings, names
+from ..cluster.model import Reason
+from ..operation import notes, steps
+from ..operation.model import Hold
+from ..operation.notes import Asleep
+from ..operation.steps import Action, Done, Look, Patch
+from ..restore import clients
+from ..upgrade.checks import update_under_way
+from .gather import led
+
+
+def note_of(look: Look) -> Asleep | None:
+    """What the members were when they stopped."""
+    return notes.read(Asleep, look.sts.annotations, names.ASLEEP)
+
+
+def begun(look: Look) -> Asleep | None:
+    """The same, unless somebody has started all of them since, and they serve."""
+    note = note_of(look)
+    return None if note and look.sts.replicas == len(note.volumes) and look.verdict.healthy else note
+
+
+def ordinals_from(first: int, replicas: int) -> Object:
+    """The fields by which a set has these ordinals."""
+    return {"replicas": replicas, "ordinals": {"start": first} if first else None}
+
+
+def _running(look: Look, note: Asleep) -> dict[int, Object]:
+    return {ordinal: pod for ordinal in note.ordinals if (pod := look.pod(ordinal))}
+
+
+def _last(look: Look) -> int:
+    return max(look.seen.members, key=lambda m: len(led(look, m))).ordinal
+
+
+def hibernate_refusals(look: Look) -> t.Iterator[Reason]:
+    """Why it does not stop: only what is whole can be proven when it wakes."""
+    yield from claim_findings.retention(when for when in look.sts.deletes if when == "scaled in")
+    if begun(look) is None:
+        yield from steps.ill(look)
+        yield from (Reason(each.reason, str(each)) for each in update_under_way(look.seen))
+
+
+def hibernate_plan(look: Look) -> list[str]:
+    """Who stops when."""
+    note = begun(look)
+    if note and not look.sts.replicas and not _running(look, note):
+        return []
+    last = look.name(note.leader if note else _last(look))
+    return [f"{look.sts.name} stops, and serves nobody until it wakes", f"the followers first, then {last}"]
+
+
+def hibernate(look: Look) -> Action:
+    """The next action."""
+    sts, note = look.sts, begun(look)
+    if note is None and (shut := steps.unproven(look)):
+        return shut
+    if against := tuple(hibernate_refusals(look)):
+        return Hold(against)
+
+    if note is None or sts.replicas > 1:
+        note = note or _as_it_is(look)
+        alone = ordinals_from(note.leader, min(1, sts.replicas - 1))
+        line = "each member's term and index are noted; the followers stop"
+        return steps.patch_set(look, line, {names.ASLEEP: notes.text(note)}, **alone)
+    if not sts.observed:
+        return steps.patiently(look, Reason("set_not_observed", "the controller is yet to let them go"))
+
+    stopping = [pod for o, pod in _running(look, note).items() if o != note.leader or not sts.replicas]
+    if stopping:
+        pod = min(stopping, key=names.going)
+        return t.cast(Action, steps.remove(look, pod, f"{pod['metadata']['name']}  stops"))
+    if sts.replicas:
+        return steps.patch_set(look, f"{look.name(note.leader)}  stops", {}, **ordinals_from(note.first, 0))
+    return Done(f"{sts.name} is asleep")
+
+
+def _as_it_is(look: Look) -> Asleep:
+    said = [m.raft or {} for m in look.seen.members]
+    return Asleep(
+        first=look.sts.first_ordinal,
+        leader=_last(look),
+        template=look.sts.template,
+        volumes=[m.claim.volume if m.claim else "" for m in look.seen.members],
+        terms=[{name: view.term or 0 for name, view in each.items()} for each in said],
+        applied=[{name: view.applied or 0 for name, view in each.items()} for each in said],
+    )
+
+
+# Waking
+
+
+def policy(look: Look) -> Object | None:
+    """The members' network policy."""
+    return look.objects.get(("NetworkPolicy", look.sts.name))
+
+
+def admit(look: Look) -> Patch | None:
+    """Let clients in again, where they are kept away."""
+    live = policy(look)
+    if live is None or not clients.is_narrow(live):
+        return None
+    return Patch("clients are let in", live, clients.widened(live, {}))
+
+
+def wake_refusals(look: Look) -> t.Iterator[Reason]:
+    """Why it is not the cluster that has stopped."""
+    note = note_of(look)
+    if note is None:
+        yield from steps.ill(look)
+        return
+
+    if look.sts.template != note.template:
+        text = "the pod template was changed while it slept, and all would start on that unproven; undo it"
+        yield Reason("foreign_change", text)
+    yield from (Reason("named_missing", f"ConfigMap {name} does not exist") for name in look.seen.missing)
+
+    for ordinal, volume in zip(note.ordinals, note.volumes, strict=True):
+        claim = look.claim(ordinal)
+        bound = claim and claim.get("status", {}).get("phase") == "Bound" and not names.going(claim)
+        if not (claim and bound and claim["spec"].get("volumeName") == volume):
+            text = f"{look.sts.claim(ordinal)} is not bound to {volume}, on which member {ordinal} stopped"
+            yield Reason("volume_changed", text, ordinal)
+
+
+def wake_plan(look: Look) -> list[str]:
+    """Who starts, and who is kept away meanwhile."""
+    note = note_of(look)
+    if note is None:
+        return []
+    away = "clients are kept away until all are there and compared"
+    if policy(look) is None:
+        away = "there is no network policy: clients get in before all are proven"
+    return [f"{look.sts.name} wakes: {len(note.volumes)} members start in their order", away]
+
+
+def wake(look: Look, servers: t.Sequence[str]) -> Action:
+    """The next action. :param servers: where the API server comes from."""
+    sts, note = look.sts, note_of(look)
+    if note is None:
+        return Done(f"{sts.name} is awake: {sts.replicas} members, each with all that it had")
+    if against := tuple(wake_refusals(look)):
+        return Hold(against)
+
+    if [m.ordinal for m in look.seen.members] != list(note.ordinals):
+        live = policy(look)
+        if live and not clients.is_narrow(live):
+            return Patch("clients are kept away", live, clients.narrowed(live, "wake", servers))
+        return steps.patch_set(look, "the members start", {}, **ordinals_from(note.first, len(note.volumes)))
+
+    if first := steps.start(look, note.ordinals) or steps.unproven(look):
+        return first
+    if behind := list(_behind(look, note)):
+        return steps.patiently(look, *behind)
+    return admit(look) or steps.patch_set(look, "it is noted as awake", {names.ASLEEP: None})
+
+
+def _behind(look: Look, note: Asleep) -> t.Iterator[Reason]:
+    """Members that agree may all have lost the same."""
+    for m, terms, applied in zip(look.seen.members, note.terms, note.applied):
+        for name, view in (m.raft or {}).items():
+            term, index = terms.get(name, 0), applied.get(name, 0)
+            if (view.term or 0) < term or (view.applied or 0) < index:
+                now = f"member {m.ordinal} is at entry {view.applied} in term {view.term}"
+                text = f"{name}: {now}, and stopped at {index} in term {term}"
+                yield Reason("woke_behind", text, m.ordinal, name)

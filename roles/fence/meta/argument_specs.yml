@@ -1,0 +1,56 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+argument_specs:
+  main:
+    short_description: Keeps one member from starting, so that its disk can be looked at
+    description:
+      - The others serve; a pod mounts its claim read-only.
+    options:
+      fence_namespace:
+        description: Namespace of the cluster.
+        type: str
+        default: robustmq
+      fence_name:
+        description: Name of the StatefulSet.
+        type: str
+        default: placement-center
+      fence_profile:
+        description: Generation of the server; C(auto) is what the cluster itself says, C(contract) for a first deployment.
+        type: str
+        default: auto
+      fence_ordinal:
+        description: The ordinal of the member, as in its pod's name.
+        type: int
+        required: true
+      fence_fenced:
+        description: C(false) lifts the fence.
+        type: bool
+        default: true
+      fence_snapshot_class:
+        description: The VolumeSnapshotClass for a copy; not given, the driver's own.
+        type: str
+      fence_pause_writes:
+        description: Seconds for which writes may stand still, where the member that is copied has to stop for it.
+        type: int
+      fence_rclone_image:
+        description: Image with rclone and a shell, for the pods that read volumes.
+        type: str
+      fence_mover_resources:
+        description: Requests and limits of those pods.
+        type: dict
+      fence_stable_seconds:
+        description: Seconds that everything must be proven without a break before the next step, and before the end.
+        type: int
+      fence_step_timeout:
+        description: Seconds without a gain before it holds; with C(v0_1) at least 140 and the stable window.
+        type: int
+      fence_wait_patience:
+        description: Seconds to bear a state that seldom mends by itself; raise it where an autoscaler adds nodes.
+        type: int
+      fence_max_lag:
+        description: How many log entries a member may be behind its leader.
+        type: int
+      fence_receipt_dest:
+        description: Folder for the receipt as a file, on the controller, in C(NAMESPACE/NAME) below it; empty is no file.
+        type: path

@@ -1,0 +1,28 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Fence, and say how it ended
+  block:
+    - name: Fence the member, or lift that
+      robustmq.placement_center.pc_fence:
+        namespace: "{{ fence_namespace }}"
+        name: "{{ fence_name }}"
+        profile: "{{ fence_profile }}"
+        ordinal: "{{ fence_ordinal }}"
+        fenced: "{{ fence_fenced }}"
+        snapshot_class: "{{ fence_snapshot_class | default(omit) }}"
+        pause_writes: "{{ fence_pause_writes | default(omit) }}"
+        rclone_image: "{{ fence_rclone_image | default(omit) }}"
+        mover_resources: "{{ fence_mover_resources | default(omit) }}"
+        stable_seconds: "{{ fence_stable_seconds | default(omit) }}"
+        step_timeout: "{{ fence_step_timeout | default(omit) }}"
+        wait_patience: "{{ fence_wait_patience | default(omit) }}"
+        max_lag: "{{ fence_max_lag | default(omit) }}"
+        receipt_dest: "{{ fence_receipt_dest | default(omit) }}"
+      register: fence_result
+  always:
+    - name: Leave the outcome to the job
+      ansible.builtin.set_stats:
+        aggregate: false
+        data:
+          placement_center_fence: "{{ [fence_result | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"

@@ -1,0 +1,27 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Gather, and say how it ended
+  block:
+    - name: Hold leaders until one is left
+      robustmq.placement_center.pc_gather:
+        namespace: "{{ gather_namespace }}"
+        name: "{{ gather_name }}"
+        profile: "{{ gather_profile }}"
+        confirm: "{{ gather_confirm | default(omit) }}"
+        snapshot_class: "{{ gather_snapshot_class | default(omit) }}"
+        pause_writes: "{{ gather_pause_writes | default(omit) }}"
+        rclone_image: "{{ gather_rclone_image | default(omit) }}"
+        mover_resources: "{{ gather_mover_resources | default(omit) }}"
+        stable_seconds: "{{ gather_stable_seconds | default(omit) }}"
+        step_timeout: "{{ gather_step_timeout | default(omit) }}"
+        wait_patience: "{{ gather_wait_patience | default(omit) }}"
+        max_lag: "{{ gather_max_lag | default(omit) }}"
+        receipt_dest: "{{ gather_receipt_dest | default(omit) }}"
+      register: gather_result
+  always:
+    - name: Leave the outcome to the job
+      ansible.builtin.set_stats:
+        aggregate: false
+        data:
+          placement_center_gather: "{{ [gather_result | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"

@@ -1,0 +1,7 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+hibernate_namespace: robustmq
+hibernate_name: placement-center
+hibernate_profile: auto
+hibernate_backup: true

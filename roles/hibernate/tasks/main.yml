@@ -1,0 +1,48 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Hibernate, and say how it ended
+  block:
+    - name: See whether it would stop
+      robustmq.placement_center.pc_hibernate:
+        namespace: "{{ hibernate_namespace }}"
+        name: "{{ hibernate_name }}"
+        profile: "{{ hibernate_profile }}"
+        max_lag: "{{ hibernate_max_lag | default(omit) }}"
+        wait_patience: "{{ hibernate_wait_patience | default(omit) }}"
+      register: hibernate_planned
+      check_mode: true
+      changed_when: false
+      when: hibernate_backup | robustmq.placement_center.given(true)
+
+    - name: Make a backup
+      ansible.builtin.include_role:
+        name: robustmq.placement_center.backup
+      vars:
+        backup_namespace: "{{ hibernate_namespace }}"
+        backup_name: "{{ hibernate_name }}"
+        backup_profile: "{{ hibernate_profile }}"
+      when: hibernate_planned.served | default(false)
+
+    - name: Stop the members
+      robustmq.placement_center.pc_hibernate:
+        namespace: "{{ hibernate_namespace }}"
+        name: "{{ hibernate_name }}"
+        profile: "{{ hibernate_profile }}"
+        stable_seconds: "{{ hibernate_stable_seconds | default(omit) }}"
+        step_timeout: "{{ hibernate_step_timeout | default(omit) }}"
+        wait_patience: "{{ hibernate_wait_patience | default(omit) }}"
+        max_lag: "{{ hibernate_max_lag | default(omit) }}"
+        receipt_dest: "{{ hibernate_receipt_dest | default(omit) }}"
+      register: hibernate_result
+  always:
+    - name: Leave the outcome to the job
+      ansible.builtin.set_stats:
+        aggregate: false
+        data:
+          placement_center_hibernate: "{{ hibernate_results | robustmq.placement_center.outcome(inventory_hostname) }}"
+      vars:
+        hibernate_results:
+          - "{{ hibernate_planned | default({}) }}"
+          - "{{ backup_made | default({}) }}"
+          - "{{ hibernate_result | default({}) }}"

@@ -1,0 +1,29 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Scale, and say how it ended
+  block:
+    - name: Have members join or leave
+      robustmq.placement_center.pc_scale:
+        namespace: "{{ scale_namespace }}"
+        name: "{{ scale_name }}"
+        profile: "{{ scale_profile }}"
+        replicas: "{{ scale_replicas | default(omit) }}"
+        gather: "{{ scale_gather }}"
+        confirm: "{{ scale_confirm | default(omit) }}"
+        snapshot_class: "{{ scale_snapshot_class | default(omit) }}"
+        pause_writes: "{{ scale_pause_writes | default(omit) }}"
+        rclone_image: "{{ scale_rclone_image | default(omit) }}"
+        mover_resources: "{{ scale_mover_resources | default(omit) }}"
+        stable_seconds: "{{ scale_stable_seconds | default(omit) }}"
+        step_timeout: "{{ scale_step_timeout | default(omit) }}"
+        wait_patience: "{{ scale_wait_patience | default(omit) }}"
+        max_lag: "{{ scale_max_lag | default(omit) }}"
+        receipt_dest: "{{ scale_receipt_dest | default(omit) }}"
+      register: scale_result
+  always:
+    - name: Leave the outcome to the job
+      ansible.builtin.set_stats:
+        aggregate: false
+        data:
+          placement_center_scale: "{{ [scale_result | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"

@@ -1,0 +1,6 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+wake_namespace: robustmq
+wake_name: placement-center
+wake_profile: auto

@@ -1,0 +1,23 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Wake, and say how it ended
+  block:
+    - name: Start the members, and prove them
+      robustmq.placement_center.pc_hibernate:
+        namespace: "{{ wake_namespace }}"
+        name: "{{ wake_name }}"
+        profile: "{{ wake_profile }}"
+        stable_seconds: "{{ wake_stable_seconds | default(omit) }}"
+        step_timeout: "{{ wake_step_timeout | default(omit) }}"
+        wait_patience: "{{ wake_wait_patience | default(omit) }}"
+        max_lag: "{{ wake_max_lag | default(omit) }}"
+        receipt_dest: "{{ wake_receipt_dest | default(omit) }}"
+        state: awake
+      register: wake_result
+  always:
+    - name: Leave the outcome to the job
+      ansible.builtin.set_stats:
+        aggregate: false
+        data:
+          placement_center_wake: "{{ [wake_result | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"

@@ -1,0 +1,124 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Looks at a cluster of RobustMQ 0.4 that is well but for what a test says; ordinals are raft ids."""
+
+from __future__ import annotations
+
+import typing as t
+from dataclasses import replace
+
+from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import Object
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.content import Pace
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Member
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import Limits
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import (
+    judge,
+    without_reasons,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import steps
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
+    Gain,
+    Hold,
+    Stability,
+    Wait,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import (
+    CLAIM,
+    VOLUME,
+    Done,
+    Look,
+    Times,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import toml
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import GroupView
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+
+from ..cluster.test_verdict import member, observation, recorded
+
+PROFILE = PROFILES["v0_4"]
+WHOLE = t.cast(dict[str, GroupView], recorded("whole").members[0].raft)["metadata_0"]
+
+
+def addresses(count: int) -> dict[int, str]:
+    return {i: f"pc-{i}.headless:1228" for i in range(1, count + 1)}
+
+
+def view(i: int, leader: int = 1, voters: int = 3, end: int = 5000, **more: t.Any) -> GroupView:
+    state = "Leader" if i == leader else "Follower" if i <= voters else "Learner"
+    known = addresses(voters)
+    said = replace(WHOLE, id=i, state=state, leader=leader, voters=(frozenset(known),), nodes=known)
+    return replace(replace(said, last_log=end, applied=end, quorum_ack_ms=1), **more)
+
+
+def well(i: int, leaders: str = "111", **more: t.Any) -> Member:
+    """:param leaders: of each group."""
+    return member(
+        i, {name: view(i, int(led), **more) for name, led in zip(PROFILE.groups, leaders, strict=True)}
+    )
+
+
+def thing(kind: str, name: str, uid: str = "", **parts: t.Any) -> Object:
+    meta = {
+        "name": name,
+        "namespace": "mq",
+        "uid": uid,
+        "resourceVersion": "1",
+        "ownerReferences": [{"uid": "u"}],
+    }
+    return {"kind": kind, "metadata": meta, **parts}
+
+
+def objects(i: int) -> list[Object]:
+    """A member's pod, claim and volume."""
+    reference = {"namespace": "mq", "name": f"data-pc-{i}", "uid": f"claim-{i}"}
+    return [
+        thing("Pod", f"pc-{i}", f"uid-{i}", spec={"nodeName": "node"}),
+        thing(CLAIM, f"data-pc-{i}", f"claim-{i}", spec={"volumeName": f"pv-{i}"}, status={"phase": "Bound"}),
+        thing(VOLUME, f"pv-{i}", spec={"claimRef": reference, "persistentVolumeReclaimPolicy": "Retain"}),
+    ]
+
+
+def look(
+    count: int = 3,
+    *,
+    leaders: str = "111",
+    voters: int = 0,
+    instead: t.Iterable[Member] = (),
+    noted: t.Mapping[str, str] | None = None,
+    gone: t.Container[str] = (),
+    more: t.Iterable[Object] = (),
+    waited: float = 0.0,
+    rate: float = 0.0,
+    **seen_too: t.Any,
+) -> Look:
+    """:param gone: names of objects. :param rate: entries a second."""
+    every = {i: well(i, leaders, voters=voters or count) for i in range(1, count + 1)}
+    seen = observation((every | {m.ordinal: m for m in instead}).values())
+    assert seen.set
+    sts = replace(seen.set, annotations=noted or {}, config_map="pc-config-0")
+    seen = replace(seen, set=sts, profile=PROFILE.name, snapshots=PROFILE.snapshots, **seen_too)
+    verdict = without_reasons(judge(seen, Limits()), ("scale_unfinished", "asleep", "member_fenced"))
+
+    config = {PROFILE.config_file: toml.render(PROFILE.base_config("pc", addresses(count or 3)))}
+    there = [thing("ConfigMap", sts.config_map, data=config), *(o for i in every for o in objects(i)), *more]
+    named = {(o["kind"], o["metadata"]["name"]): o for o in there if o["metadata"]["name"] not in gone}
+    template = {"spec": {"containers": [{"name": names.MEMBER}]}}
+    spec = {"replicas": count, "template": template, "volumeClaimTemplates": [{"metadata": {"name": "data"}}]}
+
+    ill = {reason.member for reason in verdict.reasons}
+    roll = Stability(
+        gain=Gain(waited=waited), steady=dict.fromkeys(every.keys() - ill, 9.0), pace=Pace(rates=(rate,))
+    )
+    return Look(seen, verdict, thing("StatefulSet", "pc", "u", spec=spec), named, Times(5), roll)
+
+
+def told(action: steps.Action) -> str:
+    """An action in a few words."""
+    if isinstance(action, (Wait, Hold)):
+        return f"{type(action).__name__} {action.reasons[0].code}"
+    return action.summary if isinstance(action, Done) else action.line
+
+
+def silent(i: int) -> Member:
+    return member(i, None, ready=False)

@@ -1,0 +1,121 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Who is stopped to gather leaders, to hibernate or for a fence, and what lets it start again."""
+
+from __future__ import annotations
+
+import typing as t
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Member
+from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import (
+    fence,
+    gather,
+    sleep,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import notes, steps
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import (
+    Look,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import Comparison
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.forecast import Costs
+from hypothesis import given
+from hypothesis import strategies as st
+
+from ..membership.looks import PROFILE, look, silent, thing, told
+
+GOAL = gather.Goal(Costs(2500, PROFILE.election_ms))
+TWO = GOAL._replace(absent=frozenset({3}))
+
+
+@pytest.mark.parametrize(
+    "seen, goal, words",
+    [
+        (look(), GOAL, "pc-1 leads every group"),
+        (look(leaders="112"), GOAL, "pc-2  is held: no writes to data_0 for some 33 s"),
+        (look(leaders="112"), GOAL._replace(rounds=2), "pc-1  is held"),
+        (look(leaders="112"), GOAL._replace(rounds=9), "Hold not_gathered"),
+        (look(), GOAL._replace(not_on=frozenset({1})), "pc-1  is held"),
+        (look(leaders="112", rate=30), GOAL, "gets a copy"),
+        (look(leaders="112", instead=[silent(3)]), TWO, "Hold writes_would_stop"),
+        (look(leaders="112", instead=[silent(3)]), TWO._replace(confirmed=True), "no writes to all groups"),
+        (look(leaders="112", content={3: Comparison(9, missing=1)}), TWO, "Hold content_missing"),
+        (look(leaders="112", nowhere_to_go={2: "cordoned"}), GOAL, "Hold pause_impossible"),
+    ],
+)
+def test_who_is_held(seen: Look, goal: gather.Goal, words: str) -> None:
+    assert words in told(gather.decide(seen, goal))
+
+
+@given(st.floats(0.1, 500))
+def test_a_hold_that_nobody_ends_ends_within_the_log(rate: float) -> None:
+    action = gather.decide(look(leaders="112", rate=rate), GOAL)
+    if not isinstance(action, gather.Reseed):
+        assert isinstance(action, steps.Create)
+        assert 40 < action.wanted["spec"]["activeDeadlineSeconds"] < PROFILE.snapshots.window / rate
+
+
+def test_members_that_are_all_down_are_not_called_gathered() -> None:
+    seen = look(instead=map(silent, (1, 2, 3)))
+    assert gather.refusals(seen, GOAL._replace(absent=gather.absent(seen)))
+
+
+def asleep(applied: int = 5000, **more: t.Any) -> dict[str, str]:
+    note = notes.Asleep(1, 2, "", ["pv-1", "pv-2", "pv-3"], [{}] * 3, [{"data_0": applied}] * 3)
+    return {names.ASLEEP: notes.text(note._replace(**more))}
+
+
+@pytest.mark.parametrize(
+    "noted", [{}, asleep(applied=7, leader=1)], ids=["first", "somebody has started them"]
+)
+def test_the_leader_stops_last_and_what_is_noted_is_of_now(noted: dict[str, str]) -> None:
+    action = sleep.hibernate(look(leaders="232", noted=noted))
+    assert isinstance(action, steps.Patch) and action.patch["spec"] == {
+        "replicas": 1,
+        "ordinals": {"start": 2},
+    }
+    assert '"data_0": 5000' in action.patch["metadata"]["annotations"][names.ASLEEP]
+
+
+@pytest.mark.parametrize(
+    "seen, words",
+    [
+        (look(noted=asleep()), "noted as awake"),
+        (look(noted=asleep(), gone=["pc-3"]), "pc-3  gets its pod"),
+        (look(noted=asleep(applied=5001), waited=99), "Hold woke_behind"),
+        (look(noted=asleep(), gone=["data-pc-2"]), "Hold volume_changed"),
+        (look(noted=asleep(volumes=["pv-1", "pv-9", "pv-3"])), "Hold volume_changed"),
+        (look(noted=asleep(template="another")), "Hold foreign_change"),
+    ],
+)
+def test_only_the_cluster_that_has_stopped_wakes(seen: Look, words: str) -> None:
+    assert words in told(sleep.wake(seen, ()))
+
+
+def fenced(end: int, *others: Member, gone: str = "") -> Look:
+    noted = {names.FENCED: notes.text(notes.Held(2, "", dict.fromkeys(PROFILE.groups, end)))}
+    return look(
+        noted=noted, instead=[silent(2), *others], gone=["pc-2", gone], more=[thing("Pod", "pc-fence")]
+    )
+
+
+@pytest.mark.parametrize(
+    "seen, words",
+    [
+        (fenced(4900), "the reader of its volume goes"),
+        (fenced(3000), "Hold changed_meanwhile"),
+        (fenced(3000, silent(1)), "Wait no_leader"),
+        (fenced(3000, silent(3), gone="pc-3"), "pc-3  gets its pod"),
+    ],
+)
+def test_a_member_that_the_log_may_have_passed_does_not_start_on_its_own_volume(
+    seen: Look, words: str
+) -> None:
+    assert words in told(fence.lift(seen, 2))
+
+
+def test_one_that_is_ill_is_fenced_and_no_other_beside_it() -> None:
+    seen = look(instead=[silent(2)])
+    assert not list(fence.refusals(seen, 2, True))
+    assert "would_break_quorum" in {reason.code for reason in fence.refusals(seen, 3, True)}

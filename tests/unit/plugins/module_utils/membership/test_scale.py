@@ -1,0 +1,124 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One member is on its way at a time, and nobody votes with data that is not known."""
+
+from __future__ import annotations
+
+import json
+import typing as t
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import Object
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import (
+    joins,
+    peers,
+    scale,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import notes
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import (
+    Look,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import Comparison
+from hypothesis import given
+from hypothesis import strategies as st
+
+from ..membership.looks import look, objects, silent, told, well
+
+
+def noted(**fields: t.Any) -> dict[str, str]:
+    return {names.SCALING: notes.text(notes.Scaling(0, peers.shape(look()), **fields))}
+
+
+def marked(i: int) -> list[Object]:
+    pod, claim, volume = objects(i)
+    volume["metadata"]["annotations"] = {names.LEFT_RAFT: f"pc-{i}", names.GIVEN_UP: f"claim-{i}"}
+    return [pod, claim, volume]
+
+
+SEEDED, LEAVES = noted(joining=4, seed="pv-4"), noted(leaving=5)
+NEXT: dict[str, tuple[Look, int, str]] = {
+    "it begins with a note": (look(), 5, "the change is noted"),
+    "not while one is ill": (look(instead=[silent(2)]), 5, "Wait pod_not_ready"),
+    "but for one that is to leave": (look(5, instead=[silent(5)]), 3, "the change is noted"),
+    "the configuration comes before a member": (look(noted=noted()), 5, "lists 5 members"),
+    "a copy before its claim": (look(noted=noted(joining=4)), 5, "gets copy 1"),
+    "nobody starts without a leader": (
+        look(noted=SEEDED, more=objects(4), instead=[silent(1)]),
+        5,
+        "Wait no_leader",
+    ),
+    "one on our copy is made a voter": (look(4, voters=3, noted=SEEDED), 5, "is made a voter"),
+    "unless the log has passed it": (
+        look(4, voters=3, noted=SEEDED, instead=[well(4, end=3000)]),
+        5,
+        "too old",
+    ),
+    "or leaders are apart": (look(4, voters=3, leaders="112", noted=SEEDED), 5, "Wait join_blocked"),
+    "one with other data never is": (
+        look(4, voters=3, noted=noted(joining=4), waited=99),
+        5,
+        "Hold volume_left",
+    ),
+    "nor one on a marked volume": (look(4, voters=3, noted=SEEDED, more=marked(4)), 5, "that has left"),
+    "a voter that lacks records does not count": (
+        look(4, noted=SEEDED, content={4: Comparison(9, missing=1)}, waited=99),
+        5,
+        "Hold content_missing",
+    ),
+    "who is not wanted leaves again": (look(4, noted=SEEDED), 3, "not wanted"),
+    "raft is left before the set": (look(5, noted=LEAVES), 3, "leaves every group"),
+    "not by its leader": (look(5, leaders="555", noted=LEAVES), 3, "Wait member_leads"),
+    "nor by one that is needed": (
+        look(5, noted=LEAVES, instead=[silent(2), silent(3)]),
+        3,
+        "Wait would_break_quorum",
+    ),
+    "nor by one that alone has something": (
+        look(5, noted=LEAVES, content={5: Comparison(9, surplus=1)}),
+        3,
+        "Wait content_surplus",
+    ),
+    "the volume is marked before the set shrinks": (look(5, voters=4, noted=LEAVES), 3, "kept, and marked"),
+    "the claim goes last": (look(4, noted=LEAVES, more=marked(5), gone=["pc-5"]), 3, "its claim goes"),
+    "the second of two voters stays": (look(2, noted=noted(leaving=2)), 3, "and stays"),
+    "a voter that was scaled away comes back": (
+        look(voters=4, noted=noted(), more=objects(4)),
+        5,
+        "starts again",
+    ),
+    "a note takes nobody from the middle": (look(5, noted=noted(leaving=2)), 3, "Hold scaled_back"),
+}
+
+
+@pytest.mark.parametrize("case", NEXT)
+def test_the_next_action(case: str) -> None:
+    seen, replicas, words = NEXT[case]
+    assert words in told(scale.decide(seen, joins.Goal(replicas, by_copy=True)))
+
+
+@pytest.mark.parametrize(
+    "seen, replicas, code",
+    [
+        (look(), 1, "replicas_too_few"),
+        (look(more=objects(5)), 5, "volume_left"),
+        (look(rate=80), 5, "log_window"),
+        (look(leaders="121"), 5, "join_blocked"),
+        (look(5, leaders="444"), 3, "member_leads"),
+        (look(gone=["pc-config-0"]), 5, "peers_unknown"),
+        (look(voters=5), 3, "voter_unexpected"),
+    ],
+)
+def test_what_is_refused(seen: Look, replicas: int, code: str) -> None:
+    assert {reason.code for reason in scale.refusals(seen, joins.Goal(replicas, by_copy=True))} == {code}
+
+
+@given(
+    st.sampled_from(notes.Scaling._fields),
+    st.none() | st.booleans() | st.lists(st.integers()) | st.just(10**9),
+)
+def test_a_note_with_a_value_of_another_kind_is_not_followed(field: str, value: object) -> None:
+    text = json.dumps({**json.loads(LEAVES[names.SCALING]), field: value})
+    with pytest.raises(Refused, match="not as it was written"):
+        scale.decide(look(noted={names.SCALING: text}), joins.Goal(3))
