@@ -13,7 +13,10 @@ action_groups:
     - pc_destroy
     - pc_drill
     - pc_evidence
+    - pc_fence
+    - pc_gather
     - pc_health
+    - pc_hibernate
     - pc_history
     - pc_partition_step
     - pc_pause
@@ -21,30 +24,41 @@ action_groups:
     - pc_protect
     - pc_pvc_check
     - pc_pvc_grow
+    - pc_recover
     - pc_replace_member
     - pc_report
     - pc_restart
     - pc_restore
     - pc_rollback
+    - pc_scale
     - pc_stage
   labels: # what makes something for a cluster
     - pc_apply
     - pc_backup
     - pc_backup_info
     - pc_drill
+    - pc_fence
+    - pc_gather
+    - pc_hibernate
     - pc_partition_step
     - pc_pvc_grow
+    - pc_recover
     - pc_replace_member
     - pc_restart
     - pc_restore
     - pc_rollback
+    - pc_scale
     - pc_stage
   pods: # what runs some beside the members
     - pc_backup
     - pc_backup_info
     - pc_drill
+    - pc_fence
+    - pc_gather
+    - pc_recover
     - pc_replace_member
     - pc_restore
+    - pc_scale
     - pc_stage
 # One action plugin for all of them. Named by the module: a redirect among the action plugins would give the module_defaults of
 # one module to every other.
@@ -54,9 +68,17 @@ plugin_routing:
       action_plugin: robustmq.placement_center.pc_partition_step
     pc_drill:
       action_plugin: robustmq.placement_center.pc_partition_step
+    pc_fence:
+      action_plugin: robustmq.placement_center.pc_partition_step
+    pc_gather:
+      action_plugin: robustmq.placement_center.pc_partition_step
+    pc_hibernate:
+      action_plugin: robustmq.placement_center.pc_partition_step
     pc_placement:
       action_plugin: robustmq.placement_center.pc_health
     pc_pvc_grow:
+      action_plugin: robustmq.placement_center.pc_partition_step
+    pc_recover:
       action_plugin: robustmq.placement_center.pc_partition_step
     pc_replace_member:
       action_plugin: robustmq.placement_center.pc_partition_step
@@ -65,6 +87,8 @@ plugin_routing:
     pc_restore:
       action_plugin: robustmq.placement_center.pc_partition_step
     pc_rollback:
+      action_plugin: robustmq.placement_center.pc_partition_step
+    pc_scale:
       action_plugin: robustmq.placement_center.pc_partition_step
     pc_stage:
       action_plugin: robustmq.placement_center.pc_partition_step

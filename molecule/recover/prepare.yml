@@ -1,0 +1,17 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Deploy
+  ansible.builtin.import_playbook: robustmq.placement_center.deploy
+
+- name: Stop the members
+  ansible.builtin.import_playbook: robustmq.placement_center.hibernate
+  vars:
+    pc_backup_first: false
+
+- name: Lose a claim
+  hosts: localhost
+  gather_facts: false
+  tasks:
+    - name: Delete it
+      kubernetes.core.k8s: {kind: PersistentVolumeClaim, namespace: "{{ scenario_namespace }}", name: data-placement-center-0, state: absent, wait: true}

@@ -1,0 +1,146 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Has the server open a copy of each surviving volume, and keeps one of them as a backup.
+
+That is drilled and restored like any other. No survivor's volume is written to.
+"""
+
+from __future__ import annotations
+
+import typing as t
+from dataclasses import dataclass
+
+from ..aliases import Object
+from ..backup import fence, manifest, plan
+from ..backup.make import BackupRun, Copy, describe
+from ..backup.manifest import SURVIVOR, Content
+from ..cluster import members, views
+from ..cluster.model import Claim, Member
+from ..cluster.observe import NOT_STARTED
+from ..copies import copy
+from ..copies.copy import Opener
+from ..errors import Refused, raise_first
+from ..k8s.objects import Taken
+from ..operation.steps import Look
+from ..server import versions
+from ..server.calls import contents
+from ..server.content import Lists, digest
+from ..volumes import data_note
+from ..volumes.model import volume_view
+from . import survivors
+from .survivors import Survivor
+
+
+class Examined(t.NamedTuple):
+    """A survivor, and the snapshot of it that was opened."""
+
+    survivor: Survivor
+    member: Member
+    taken: Taken
+    like: Object  # its claim, as a manifest tells it
+
+
+@dataclass(frozen=True)
+class Examiner:
+    """Of one cluster's volumes; ``peers`` are raft id -> address, as its configuration has them."""
+
+    maker: BackupRun
+    look: Look
+    peers: t.Mapping[str, str]
+
+    def rehearse(self, ordinal: int) -> str:
+        """The snapshot class for a volume. :raises Refused: there is none, or a newer server wrote it."""
+        look = self.look
+        if note := data_note.read(t.cast(Object, look.claim(ordinal))):
+            raise_first(list(versions.refusals(look.profile, [note.image], look.sts.image, False, False)))
+        volume = look.volume(ordinal)
+        driver = volume_view(volume).driver if volume else ""
+        return self.maker.snapshots.class_for(driver, self.maker.snapshot_class)
+
+    def examine(self, ordinal: int) -> Examined:
+        """:raises Refused: it cannot be copied or opened, or is of another cluster."""
+        maker, look = self.maker, self.look
+        m = self._member(ordinal)
+        claim = t.cast(Claim, m.claim)
+
+        settling = look.profile.unwritten_seconds if members.runs(look.seen, ordinal) else 0
+        with copy.on_disk(maker.runner, maker.ref.named(f"sync{ordinal}"), m, settling):
+            name = maker.ref.named(f"s{ordinal}")
+            taken = maker.snapshots.take(name, claim.name, self.rehearse(ordinal), maker.ref.labels)
+
+        like = plan.source(m, claim, taken.driver, taken.handle)
+        survivor = self._opened(ordinal, maker.claim(f"twin{ordinal}", like, taken.name, taken.size))
+        if why := survivors.foreign(survivor, self.peers):
+            raise Refused("survivor_foreign", f"the volume of member {ordinal} is not this cluster's: {why}")
+
+        for group, view in (m.raft or {}).items():
+            copied = survivor.groups.get(group)
+            if copied is None or (copied.last_log or 0) < (view.applied or 0):
+                raise Refused("copy_short", f"{group}: the copy lacks what member {ordinal} has applied")
+        return Examined(survivor, m, taken, like)
+
+    def _member(self, ordinal: int) -> Member:
+        """Also one that the set does not have now."""
+        look = self.look
+        claim = views.claim_view(t.cast(Object, look.claim(ordinal)), ordinal)
+        silent = NOT_STARTED, NOT_STARTED, None, NOT_STARTED
+        stopped = Member(ordinal, look.profile.member_id(ordinal), None, claim, *silent)
+        return members.find(look.seen, ordinal) or stopped
+
+    def _opened(self, ordinal: int, claim: str) -> Survivor:
+        maker, observer = self.maker, self.maker.raft.observer
+        listed: list[Lists | str] = []
+
+        def ask(pod: str) -> None:
+            listed.append(contents(maker.kube, observer.namespace, pod, observer.profile))
+
+        opener = Opener(observer, maker.ref.labels, maker.check_lease, maker.patience)
+        known = {"": {"nodes": self.peers}}
+        said = opener.open(self.look.live, ordinal, claim, maker.ref.named(f"open{ordinal}"), known, ask)
+        maker.drop(claim)
+        if isinstance(said, str):
+            raise Refused("not_opened", f"the copy of member {ordinal} could not be opened: {said}")
+        if missing := sorted(set(observer.profile.groups) - said.keys()):
+            raise Refused("copy_short", f"the copy of member {ordinal} does not run {', '.join(missing)}")
+
+        (records,) = listed
+        return Survivor(ordinal, said, None if isinstance(records, str) else digest(records))
+
+    def keep(self, examined: Examined, every: range) -> str:
+        """Make a signed backup of it; returns its id. :param every: the cluster's ordinals."""
+        maker, (survivor, m, taken, like) = self.maker, examined
+        untouched = maker.claim("source", like, taken.name, taken.size)
+        files = maker.listed(untouched, None)
+        data = maker.keep(Content(untouched, files, like["claim"], taken=taken))
+
+        ends = {name: view.last_log or 0 for name, view in survivor.groups.items()}
+        then = self.look.seen, self.look.verdict
+        live = self.look.live
+        whole = {**live, "spec": {**live["spec"], "replicas": len(every), "ordinals": {"start": every.start}}}
+        facts = {"data": data, "source": like, **self._facts(survivor)}
+        paper = describe(maker, whole, Copy(m, ends, then, then, taken), files, facts)
+
+        maker.keys = maker.keys or maker.store.make_key()
+        seal = manifest.sign(paper, maker.keys[0])
+        maker.check_lease()
+        maker.method.keep_manifest(maker.runner, maker.ref, paper, seal)
+        maker.store.write(paper, seal, finished=True)
+        return maker.id
+
+    def _facts(self, survivor: Survivor) -> Object:
+        """What a manifest has of leaders elsewhere; nobody could write a canary."""
+        group = self.look.profile.kv_group
+        view, groups = survivor.groups[group], survivors.group_facts(survivor)
+        held = {
+            "group": group,
+            "unapplied": fence.unapplied(view, view.last_log or 0),
+            "records": survivor.records,
+        }
+        return {
+            SURVIVOR: survivor.ordinal,
+            "opened": fence.copy_facts(survivor.groups),
+            "groups": groups,
+            "after": groups,
+            "canary": None,
+            "content": None if survivor.records is None else held,
+        }

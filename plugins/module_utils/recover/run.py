@@ -1,0 +1,253 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One recovery: finds out what is left, says it, and with the operator's word does its own part.
+
+Where another playbook has the rest, the result names it as ``then``.
+"""
+
+from __future__ import annotations
+
+import functools
+import typing as t
+from dataclasses import replace
+
+from ..aliases import Object
+from ..backup import catalog
+from ..backup.manifest import SURVIVOR
+from ..backup.plan import BackupOptions
+from ..backup.run import maker_of
+from ..backup.store import Store
+from ..cluster import names
+from ..cluster.model import Reason
+from ..deploy import config, remains, settings
+from ..errors import Refused, after, raise_first
+from ..k8s import asked
+from ..k8s.objects import freeing, quantity, reserve
+from ..k8s.volumes import ClaimRef, is_for, patch_volume
+from ..membership import peers
+from ..membership.gather_run import after_gathering
+from ..module import Job, Progress
+from ..operation.lease import unfinished_restore
+from ..operation.stepper import Stepper, confirmed
+from ..operation.steps import CLAIM, VOLUME, Action, Look
+from ..replace.run import goal_of, replace_member
+from ..replace.seed import AUTO
+from ..volumes import data_note, expand
+from ..volumes.observe import Storage
+from . import states, survivors
+from .examine import Examiner
+from .states import Damage
+
+SNAPSHOT = BackupOptions("snapshot", "snapshot", grade_c=False, ordinal=None, allow_small=True)
+NOTHING_FOLLOWS: Object = {"then": [], "id": "", "entries": []}
+
+
+def recovered(job: Job) -> Object:
+    """The result of ``pc_recover``. :raises PcError: it is refused, or holds."""
+    if job.params["replicas"] is not None:
+        settings.odd(job.params["replicas"])
+
+    # Without the word it is a plan, for which copies may be opened.
+    looking = replace(job, check_mode=not confirmed(job) or job.check_mode)
+    if backup := _being_restored(looking):
+        done = _handed_on(
+            looking, [f"the restore of a survivor's copy, {backup}, goes on"], "restore", id=backup
+        )
+    elif not looking.kube.exists("StatefulSet", job.name, job.namespace):
+        done = _without_set(looking)
+    else:
+        done = Recovery(looking).result(may_copy=not job.check_mode)
+
+    if looking.check_mode and done["plan"]:
+        summary = f"nothing was changed; to do it, type pc_confirm={job.name}"
+        Progress(job.params["progress_file"]).say(summary)
+        done |= {"changed": job.check_mode, "state": "planned", "summary": summary, "then": []}
+    return {**NOTHING_FOLLOWS, **done}
+
+
+def _handed_on(job: Job, plan: list[str], *then: str, **facts: t.Any) -> Object:
+    Progress(job.params["progress_file"]).tell([f"plan: {line}" for line in plan])
+    return {"changed": False, "state": "done", "summary": plan[0], "plan": plan, "then": list(then), **facts}
+
+
+def _being_restored(job: Job) -> str:
+    """The survivor's copy whose restore has not ended. :raises Refused: that of another backup has not."""
+    backup = names.unfinished_restore(job.kube.get("ConfigMap", names.restore_note(job.name), job.namespace))
+    papers = Store(job.kube, job.namespace, job.name).here() if backup else []
+    if backup and not any(each.id == backup and SURVIVOR in each.paper for each in papers):
+        raise_first(unfinished_restore(job.kube, job.namespace, job.name))
+    return backup
+
+
+def _without_set(job: Job) -> Object:
+    """Volumes whose claims are gone wait for new ones, and a deployment meets them."""
+    kube = job.kube
+    claims = {each["metadata"]["name"]: each for each in kube.find(CLAIM, job.namespace).items}
+    count = job.params["replicas"] or data_note.members_of(job.name, None, claims.values())
+    where = settings.Cluster(job.namespace, job.name, count or settings.REPLICAS, "", job.profile)
+    volumes = kube.find(VOLUME).items
+    left = remains.left(where, claims, volumes)
+    raise_first(list(_ambiguous(where, claims, volumes, counted=bool(count))))
+
+    waiting = {claim: each._replace(waits=True) for claim, each in left.items()}
+    if not any(each["spec"].get("volumeName") for each in remains.met(where, claims, waiting)):
+        raise Refused("no_survivor", f"{job.namespace}/{job.name} has no StatefulSet, and no volume is left")
+    raise_first(remains.refusals(where, claims, waiting))
+
+    freed = {claim: each.volume for claim, each in left.items() if not each.waits}
+    plan = ["the StatefulSet is gone: it is deployed on the volumes that are left"]
+    plan += [f"{claim} gets its volume {volume} back" for claim, volume in freed.items()]
+    for claim, volume in freed.items():
+        patch = {"spec": reserve("", job.namespace, claim)["spec"]}
+        patch_volume(kube, volume, patch, is_for(ClaimRef(job.namespace, claim)), job.check_mode)
+    return _handed_on(job, plan, "deploy", changed=bool(freed))
+
+
+def _ambiguous(
+    where: settings.Cluster, claims: t.Container[str], volumes: t.Sequence[Object], counted: bool
+) -> t.Iterator[Refused]:
+    """Without a set nothing records which volumes the members had last, or how many members there were."""
+    newest = remains.left(where, claims, volumes)
+    taken = {each.volume for each in newest.values()}
+    others = [each for each in volumes if each["metadata"]["name"] not in taken]
+    one_more = replace(where, replicas=where.replicas + (not counted))
+
+    for claim, older in remains.left(one_more, claims, others).items():
+        if claim not in newest:
+            yield Refused(
+                "replicas_changed", f"{claim} has left a volume too", "say how many: ``pc_replicas``"
+            )
+        elif not newest[claim].waits:
+            text = f"{claim} has had {older.volume}, and later {newest[claim].volume}"
+            hint = f"choose the one with its data, and run again: ``{freeing([newest[claim].volume])}``"
+            yield Refused("volumes_left", text, hint)
+
+
+class Recovery(Stepper):
+    """Of a cluster whose StatefulSet is there."""
+
+    operation = "recover"
+    rights = (
+        *((verb, kind) for verb in ("create", "delete") for kind in (CLAIM, "Pod")),
+        *(("patch", kind) for kind in ("StatefulSet", CLAIM, VOLUME)),
+    )
+    found: Damage
+
+    def result(self, may_copy: bool) -> Object:
+        """A module's. :param may_copy: copies may be made and opened, also for a plan."""
+        want = self.job.params
+        look = self.first_look()
+        every = states.ordinals(look, want["replicas"])
+        if unknown := sorted(set(want["lost"]) - set(every)):
+            hint = f"name some of {list(every)} in ``pc_lost``"
+            raise Refused("ordinal_unknown", f"there is no member {unknown[0]}", hint)
+
+        found = self.found = states.damage(look, every, want["lost"])
+        raise_first([Refused(r.code, r.message) for r in self.refusals(look)])
+        if not found.lost and not found.released and (other := self._with_all_volumes(look)):
+            return other
+
+        if not found.majority and not self.plan(look):
+            with self.stack:
+                return self._from_survivor(look, may_copy)
+
+        done = self.run(look, "every member has its volume, and serves")
+        if self.job.check_mode:
+            return done
+        with after(changed=done["changed"]):
+            rest = self._replaced() if found.majority else Recovery(self.job).result(may_copy)
+        return {**done, **rest, "changed": done["changed"] or bool(rest)}
+
+    def _with_all_volumes(self, look: Look) -> Object | None:
+        """What is wrong where no volume is lost; None: nothing, or members have no pods."""
+        job = self.job
+        if states.rolled_past(look) and look.seen.members:
+            line = "a template was rolled out past the gates: the members go back to the one before"
+            return _handed_on(job, [line], "rollback")
+
+        claims = Storage(job.kube, job.namespace, job.name).look()
+        if (full := sorted(expand.full(claims))) and (template := expand.chosen(claims)):
+            text = f"the volumes of members {full} are full"
+            if quantity(asked.size("size", job.params["size"] or template.size)) <= quantity(template.size):
+                raise Refused("volume_full", text, f"name more than {template.size}: ``pc_storage_size``")
+            return _handed_on(job, [f"{text}: all grow to {job.params['size']}"], "expand")
+
+        if look.verdict.reasons and not self.plan(look):
+            first = look.verdict.reasons[0]
+            raise Refused(
+                "nothing_to_recover", f"no volume is seen to be lost; {first.code}: {first.message}"
+            )
+        return None
+
+    def _replaced(self) -> Object:
+        """Each lost member's new volume; one that was begun first."""
+        job, kept = self.job, list[Object]()
+        begun = names.replacement_under_way(self.observe(None).sts.annotations)
+        for ordinal in sorted(self.found.lost, key=lambda each: not (begun and begun.ordinal == each)):
+            replacement = functools.partial(replace_member, job, goal_of(job, ordinal, discard=True), AUTO)
+            kept += after_gathering(job, [ordinal], replacement).get("kept", [])
+        return {"kept": kept, "summary": "every member has a volume, and serves"} if self.found.lost else {}
+
+    def _from_survivor(self, look: Look, may_copy: bool) -> Object:
+        """Too few volumes are left to elect."""
+        job, found = self.job, self.found
+        left = self._candidates()
+        store = Store(job.kube, job.namespace, job.name)
+        keys = store.keys(job.params["signing_key_file"])
+        maker = maker_of(job, SNAPSHOT, store, keys, self.lease, self.progress)
+        examiner = Examiner(maker, look, config.peers(look.profile, peers.mounted(look)))
+        for ordinal in left:
+            examiner.rehearse(ordinal)
+
+        plan = [f"{len(found.survivors)} of {len(found.ordinals)} volumes are there: too few to elect"]
+        plan += [f"{look.name(ordinal)}  {why}" for ordinal, why in found.lost.items()]
+        way = "a survivor's copy is rehearsed apart, then goes to every member; volumes of before are kept"
+        if not may_copy:
+            return _handed_on(job, [*plan, way, "without --check it opens copies, and tells what is lost"])
+
+        self.lease.take()
+        maker.snapshots.remove_all(store.leftovers(keys))
+        backup = next((b.paper for b in store.all(keys) if not catalog.reason(b, keys) and not b.lost), None)
+        try:
+            examined = {ordinal: examiner.examine(ordinal) for ordinal in left}
+            all_of = [each.survivor for each in examined.values()]
+            named = job.params["survivor"] is not None
+            best = all_of[0] if named else survivors.choose(all_of, backup, look.profile)
+            plan += [*map(survivors.found, all_of), *survivors.lines(best, backup, look.profile), way]
+            done = _handed_on(job, plan, "drill", "restore", entries=survivors.entries(best, backup))
+            if job.check_mode:
+                return done
+            return {**done, "changed": True, "id": examiner.keep(examined[best.ordinal], found.ordinals)}
+        finally:
+            maker.clean()
+
+    def _candidates(self) -> list[int]:
+        """Whose volumes are opened. :raises Refused: one is named that has none."""
+        left, named = self.found.survivors, self.job.params["survivor"]
+        if named is not None and named not in left:
+            raise Refused(
+                "ordinal_unknown", f"member {named} is no survivor", f"name one of {left}: ``pc_survivor``"
+            )
+        return left if named is None else [named]
+
+    def reads(self, look: Look) -> t.Iterator[Object | None]:
+        """Every volume that a member has or had, the configuration, and the network policy."""
+        kube, sts = self.job.kube, look.sts
+        claims = filter(None, map(look.claim, states.ordinals(look, self.job.params["replicas"])))
+        named = {*states.recorded(look).values(), *(each["spec"].get("volumeName") for each in claims)}
+        yield from (kube.get(VOLUME, name) for name in named if name)
+        yield kube.get("NetworkPolicy", sts.name, self.job.namespace)
+        if sts.config_map:
+            yield kube.get("ConfigMap", sts.config_map, self.job.namespace)
+
+    def refusals(self, look: Look) -> t.Iterable[Reason]:
+        """See ``states``."""
+        return states.refusals(look, self.found)
+
+    def plan(self, look: Look) -> list[str]:
+        """See ``states``."""
+        return states.plan(look, self.found)
+
+    def step(self, look: Look) -> Action:
+        """See ``states``."""
+        return states.decide(look, self.found, self.job.params["lost"])

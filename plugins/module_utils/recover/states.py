@@ -1,0 +1,336 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which disaster it is, by the volumes that are left, and how a majority of them is brought back. Pure.
+
+While a majority has its volumes nothing that was acknowledged is lost. The others are kept from starting, as
+a replacement does it, until that majority has elected.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object
+from ..cluster import claim_findings, members, names
+from ..cluster.model import Member, Reason
+from ..deploy import config
+from ..k8s.objects import reclaim, reserve
+from ..membership import peers, sleep
+from ..operation import pods, steps
+from ..operation.model import Hold
+from ..operation.steps import Action, Create, Delete, Done, Look, Patch
+from ..volumes import data_note
+from ..volumes.model import volume_view
+
+DAMAGED = ("wrong_id", "storage_error", "raft_stopped", "content_missing", "membership_differs")
+
+
+class Damage(t.NamedTuple):
+    """What has become of the members' volumes."""
+
+    ordinals: range
+    lost: t.Mapping[int, str]  # ordinal -> why, in words
+    released: t.Mapping[int, Object]  # ordinal -> its own volume, which its claim is not bound to
+
+    @property
+    def survivors(self) -> list[int]:
+        """Whose data is there."""
+        return [ordinal for ordinal in self.ordinals if ordinal not in self.lost]
+
+    @property
+    def majority(self) -> bool:
+        """Are they enough to elect?"""
+        return 2 * len(self.survivors) > len(self.ordinals)
+
+
+def ordinals(look: Look, asked: int | None) -> range:
+    """Those that the cluster has, however its set is scaled now. :param asked: how many a person says."""
+    if note := sleep.note_of(look):
+        return note.ordinals
+    claims = [each for (kind, _name), each in look.objects.items() if kind == steps.CLAIM]
+    count = asked or data_note.members_of(look.sts.name, look.live, claims) or len(recorded(look))
+    return range(look.profile.first_ordinal, look.profile.first_ordinal + count)
+
+
+def recorded(look: Look) -> dict[str, str]:
+    """Claim -> the volume on which its member was proven."""
+    return {
+        name: each.volume for name, each in (claim_findings.read_claims(look.sts.annotations) or {}).items()
+    }
+
+
+def damage(look: Look, every: range, named: t.Container[int]) -> Damage:
+    """A member gets the volume back on which it was proven where it has no claim. Where it has another, or
+    one that is being deleted, it does only if there is no majority without: else a new one is fresher.
+
+    :param named: ordinals whose volume a person says to be lost; not believed of one that answers from it.
+    """
+    lost, released, spare = {}, {}, {}
+    for ordinal in every:
+        m, claim, own = members.find(look.seen, ordinal), look.claim(ordinal), _proven_on(look, ordinal)
+        if ordinal in named and not (m and _answers(look, m)):
+            lost[ordinal] = "it is said to be lost"
+        elif own and (claim is None or (_is_for(claim, own) and _phase(claim) == "Pending")):
+            released[ordinal] = own
+        elif why := (m and _by_raft(look, m, len(every))) or _by_claim(look, ordinal):
+            lost[ordinal] = why
+            if own and claim and not _is_for(claim, own):
+                spare[ordinal] = own
+
+    found = Damage(every, lost, released)
+    if found.majority or serves(look, found):
+        return found
+    return Damage(every, {o: why for o, why in lost.items() if o not in spare}, released | spare)
+
+
+def _answers(look: Look, m: Member) -> bool:
+    return bool(m.raft) and not any(r.member == m.ordinal and r.code in DAMAGED for r in look.verdict.reasons)
+
+
+def _proven_on(look: Look, ordinal: int) -> Object | None:
+    """The volume that is recorded for a member, where that is still there and its own."""
+    name = look.sts.claim(ordinal)
+    live = look.objects.get((steps.VOLUME, recorded(look).get(name, "")))
+    note = names.replacement_under_way(look.sts.annotations)
+    if live is None or (note and note.ordinal == ordinal):
+        return None
+
+    volume = volume_view(live)
+    own = (volume.namespace, volume.claim) == (look.namespace, name)
+    stays = (volume.reclaim == "Retain" or look.volume(ordinal) is live) and not volume.terminating
+    return (
+        live if own and stays and names.LEFT_RAFT not in (live["metadata"].get("annotations") or {}) else None
+    )
+
+
+def _is_for(claim: Object, volume: Object) -> bool:
+    return claim["spec"].get("volumeName") == volume["metadata"]["name"] and not names.going(claim)
+
+
+def _phase(claim: Object) -> str:
+    return str(claim.get("status", {}).get("phase", "Pending"))
+
+
+def _by_claim(look: Look, ordinal: int) -> str:
+    claim = look.claim(ordinal)
+    note = names.replacement_under_way(look.sts.annotations)
+    if note and note.ordinal == ordinal:
+        return "its volume is being replaced"
+    if claim is None:
+        return "it has no claim"
+    if _phase(claim) != "Bound":
+        return f"its claim is {_phase(claim)}"
+    if names.going(claim) and not members.runs(look.seen, ordinal):
+        return "its claim is being deleted"
+
+    has = claim["spec"]["volumeName"]
+    had = recorded(look).get(claim["metadata"]["name"], has)
+    return "" if had == has else f"it stands on {has}, and was proven on {had}"
+
+
+def _by_raft(look: Look, m: Member, count: int) -> str:
+    """Two clusters are told apart by their voters: the one that was there first knows all."""
+    reasons = look.verdict.reasons
+    if any(r.code == "member_empty" and r.member == m.ordinal for r in reasons):
+        return "its volume is empty"
+
+    def knows_all(each: Member) -> bool:
+        return all(len(config) == count for view in (each.raft or {}).values() for config in view.voters)
+
+    split = any(r.code == "split_brain" for r in reasons)
+    if split and not knows_all(m) and any(other.raft and knows_all(other) for other in look.seen.members):
+        return "it has founded a cluster of its own, whose writes stay on its volume"
+    return ""
+
+
+def serves(look: Look, found: Damage) -> bool:
+    """Does every group take writes, with the survivors among its voters?"""
+    groups = look.verdict.groups
+    ids = {look.profile.member_id(ordinal) for ordinal in found.survivors}
+    return bool(groups and ids) and all(g.writes_possible and ids <= set(g.voters) for g in groups)
+
+
+def rolled_past(look: Look) -> bool:
+    """Is a template on its way that has passed no gate, or a way back from one not at its end?"""
+    sts = look.sts
+    if sts.annotations.get(names.STAGED) == sts.template:
+        return names.RETURNING in sts.annotations and sts.annotations.get(names.STATE) != "done"
+    return sts.observed and bool(members.outdated(look.seen, sts)) and sts.partition < sts.replicas
+
+
+def refusals(look: Look, found: Damage) -> t.Iterator[Reason]:
+    """What has to be ended first; a cluster that sleeps on all its volumes only has to wake."""
+    for reason in members.unsettled(look.sts.annotations):
+        if reason.code != "asleep" or not (found.lost or found.released):
+            yield reason
+    yield from look.seen.unknown
+    yield from (r for r in look.verdict.reasons if r.code in ("claim_shared", "no_claim_template"))
+    yield from claim_findings.retention(
+        w for w in look.sts.deletes if w == "scaled in" and _stops_all(look, found)
+    )
+
+    count, listed = len(found.ordinals), len(config.peers(look.profile, peers.mounted(look)))
+    if not found.survivors:
+        yield Reason("no_survivor", "no member has its volume any more")
+    if look.sts.replicas > count or listed not in (0, count):
+        text = f"{count} members are meant; the set has {look.sts.replicas}, and their configuration {listed}"
+        yield Reason("replicas_changed", text)
+
+    # A process that nobody reaches may still vote.
+    gone = [*found.lost, *found.released]
+    yield from (r for r in look.verdict.reasons if r.code == "node_not_ready" and r.member in gone)
+    yield from _of_majority(look, found) if found.majority else _of_too_few(look, found)
+
+
+def _of_majority(look: Look, found: Damage) -> t.Iterator[Reason]:
+    answering = [m for m in look.seen.members if m.raft and m.ordinal in found.survivors]
+    if serves(look, found) and 2 * len(answering) <= len(found.ordinals):
+        yield Reason(
+            "would_break_quorum", f"it takes writes, and would not without members {list(found.lost)}"
+        )
+
+    for ordinal in found.survivors:
+        claim, name = look.claim(ordinal), look.sts.claim(ordinal)
+        if claim and not look.pod(ordinal) and name not in recorded(look) and not data_note.read(claim):
+            yield Reason("claim_unknown", f"nothing says that {name} has its member's data", ordinal)
+
+
+def _of_too_few(look: Look, found: Damage) -> t.Iterator[Reason]:
+    if serves(look, found):
+        text = f"members {list(found.lost)} have lost their volumes, and yet all groups take writes"
+        yield Reason("quorum_lives", text)
+    if not config.peers(look.profile, peers.mounted(look)):
+        yield Reason("peers_unknown", f"ConfigMap {look.sts.config_map} lists no members")
+    if look.sts.current_revision != look.sts.update_revision:
+        yield Reason("revisions_differ", "an update is under way: nobody knows on which revision they start")
+
+
+def _stops_all(look: Look, found: Damage) -> bool:
+    """The controller would make a claim again that is to make way; a restore wants all ordinals or none."""
+    in_the_way = any((c := look.claim(o)) and not _is_for(c, own) for o, own in found.released.items())
+    shifted = look.sts.first_ordinal != found.ordinals.start or look.sts.replicas not in (
+        0,
+        len(found.ordinals),
+    )
+    return (in_the_way and look.sts.replicas > 0) or (shifted and not found.majority)
+
+
+def plan(look: Look, found: Damage) -> list[str]:
+    """What is done before any volume is replaced or copied."""
+    lines = [
+        f"{look.name(ordinal)}  gets its volume {volume['metadata']['name']} back"
+        for ordinal, volume in found.released.items()
+    ]
+    if _stops_all(look, found):
+        lines.insert(
+            0, "all members stop; volumes that they have got since they were proven are kept, unused"
+        )
+    if not found.majority:
+        return lines
+
+    for ordinal, why in found.lost.items():
+        lines.append(f"{look.name(ordinal)}  gets a new volume: {why}")
+    lines += [f"{look.name(o)}  starts on its own volume" for o in found.survivors if look.pod(o) is None]
+    enough = f"{len(found.survivors)} of {len(found.ordinals)} volumes are there"
+    return [f"{enough}: nothing that was acknowledged from them is lost", *lines] if lines else []
+
+
+def decide(look: Look, found: Damage, named: t.Container[int]) -> Action:
+    """The next action. :param found: as the plan has told it."""
+    if not look.written:
+        if damage(look, found.ordinals, named).lost.keys() != found.lost.keys():
+            return Hold.of(Reason("changed_meanwhile", "other volumes are lost than the plan has told"))
+        if against := tuple(refusals(look, found)):
+            return Hold(against)
+
+    if _stops_all(look, found):
+        return steps.patch_set(look, "all members stop", {}, **sleep.ordinals_from(found.ordinals.start, 0))
+    for ordinal in found.released:
+        if first := _bind(look, ordinal):
+            return first
+    if not found.majority:
+        return Done("every volume that is left has its claim")
+
+    note = names.replacement_under_way(look.sts.annotations)
+    for ordinal in found.lost:
+        if not (note and note.ordinal == ordinal) and (aside := _set_aside(look, ordinal)):
+            return aside
+    return _start(look, found) or sleep.admit(look) or Done("a majority has elected, and takes writes")
+
+
+def _claim(look: Look, ordinal: int, **meta: t.Any) -> Object:
+    templates = {each["metadata"]["name"]: each for each in look.live["spec"]["volumeClaimTemplates"]}
+    return pods.member_claim(
+        look.live, templates[look.sts.claim_template], {"name": look.sts.claim(ordinal), **meta}
+    )
+
+
+def _keep(look: Look, ordinal: int) -> Patch | None:
+    volume = look.volume(ordinal)
+    if volume is None or volume_view(volume).reclaim == "Retain":
+        return None
+    return Patch(
+        f"{look.name(ordinal)}  its volume {volume['metadata']['name']} is kept", volume, reclaim("Retain")
+    )
+
+
+def _bind(look: Look, ordinal: int) -> Action | None:
+    """The steps by which a member gets its own volume back; None once it has it."""
+    volume, there, claim = _proven_on(look, ordinal), look.claim(ordinal), look.sts.claim(ordinal)
+    if volume is None:
+        return Hold.of(Reason("changed_meanwhile", f"the volume of {claim} is gone", ordinal))
+
+    name = volume["metadata"]["name"]
+    if there and not _is_for(there, volume):
+        stops = steps.remove(look, look.pod(ordinal), f"{look.name(ordinal)}  stops")
+        return _keep(look, ordinal) or stops or steps.remove_claim(look, ordinal)
+    if there:
+        waits = Reason("claim_pending", f"{claim} is not bound to {name} yet", ordinal)
+        return None if _phase(there) == "Bound" else steps.patiently(look, waits)
+
+    if volume_view(volume).claim_uid:
+        return Patch(f"{name} waits for {claim}", volume, reserve("", look.namespace, claim))
+
+    made = _claim(look, ordinal)
+    return Create(f"{claim} is made for {name}", {**made, "spec": {**made["spec"], "volumeName": name}})
+
+
+def _set_aside(look: Look, ordinal: int) -> Action | None:
+    """The controller makes no pod for a claim that is being deleted, and our finalizer keeps it so."""
+    name, claim = look.name(ordinal), look.claim(ordinal)
+    held = f"{name}  is kept from starting"
+    if claim is None:
+        return Create(held, _claim(look, ordinal, finalizers=[names.HOLD]))
+    if kept := _keep(look, ordinal):
+        return kept
+
+    finalizers = claim["metadata"].get("finalizers") or []
+    if not names.going(claim):
+        hold = {"metadata": {"finalizers": [*finalizers, names.HOLD]}}
+        return Delete(held, claim) if names.HOLD in finalizers else Patch(held, claim, hold)
+
+    stops = steps.remove(look, look.pod(ordinal), f"{name}  stops")
+    return stops or (None if names.held(finalizers) else steps.remove(look, claim, held))
+
+
+def _start(look: Look, found: Damage) -> Action | None:
+    every = found.ordinals
+    for ordinal in found.survivors:
+        if why := _by_claim(look, ordinal):
+            return Hold.of(
+                Reason("changed_meanwhile", f"member {ordinal} has lost its volume too: {why}", ordinal)
+            )
+
+    if [m.ordinal for m in look.seen.members] != list(every) or names.ASLEEP in look.sts.annotations:
+        size = sleep.ordinals_from(every.start, len(every))
+        return steps.patch_set(look, f"the set has {len(every)} members again", {names.ASLEEP: None}, **size)
+    if first := steps.start(look, found.survivors):
+        return first
+    if not found.lost:
+        return steps.unproven(look)
+
+    # What is said of the whole is said of those that are lost, too.
+    own = [r for r in look.verdict.reasons if r.member in found.survivors]
+    if own or not serves(look, found):
+        return steps.patiently(look, *own, Reason("no_leader", "the members that are left are yet to elect"))
+    return None

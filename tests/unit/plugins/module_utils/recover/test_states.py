@@ -1,0 +1,83 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whose volume is lost, and that no cluster which serves is stopped for it."""
+
+from __future__ import annotations
+
+import typing as t
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import Object
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import claim_findings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import (
+    CLAIM,
+    Look,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.recover import states
+
+from ..membership.looks import look, silent, thing, told, well
+
+EVERY = range(1, 4)
+RECORD = claim_findings.claims_note(
+    {}, {f"data-pc-{i}": claim_findings.BoundClaim(f"claim-{i}", f"pv-{i}") for i in EVERY}
+)
+
+
+def down(**more: t.Any) -> Look:
+    return look(instead=map(silent, EVERY), noted=RECORD, **more)
+
+
+def remade(*ordinals: int) -> list[Object]:
+    return [
+        thing(CLAIM, f"data-pc-{i}", spec={"volumeName": "new"}, status={"phase": "Bound"}) for i in ordinals
+    ]
+
+
+CASES: dict[str, tuple[Look, list[int], list[int], list[int], str]] = {
+    "a volume is gone": (down(gone=["data-pc-1", "pv-1"]), [], [1], [], "pc-1  is kept from starting"),
+    "only its claim is": (down(gone=["data-pc-1"]), [], [], [1], "pv-1 waits for data-pc-1"),
+    "one claim was made again": (down(more=remade(1)), [], [1], [], "pc-1  is kept from starting"),
+    "two were": (down(more=remade(1, 2)), [], [], [1, 2], "all members stop"),
+    "two are named": (down(), [1, 2], [1, 2], [], "every volume that is left"),
+    "two are named that answer": (look(noted=RECORD), [1, 2], [], [], "takes writes"),
+    "all are named": (down(), [1, 2, 3], [1, 2, 3], [], "Hold no_survivor"),
+    "most are new, and it serves": (
+        look(noted=RECORD, more=remade(2, 3)),
+        [],
+        [2, 3],
+        [],
+        "Hold quorum_lives",
+    ),
+    "it serves by the one that is new": (
+        look(noted=RECORD, more=remade(2), instead=[silent(3)]),
+        [],
+        [2],
+        [],
+        "Hold would_break_quorum",
+    ),
+    "one stands alone": (look(leaders="222", instead=[well(1, voters=1)]), [], [1], [], "pc-1  is kept from"),
+    "nothing vouches for a claim": (
+        look(instead=[silent(1)], gone=["pc-1"]),
+        [],
+        [],
+        [],
+        "Hold claim_unknown",
+    ),
+    "another set has the volumes": (down(intruders=(("other-0", 1),)), [], [], [], "Hold claim_shared"),
+}
+
+
+@pytest.mark.parametrize("case", CASES)
+def test_what_is_lost_and_done_first(case: str) -> None:
+    seen, named, lost, released, words = CASES[case]
+    found = states.damage(seen, EVERY, named)
+    assert (list(found.lost), list(found.released)) == (lost, released)
+    assert words in told(states.decide(seen, found, named))
+
+
+def test_a_number_from_before_a_scale_makes_no_members() -> None:
+    seen = look(noted=RECORD)
+    assert (
+        told(states.decide(seen, states.damage(seen, states.ordinals(seen, 5), []), []))
+        == "Hold replicas_changed"
+    )
