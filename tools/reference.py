@@ -25,8 +25,8 @@ INNER = "pc_shared_"  # of names.yml itself
 VARIABLE = re.compile(r"(?<![\w.])pc_\w+")
 
 # Variables that the plays or names.yml read themselves, or of which more than one makes a role's variable.
-MAKING = "deploy, upgrade, rollback, restart, drain, expand, backup, restore, drill, replace_member"
-RUNNING = "deploy, upgrade, backup, restore, drill, replace_member"
+RUNNING = "deploy, upgrade, backup, restore, drill, replace_member, scale, gather, hibernate, fence, recover"
+MAKING = f"{RUNNING}, rollback, restart, drain, expand, wake"
 BY_HAND = {
     "pc_annotations": ("{}", MAKING, "Annotations of everything that is made."),
     "pc_context": (

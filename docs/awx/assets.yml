@@ -45,6 +45,12 @@ shared:  # what is named more than once below; the client passes over it
     restart: &restart {organization: *organization, name: placement-center restart, type: job_template}
     restore: &restore {organization: *organization, name: placement-center restore, type: job_template}
     rollback: &rollback {organization: *organization, name: placement-center rollback, type: job_template}
+    scale: &scale {organization: *organization, name: placement-center scale, type: job_template}
+    gather: &gather {organization: *organization, name: placement-center gather, type: job_template}
+    hibernate: &hibernate {organization: *organization, name: placement-center hibernate, type: job_template}
+    wake: &wake {organization: *organization, name: placement-center wake, type: job_template}
+    fence: &fence {organization: *organization, name: placement-center fence, type: job_template}
+    recover: &recover {organization: *organization, name: placement-center recover, type: job_template}
     status: &status {organization: *organization, name: placement-center status, type: job_template}
     upgrade: &upgrade {organization: *organization, name: placement-center upgrade, type: job_template}
   nodes:
@@ -77,9 +83,9 @@ shared:  # what is named more than once below; the client passes over it
       <<: *choice
       variable: pc_order
       question_name: Order
-      question_description: leader_last takes the followers first.
-      default: ordinal
-      choices: [ordinal, leader_last]
+      question_description: leader_last takes the followers first; auto is the one that is expected to cost less.
+      default: auto
+      choices: [auto, ordinal, leader_last]
     - &gap
       <<: *number
       variable: pc_max_write_gap_ms
@@ -92,6 +98,8 @@ shared:  # what is named more than once below; the client passes over it
       question_name: Seconds that writes may stand still
       question_description: Each time that a member goes, where it would miss more than the server's log keeps; 0 allows none.
       default: 0
+    - &gathering {<<: *no, variable: pc_gather, question_name: Gather the leaders, question_description: Where nobody could join or leave otherwise.}
+    - &confirmed {<<: *text, variable: pc_confirm, question_name: Type the name, question_description: Where the plan asks for it.}
     - &stable {<<: *number, variable: pc_stable_seconds, question_name: Stable seconds, question_description: Before the next member goes., default: 10}
     - &timeout {<<: *number, variable: pc_step_timeout, question_name: Seconds for a step, question_description: "", min: 1, default: 900}
     - &age
@@ -191,7 +199,7 @@ job_templates:
           - *name
           - *profile
           - {<<: *text, variable: pc_image, question_name: Image, question_description: By tag or digest; empty is the default., default: ""}
-          - {<<: *choice, variable: pc_replicas, question_name: Members, question_description: "", default: "3", choices: ["1", "3", "5", "7"]}
+          - {<<: *number, variable: pc_replicas, question_name: Members, question_description: "Empty is as it is, or 3.", min: 1, max: 7, default: ""}
           - {<<: *text, variable: pc_storage_class, question_name: StorageClass, question_description: "", default: ssd}
           - {<<: *yes, variable: pc_storage_class_managed, question_name: Make the StorageClass, question_description: Not where one is used that exists.}
           - {<<: *text, variable: pc_storage_size, question_name: Size of each volume, question_description: "", default: 20Gi}
@@ -309,6 +317,117 @@ job_templates:
           - *timeout
     natural_key: *drain
   - <<: *template
+    name: placement-center scale
+    description: Another number of members, one at a time.
+    playbook: playbooks/scale.yml
+    related:
+      <<: *related
+      survey_spec:
+        <<: *survey
+        spec:
+          - *namespace
+          - *name
+          - *profile
+          - {<<: *number, variable: pc_replicas, question_name: Members, question_description: An odd number., required: true, min: 1, max: 7, default: ""}
+          - *gathering
+          - *stable
+          - *timeout
+          - *confirmed
+          - *standstill
+    natural_key: *scale
+  - <<: *template
+    name: placement-center gather
+    description: Has one member lead every raft group.
+    playbook: playbooks/gather.yml
+    related:
+      <<: *related
+      survey_spec:
+        <<: *survey
+        spec:
+          - *namespace
+          - *name
+          - *profile
+          - *confirmed
+          - *standstill
+          - *stable
+          - *timeout
+    natural_key: *gather
+  - <<: *template
+    name: placement-center hibernate
+    description: A backup, and then all members stop.
+    playbook: playbooks/hibernate.yml
+    related:
+      <<: *related
+      survey_spec:
+        <<: *survey
+        spec:
+          - *namespace
+          - *name
+          - *profile
+          - {<<: *yes, variable: pc_backup_first, question_name: Back it up first, question_description: ""}
+          - *method
+          - *repository
+          - *stable
+          - *timeout
+    natural_key: *hibernate
+  - <<: *template
+    name: placement-center wake
+    description: Starts a cluster that hibernates.
+    playbook: playbooks/wake.yml
+    related:
+      <<: *related
+      survey_spec:
+        <<: *survey
+        spec:
+          - *namespace
+          - *name
+          - *profile
+          - *stable
+          - *timeout
+    natural_key: *wake
+  - <<: *template
+    name: placement-center fence
+    description: Keeps one member from starting, or lifts that.
+    playbook: playbooks/fence.yml
+    related:
+      <<: *related
+      survey_spec:
+        <<: *survey
+        spec:
+          - *namespace
+          - *name
+          - *profile
+          - {<<: *number, variable: pc_ordinal, question_name: Member, question_description: Its ordinal., required: true, max: 8, default: ""}
+          - {<<: *yes, variable: pc_fence, question_name: Fenced, question_description: false lifts it.}
+          - *standstill
+          - *stable
+          - *timeout
+    natural_key: *fence
+  - <<: *template
+    name: placement-center recover
+    description: Says what is left; with the name typed, brings the cluster back from it.
+    playbook: playbooks/recover.yml
+    related:
+      <<: *related
+      survey_spec:
+        <<: *survey
+        spec:
+          - *namespace
+          - *name
+          - *profile
+          - *confirmed
+          - {<<: *text, variable: pc_lost, question_name: Damaged volumes, question_description: "Their ordinals, with commas."}
+          - {<<: *number, variable: pc_survivor, question_name: Survivor, question_description: Empty is the newest., max: 8, default: ""}
+          - {<<: *text, variable: pc_storage_size, question_name: Size, question_description: Where volumes are full or the StatefulSet is gone.}
+          - {<<: *text, variable: pc_image, question_name: Image, question_description: "That it ran last, where the StatefulSet is gone."}
+          - *gathering
+          - *standstill
+          - *stable
+          - *timeout
+          - {<<: *text, variable: pc_storage_class, question_name: Storage class, question_description: Where the StatefulSet is gone.}
+          - {<<: *number, variable: pc_replicas, question_name: Members, question_description: Where nothing says how many., min: 1, max: 7, default: ""}
+    natural_key: *recover
+  - <<: *template
     name: placement-center pause
     description: Holds updates after the step that they are in.
     playbook: playbooks/pause.yml
@@ -366,6 +485,7 @@ job_templates:
             question_name: Measure
             question_description: "Wait for the kubelet's own figure, where it may be read."
           - *timeout
+          - {<<: *yes, variable: pc_expand_restart, question_name: Restart if needed, question_description: Where a mounted volume does not grow.}
     natural_key: *expand
   - <<: *template
     name: placement-center backup
@@ -452,6 +572,8 @@ job_templates:
           - {<<: *text, variable: pc_discard, question_name: Pod, question_description: "Its name, typed, where a volume is to go although it is not lost."}
           - {<<: *standstill, question_description: "Once, where the member that is copied has to stop for it; 0 allows none."}
           - *timeout
+          - *gathering
+          - *confirmed
     natural_key: *replace_member
   - <<: *template
     name: placement-center evidence

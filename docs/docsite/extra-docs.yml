@@ -5,7 +5,8 @@ sections:
   - title: Begin
     toctree: [start, adopt, fleets, awx, variables]
   - title: Runbooks
-    toctree: [deploy, status, upgrade, rollback, restart, drain, pause, history, report, expand, backup, drill, restore, replace_member, evidence, destroy]
+    toctree: [deploy, status, upgrade, rollback, restart, drain, pause, history, report, expand, backup, drill, restore, replace_member,
+              scale, gather, hibernate, wake, fence, recover, evidence, destroy]
   - title: When it is bad
     toctree: [disaster, reason_codes]
   - title: How it works

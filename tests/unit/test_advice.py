@@ -39,6 +39,7 @@ KUBECTL = {
     ("delete", "secret"): True,
     ("delete", "validatingadmissionpolicybinding"): False,
     ("describe", "pvc"): True,
+    ("exec", "-it"): True,
     ("patch", "pv"): False,
     ("patch", "secret"): True,
     ("rollout", "history"): True,

@@ -80,7 +80,10 @@ def test_every_playbook_leaves_one() -> None:
         assert names == {playbook}
 
 
-REGISTERS = {  # of tasks that a role lets another role run, which leave them under that role's name
+REGISTERS = {
+    "hibernate": {
+        "backup_made"
+    },  # of tasks that a role lets another role run, which leave them under that role's name
     "statefulset": {"upgrade_steps", "upgrade_rolled_back", "evidence_archive"},
     "upgrade": {"evidence_archive"},
     "rollback": {"evidence_archive"},

@@ -214,10 +214,14 @@ def test_every_playbook_has_a_template_and_none_runs_beside_itself() -> None:
     assert [job["name"] for job in (*JOBS, WORKFLOW) if job["allow_simultaneous"]] == []
 
 
+INCLUDED = {"hibernate": ("backup_",), "recover": ("statefulset_",)}  # roles that run by their own variables
+
+
 def known(playbook: str) -> list[str]:
     """The expressions that a playbook depends on: its own, and those of its roles' variables."""
     (play,) = yaml.safe_load((ROOT / f"playbooks/{playbook}.yml").read_text())
     roles = tuple(f"{entry['role'].rpartition('.')[2]}_" for entry in play["roles"])
+    roles += INCLUDED.get(playbook, ())
     return [name for name in EXPRESSIONS if name.startswith((*roles, f"{playbook} "))]
 
 

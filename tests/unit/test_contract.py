@@ -19,13 +19,6 @@ from ansible_collections.kubernetes.core.plugins.module_utils.args_common import
 from ansible_collections.robustmq.placement_center.plugins.doc_fragments import (
     auth,
     cluster,
-    labels,
-    lag,
-    mover,
-    parts,
-    pods,
-    rclone,
-    steps,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils import module as module_
 from ansible_collections.robustmq.placement_center.plugins.module_utils import reasons
@@ -45,14 +38,10 @@ AT_HOME = {"pc_variables"}  # an action plugin that asks no cluster
 MODULES = sorted(p.stem for p in (ROOT / "plugins/modules").glob("pc_*.py") if p.stem not in AT_HOME)
 ROLES = sorted(p.name for p in (ROOT / "roles").iterdir() if p.is_dir())
 # Those that go beside a module's own options.
-FRAGMENTS = {
-    "lag": lag,
-    "steps": steps,
-    "mover": mover,
-    "rclone": rclone,
-    "parts": parts,
-    "labels": labels,
-    "pods": pods,
+FRAGMENTS = {  # with options that a module has to name in its own specification
+    path.stem: importlib.import_module(f"{auth.__package__}.{path.stem}")
+    for path in (ROOT / "plugins/doc_fragments").glob("*.py")
+    if path.stem not in ("attributes", "auth", "cluster")
 }
 PAGE = ROOT / "docs/docsite/rst/reason_codes.rst"
 Spec = dict[str, t.Any]

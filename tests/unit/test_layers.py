@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import ast
+import functools
 import pathlib
 import re
 import sys
@@ -30,6 +31,8 @@ LAYERS = [
     "copies",
     "deploy backup",
     "upgrade restore replace",
+    "membership",
+    "recover",
 ]
 # Files that reach out of the process, or import one that does. Every other file is pure.
 EDGES = {
@@ -65,6 +68,10 @@ EDGES = {
     "k8s.snapshots",
     "k8s.transport",
     "k8s.volumes",
+    "membership.fence_run",
+    "membership.gather_run",
+    "membership.scale_run",
+    "membership.sleep_run",
     "module",
     "nodes.dead_act",
     "nodes.observe",
@@ -73,6 +80,9 @@ EDGES = {
     "operation.lease",
     "operation.reconcile",
     "operation.records",
+    "operation.stepper",
+    "recover.examine",
+    "recover.run",
     "replace.act",
     "replace.copying",
     "replace.files",
@@ -92,6 +102,7 @@ EDGES = {
     "upgrade.act",
     "upgrade.costs",
     "upgrade.pull",
+    "upgrade.resize_run",
     "upgrade.run",
     "upgrade.stage",
     "volumes.claims",
@@ -110,6 +121,7 @@ CALM = {
     "array",
     "base64",
     "collections",
+    "contextlib",
     "copy",
     "dataclasses",
     "datetime",
@@ -155,8 +167,13 @@ FILES = {name_of(path): path for path in sorted(UTILS.rglob("*.py")) if path.nam
 RANK = {package: rank for rank, layer in enumerate(LAYERS) for package in layer.split()}
 
 
-def imports(path: pathlib.Path) -> t.Iterator[str]:
+@functools.cache
+def imports(path: pathlib.Path) -> list[str]:
     """Modules that a file imports, ours by ``name_of``'s name with a leading colon."""
+    return list(_imported(path))
+
+
+def _imported(path: pathlib.Path) -> t.Iterator[str]:
     inside = path.is_relative_to(UTILS)
     for node in ast.walk(ast.parse(path.read_text())):
         if isinstance(node, ast.Import):

@@ -6,6 +6,7 @@ in which a variable is given makes no difference.
 
 from __future__ import annotations
 
+import functools
 import json
 import pathlib
 import re
@@ -68,6 +69,7 @@ def trusted(value: t.Any) -> t.Any:
     return trust_as_template(value) if isinstance(value, str) else value
 
 
+@functools.cache
 def depends(expression: str, variable: str) -> bool:
     """Does it name the variable, itself or by what it names?"""
     text = str(EXPRESSIONS[expression])
@@ -106,7 +108,6 @@ NUMBERS = [
     ("statefulset_wait_timeout", "pc_step_timeout", "900"),
     ("statefulset_wait_patience", "pc_wait_patience", "15"),
     ("status_max_lag", "pc_max_lag", "100"),
-    ("preflight_replicas", "pc_replicas", "3"),
 ]
 
 
@@ -129,6 +130,7 @@ SAMPLES: dict[str, list[t.Any]] = {
     "raw": ["basic", {"preset": "basic"}],
     "dict": [{"a": {"b": True}}],
     "list of str": [["a", "7"]],
+    "list of int": [[1, 2]],
     "list of path": [["/a", "/b"]],
     "list of dict": [[{"a": "b", "c": 1}]],
 }
