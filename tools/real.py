@@ -23,7 +23,7 @@ from tools.environment import ROOT
 from tools.real_images import Found
 
 OUT_OF_TIME = 124  # no exit code of pytest
-TESTS = "tests/real"
+TESTS = ("tests/real", "tests/integration/membership")
 NO_SERVER = "real: no server is given, so nothing ran: make real SERVER=PATH [NEXT=PATH]"
 
 
@@ -84,7 +84,7 @@ def run(server: Server, words: list[str], core: bool, seconds: float | None = No
     :param seconds: after which they are interrupted: ``OUT_OF_TIME``.
     """
     which = ["-m", "core", "-n", "2", "--dist", "loadfile"] if core else ["-v"]
-    command = [sys.executable, "-m", "pytest", "-q", *which, *words, TESTS]
+    command = [sys.executable, "-m", "pytest", "-q", *which, *words, *TESTS]
     with subprocess.Popen(command, cwd=ROOT, env={**os.environ, **told(server)}) as process:
         try:
             return process.wait(seconds)

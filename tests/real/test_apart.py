@@ -9,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import time
 
+from tests.integration.membership.support import apart
 from tests.integration.support import faults
 from tests.integration.support.call_health import codes, findings
 from tests.integration.support.cluster import NAME, kubectl
@@ -25,21 +26,6 @@ AWAY = 35  # seconds; the longest election timeout of the newer generation is 20
 def concerns(cluster: Real) -> set[str]:
     """What ``status`` finds worth knowing while all is well."""
     return {each["code"] for each in cluster.look()["concerns"]}
-
-
-def apart(cluster: Real) -> dict[str, int]:
-    """Stop the leader of ``metadata_0`` for longer than its peers wait, until groups are led by different
-    members.
-    """
-    led = cluster.leaders()
-    for _attempt in range(4):
-        if len(set(led.values())) > 1:
-            return led
-        with faults.stopped(cluster, led["metadata_0"]):
-            time.sleep(AWAY)
-        cluster.whole()
-        led = cluster.leaders()
-    raise AssertionError(f"four leaders were away for {AWAY} s, and one member leads every group: {led}")
 
 
 def test_leaders_that_are_apart_are_a_concern_of_a_healthy_cluster(cluster: Real, row: Row) -> None:

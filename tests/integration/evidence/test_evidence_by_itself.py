@@ -48,6 +48,7 @@ def test_the_archive_is_made_before_the_members_are_brought_back(
         "upgrade",
         quick=False,
         pc_image=BROKEN,
+        pc_order="ordinal",
         pc_on_failure="rollback",
         pc_evidence_dest=str(tmp_path / "made"),
         **SOON,

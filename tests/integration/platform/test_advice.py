@@ -45,6 +45,10 @@ def destroyed(cluster: Cluster) -> None:
     assert cluster.play("destroy", pc_confirm=NAME).code == 0
 
 
+def asleep(cluster: Cluster) -> None:
+    assert cluster.play("hibernate", pc_backup_first=False).code == 0
+
+
 def budget_of_another(cluster: Cluster) -> None:
     """A tool that keeps what it has once applied."""
     spec = {"maxUnavailable": 2, "selector": cluster.get("pdb", NAME)["spec"]["selector"]}
@@ -70,6 +74,9 @@ CASES = [
     Case(members_without_a_set, "members_orphaned", "deploy", {}),
     Case(scaled_to_zero, "no_members", "status", {"pc_must_pass": True}),
     Case(scaled_to_zero, "template_changed", "deploy", {"pc_image": NEWER, "pc_env": {"A": "b"}}),
+    Case(nothing, "replicas_changed", "deploy", {"pc_replicas": 5}, CHECK),
+    Case(nothing, "replicas_too_few", "scale", {"pc_replicas": 1}),
+    Case(asleep, "asleep", "deploy", {}),
     Case(destroyed, "image_unnamed", "deploy", {}),
 ]
 

@@ -104,7 +104,7 @@ def test_a_canary_that_breaks_is_explained_and_taken_back(awx: Awx, cluster: Clu
 def test_a_cancelled_job_is_launched_again_and_goes_on(awx: Awx, cluster: Cluster, way: str) -> None:
     with Writer(cluster) as writer:
         before = identity(cluster, 2)
-        job = awx.launch("upgrade", pc_image=NEW)
+        job = awx.launch("upgrade", pc_image=NEW, pc_order="ordinal")
         job.until(lambda: identity(cluster, 2) != before, "member 2 let go")
         if way == "by_the_button":
             assert job.cancel() == "canceled", job.screen

@@ -136,9 +136,7 @@ def split(cluster: Cluster) -> tuple[dict[str, int], int]:
 
 
 def gathered(cluster: Cluster, led: dict[str, int]) -> None:
-    """As the page of reason codes says: end the process of the one that leads fewer, again as soon as it is
-    back.
-    """
+    """By hand: end the process of the one that leads fewer, again as soon as it is back."""
     least = min(led.values(), key=list(led.values()).count)
     gone = faults.kill(cluster, least)
     member_processes.served_by(cluster, least, other_than=gone)

@@ -17,7 +17,7 @@ from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object
 from tests.integration.support.eventually import until
 from tests.integration.support.faults import cut_off
 from tests.integration.support.health_rows import roles, whole
-from tests.integration.support.killed_replacement import begin
+from tests.integration.support.killed_runs import begin
 from tests.integration.support.replace_runs import claim, phase, replace
 from tests.integration.support.upgrade_runs import down, identity
 

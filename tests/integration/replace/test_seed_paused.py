@@ -15,7 +15,7 @@ from tests.integration.support.client_writer import Writer
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import until
 from tests.integration.support.health_rows import whole
-from tests.integration.support.killed_replacement import begin
+from tests.integration.support.killed_runs import begin
 from tests.integration.support.operator_account import Operator
 from tests.integration.support.replace_runs import NO_SNAPSHOTS, claim, phase, replace
 from tests.integration.support.typed_advice import named_pause

@@ -215,10 +215,6 @@ def destroy(cluster: Cluster, ordinal: int) -> None:
     start.
     """
 
-    def scribble(folder: pathlib.Path) -> None:
-        for file in (f for f in folder.rglob("*") if f.is_file()):
-            file.write_bytes(b"nonsense")
-
     restart_with(cluster, ordinal, scribble)
     pod = [
         "get",
@@ -230,6 +226,12 @@ def destroy(cluster: Cluster, ordinal: int) -> None:
         "jsonpath={.status.containerStatuses[0].state.waiting.reason}",
     ]
     eventually.until(lambda: kubectl(*pod), lambda said: said == "CrashLoopBackOff", 30)
+
+
+def scribble(folder: pathlib.Path) -> None:
+    """Nonsense in every file of a data directory."""
+    for file in (f for f in folder.rglob("*") if f.is_file()):
+        file.write_bytes(b"nonsense")
 
 
 def wipe(folder: pathlib.Path) -> None:

@@ -43,7 +43,8 @@ def rollback(cluster: Cluster, **variables: t.Any) -> Run:
 
 
 def _given(version: str, variables: Object) -> Object:
-    return {**STEPS, **variables, **({"pc_image": IMAGE + version} if version else {})}
+    """By ordinal: which order is cheaper hangs on how busy the machine is."""
+    return {**STEPS, "pc_order": "ordinal", **variables, **({"pc_image": IMAGE + version} if version else {})}
 
 
 # What the cluster shows of them
@@ -185,6 +186,10 @@ class Running:
             assert not ended or seen(), f"it ended before: {what}\n{self.screen}"
             assert time.monotonic() < end, f"never seen: {what}\n{self.screen}"
             time.sleep(0.05)
+
+    def said(self, words: str) -> None:
+        """Wait until it has said this."""
+        self.until(lambda: words in self.screen, words, 300)
 
     def says(self, ordinal: int, *words: str) -> bool:
         """One of these was said of a member."""

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""``pc_replace_member`` in a process of its own that dies right after one of its writes.
+"""A module in a process of its own that dies right after one of its writes.
 
 It dies after the first one that no run before it has died after. So all runs together are killed after every
 write of every action, however quick the machine is.
@@ -9,9 +9,11 @@ write of every action, however quick the machine is.
 from __future__ import annotations
 
 import contextlib
+import importlib
 import json
 import os
 import pathlib
+import re
 import signal
 import subprocess
 import sys
@@ -25,31 +27,39 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.module i
     CLUSTER_SPEC,
     Job,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.stepper import Stepper
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.act import Replacement
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import WriteNote
-from ansible_collections.robustmq.placement_center.plugins.modules import pc_replace_member
 
-from .cluster import NAME, Cluster, Object, kubectl
+from .cluster import COLLECTION, NAME, Cluster, Object, kubectl
 
 ROOT = pathlib.Path(__file__).parents[3]
-DEFAULTS: Object = {
-    name: option.get("default")
-    for spec in (AUTH_SPEC, CLUSTER_SPEC, pc_replace_member.SPEC)
-    for name, option in spec.items()
-}
 QUIETLY: Object = {"receipt_dest": "", "progress_file": "/dev/stderr"}  # which is told where it fails
 WRITES = ("apply", "create", "patch", "delete")
 
 
 def begin(cluster: Cluster, ordinal: int, died: t.Iterable[str], **options: t.Any) -> str:
-    """Begin a replacement, or go on with it. Returns the write after which it has died, or nothing where it
+    """One run of a replacement."""
+    return once(cluster, "pc_replace_member", died, ordinal=ordinal, **options)
+
+
+def to_the_end(cluster: Cluster, module: str, **options: t.Any) -> list[str]:
+    """Run a module until it ends by itself; returns the writes after which it has died."""
+    died: list[str] = []
+    while write := once(cluster, module, died, **options):
+        died.append(write)
+    return died
+
+
+def once(cluster: Cluster, module: str, died: t.Iterable[str], **options: t.Any) -> str:
+    """Begin an operation, or go on with it. Returns the write after which it has died, or nothing where it
     has come to its end.
 
     :param died: after which writes runs before it have died.
     """
-    given = {"namespace": cluster.namespace, "ordinal": ordinal, **QUIETLY, **options}
+    given = {"namespace": cluster.namespace, **QUIETLY, **options}
     done = subprocess.run(
-        [sys.executable, "-m", __name__, json.dumps(given), *died],
+        [sys.executable, "-m", __name__, module, json.dumps(given), *died],
         capture_output=True,
         text=True,
         check=False,
@@ -67,8 +77,19 @@ def begin(cluster: Cluster, ordinal: int, died: t.Iterable[str], **options: t.An
 @contextlib.contextmanager
 def dying(died: t.Container[str]) -> t.Iterator[None]:
     """End this process as ``kill -9`` does, once the API server has taken a write that is none of these."""
-    act, send = Replacement.act, Kube._json
+    act, step, send = Replacement.act, Stepper.act, Kube._json
     under_way = [""]
+
+    def die(write: str) -> None:
+        if write not in died:
+            print(write, flush=True)
+            os.kill(os.getpid(), signal.SIGKILL)
+
+    def stepping(operation: Stepper, action: t.Any, state: t.Any) -> bool:
+        wrote = step(operation, action, state)
+        if wrote:
+            die(f"{type(action).__name__}: {re.sub('pvc-[-0-9a-f]+|[0-9]+', 'N', action.line)}")
+        return wrote
 
     def acting(operation: Replacement, action: t.Any, state: t.Any) -> bool:
         phase = action.note.phase if isinstance(action, WriteNote) and action.note else ""
@@ -87,22 +108,25 @@ def dying(died: t.Container[str]) -> t.Iterator[None]:
             fields = " ".join(body.get("spec", ())) if verb == "patch" else ""
             if kind == "Pod":  # a member's, the one that holds it, or one that opens a copy
                 fields = "a member's" if doing[-2:-1] == "-" else "the hold" if doing.endswith("hold") else ""
-            write = f"{under_way[0]}: {verb} {kind} {fields}".strip()
-            if write not in died:
-                print(write, flush=True)
-                os.kill(os.getpid(), signal.SIGKILL)
+            die(f"{under_way[0]}: {verb} {kind} {fields}".strip())
         return answer
 
-    with mock.patch.object(Replacement, "act", acting), mock.patch.object(Kube, "_json", sending):
+    with (
+        mock.patch.object(Replacement, "act", acting),
+        mock.patch.object(Stepper, "act", stepping),
+        mock.patch.object(Kube, "_json", sending),
+    ):
         yield
 
 
-def main(given: str, *died: str) -> None:
+def main(name: str, given: str, *died: str) -> None:
     """One run."""
-    job = Job({**DEFAULTS, **json.loads(given)}, False)
+    module = importlib.import_module(f"ansible_collections.{COLLECTION}.plugins.modules.{name}")
+    usual = {key: option.get("default") for key, option in (AUTH_SPEC | CLUSTER_SPEC | module.SPEC).items()}
+    job = Job({**usual, **json.loads(given)}, False)
     with dying(died):
         try:
-            pc_replace_member.work(job)
+            module.work(job)
         except PcError as exc:
             sys.exit(f"{exc.reason}: {exc} ({exc.hint})")
 

@@ -1,0 +1,64 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a recovery tells of a survivor's log, beside what a client knows that has written it."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import random
+import time
+
+import pytest
+
+from tests.integration.support import faults, member_processes
+from tests.integration.support.cluster import Cluster
+from tests.integration.support.health_rows import host
+from tests.integration.support.raw_grpc import put
+from tests.real.support.hollow import caught_up
+from tests.real.support.members import QUICK, Real
+
+from .support import (
+    deployed,
+)
+
+HISTORIES = int(os.environ.get("HISTORIES", "20"))
+GROUP = "metadata_0"
+
+
+def acknowledged(cluster: Real, leader: int, count: int) -> int:
+    """So many are written; returns the index of the last."""
+    for number in range(count):
+        put(host(cluster, leader), f"h{time.monotonic_ns()}", str(number))
+    return int(cluster.raft(leader)[GROUP]["last_log_index"])
+
+
+@pytest.mark.long
+def test_the_told_entries_are_those_that_the_writer_knows_of(cluster: Cluster) -> None:
+    """A follower that is cut off loses the tail; a leader that is has entries which nobody acknowledged."""
+    three = deployed(cluster, "contract", pc_probes={**QUICK["pc_probes"], "preset": "tcp"})
+    for seed in range(HISTORIES):
+        chance = random.Random(seed)
+        three.whole()
+        leader, survivor = three.leaders()[GROUP], chance.choice(three.ordinals)
+        others = [ordinal for ordinal in three.ordinals if ordinal != survivor]
+        sure = acknowledged(three, leader, chance.randint(1, 30))
+        caught_up(three)
+
+        tail = chance.randint(0, 4)
+        with faults.cut_off(three, survivor, keep=(member_processes.node_address(),)):
+            if survivor != leader:
+                acknowledged(three, leader, tail)
+            with faults.stopped(three, *others):
+                for _write in range(tail if survivor == leader else 0):
+                    with contextlib.suppress(OSError):
+                        put(host(three, leader), "never", "acknowledged", timeout=0.2)
+                with faults.stopped(three, *[survivor] * chance.randint(0, 1)):  # as a kill leaves its disk
+                    told = three.module("pc_recover", lost=others, wait_patience=0, request_timeout=2)
+
+        assert not told.get("failed") and not told["changed"], told
+        (row,) = told["entries"]
+        assert (row["committed"], row["last"]) == (sure, sure + tail * (survivor == leader)), (
+            seed,
+            told["plan"],
+        )
