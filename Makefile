@@ -8,6 +8,8 @@ INSIDE := $(PYTHON) -m tools.environment run
 # The newest runs molecule, so that both ends of what is supported meet a cluster.
 OLDEST := $(PYTHON) -m tools.environment oldest
 TESTBED := $(PYTHON) -m testbed
+# Roles whose playbooks the tests marked core run already.
+IN_CORE := backup expand fence hibernate recover replace_member restart restore scale upgrade
 
 .DEFAULT_GOAL := help
 .PHONY: help demo test lint unit sanity package docs reference matrix testbed-checks up down integration molecule nodes bench chaos real env pins clean
@@ -54,8 +56,8 @@ down:  ## Remove the cluster; the built programs stay cached
 integration: up  ## Each module against the cluster; what fails beside others is run once more alone; CORE=1 as make test does
 	@$(OLDEST) python -m tools.integration $(if $(CORE),--core)
 
-molecule: up  ## Each role and playbook against the cluster
-	@$(INSIDE) molecule test --all --workers 4
+molecule: up  ## Each role and playbook against the cluster; CORE=1 leaves out what the core of integration runs too
+	@$(INSIDE) molecule test --all --workers 4 $(if $(CORE),$(addprefix --exclude ,$(IN_CORE)))
 
 nodes:  ## Drains, dead nodes and enforced policies, on a cluster of four nodes in place of the usual one
 	@$(TESTBED) up --nodes 4
