@@ -260,10 +260,10 @@ def complete(paper: Object) -> bool:
 
 def _is_time(text: str) -> bool:
     try:
-        datetime.strptime(text, "%Y-%m-%dT%H:%M:%SZ")
+        read_as = datetime.strptime(text, "%Y-%m-%dT%H:%M:%SZ")
     except ValueError:
         return False
-    return True
+    return f"{read_as.isoformat()}Z" == text  # strptime takes 7 for 07, and other readers do not
 
 
 def location(paper: t.Mapping[str, t.Any]) -> tuple[str, Object]:

@@ -316,6 +316,10 @@ def test_damaged_documents_end_no_reader(reader: str) -> None:
         ends(reader, said[:at] + piece + said[at + size :])
 
 
+def test_a_time_that_lacks_a_digit_is_none() -> None:
+    assert manifest.complete(PAPER) and not manifest.complete({**PAPER, "created": "2026-11-25T07:05:0Z"})
+
+
 def test_a_signature_in_another_alphabet_is_a_bad_one() -> None:
     seal = manifest.sign(PAPER, KEY)
     assert manifest.verify(PAPER, seal, (KEY,)) == ""
