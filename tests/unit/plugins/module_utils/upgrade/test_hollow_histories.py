@@ -1,0 +1,95 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Updates of a server whose snapshots bring nothing, under writers of any speed, killed at any moment."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import STAGED
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import away
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold, Stability
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import Comparison
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
+    EMPTY,
+    Snapshots,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import (
+    Action,
+    Done,
+    Goal,
+    RaisePartition,
+    ReplacePod,
+    RestoreStrategy,
+    State,
+    decide,
+    remember,
+)
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from ..cluster.test_verdict import LIMITS
+from ..simulation import SIZE, World
+
+WINDOW = 300  # entries
+GOAL = Goal(stable_seconds=2, step_timeout=60, patience=5, away=away.limits(4000))
+
+
+class Forgetful(World):
+    """Who comes back behind the log has its leader's index at once, and lacks what lies between."""
+
+    def __init__(self, rate: int, slow: int) -> None:
+        super().__init__(rate=rate)
+        self.slow = slow
+        self.lacks: dict[int, int] = {}
+
+    def tick(self) -> None:
+        super().tick()
+        (group,) = self.groups
+        for ordinal, i in self.ids.items():
+            if self.alive(ordinal) and (missed := group.log - group.applied[i]) > WINDOW:
+                self.lacks[ordinal] = missed
+                group.applied[i] = group.log
+
+    def look(self) -> Observation:
+        content = {o: Comparison(9, missing=self.lacks.get(o, 0)) for o in self.ids if self.alive(o)}
+        return replace(super().look(), snapshots=Snapshots(EMPTY, WINDOW), content=content)
+
+
+def updated(world: Forgetful, deaths: frozenset[int]) -> Action:
+    world.set_spec(template="b", annotations={STAGED: "b"}, partition=SIZE)
+    memory = Stability()
+    for second in range(1000):
+        world.tick()
+        seen = world.look()
+        verdict = judge(seen, LIMITS)
+        memory = remember(Stability() if second in deaths else memory, seen, verdict, GOAL)
+        action = decide(State(seen, verdict, memory), GOAL)
+
+        assert not (world.lacks and (verdict.healthy or isinstance(action, (ReplacePod, Done))))
+        if isinstance(action, (Done, Hold)):
+            return action
+        if isinstance(action, (ReplacePod, RaisePartition, RestoreStrategy)):
+            world.set_spec(partition=action.index)
+    raise AssertionError("it has no end")
+
+
+DEATHS = st.frozensets(st.integers(0, 60), max_size=5)
+
+
+@settings(deadline=None, max_examples=40)
+@given(st.integers(0, 300), DEATHS)
+def test_nobody_gets_hollow_who_is_back_as_expected(rate: int, deaths: frozenset[int]) -> None:
+    world = Forgetful(rate, slow=3)
+    end = updated(world, deaths)
+    assert not world.lacks and isinstance(end, Done) == (rate * GOAL.away.at_most < WINDOW)
+
+
+@settings(deadline=None, max_examples=20)
+@given(st.integers(45, 55), DEATHS)
+def test_one_that_is_back_far_later_is_the_only_one(slow: int, deaths: frozenset[int]) -> None:
+    world = Forgetful(24, slow)
+    end = updated(world, deaths)
+    assert isinstance(end, Hold) and end.reasons[0].code == "content_missing" and list(world.lacks) == [2]
