@@ -33,10 +33,15 @@ def mounted(look: Look) -> Object | None:
     return look.objects.get(("ConfigMap", look.sts.config_map))
 
 
+def listed(look: Look) -> dict[str, str]:
+    """Raft id -> address of the members that it lists."""
+    return config.peers(look.profile, mounted(look))
+
+
 def addresses(look: Look, replicas: int) -> dict[str, str]:
     """Raft id -> address of so many members, named as the first one is; none where it is not by its pod."""
     first = look.sts.first_ordinal
-    pod, dot, rest = config.peers(look.profile, mounted(look)).get("1", "").partition(".")
+    pod, dot, rest = listed(look).get("1", "").partition(".")
     if pod != look.name(first):
         return {}
     return {str(index + 1): f"{look.name(first + index)}{dot}{rest}" for index in range(replicas)}
@@ -59,7 +64,7 @@ def update(look: Look, replicas: int) -> Action | None:
     wanted = addresses(look, replicas)
     if live is None or not wanted:
         return steps.patiently(look, Reason("named_missing", f"ConfigMap {sts.config_map} lists no members"))
-    if config.peers(look.profile, live) != wanted:
+    if listed(look) != wanted:
         return _configure(look, config.with_peers(look.profile, live["data"], wanted), replicas)
 
     for m in members.outdated(look.seen, sts) if sts.observed else ():

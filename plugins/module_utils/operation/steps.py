@@ -129,6 +129,11 @@ class Look:
         """Does every group?"""
         return bool(self.verdict.groups) and all(group.writes_possible for group in self.verdict.groups)
 
+    @property
+    def claims(self) -> list[Object]:
+        """All of the namespace."""
+        return [each for (kind, _name), each in self.objects.items() if kind == CLAIM]
+
     def name(self, ordinal: int) -> str:
         """That of a member's pod."""
         return f"{self.sts.name}-{ordinal}"

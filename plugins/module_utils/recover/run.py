@@ -19,7 +19,7 @@ from ..backup.run import maker_of
 from ..backup.store import Store
 from ..cluster import names
 from ..cluster.model import Reason
-from ..deploy import config, remains, settings
+from ..deploy import remains, settings
 from ..errors import Refused, after, raise_first
 from ..k8s import asked
 from ..k8s.objects import freeing, quantity, reserve
@@ -195,7 +195,7 @@ class Recovery(Stepper):
         store = Store(job.kube, job.namespace, job.name)
         keys = store.keys(job.params["signing_key_file"])
         maker = maker_of(job, SNAPSHOT, store, keys, self.lease, self.progress)
-        examiner = Examiner(maker, look, config.peers(look.profile, peers.mounted(look)))
+        examiner = Examiner(maker, look, peers.listed(look))
         for ordinal in left:
             examiner.rehearse(ordinal)
 
@@ -233,7 +233,7 @@ class Recovery(Stepper):
     def reads(self, look: Look) -> t.Iterator[Object | None]:
         """Every volume that a member has or had, the configuration, and the network policy."""
         kube, sts = self.job.kube, look.sts
-        claims = filter(None, map(look.claim, states.ordinals(look, self.job.params["replicas"])))
+        claims = names.claims_of(look.claims, sts.name, look.live, ())
         named = {*states.recorded(look).values(), *(each["spec"].get("volumeName") for each in claims)}
         yield from (kube.get(VOLUME, name) for name in named if name)
         yield kube.get("NetworkPolicy", sts.name, self.job.namespace)

@@ -13,7 +13,6 @@ import typing as t
 from ..aliases import Object
 from ..cluster import claim_findings, members, names
 from ..cluster.model import Member, Reason
-from ..deploy import config
 from ..k8s.objects import reclaim, reserve
 from ..membership import peers, sleep
 from ..operation import pods, steps
@@ -47,8 +46,7 @@ def ordinals(look: Look, asked: int | None) -> range:
     """Those that the cluster has, however its set is scaled now. :param asked: how many a person says."""
     if note := sleep.note_of(look):
         return note.ordinals
-    claims = [each for (kind, _name), each in look.objects.items() if kind == steps.CLAIM]
-    count = asked or data_note.members_of(look.sts.name, look.live, claims) or len(recorded(look))
+    count = asked or data_note.members_of(look.sts.name, look.live, look.claims) or len(peers.listed(look))
     return range(look.profile.first_ordinal, look.profile.first_ordinal + count)
 
 
@@ -98,9 +96,8 @@ def _proven_on(look: Look, ordinal: int) -> Object | None:
     volume = volume_view(live)
     own = (volume.namespace, volume.claim) == (look.namespace, name)
     stays = (volume.reclaim == "Retain" or look.volume(ordinal) is live) and not volume.terminating
-    return (
-        live if own and stays and names.LEFT_RAFT not in (live["metadata"].get("annotations") or {}) else None
-    )
+    has_left = names.LEFT_RAFT in (live["metadata"].get("annotations") or {})
+    return live if own and stays and not has_left else None
 
 
 def _is_for(claim: Object, volume: Object) -> bool:
@@ -165,11 +162,10 @@ def refusals(look: Look, found: Damage) -> t.Iterator[Reason]:
             yield reason
     yield from look.seen.unknown
     yield from (r for r in look.verdict.reasons if r.code in ("claim_shared", "no_claim_template"))
-    yield from claim_findings.retention(
-        w for w in look.sts.deletes if w == "scaled in" and _stops_all(look, found)
-    )
+    if "scaled in" in look.sts.deletes and (_stops_all(look, found) or not found.majority):
+        yield from claim_findings.retention(["scaled in"])
 
-    count, listed = len(found.ordinals), len(config.peers(look.profile, peers.mounted(look)))
+    count, listed = len(found.ordinals), len(peers.listed(look))
     if not found.survivors:
         yield Reason("no_survivor", "no member has its volume any more")
     if look.sts.replicas > count or listed not in (0, count):
@@ -199,7 +195,7 @@ def _of_too_few(look: Look, found: Damage) -> t.Iterator[Reason]:
     if serves(look, found):
         text = f"members {list(found.lost)} have lost their volumes, and yet all groups take writes"
         yield Reason("quorum_lives", text)
-    if not config.peers(look.profile, peers.mounted(look)):
+    if not peers.listed(look):
         yield Reason("peers_unknown", f"ConfigMap {look.sts.config_map} lists no members")
     if look.sts.current_revision != look.sts.update_revision:
         yield Reason("revisions_differ", "an update is under way: nobody knows on which revision they start")
@@ -208,10 +204,8 @@ def _of_too_few(look: Look, found: Damage) -> t.Iterator[Reason]:
 def _stops_all(look: Look, found: Damage) -> bool:
     """The controller would make a claim again that is to make way; a restore wants all ordinals or none."""
     in_the_way = any((c := look.claim(o)) and not _is_for(c, own) for o, own in found.released.items())
-    shifted = look.sts.first_ordinal != found.ordinals.start or look.sts.replicas not in (
-        0,
-        len(found.ordinals),
-    )
+    some = 0 < look.sts.replicas < len(found.ordinals)
+    shifted = some or look.sts.first_ordinal != found.ordinals.start
     return (in_the_way and look.sts.replicas > 0) or (shifted and not found.majority)
 
 
@@ -223,11 +217,14 @@ def plan(look: Look, found: Damage) -> list[str]:
     ]
     if _stops_all(look, found):
         lines.insert(
-            0, "all members stop; volumes that they have got since they were proven are kept, unused"
+            0, "all members stop; what was written to other volumes than the proven ones is given up"
         )
     if not found.majority:
-        return lines
+        too_few = f"too few are left to elect: it goes on from a copy of one of {found.survivors}"
+        return [*lines, f"{too_few}, which may lack the last writes"] if lines else []
 
+    if sleep.admit(look):
+        lines.append("clients are let in again")
     for ordinal, why in found.lost.items():
         lines.append(f"{look.name(ordinal)}  gets a new volume: {why}")
     lines += [f"{look.name(o)}  starts on its own volume" for o in found.survivors if look.pod(o) is None]

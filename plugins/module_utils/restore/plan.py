@@ -344,7 +344,7 @@ def _line(look: State, action: model.Action) -> str:
         model.CreateObject: lambda a: f"{a.what} made again",
         model.RecordRollback: lambda a: "it is undone: every claim gets the volume that it had",
         model.RecordAdmission: lambda a: (
-            "every member is what the manifest says, has the canary and took a new write: clients are let in"
+            "every member is what the manifest says, and took a new write: clients are let in"
         ),
     }
     found = words.get(type(action))

@@ -81,3 +81,8 @@ def test_a_number_from_before_a_scale_makes_no_members() -> None:
         told(states.decide(seen, states.damage(seen, states.ordinals(seen, 5), []), []))
         == "Hold replicas_changed"
     )
+
+
+def test_a_plan_that_only_binds_volumes_tells_of_the_loss_that_follows() -> None:
+    seen = down(gone=["data-pc-3"])
+    assert "may lack the last writes" in states.plan(seen, states.damage(seen, EVERY, [1, 2]))[-1]
