@@ -62,6 +62,7 @@ ORDER: list[tuple[str, str]] = [
     ),  # nobody's node has this name here
     ("drain -e pc_node=worker-3 -e pc_cordon=true", "node_missing"),
     ("drain -e pc_node=worker-3,worker-4 -e pc_cordon=true", "node_missing"),
+    ("replace_member -e pc_ordinal=0", "nothing_to_replace"),
     ("replace_member -e pc_ordinal=1 --check", "nothing_to_replace"),
     ("replace_member -e pc_ordinal=1", "nothing_to_replace"),
     ("replace_member -e pc_ordinal=1 -e pc_pause_writes=30", "nothing_to_replace"),
