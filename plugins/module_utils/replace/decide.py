@@ -293,9 +293,8 @@ def _coming(look: State, goal: Goal, membership: Membership, note: ReplacementNo
     if first := _half_way(look, goal, membership, note):
         return first
 
-    next_in_line = interlock.others_incomplete(m.ordinal, look.seen) + interlock.others_aside(
-        look.seen, look.verdict
-    )
+    next_in_line = interlock.others_incomplete(m.ordinal, look.seen)
+    next_in_line += interlock.others_aside(look.seen, look.verdict)
     if against := [reason for reason in look.verdict.reasons if reason not in next_in_line]:
         own_first = sorted(against, key=lambda r: r.member != goal.ordinal)
         return patiently(look, goal, *own_first)

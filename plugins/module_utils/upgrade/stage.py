@@ -124,13 +124,16 @@ def unable(
 
 def other_peers(kube: Kube, profile: Profile, staged: Staged) -> list[Refused]:
     """Why a revision from before a change of the number of members is none to go back to."""
-    name = views.config_volume(staged.would_be["spec"]["template"])["configMap"].get("name")
-    mounted = kube.get("ConfigMap", name, staged.live["metadata"]["namespace"]) if name else None
+    current, wanted = (
+        views.config_volume(sts["spec"]["template"])["configMap"].get("name")
+        for sts in (staged.live, staged.would_be)
+    )
+    if not wanted or wanted == current:
+        return []
+
+    mounted = kube.get("ConfigMap", wanted, staged.live["metadata"]["namespace"])
     listed, there = len(peers(profile, mounted)), staged.live["spec"].get("replicas", 1)
-    if name == views.config_volume(staged.live["spec"]["template"])["configMap"].get("name") or listed in (
-        0,
-        there,
-    ):
+    if listed in (0, there):
         return []
     hint = "name what it had to ``upgrade``; the number of members is changed by the playbook scale"
     return [
