@@ -1,0 +1,33 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read-only calls that ask a member about message shards."""
+
+from __future__ import annotations
+
+from ..errors import Forbidden, Unreachable
+from ..k8s.client import Kube
+from . import shards
+from .profiles import Profile
+from .protocol import HEADERS, Call, MalformedReply
+from .shards import Shard
+
+MAX_REPLY_BYTES = 1 << 27  # about half a million shards
+
+
+def read_shards(kube: Kube, namespace: str, pod: str, profile: Profile) -> list[Shard] | None:
+    """Return every shard of the cluster as this member knows it, or None if the member cannot list them.
+
+    The member answers from its own store, so ask a member that has all raft records.
+    """
+    if not shards.stores_messages(profile):
+        return []
+    try:
+        segments = _call(kube, namespace, pod, profile, shards.LIST_SEGMENTS)
+        return shards.decode_shards(segments, _call(kube, namespace, pod, profile, shards.LIST_SHARDS))
+    except (Forbidden, Unreachable, MalformedReply):
+        return None
+
+
+def _call(kube: Kube, namespace: str, pod: str, profile: Profile, call: Call) -> list[bytes]:
+    reply = kube.proxy(namespace, pod, profile.grpc_port, *call, HEADERS, limit=MAX_REPLY_BYTES)
+    return shards.split_stream(*reply)

@@ -1,0 +1,228 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Message shards of RobustMQ 0.4: the requests that list them, and the decoding of the replies. Pure.
+
+Raft replicates where a shard is placed, but not the messages in it. Those are stored only on the nodes that
+the shard lists as replicas. A node is a member or a broker.
+
+Each reply is a protobuf message that wraps one bincode record: little-endian integers of fixed width, and a
+64-bit count before each string and list. A record does not name its version, so a segment is decoded with
+each known layout until one consumes the record exactly.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..redact import readable
+from . import protocol
+from .profiles import Profile
+from .protocol import MalformedReply
+
+_ENGINE = "/meta.service.journal.EngineService"
+_ALL_SEGMENTS = (1 << 64) - 1  # -1, as protobuf encodes an int32
+LIST_SHARDS = protocol.Call(f"{_ENGINE}/ListShard", protocol.framed(b""))
+LIST_SEGMENTS = protocol.Call(f"{_ENGINE}/ListSegment", protocol.framed(protocol.number(4, _ALL_SEGMENTS)))
+
+MAX_TOPICS_SHOWN = 10
+MAX_TOPIC_LENGTH = 80
+
+_SEGMENT_STATES = 6
+_SEGMENT_DELETED = (3, 4)  # PreDelete, Deleting
+_SEGMENT_UNAVAILABLE = 5
+_STORAGE_MEMORY = 0
+
+
+class Shard(t.NamedTuple):
+    """One segment of a shard, and the ids of the nodes that store it. Names are untrusted text."""
+
+    name: str
+    topic: str
+    segment: int
+    leader: int
+    replicas: tuple[int, ...]
+    in_sync: tuple[int, ...]
+    available: bool = True  # False: the leader is down and no in-sync replica could take over
+    in_memory: bool = False  # True: the messages are on no volume, and a restart of the node drops them
+
+
+def stores_messages(profile: Profile) -> bool:
+    """Return whether members of this profile store message shards in addition to raft data."""
+    return profile.engine_port is not None
+
+
+def format_topics(topics: t.Iterable[str], limit: int = MAX_TOPICS_SHOWN) -> str:
+    """Return the distinct topic names as one printable line, such as ``a, b and 3 more``."""
+    names = sorted(set(topics))
+    shown = ", ".join(readable(name, MAX_TOPIC_LENGTH) for name in names[:limit])
+    return f"{shown} and {len(names) - limit} more" if len(names) > limit else shown
+
+
+def split_stream(status: int, headers: t.Mapping[str, str], body: bytes) -> list[bytes]:
+    """Return the messages of a gRPC-web reply.
+
+    :raises MalformedReply: the call failed, or the reply is incomplete.
+    """
+    if status != 200:
+        raise MalformedReply(f"HTTP {status}: {protocol.excerpt(body)}")
+    ended = protocol.grpc_status(headers, body)
+    if ended.code != 0:
+        raise MalformedReply(f"grpc-status {ended.code}: {ended.words}")
+
+    messages = []
+    reader = _Reader(body)
+    while not reader.is_at_end():
+        flag = reader.integer(1)
+        frame = reader.take(int.from_bytes(reader.take(4), "big"))
+        if flag == 0:
+            messages.append(frame)
+        elif flag != protocol.TRAILERS:
+            raise MalformedReply("the reply has a compressed frame")
+    return messages
+
+
+def decode_shards(segment_messages: t.Iterable[bytes], shard_messages: t.Iterable[bytes]) -> list[Shard]:
+    """Return the segments of ``ListSegment`` with their topics from ``ListShard``, sorted by name.
+
+    Segments that the server is deleting are omitted. A shard whose topic is unknown gets its own name as the
+    topic.
+
+    :raises MalformedReply: a record has no known layout.
+    """
+    segments = [_decode_segment(_unwrap(message)) for message in segment_messages]
+    has_topics = not any(segment.layout is _read_layout_0_4_0 for segment in segments)
+    details = dict(_decode_shard(_unwrap(message), has_topics) for message in shard_messages if segments)
+
+    shards = []
+    for name, number, replicas, state, _layout in segments:
+        if state.status in _SEGMENT_DELETED:
+            continue
+        topic, in_memory = details.get(name, ("", False))
+        available = state.status != _SEGMENT_UNAVAILABLE
+        shards.append(
+            Shard(name, topic or name, number, state.leader, replicas, state.in_sync, available, in_memory)
+        )
+    return sorted(shards)
+
+
+class _Reader:
+    """Reads bytes from front to back, and raises MalformedReply instead of reading past the end."""
+
+    def __init__(self, data: bytes, position: int = 0) -> None:
+        self._data = data
+        self.position = position
+
+    def is_at_end(self) -> bool:
+        return self.position == len(self._data)
+
+    def take(self, size: int) -> bytes:
+        end = self.position + size
+        if end > len(self._data):
+            raise MalformedReply("a shard record is cut short")
+        taken = self._data[self.position : end]
+        self.position = end
+        return taken
+
+    def integer(self, size: int) -> int:
+        return int.from_bytes(self.take(size), "little")
+
+    def varint(self) -> int:
+        value = 0
+        for shift in range(0, 70, 7):
+            byte = self.integer(1)
+            value |= (byte & 0x7F) << shift
+            if not byte & 0x80:
+                return value
+        raise MalformedReply("a number is longer than 64 bits")
+
+    def string(self) -> str:
+        return self.take(self.integer(8)).decode("utf-8", "replace")
+
+    def node_ids(self) -> tuple[int, ...]:
+        return tuple(self.integer(8) for _index in range(self.integer(8)))
+
+
+def _decode_fields(message: bytes) -> dict[int, int | bytes]:
+    """Return the numbers and byte strings of a protobuf message by field number."""
+    reader = _Reader(message)
+    fields: dict[int, int | bytes] = {}
+    while not reader.is_at_end():
+        number, wire_type = divmod(reader.varint(), 8)
+        if wire_type not in (0, 2):
+            raise MalformedReply(f"unexpected protobuf wire type {wire_type}")
+        value = reader.varint()
+        fields[number] = reader.take(value) if wire_type == 2 else value
+    return fields
+
+
+def _unwrap(message: bytes) -> bytes:
+    record = _decode_fields(message).get(1)
+    if not isinstance(record, bytes):
+        raise MalformedReply("a reply contains no shard record")
+    return record
+
+
+class _State(t.NamedTuple):
+    leader: int
+    in_sync: tuple[int, ...]
+    status: int
+
+
+class _Segment(t.NamedTuple):
+    name: str
+    number: int
+    replicas: tuple[int, ...]
+    state: _State
+    layout: t.Callable[[_Reader], _State]
+
+
+def _read_layout_0_4_5(reader: _Reader) -> _State:
+    in_sync = reader.node_ids()
+    reader.node_ids()  # the last known in-sync replicas
+    reader.take(4)  # leader epoch
+    leader = reader.integer(8)
+    reader.take(4 + 8)  # segment epoch, the leader's broker epoch
+    return _State(leader, in_sync, reader.integer(4))
+
+
+def _read_layout_0_4_4(reader: _Reader) -> _State:
+    state = _read_layout_0_4_0(reader)
+    reader.take(4 + 8 + 8)  # segment epoch, the leader's broker epoch, first offset
+    reader.node_ids()  # the last known in-sync replicas
+    return state
+
+
+def _read_layout_0_4_0(reader: _Reader) -> _State:
+    reader.take(4)  # leader epoch
+    return _State(reader.integer(8), reader.node_ids(), reader.integer(4))
+
+
+def _decode_segment(record: bytes) -> _Segment:
+    reader = _Reader(record)
+    name = reader.string()
+    number = reader.integer(4)
+    replicas = []
+    for _index in range(reader.integer(8)):
+        reader.take(8)  # position in the list
+        replicas.append(reader.integer(8))
+        reader.string()  # data directory
+
+    for layout in (_read_layout_0_4_5, _read_layout_0_4_4, _read_layout_0_4_0):
+        rest = _Reader(record, reader.position)
+        try:
+            state = layout(rest)
+        except MalformedReply:
+            continue
+        if rest.is_at_end() and state.status < _SEGMENT_STATES:
+            return _Segment(name, number, tuple(replicas), state, layout)
+    raise MalformedReply("a segment record has an unknown layout")
+
+
+def _decode_shard(record: bytes, has_topic: bool) -> tuple[str, tuple[str, bool]]:
+    """Return the shard's name, with its topic and whether the shard is stored in memory only."""
+    reader = _Reader(record)
+    reader.string()  # unique id
+    name = reader.string()
+    topic = reader.string() if has_topic else ""
+    reader.take(3 * 4 + 4 + 4)  # three segment numbers, status, replica count
+    return name, (topic, reader.integer(4) == _STORAGE_MEMORY)
