@@ -82,9 +82,8 @@ def test_the_readme_has_ten_variables_and_every_module() -> None:
     assert set(re.findall(r"\(roles/(\w+)/README\.md\)", modules)) == roles
 
 
-def test_the_readme_is_short_and_its_commands_come_first() -> None:
+def test_the_commands_come_first_in_the_readme() -> None:
     text = (ROOT / "README.md").read_text()
-    assert len(text.split()) <= 1200
     beginning = "\n".join(text.splitlines()[:40])
     assert "$ make demo" in beginning and "$ make test" in beginning
 

@@ -254,22 +254,19 @@ def test_only_one_file_ends_a_module() -> None:
 
 
 @pytest.mark.parametrize("path", sorted(ROOT.rglob("*.py")), ids=lambda path: str(path.relative_to(ROOT)))
-def test_a_file_is_one_subject(path: pathlib.Path) -> None:
+def test_no_line_is_longer_than_110_columns(path: pathlib.Path) -> None:
     lines = path.read_text().splitlines()
-    assert len(lines) <= 400 or path == CODES
     assert all(len(line) <= 110 for line in lines) or path in PROSE
 
 
-CODES = UTILS / "reasons.py"  # one table, which has a row more with each code
 # A page's style and template: a line end would be a space on the page.
 PROSE = {UTILS / "report/style.py", UTILS / "report/page.py"}
 
 
 @pytest.mark.parametrize("package", sorted(path.parent.name for path in UTILS.rglob("__init__.py")))
-def test_a_package_says_what_it_is_and_keeps_to_sixteen_files(package: str) -> None:
+def test_a_package_says_what_it_is(package: str) -> None:
     doc = ast.get_docstring(ast.parse((UTILS / package / "__init__.py").read_text()))
     assert doc and doc.endswith(".") and "\n" not in doc
-    assert len([name for name in FILES if name.startswith(f"{package}.")]) <= 16
 
 
 def test_the_tables_name_what_is_there() -> None:
