@@ -138,15 +138,32 @@ def test_a_next_must_be_of_the_same_generation_and_have_a_name_of_its_own(tmp_pa
     assert real.choose(first, nameless).next_release == "v0.4.12-next"
 
 
-def test_the_core_is_left_out_with_a_reason(tmp_path: Path) -> None:
-    folder = tmp_path / "shared" / "real"
-    folder.mkdir(parents=True)
-    assert "lacks broker-server-v0.4.11.xz" in real_core.left_out(0, folder)
-    for pair in real_core.PAIRS:
-        for name in filter(None, pair):
-            (folder / name).touch()
-    assert real_core.left_out(56 * 60, folder) == ""
-    assert real_core.left_out(58 * 60, folder) == "58 minutes are used, and 90 are the limit"
+def test_servers_are_searched_in_the_users_cache() -> None:
+    assert real_core.FOLDER.parts[-2:] == ("robustmq-placement-center", "servers")
+
+
+@pytest.mark.parametrize("name", ["", "absent"])
+def test_an_empty_or_absent_folder_is_reported_with_its_path(tmp_path: Path, name: str) -> None:
+    pairs, (line,) = real_core.select_servers(tmp_path / name, 0)
+    assert pairs == [] and "LEFT OUT" in line and str(tmp_path / name) in line
+    assert all(server in line for server in real_core.SERVERS)
+
+
+def test_the_servers_that_are_there_run_and_the_others_are_reported(tmp_path: Path) -> None:
+    (server := tmp_path / "broker-server-v0.4.11").touch()
+    pairs, (older, following) = real_core.select_servers(tmp_path, 0)
+    assert pairs == [(server, None)]
+    assert "placement-center-v0.1.28 LEFT OUT" in older and "broker-server-next" in following
+
+
+def test_all_servers_run_unless_the_time_is_used_up(tmp_path: Path) -> None:
+    names = ["broker-server-v0.4.11.xz", "broker-server-next.tar", "placement-center-v0.1.28"]
+    server, following, older = files = [tmp_path / name for name in names]
+    for file in files:
+        file.touch()
+    assert real_core.select_servers(tmp_path, 56 * 60) == ([(server, following), (older, None)], [])
+    pairs, (line,) = real_core.select_servers(tmp_path, 58 * 60)
+    assert pairs == [] and "58 minutes" in line
 
 
 def test_the_table_has_a_line_for_each_story_and_its_figures() -> None:
