@@ -148,6 +148,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
     admin,
     apply,
+    config_plan,
     existing,
     founding,
     fresh,
@@ -348,7 +349,11 @@ def _rehearsed(job: Job, where: settings.Cluster, facts: plan.Facts) -> tuple[li
     raise_first(founding.deleted(live))
     objects = apply.wanted(where, want, facts)
     require_driver = bool(want["storage"] and want["storage"]["require_driver"])
-    raise_first(but_for_new_nodes(job.kube, plan.refusals(where, facts, objects, require_driver)))
+    against = [
+        *plan.refusals(where, facts, objects, require_driver),
+        *config_plan.settings_refusals(where, want, facts),
+    ]
+    raise_first(but_for_new_nodes(job.kube, against))
     if live is None or not plan.foreign(live):
         steps = apply.rehearse(job.kube, where, objects, facts, want["force"])
         if facts.namespace is not None:

@@ -103,7 +103,7 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import history, views
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import LABELS_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import plan, settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import in_use, plan, settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import raise_first
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import live_set
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, Progress, run
@@ -160,7 +160,11 @@ def work(job: Job) -> dict[str, t.Any]:
     raise_first(
         [*moved, *stage.unable(kube, staged, again, what), *stage.other_peers(kube, job.profile, staged)]
     )
+    change = in_use.TemplateChange(kube, job.profile, live, template, again)
+    if not history.unfinished(live):  # an unfinished change of the raft groups must be undone
+        raise_first(change.refusals())
     facts = {
+        "warnings": change.open_engine_port(dry_run=True),
         "revision": target["metadata"]["name"],
         "changes": sorted(
             plan.changed_paths("", live["spec"]["template"], staged.would_be["spec"]["template"])
@@ -178,6 +182,7 @@ def work(job: Job) -> dict[str, t.Any]:
         say = Progress(job.params["progress_file"]).say
         with Lease(kube, job.namespace, job.name, "rollback", tell=say):
             bring_back(kube, job.profile, staged.would_be, wanted, pods, say)
+            change.open_engine_port(dry_run=False)
             stage.apply(kube, again or stage.plain_config(kube, where, template), force=False)
             stage.write(kube, staged)
 

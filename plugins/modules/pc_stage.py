@@ -172,6 +172,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import LAG_SPEC, Limits
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
     config,
+    in_use,
     manifests,
     settings,
 )
@@ -246,17 +247,21 @@ def work(job: Job) -> dict[str, t.Any]:
     made = plan(seen, verdict, container["image"], want["order"], costs, job.profile.clients_feel)
     if made["order"] == "leader_last":
         staged = stage.rehearse(kube, live, template, replace(rules, leader_last=True))
+    warnings: list[str] = []
     if staged.changed:
+        change = in_use.TemplateChange(kube, job.profile, live, staged.would_be["spec"]["template"], configs)
+        raise_first(change.refusals())
         made["notes"] += resize_run.notes(job, live, staged.would_be["spec"]["template"])
         raise_first(unfinished_restore(job.kube, job.namespace, job.name))
         stage.apply(kube, configs, want["force"], dry_run=True)
         raise_first(
             [*stage.refusals(kube, job.profile, seen, verdict, staged, rules, configs), *_insurance(job)]
         )
+        warnings = change.open_engine_port(dry_run=True)
         for line in lines(made):
             progress.say(line)
         if not job.check_mode:
-            _write(job, seen, staged, configs, progress)
+            _write(job, seen, staged, configs, change, progress)
     elif again or (seen.set and members.outdated(seen, seen.set)):  # a canary may have waited for days
         raise_first(stage.unable(kube, staged, again))
         if not job.check_mode:
@@ -269,6 +274,7 @@ def work(job: Job) -> dict[str, t.Any]:
             deploy_plan.changed_paths("", live["spec"]["template"], staged.would_be["spec"]["template"])
         ),
         "plan": made,
+        "warnings": warnings,
     }
 
 
@@ -288,7 +294,14 @@ def _insurance(job: Job) -> list[Refused]:
     return catalog.stale(rows, want["backup_max_age"], want["proof_max_age"], now)
 
 
-def _write(job: Job, seen: t.Any, staged: stage.Staged, configs: list[Object], progress: Progress) -> None:
+def _write(
+    job: Job,
+    seen: t.Any,
+    staged: stage.Staged,
+    configs: list[Object],
+    change: in_use.TemplateChange,
+    progress: Progress,
+) -> None:
     image = views.container(staged.would_be["spec"]["template"]["spec"], job.profile.container)["image"]
     pods = [m.pod for m in seen.members if m.pod and m.pod.node]
     with Lease(job.kube, job.namespace, job.name, "stage", tell=progress.say):
@@ -303,6 +316,7 @@ def _write(job: Job, seen: t.Any, staged: stage.Staged, configs: list[Object], p
                 progress.say,
                 {pod.node for pod in pods if pod.image == image},
             )
+        change.open_engine_port(dry_run=False)
         stage.apply(job.kube, configs, job.params["force"])  # first: a revision never names what is not there
         stage.write(job.kube, staged)
 

@@ -24,6 +24,7 @@ SCALING, ASLEEP, FENCED = (PREFIX + word for word in ("scaling", "asleep", "fenc
 CLOSED = f"{PREFIX}closed"  # on the disruption budget: what it allowed before an operation closed it
 CLAIMS = f"{PREFIX}claims"  # which claim each member stands on
 PROFILE = f"{PREFIX}profile"  # which generation of the server the set has
+SETTINGS = f"{PREFIX}settings"  # on the PVCs of a destroyed cluster: the settings that it must keep
 INDEX = "apps.kubernetes.io/pod-index"  # Kubernetes' label with a pod's ordinal
 
 

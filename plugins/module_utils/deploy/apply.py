@@ -19,8 +19,19 @@ from ..k8s.transport import POOL
 from ..nodes import spread
 from ..nodes.observe import listed_nodes
 from . import admin as deploy_admin
-from . import admin_secret, existing, founding, fresh, manifests, network, plan, remains
+from . import (
+    admin_secret,
+    existing,
+    founding,
+    fresh,
+    in_use,
+    manifests,
+    network,
+    plan,
+    remains,
+)
 from . import config as deploy_config
+from .kept_settings import InUse
 from .plan import Facts, Step
 from .settings import Cluster
 
@@ -91,6 +102,7 @@ def gather(kube: Kube, where: Cluster, params: Options) -> Facts:
             nodes=_result(nodes),
             api_servers=_result(servers) or (),
             admin=_result(admin),
+            in_use=_read_in_use(kube, where, live, orphans),
             policies=_result(policies) or (),
             denied=tuple(_named(right, space) for right, answer in asked.items() if not answer.result()),
         )
@@ -112,7 +124,7 @@ def wanted(where: Cluster, params: Options, facts: Facts) -> list[Object]:
     if (config or members) and params["create_namespace"] and facts.namespace is None:
         objects.append(manifests.namespace(where))
     if config:
-        objects += _config_maps(where, params, facts)
+        objects += config_plan.config_maps(where, params, facts)
     if not members:
         return objects
 
@@ -122,8 +134,9 @@ def wanted(where: Cluster, params: Options, facts: Facts) -> list[Object]:
     if members["network_policy"]:
         shut_in = network.shut_in(facts.policies, where)
         clients, http = members["clients"], members["http_clients"]
-        objects.append(network.policy(where, clients, http, facts.api_servers, shut_in))
-    _name, data = _mounted(where, params, facts)
+        engine = config_plan.engine_ports(where, params, facts)
+        objects.append(network.policy(where, clients, http, facts.api_servers, shut_in, engine))
+    _name, data = config_plan.mounted_config(where, params, facts)
     objects += deploy_admin.objects(where, facts.admin, data)
     objects.append(_stateful_set(where, params, facts))
     return objects
@@ -132,7 +145,7 @@ def wanted(where: Cluster, params: Options, facts: Facts) -> list[Object]:
 def _stateful_set(
     where: Cluster, params: Options, facts: Facts, generation: int = deploy_config.NEWEST
 ) -> Object:
-    name, data = _mounted(where, params, facts)
+    name, data = config_plan.mounted_config(where, params, facts)
     admin = deploy_admin.mounted(where, facts.admin, data)
     made = manifests.stateful_set(where, params["statefulset"], name, data, generation, admin)
     rules = plan.spread_of(where, made, params["storage"], facts)
@@ -147,37 +160,6 @@ def _stateful_set(
     return dress.members(made, dress.told(params), live)
 
 
-def _mounted(where: Cluster, params: Options, facts: Facts) -> tuple[str, t.Mapping[str, str]]:
-    """The ConfigMap that the members mount, and what is in it file by file."""
-    if params["config"]:
-        mounted = _config_maps(where, params, facts)[-1]
-        return mounted["metadata"]["name"], mounted["data"]
-
-    name = _config_name(where, params["statefulset"], facts)
-    live = facts.config_map or {}
-    return name, live.get("data", {})
-
-
-def _config_maps(where: Cluster, params: Options, facts: Facts) -> list[Object]:
-    """The configuration's objects; their content is what is there, where an older generation made just that
-    of the same wishes.
-    """
-    config = params["config"]
-    version = manifests.version_of(params["statefulset"])
-    newest, first = (
-        deploy_config.config_data(where, config["values"], config["log_level"], version, generation)
-        for generation in (deploy_config.NEWEST, deploy_config.FIRST)
-    )
-
-    data = newest
-    there = (facts.config_map or {}).get("data", {})
-    # A login that is named is a change that is asked for, also of a set that had none of its own.
-    runs = (facts.stateful_set or facts.orphans) and not facts.founding
-    if there == first and not config["admin_secret"] and runs:
-        data = there
-    return manifests.config_maps(where, data, config["versioned"])
-
-
 def open_to_all(where: Cluster, params: Options, facts: Facts) -> list[str]:
     """Members that an older release of this collection gave no login of their own keep everybody's until a
     change is asked for; this says so.
@@ -185,7 +167,7 @@ def open_to_all(where: Cluster, params: Options, facts: Facts) -> list[str]:
     if (
         not params["statefulset"]
         or facts.admin is None
-        or deploy_admin.asked(where.profile, _mounted(where, params, facts)[1])
+        or deploy_admin.asked(where.profile, config_plan.mounted_config(where, params, facts)[1])
     ):
         return []
     text = "the members have the administrator's login of the server's own template, which everybody knows"
@@ -324,16 +306,11 @@ def _rehearse_secret(kube: Kube, wanted: Object) -> Step:
     return Step(wanted, live, live)
 
 
-def _config_name(where: Cluster, members: Options, facts: Facts) -> str:
-    """The ConfigMap that the pods mount when the configuration is not part of this call: the one that is
-    there.
-    """
-    if not members["config_versioned"]:
-        return where.config_map
-    if facts.config_map is None:
-        hint = "make it with the role config, before the role statefulset"
-        raise Refused("config_missing", f"ConfigMap {where.config_map} does not exist", hint)
-    return manifests.config_copy(where, facts.config_map.get("data", {}))
+def _read_in_use(kube: Kube, where: Cluster, live: Object | None, orphans: t.Mapping[int, Object]) -> InUse:
+    if live is not None:
+        return in_use.read_in_use(kube, where.profile, live)
+    pods = orphans.values() if where.profile.engine_port else ()
+    return InUse(in_use.read_configs(kube, where.profile, where.namespace, pods))
 
 
 def _left(kube: Kube, where: Cluster) -> tuple[dict[int, Object], tuple[Object, ...]]:

@@ -11,8 +11,9 @@ from ..aliases import Object, Options
 from ..cluster.names import is_copy
 from ..errors import BadInput
 from ..k8s.objects import Named, references
+from ..server import defaults, toml
 from ..server import keys as server_keys
-from ..server import toml
+from ..server.defaults import Settings
 from ..server.keys import ANY, KEYS, WORDS
 from ..server.profiles import LOG_LEVELS, Profile, Version
 from . import admin
@@ -29,19 +30,26 @@ COPIED = ("ConfigMap", "Secret")  # kinds of the immutable copies that a pod tem
 
 
 def config_data(
-    where: Cluster, own: Options, level: str, version: Version | None, generation: int = NEWEST
+    where: Cluster,
+    own: Options,
+    level: str,
+    version: Version | None,
+    generation: int = NEWEST,
+    settings: Settings | None = None,
 ) -> dict[str, str]:
     """The files of the configuration by name: the server's TOML, and where it needs one its logger's.
 
     :param own: the operator's keys, laid over the base. :param level: of the log; empty means the server's
         usual one.
     :param version: of the server, whose keys are known; None where nobody knows.
+    :param settings: written explicitly unless ``own`` has them; None means those of a new cluster.
     :raises BadInput: a key is unknown to the profile or the version, or is the collection's own.
     """
     profile = where.profile
     base = profile.base_config(where.name, where.peers())
     if generation > FIRST:
         base |= {**profile.log_tables(), **profile.admin_tables()}
+        base = with_settings(base, defaults.for_new_cluster(profile) if settings is None else settings)
     if level and "level" in KEYS[profile.name]["log"]:
         base = _over(base, {"log": {"level": level}})
 
@@ -49,6 +57,11 @@ def config_data(
     if generation > FIRST:
         files |= logger_data(profile, level)
     return files
+
+
+def with_settings(config: dict[str, t.Any], settings: Settings) -> dict[str, t.Any]:
+    """Return the configuration with these settings written explicitly."""
+    return _over(config, defaults.as_tables(settings))
 
 
 def logger_data(profile: Profile, level: str) -> dict[str, str]:
@@ -81,6 +94,7 @@ def config_over(where: Cluster, base: dict[str, t.Any], own: Options, version: V
     _no_login("config.values", own, where.profile)
     _known("config.values", own, KEYS[where.profile.name], version)
     _not_ours(own, base)
+    _check_settings(where.profile, own)
 
     merged = _over(base, own)
     _no_open_broker(merged, where.profile)
@@ -95,6 +109,20 @@ def config_over(where: Cluster, base: dict[str, t.Any], own: Options, version: V
             "config_invalid",
         )
     return text
+
+
+def _check_settings(profile: Profile, own: Options) -> None:
+    """:raises BadInput: a count is below one, or the engine port is not a free port."""
+    for path, value in defaults.explicit(profile, own).items():
+        if path == defaults.ENGINE_PORT and (
+            value > 65535 or value in (profile.grpc_port, profile.http_port)
+        ):
+            problem, hint = "is not a free port", "use a port up to 65535 other than the gRPC and HTTP ports"
+        elif value < 1:
+            problem, hint = "is below 1", "use a number from 1"
+        else:
+            continue
+        raise BadInput(f"config.values.{path}", value, problem, hint, "config_invalid")
 
 
 def _no_login(path: str, own: Options, profile: Profile) -> None:
@@ -153,9 +181,12 @@ def logs_on_volume(profile: Profile, data: t.Mapping[str, str]) -> bool:
 
 def of_another_version(profile: Profile, config: Options, version: Version | None) -> str:
     """The first key of a configuration that this version does not have and another one has; empty where there
-    is none.
+    is none. A setting is ignored if the version uses the same value without the key.
     """
-    return next(_strangers("", config, KEYS[profile.name], version), "")
+    explicit = defaults.explicit(profile, config)
+    implied = defaults.effective(profile, defaults.without(config, explicit), version)
+    redundant = [path for path, value in explicit.items() if implied[path] == value]
+    return next(_strangers("", defaults.without(config, redundant), KEYS[profile.name], version), "")
 
 
 def unread(profile: Profile, config: Options) -> list[str]:

@@ -22,11 +22,12 @@ from ..k8s.objects import keeping, owners, selects_others
 from ..k8s.snapshots import Snapshots
 from ..k8s.volumes import ClaimRef, claim_ref, is_for, patch_volume
 from ..module import Job
-from ..server.profiles import PROFILES
+from ..server.profiles import PROFILES, container, running
 from ..volumes import data_note, protection
 from ..volumes.claims import delete_claim, note_data, retain
 from ..volumes.data_note import DataNote
 from ..wait import Clock, until_stable
+from . import in_use, kept_settings
 
 LAST = ("NetworkPolicy", protection.POLICY, protection.BINDING)
 PAUSE = 0.3  # seconds between two looks at claims that go
@@ -359,8 +360,30 @@ def _given_up(job: Job, found: Found, facts: dict[str, t.Any]) -> dict[str, t.An
 def _keep_claims(job: Job, found: Found, owner: Object | None) -> None:
     with contextlib.suppress(PcError):  # a later deployment is told less; that keeps no cluster alive
         note_data(job.kube, job.namespace, found.wrote)
+    with contextlib.suppress(PcError):
+        retry_conflicts(lambda: _record_settings(job, found))
     if owner:
         retain(job.kube, owner, found.pods, job.params["wait_timeout"])
+
+
+def _record_settings(job: Job, found: Found) -> None:
+    """Record on the PVCs the settings that a later deployment must keep, because the ConfigMaps go."""
+    if not found.claims:
+        return
+    templates = [each["spec"]["template"] for each in found.objects if each["kind"] == "StatefulSet"]
+    pods = templates or [each for each in found.objects if each["kind"] == "Pod"]
+    if not pods:
+        return
+    profile = running(container(pods[0]["spec"], names.MEMBER)) or job.profile
+    if profile.engine_port is None:
+        return
+
+    (config,) = in_use.read_configs(job.kube, profile, job.namespace, pods[:1])
+    settings = kept_settings.settings_of(profile, config)
+    ours = {each["metadata"]["uid"] for each in found.claims}
+    for pvc in job.kube.find("PersistentVolumeClaim", job.namespace).items:
+        if pvc["metadata"]["uid"] in ours and (patch := kept_settings.record_patch(pvc, settings)):
+            job.kube.merge("PersistentVolumeClaim", job.namespace, pvc["metadata"]["name"], patch)
 
 
 def _delete(job: Job, found: Found, claims: list[Object]) -> list[str]:

@@ -9,6 +9,7 @@ import typing as t
 
 from ..aliases import Object
 from ..k8s.objects import selects
+from ..k8s.rest import FIELD_MANAGER
 from ..k8s.ways_in import API_SERVERS, ways_in
 from ..server.profiles import Profile
 from .settings import Cluster
@@ -62,6 +63,7 @@ def policy(
     http_clients: list[Object],
     api_servers: t.Sequence[str],
     shut_in: bool = False,
+    engine_ports: t.Sequence[int] = (),
 ) -> Object:
     """Raft and what else speaks gRPC have no authentication at any version: peers and declared clients alone
     get to that port.
@@ -72,6 +74,7 @@ def policy(
 
     :param shut_in: members do not get out, to each other and to brokers, unless this says so; each would then
         found a cluster of its own.
+    :param engine_ports: on which the members' storage engines listen; two while the port is being changed.
     """
     peers = [{"podSelector": {"matchLabels": where.labels}}]
     asking = ways_in(api_servers)
@@ -82,8 +85,8 @@ def policy(
         for port in ports_of(where.profile)
         if sources[port["name"]]
     ]
-    if where.profile.engine_port:
-        rules.append(_rule([*peers, *clients], where.profile.engine_port))
+    if engine_ports:
+        rules.append(_rule([*peers, *clients], *engine_ports))
 
     meta: Object = {"name": where.name, "namespace": where.namespace, "labels": where.labels}
     if api_servers:
@@ -108,6 +111,34 @@ def policy(
     }
 
 
-def _rule(sources: list[Object], port: int) -> Object:
-    """One port; a rule without a source would let everybody in."""
-    return {"from": sources, "ports": [{"port": port, "protocol": "TCP"}]}
+def open_engine_ports(live: Object | None, profile: Profile) -> list[int]:
+    """Return the engine ports that a policy of this collection opens; empty for any other policy."""
+    rule = _engine_rule(live, profile) if live else None
+    return [each["port"] for each in rule["ports"]] if rule else []
+
+
+def engine_ports_patch(live: Object, profile: Profile, ports: t.Iterable[int]) -> Object:
+    """Return the merge patch that replaces the engine ports of a policy and leaves everything else."""
+    old = _engine_rule(live, profile)
+    rules = [_rule(rule["from"], *ports) if rule is old else rule for rule in live["spec"]["ingress"]]
+    return {"metadata": {"resourceVersion": live["metadata"]["resourceVersion"]}, "spec": {"ingress": rules}}
+
+
+def _engine_rule(live: Object, profile: Profile) -> Object | None:
+    """Find the rule that admits the members to ports other than gRPC and HTTP."""
+    if all(each.get("manager") != FIELD_MANAGER for each in live["metadata"].get("managedFields") or ()):
+        return None
+    peers = {"podSelector": live["spec"].get("podSelector")}
+    others = {each["containerPort"] for each in ports_of(profile)}
+    rules: list[Object] = live["spec"].get("ingress") or []
+    for rule in rules:
+        ports = [each.get("port") for each in rule.get("ports") or ()]
+        is_engine = all(isinstance(port, int) and port not in others for port in ports)
+        if ports and is_engine and peers in (rule.get("from") or ()):
+            return rule
+    return None
+
+
+def _rule(sources: list[Object], *ports: int) -> Object:
+    """Admit the sources to the ports; a rule without a source would admit everything."""
+    return {"from": sources, "ports": [{"port": port, "protocol": "TCP"} for port in ports]}

@@ -23,10 +23,12 @@ from ..volumes.data_note import DataNote
 from ..volumes.model import EBS
 from . import existing, remains, storage_class
 from .admin import Source
+from .kept_settings import InUse
 from .remains import Left
 from .settings import Cluster
 
 _NOT_OURS = ("managedFields", "resourceVersion", "generation", "uid", "creationTimestamp", "selfLink")
+NO_CONFIGS = InUse()
 
 
 @dataclass(frozen=True)
@@ -55,6 +57,7 @@ class Facts:
     image_named: bool = True  # else it is the default
     policies: tuple[Object, ...] = ()  # NetworkPolicies of the namespace
     admin: Source | None = None  # the administrator's Secret, where the server has one
+    in_use: InUse = NO_CONFIGS  # of the StatefulSet and its pods, or of the orphans
 
     def own_claims(self, where: Cluster) -> list[Object]:
         """The members' claims that are there."""

@@ -53,7 +53,7 @@ class Profile:
     config_file: str
     data_dir: str
     grpc_port: int
-    engine_port: int | None  # where members and brokers reach the storage engine that runs beside raft
+    engine_port: int | None  # of a new cluster's storage engine; ``defaults`` knows the port of any other
     http_port: int | None
     ready_path: str | None
     alive_path: str | None
@@ -306,7 +306,7 @@ PROFILES: dict[str, Profile] = {
         config_dir="/robustmq/config",
         config_file="server.toml",
         http_port=58080,
-        engine_port=1778,
+        engine_port=1779,
         ready_path=None,  # what it has only knows that ports listen
         alive_path=None,
         ready_since=((0, 4, 12), "/health/ready"),  # before it, /api/health/ready answers kubelet 401

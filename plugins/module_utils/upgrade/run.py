@@ -16,6 +16,7 @@ from ..cluster.model import Observation, Reason, Verdict
 from ..cluster.names import STAGED
 from ..cluster.observe import Observer
 from ..cluster.raft import LAG_SPEC, Limits
+from ..deploy.in_use import close_unused_engine_ports
 from ..errors import BadInput, PcError, Refused, attempt, raise_first
 from ..k8s.client import live_set
 from ..module import Job, Progress
@@ -189,7 +190,9 @@ def roll(
         left = update.leave_state(ended.action)
         recorder.note_data(ended)
         lost = recorder.finish(ended, left)
-    return _told(ended, left, recorder, lost, operation)
+    result = _told(ended, left, recorder, lost, operation)
+    closed = close_unused_engine_ports(job.kube, job.profile, job.namespace, job.name)
+    return {**result, "changed": result["changed"] or closed}
 
 
 def restart_one(job: Job, ordinal: int) -> None:

@@ -17,6 +17,7 @@ from ..cluster.observe import Observer
 from ..cluster.raft import Limits
 from ..deploy import fresh
 from ..deploy.config import of_another_version, peers
+from ..deploy.kept_settings import MemberConfig
 from ..deploy.manifests import config_maps
 from ..deploy.plan import too_large
 from ..deploy.settings import Cluster
@@ -185,24 +186,30 @@ def changed_configs(
         is not known, and would be lost.
     """
     values, level = want["config"] or {}, want["log_level"]
-    image = want["image"] or views.container(template["spec"], where.profile.container)["image"]
+    current_image = views.container(template["spec"], where.profile.container)["image"]
+    image = want["image"] or current_image
     version = versions.parse(image)
-    if not values and not level and (version is None or not want["image"]):
+    if not values and not level and not want["image"]:
         return []
 
     name = views.config_volume(template)["configMap"]["name"]
-    mounted = again[0] if again else kube.get("ConfigMap", name, where.namespace)
+    mounted = again[0] if again else kube.get("ConfigMap", name, where.namespace) if name else None
     if mounted is None and name:
         raise Refused("named_missing", f"ConfigMap {name}, which members mount, does not exist")
     now = (mounted or {}).get("data", {})
-    if values or level:
-        return upgrade_template.config_objects(where, now, values, level, version)
-    if lost := of_another_version(where.profile, upgrade_template.parsed(where, now), version):
+    lost = of_another_version(where.profile, upgrade_template.parsed(where, now), version)
+    if lost and not values and not level:
         text = (
             f"the configuration that members have now has {lost}, which {image} would ignore without a word"
         )
         hint = "give the setting's new place with ``config`` (``pc_config``), in the same change"
         raise Refused("config_other_version", text, hint)
+
+    at_risk = upgrade_template.settings_at_risk(
+        where, MemberConfig(name, now, current_image), values, version
+    )
+    if values or level or at_risk:
+        return upgrade_template.config_objects(where, now, values, level, version, at_risk)
     return []
 
 

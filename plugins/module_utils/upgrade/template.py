@@ -12,10 +12,12 @@ from ..aliases import Object, Options
 from ..cluster import views
 from ..cluster.names import FINISHED, PREVIOUS, RESTARTING, RETURNING, STAGED, STATE, WHY
 from ..deploy import config, manifests, settings
+from ..deploy.kept_settings import MemberConfig
 from ..deploy.settings import Cluster
 from ..k8s.asked import resources
 from ..k8s.objects import texts
-from ..server import toml, versions
+from ..server import defaults, toml, versions
+from ..server.defaults import Settings
 from ..server.keys import KEYS
 from ..server.profiles import Version
 
@@ -67,13 +69,19 @@ def changed(where: Cluster, template: Object, want: Options, config_map: str) ->
 
 
 def config_objects(
-    where: Cluster, data: t.Mapping[str, str], values: Options, level: str, version: Version | None
+    where: Cluster,
+    data: t.Mapping[str, str],
+    values: Options,
+    level: str,
+    version: Version | None,
+    settings: Settings | None = None,
 ) -> list[Object]:
     """The ConfigMaps that carry ``values`` over the text that members have now: the current one, and its
     immutable copy.
 
     :param level: of the log; empty leaves it as it is. :param version: of the server that will read it; None
         where nobody knows.
+    :param settings: written explicitly, so that they keep their values.
     :raises BadInput: a key is unknown to the profile or the version, or the text now is no TOML.
     """
     profile = where.profile
@@ -85,12 +93,29 @@ def config_objects(
         log["level"] = level
     if log:
         now = {**now, "log": log}
-    text = config.config_over(where, now, values, version)
+    text = config.config_over(where, config.with_settings(now, settings or {}), values, version)
 
     logger = config.logger_data(profile, level)
     if not level:  # as it is, where it is there
         logger = {name: data.get(name, made) for name, made in logger.items()}
     return manifests.config_maps(where, {**data, profile.config_file: text, **logger}, True)
+
+
+def settings_at_risk(
+    where: Cluster, current: MemberConfig, values: Options, version: Version | None
+) -> Settings:
+    """Return the current values of the settings that would change although ``values`` does not name them.
+
+    Another release can have another default, and so can a table that ``values`` adds.
+    """
+    profile = where.profile
+    if profile.config_file not in current.files:
+        return {}
+    now = parsed(where, current.files)
+    before = defaults.effective(profile, now, versions.parse(current.image))
+    after = defaults.effective(profile, {**dict.fromkeys(values), **now}, version)
+    named = defaults.explicit(profile, values)
+    return {path: value for path, value in before.items() if after[path] != value and path not in named}
 
 
 def parsed(where: Cluster, data: t.Mapping[str, str]) -> dict[str, t.Any]:

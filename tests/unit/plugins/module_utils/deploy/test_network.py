@@ -8,6 +8,7 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import network
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import FIELD_MANAGER
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.ways_in import TUNNELS
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import clients
 
@@ -22,13 +23,14 @@ ASKS = [API, *TUNNELS]
 
 
 def rules(profile: str, clients: list[t.Any], http: list[t.Any], api: list[str]) -> dict[int, list[t.Any]]:
-    made = network.policy(cluster(profile), clients, http, api)
+    engine = [1779] if profile == "v0_4" else []
+    made = network.policy(cluster(profile), clients, http, api, engine_ports=engine)
     assert made["spec"]["policyTypes"] == ["Ingress"] and made["spec"]["podSelector"] == PEERS["podSelector"]
     assert all(rule["from"] for rule in made["spec"]["ingress"]), "a rule without a source lets everybody in"
     return {port["port"]: rule["from"] for rule in made["spec"]["ingress"] for port in rule["ports"]}
 
 
-ENGINE = {1778: [PEERS, CLIENT]}  # members replicate to each other by it, and brokers read and write
+ENGINE = {1779: [PEERS, CLIENT]}  # members replicate to each other by it, and brokers read and write
 
 
 @pytest.mark.parametrize(
@@ -44,13 +46,33 @@ def test_each_port_has_its_own_clients_and_the_api_server_reaches_both(
     }
 
 
+def test_only_the_engine_rule_of_our_own_policy_is_changed() -> None:
+    where = cluster("v0_4")
+
+    def policy(manager: str, *ports: int) -> t.Any:
+        made = network.policy(where, [CLIENT], [SCRAPER], ["10.0.0.1/32"], engine_ports=ports)
+        made["metadata"] |= {"resourceVersion": "7", "managedFields": [{"manager": manager}]}
+        return made
+
+    live = policy(FIELD_MANAGER, 1778)
+    assert network.open_engine_ports(live, where.profile) == [1778]
+    assert network.engine_ports_patch(live, where.profile, [1779, 2000]) == {
+        "metadata": {"resourceVersion": "7"},
+        "spec": {"ingress": policy(FIELD_MANAGER, 1779, 2000)["spec"]["ingress"]},
+    }
+    assert network.open_engine_ports(policy("helm", 1778), where.profile) == []
+    assert network.open_engine_ports(None, where.profile) == []
+
+
 def test_with_nobody_named_http_is_for_nobody() -> None:
-    assert rules("v0_4", [], [], []) == {1228: [PEERS], 1778: [PEERS]}
+    assert rules("v0_4", [], [], []) == {1228: [PEERS], 1779: [PEERS]}
 
 
 @pytest.mark.parametrize("client", [CLIENT, BY_ADDRESS], ids=["by label", "by address"])
 def test_while_a_cluster_is_restored_only_peers_and_the_api_server_get_in(client: t.Any) -> None:
-    policy = network.policy(cluster("v0_4"), [client], [SCRAPER, client], ["10.0.0.1/32"])
+    policy = network.policy(
+        cluster("v0_4"), [client], [SCRAPER, client], ["10.0.0.1/32"], engine_ports=[1779]
+    )
     narrow = clients.narrowed(policy, "b", ["10.0.0.1/32"])["spec"]["ingress"]
     assert [rule["from"] for rule in narrow] == [[PEERS, *ASKS], [*ASKS], [PEERS]]
     assert not clients.admitted(policy, ["10.0.0.1/32"])

@@ -179,7 +179,7 @@ def table_of(keys: t.Mapping[str, str]) -> dict[str, t.Any]:
         under = made
         for table in tables:
             under = under.setdefault(table, {})
-        under[name] = VALUES[kind]
+        under[name] = 2 if name.startswith("default_topic") else VALUES[kind]  # 1 is harmless in any release
     return made
 
 

@@ -1,0 +1,116 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read the configurations that members use, and keep the NetworkPolicy in step with their engine port."""
+
+from __future__ import annotations
+
+import contextlib
+import functools
+import typing as t
+
+from ..aliases import Object
+from ..cluster import views
+from ..errors import Forbidden, Refused, retry_conflicts
+from ..k8s.client import Kube
+from ..server.defaults import ENGINE_PORT
+from ..server.profiles import Profile
+from . import kept_settings, network
+from .kept_settings import InUse, MemberConfig
+
+
+def read_configs(
+    kube: Kube, profile: Profile, namespace: str, pods: t.Iterable[Object], coming: t.Iterable[Object] = ()
+) -> tuple[MemberConfig, ...]:
+    """Return the configuration of each pod or pod template.
+
+    :param coming: ConfigMaps that are about to be written.
+    """
+    known: dict[str, Object | None] = {"": None, **{each["metadata"]["name"]: each for each in coming}}
+    found = []
+    for pod in pods:
+        name = views.config_volume(pod)["configMap"].get("name", "")
+        if name not in known:
+            known[name] = kube.get("ConfigMap", name, namespace)
+        found.append(kept_settings.member_config(profile, pod["spec"], name, known[name]))
+    return tuple(found)
+
+
+def read_in_use(kube: Kube, profile: Profile, statefulset: Object) -> InUse:
+    """Return the configurations of the pod template and the pods; none for a server without an engine."""
+    if profile.engine_port is None:
+        return InUse()
+    namespace, spec = statefulset["metadata"]["namespace"], statefulset["spec"]
+    pods: list[Object] = []
+    with contextlib.suppress(Forbidden):
+        pods = list(views.owned(kube.find("Pod", namespace).items, statefulset).values())
+    configs = read_configs(kube, profile, namespace, [spec["template"], *pods])
+    return InUse(configs, len(pods) >= spec.get("replicas", 1))
+
+
+class TemplateChange:
+    """What a new pod template means for the settings that a cluster keeps."""
+
+    def __init__(
+        self, kube: Kube, profile: Profile, live: Object, template: Object, coming: t.Iterable[Object] = ()
+    ) -> None:
+        """:param coming: ConfigMaps that are written together with the template."""
+        self._kube, self._profile, self._meta = kube, profile, live["metadata"]
+        configs = read_in_use(kube, profile, live).configs
+        desired = read_configs(kube, profile, self._meta["namespace"], [template] if configs else [], coming)
+        self._current = [kept_settings.settings_of(profile, each) for each in configs]
+        self._desired = kept_settings.settings_of(profile, desired[0]) if desired else {}
+
+    def refusals(self) -> list[Refused]:
+        """Return the reasons why members cannot move to the template."""
+        return kept_settings.raft_group_refusals(self._current, self._desired)
+
+    def open_engine_port(self, dry_run: bool) -> list[str]:
+        """Open a new engine port before the first member listens on it; return warnings."""
+        port = self._desired.get(ENGINE_PORT)
+        current = {each[ENGINE_PORT] for each in self._current if each}
+        if port is None or current <= {port}:
+            return []
+        try:
+            _update_policy(self._kube, self._profile, self._meta, lambda now: {*now, *current, port}, dry_run)
+        except Forbidden:
+            warning = (
+                f"The engine port changes to {port}, but this account cannot update NetworkPolicy"
+                f" {self._meta['name']}. If that policy exists, it blocks message traffic until you run the"
+                " playbook deploy. The Role in docs/permissions/upgrade.yml has the missing permission."
+            )
+            return [warning]
+        return []
+
+
+def close_unused_engine_ports(kube: Kube, profile: Profile, namespace: str, name: str) -> bool:
+    """Close the engine ports that no member uses any more; return whether the NetworkPolicy changed."""
+    if profile.engine_port is None:
+        return False
+
+    def still_used(open_now: list[int]) -> set[int]:
+        live = kube.get("StatefulSet", name, namespace) if len(open_now) > 1 else None
+        if live is None:
+            return set(open_now)
+        return set(kept_settings.engine_ports(profile, read_in_use(kube, profile, live), open_now))
+
+    with contextlib.suppress(Forbidden):  # the next deploy closes them
+        return _update_policy(kube, profile, {"namespace": namespace, "name": name}, still_used, False)
+    return False
+
+
+def _update_policy(
+    kube: Kube, profile: Profile, meta: Object, ports: t.Callable[[list[int]], set[int]], dry_run: bool
+) -> bool:
+    """Give the cluster's NetworkPolicy the engine ports that ``ports`` derives from the open ones."""
+
+    def write(namespace: str, name: str) -> bool:
+        policy = kube.get("NetworkPolicy", name, namespace)
+        open_now = network.open_engine_ports(policy, profile)
+        desired = ports(open_now) if open_now else set()
+        if policy is None or desired == set(open_now):
+            return False
+        patch = network.engine_ports_patch(policy, profile, sorted(desired))
+        kube.merge("NetworkPolicy", namespace, name, patch, dry_run)
+        return True
+
+    return retry_conflicts(functools.partial(write, meta["namespace"], meta["name"]))

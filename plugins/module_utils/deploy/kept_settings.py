@@ -1,0 +1,137 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The configuration that members use, and the settings that a cluster keeps across changes. Pure."""
+
+from __future__ import annotations
+
+import json
+import typing as t
+
+from ..aliases import Object
+from ..cluster.names import SETTINGS
+from ..errors import Refused
+from ..server import defaults, toml, versions
+from ..server.defaults import ENGINE_PORT, RAFT_GROUPS, REPLICAS, Settings
+from ..server.profiles import Profile, container
+from ..untrusted import parse_object
+
+Files = t.Mapping[str, str]  # the data of a ConfigMap
+
+
+class MemberConfig(t.NamedTuple):
+    """What decides the settings of a pod or a pod template."""
+
+    config_map: str
+    files: Files  # empty if the ConfigMap is missing
+    image: str
+    env: t.Mapping[str, str] = {}
+    mutable: bool = False  # the ConfigMap can have changed since the member started
+
+
+class InUse(t.NamedTuple):
+    """The configurations of a cluster: that of the pod template first, then those of the pods."""
+
+    configs: tuple[MemberConfig, ...] = ()
+    all_pods_exist: bool = True  # a missing pod can come back on an older revision
+
+
+def member_config(profile: Profile, pod_spec: Object, name: str, config_map: Object | None) -> MemberConfig:
+    """Describe a pod that mounts the ConfigMap ``name``; ``config_map`` is None if that is missing."""
+    server = container(pod_spec, profile.container)
+    env = {each["name"]: each["value"] for each in server.get("env") or () if "value" in each}
+    found = config_map or {}
+    return MemberConfig(name, found.get("data") or {}, server["image"], env, not found.get("immutable"))
+
+
+def parse_config(profile: Profile, files: Files) -> dict[str, t.Any]:
+    """Return the server's configuration; empty if it is missing or is not TOML.
+
+    An adopted cluster can use another file name, so any file that lists the members is accepted.
+    """
+    for name in sorted(files, key=lambda each: each != profile.config_file):
+        try:
+            config = toml.parse(files[name])
+        except ValueError:
+            continue
+        if name == profile.config_file or profile.peers_key[0] in config:
+            return config
+    return {}
+
+
+def settings_of(profile: Profile, member: MemberConfig) -> Settings:
+    """Return the values that a member uses; empty if its configuration is unknown."""
+    config = parse_config(profile, member.files)
+    return defaults.effective(profile, config, versions.parse(member.image), member.env) if config else {}
+
+
+def settings_on_volumes(profile: Profile, pvcs: t.Iterable[Object], image: str) -> Settings:
+    """Return the values of a destroyed cluster, which ``destroy`` records on its PVCs.
+
+    Earlier releases of this collection recorded nothing. Their configuration had the table ``[runtime]``, so
+    the replica count follows from the image that wrote the volumes.
+    """
+    known = defaults.for_new_cluster(profile)
+    for pvc in pvcs:
+        try:
+            recorded = parse_object((pvc["metadata"].get("annotations") or {}).get(SETTINGS, ""))
+        except ValueError:
+            continue
+        if recorded.keys() == known.keys() and all(type(each) is int for each in recorded.values()):
+            return {path: recorded[path] for path in known}
+    implied = defaults.effective(profile, {"runtime": {}}, versions.parse(image))
+    return {REPLICAS: implied[REPLICAS]} if implied else {}
+
+
+def record_patch(pvc: Object, settings: Settings) -> Object | None:
+    """Return the merge patch that records the settings on a PVC; None if there is nothing to write."""
+    text = json.dumps(settings, sort_keys=True)
+    meta = pvc["metadata"]
+    if not settings or (meta.get("annotations") or {}).get(SETTINGS) == text:
+        return None
+    return {"metadata": {"resourceVersion": meta["resourceVersion"], "annotations": {SETTINGS: text}}}
+
+
+def has_same_content(profile: Profile, existing: Files, desired: Files) -> bool:
+    """Check whether rendered files are equal apart from the kept settings and the order of their keys."""
+    config = parse_config(profile, existing)
+    if not config or {**desired, profile.config_file: toml.render(config)} != existing:
+        return False
+    paths = defaults.for_new_cluster(profile)
+    return defaults.without(config, paths) == defaults.without(parse_config(profile, desired), paths)
+
+
+def has_same_settings(profile: Profile, existing: Files, desired: MemberConfig) -> bool:
+    """Check whether a member would use the desired settings if it started with the existing files."""
+    return settings_of(profile, desired._replace(files=existing)) == settings_of(profile, desired)
+
+
+def raft_group_refusals(current: t.Iterable[Settings], desired: Settings) -> list[Refused]:
+    """Reject a number of raft groups that no member has.
+
+    A member with data never creates another group, but it routes writes by the new number at once.
+    """
+    known = list(current)
+    found = []
+    for path in RAFT_GROUPS:
+        numbers = [each[path] for each in known if path in each]
+        if numbers and path in desired and desired[path] not in numbers:
+            text = (
+                f"Cannot change {path} from {numbers[0]} to {desired[path]}: the server creates its raft"
+                " groups only at the first start of a cluster"
+            )
+            found.append(Refused("raft_groups_changed", text))
+    return found
+
+
+def engine_ports(profile: Profile, in_use: InUse, open_now: t.Iterable[int]) -> list[int]:
+    """Return the ports on which a member's storage engine listens, or will listen after a restart.
+
+    :param open_now: the engine ports of the NetworkPolicy. They stay open while a member's port is uncertain.
+    """
+    if profile.engine_port is None:
+        return []
+    each_port = [settings_of(profile, config).get(ENGINE_PORT) for config in in_use.configs]
+    ports = {port for port in each_port if port}
+    if None in each_port or not in_use.all_pods_exist or any(each.mutable for each in in_use.configs):
+        ports |= set(open_now)
+    return sorted(ports or {defaults.ENGINE_PORT_WITHOUT_TABLE, profile.engine_port})

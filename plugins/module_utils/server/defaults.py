@@ -1,0 +1,91 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The settings that a cluster must keep, and the value that the server uses when its file omits one. Pure.
+
+RobustMQ 0.4 has two defaults for some keys: one for a file without the table, and one for a file that has the
+table but not the key. Adding any key to a table can therefore change other keys. In every release from v0.4.4
+to v0.4.11, the two defaults differ in ``[runtime]`` and ``[storage_runtime]``, as listed here. They agree in
+the other tables that this collection renders: ``[meta_runtime]``, ``[log]`` and ``[admin]``.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..untrusted import natural
+from .profiles import Profile, Version
+
+Settings = dict[str, int]  # "table.key" -> value
+Config = t.Mapping[str, t.Any]
+
+ENGINE_PORT = "storage_runtime.tcp_port"
+REPLICAS = "runtime.default_topic_replica_num"
+PARTITIONS = "runtime.default_topic_partition_num"
+RAFT_GROUPS = ("meta_runtime.offset_raft_group_num", "meta_runtime.data_raft_group_num")
+
+ENGINE_PORT_WITHOUT_TABLE = 1778
+TOPIC_KEYS_SINCE = (0, 4, 5)  # earlier releases use one replica and one partition
+ONE_REPLICA_SINCE = (0, 4, 8)
+
+
+def for_new_cluster(profile: Profile) -> Settings:
+    """Return the values that a new cluster gets; empty for a server without a storage engine."""
+    if profile.engine_port is None:
+        return {}
+    return {ENGINE_PORT: profile.engine_port, PARTITIONS: 1, REPLICAS: 1, **dict.fromkeys(RAFT_GROUPS, 1)}
+
+
+def effective(
+    profile: Profile, config: Config, version: Version | None, env: t.Mapping[str, str] | None = None
+) -> Settings:
+    """Return the values that the server uses with this configuration.
+
+    :param version: of the server; None stands for the newest known release.
+    :param env: the container's variables. A variable overrides a key only if the file has that key.
+    """
+    found = for_new_cluster(profile)
+    if not found:
+        return found
+
+    if "storage_runtime" not in config:
+        found[ENGINE_PORT] = ENGINE_PORT_WITHOUT_TABLE
+    if version is None or version >= TOPIC_KEYS_SINCE:
+        if "runtime" not in config:
+            found |= {PARTITIONS: 3, REPLICAS: 2}
+        elif version is not None and version < ONE_REPLICA_SINCE:
+            found[REPLICAS] = 2
+
+    for path, value in explicit(profile, config).items():
+        override = natural((env or {}).get(profile.env_prefix + path.upper().replace(".", "_"), ""))
+        found[path] = value if override is None else override
+    return found
+
+
+def explicit(profile: Profile, config: Config) -> Settings:
+    """Return the settings that the configuration itself contains."""
+    found = {}
+    for path in for_new_cluster(profile):
+        name, key = path.split(".")
+        table = config.get(name)
+        if isinstance(table, t.Mapping) and isinstance(table.get(key), int):
+            found[path] = table[key]
+    return found
+
+
+def as_tables(settings: Settings) -> dict[str, t.Any]:
+    """Return the settings as tables of a configuration."""
+    tables: dict[str, t.Any] = {}
+    for path, value in settings.items():
+        name, key = path.split(".")
+        tables.setdefault(name, {})[key] = value
+    return tables
+
+
+def without(config: Config, paths: t.Container[str]) -> dict[str, t.Any]:
+    """Return the configuration without these settings; their tables stay."""
+    return {
+        name: {key: value for key, value in table.items() if f"{name}.{key}" not in paths}
+        if isinstance(table, t.Mapping)
+        else table
+        for name, table in config.items()
+    }

@@ -1,0 +1,215 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A cluster keeps its engine port, replica count, partition count and raft groups."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
+    apply,
+    config,
+    config_plan,
+    kept_settings,
+    manifests,
+    settings,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.kept_settings import (
+    InUse,
+    MemberConfig,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import Facts
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import FIELD_MANAGER
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults, toml
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.defaults import (
+    ENGINE_PORT,
+    PARTITIONS,
+    REPLICAS,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import template
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.data_note import DATA
+
+PROFILE = PROFILES["v0_4"]
+WHERE = settings.Cluster("robustmq", "pc", 3, "cluster.local", PROFILE)
+GROUPS = "meta_runtime.data_raft_group_num"
+TABLES: t.Any = {"runtime": {}, "storage_runtime": {}}
+NOTHING = Facts({}, None, None, None)
+
+
+def image(patch: int) -> str:
+    return f"ghcr.io/robustmq/robustmq:v0.4.{patch}"
+
+
+def triple(found: t.Mapping[str, int]) -> tuple[int, int, int]:
+    return found[ENGINE_PORT], found[REPLICAS], found[PARTITIONS]
+
+
+def implicit_files(values: t.Any = None) -> dict[str, str]:
+    """Render the files of a release of this collection that left the settings to the server."""
+    return config.config_data(WHERE, values or {}, "", None, settings={})
+
+
+def running(files: dict[str, str], patch: int = 11) -> Facts:
+    owner = {"manager": FIELD_MANAGER, "operation": "Apply"}
+    mounted = MemberConfig(manifests.config_copy(WHERE, files), files, image(patch))
+    live = {"metadata": {"managedFields": [owner]}}
+    return Facts({}, live, None, {"data": files}, in_use=InUse((mounted,)))
+
+
+def options(values: t.Any = None) -> t.Any:
+    members = {name: spec.get("default") for name, spec in settings.STATEFULSET.items()}
+    files = {name: spec.get("default") for name, spec in settings.CONFIG.items()}
+    return {"config": {**files, "values": values or {}}, "statefulset": {**members, "image": image(11)}}
+
+
+def deployed(facts: Facts, values: t.Any = None) -> dict[str, str]:
+    """Return the files that the role config writes."""
+    params = {**options(values), "statefulset": None, "storage": None, "create_namespace": False}
+    return t.cast(dict[str, str], apply.wanted(WHERE, params, facts)[-1]["data"])
+
+
+def uses(files: t.Mapping[str, str], patch: int = 11) -> dict[str, int]:
+    return kept_settings.settings_of(PROFILE, MemberConfig("", files, image(patch)))
+
+
+@pytest.mark.parametrize(
+    "patch, with_tables, without_tables",
+    [
+        (4, (1779, 1, 1), (1778, 1, 1)),
+        *((patch, (1779, 2, 1), (1778, 2, 3)) for patch in (5, 6, 7)),
+        *((patch, (1779, 1, 1), (1778, 2, 3)) for patch in (8, 9, 10, 11)),
+    ],
+)
+def test_defaults_of_each_release(patch: int, with_tables: t.Any, without_tables: t.Any) -> None:
+    assert triple(defaults.effective(PROFILE, TABLES, (0, 4, patch))) == with_tables
+    assert triple(defaults.effective(PROFILE, {}, (0, 4, patch))) == without_tables
+
+
+def test_a_variable_overrides_only_a_key_that_the_file_has() -> None:
+    env = {"ROBUST_MQ_SERVER_STORAGE_RUNTIME_TCP_PORT": "2000"}
+    assert defaults.effective(PROFILE, TABLES, None, env)[ENGINE_PORT] == 1779
+    assert defaults.effective(PROFILE, {"storage_runtime": {"tcp_port": 1}}, None, env)[ENGINE_PORT] == 2000
+
+
+def test_a_new_cluster_has_every_setting_in_its_file() -> None:
+    written = defaults.explicit(PROFILE, toml.parse(deployed(NOTHING)["server.toml"]))
+    assert written == defaults.for_new_cluster(PROFILE) and triple(written) == (1779, 1, 1)
+
+
+@pytest.mark.parametrize("patch", [4, 6, 11])
+@pytest.mark.parametrize("values", [{}, {"storage_runtime": {"tcp_port": 1778}}])
+def test_deploy_leaves_the_files_of_an_existing_cluster(patch: int, values: t.Any) -> None:
+    files = implicit_files(values)
+    assert deployed(running(files, patch), values) == files
+    assert deployed(running(files, patch)) == files
+
+
+@pytest.mark.parametrize("explicit", [False, True])
+def test_deleted_config_maps_are_created_as_they_were(explicit: bool) -> None:
+    files = deployed(NOTHING) if explicit else implicit_files()
+    facts = running(files, 6)
+    missing = InUse((facts.in_use.configs[0]._replace(files={}),))
+    assert deployed(dataclasses.replace(facts, config_map=None, in_use=missing)) == files
+
+
+def test_another_change_writes_the_current_values() -> None:
+    before = implicit_files({"storage_runtime": {"tcp_port": 2000}})
+    after = deployed(running(before, 6), {"runtime": {"pprof_enable": True}})
+    assert triple(defaults.explicit(PROFILE, toml.parse(after["server.toml"]))) == (2000, 2, 1)
+
+
+def kept_pvcs(recorded: t.Mapping[str, int]) -> Facts:
+    pvcs = {}
+    for name in WHERE.claims:
+        meta = {"name": name, "resourceVersion": "1", "annotations": {}}
+        patch = kept_settings.record_patch({"metadata": meta}, dict(recorded)) or {"metadata": meta}
+        notes = {**patch["metadata"]["annotations"], DATA: f'{{"image": "{image(6)}", "members": 3}}'}
+        pvcs[name] = {"metadata": {**meta, "annotations": notes}, "spec": {"volumeName": "pv"}}
+    return dataclasses.replace(NOTHING, claims=pvcs)
+
+
+def test_deploy_on_kept_pvcs_uses_the_recorded_values_or_the_defaults_of_their_image() -> None:
+    recorded = defaults.for_new_cluster(PROFILE) | {ENGINE_PORT: 2000, PARTITIONS: 4, GROUPS: 2}
+    assert uses(deployed(kept_pvcs(recorded))) == recorded
+    assert triple(uses(deployed(kept_pvcs({})))) == (1779, 2, 1)
+    assert triple(uses(deployed(kept_pvcs({"junk": 1})))) == (1779, 2, 1)
+
+
+@pytest.mark.parametrize(
+    "facts, refused",
+    [
+        (NOTHING, False),
+        (running(implicit_files()), True),
+        (running(implicit_files({"meta_runtime": {"data_raft_group_num": 2}})), False),
+        (kept_pvcs(defaults.for_new_cluster(PROFILE)), True),
+        (kept_pvcs({}), False),
+    ],
+    ids=["new", "running", "running with that number", "kept PVCs", "kept PVCs without a record"],
+)
+def test_two_raft_groups(facts: Facts, refused: bool) -> None:
+    params = options(values={"meta_runtime": {"data_raft_group_num": 2}})
+    found = [each.reason for each in config_plan.settings_refusals(WHERE, params, facts)]
+    assert found == ["raft_groups_changed"] * refused
+
+
+@pytest.mark.parametrize(
+    "text, before, after, values, expected",
+    [
+        ("[runtime]\n[storage_runtime]\n", 7, 8, {}, {REPLICAS: 2}),
+        ("[runtime]\n[storage_runtime]\n", 4, 5, {}, {REPLICAS: 1}),
+        ("[runtime]\n[storage_runtime]\n", 10, 11, {"runtime": {"pprof_enable": True}}, {}),
+        ("[runtime]\n", 7, 8, {"runtime": {"default_topic_replica_num": 3}}, {}),
+        ("", 11, 11, {"runtime": {"pprof_enable": True}}, {REPLICAS: 2, PARTITIONS: 3}),
+        ("", 11, 11, {"storage_runtime": {"io_thread_num": 2}}, {ENGINE_PORT: 1778}),
+    ],
+)
+def test_an_upgrade_writes_what_would_change(
+    text: str, before: int, after: int, values: t.Any, expected: t.Any
+) -> None:
+    current = MemberConfig("", {"server.toml": text}, image(before))
+    assert template.settings_at_risk(WHERE, current, values, (0, 4, after)) == expected
+
+
+def test_deploy_accepts_the_files_that_an_upgrade_wrote() -> None:
+    made = template.config_objects(WHERE, implicit_files(), {}, "", (0, 4, 8), {REPLICAS: 2})
+    assert deployed(running(made[-1]["data"], 8)) == made[-1]["data"]
+
+
+def test_a_release_without_the_topic_keys_accepts_their_neutral_values() -> None:
+    new = toml.parse(deployed(NOTHING)["server.toml"])
+    del new["meta_runtime"]["meta_worker_threads"]
+    assert config.of_another_version(PROFILE, new, (0, 4, 4)) == ""
+    assert REPLICAS in config.of_another_version(PROFILE, config.with_settings(new, {REPLICAS: 3}), (0, 4, 4))
+
+
+def member(port: int | None, mutable: bool = False) -> MemberConfig:
+    files = {"other-name.toml": f"meta_addrs = {{}}\n[storage_runtime]\ntcp_port = {port}\n"} if port else {}
+    return MemberConfig("", files, image(11), mutable=mutable)
+
+
+@pytest.mark.parametrize(
+    "in_use, open_now, expected",
+    [
+        (InUse((member(1779),)), [1778], [1779]),
+        (InUse((member(2000), member(1779))), [1779], [1779, 2000]),
+        (InUse((member(2000),), all_pods_exist=False), [1779, 2000], [1779, 2000]),
+        (InUse((member(2000, mutable=True),)), [1779], [1779, 2000]),
+        (InUse((member(2000), member(None))), [1779], [1779, 2000]),
+        (InUse((member(None),)), [], [1778, 1779]),
+    ],
+    ids=["corrected", "rolling", "a pod is missing", "mutable", "a ConfigMap is missing", "unknown"],
+)
+def test_engine_ports(in_use: InUse, open_now: list[int], expected: list[int]) -> None:
+    assert kept_settings.engine_ports(PROFILE, in_use, open_now) == expected
+    assert kept_settings.engine_ports(PROFILES["contract"], in_use, open_now) == []
+
+
+@pytest.mark.parametrize("wrong", [{ENGINE_PORT: 1228}, {ENGINE_PORT: 70000}, {ENGINE_PORT: 0}, {GROUPS: 0}])
+def test_impossible_values_are_bad_input(wrong: dict[str, int]) -> None:
+    with pytest.raises(BadInput) as raised:
+        config.config_data(WHERE, defaults.as_tables(wrong), "", None)
+    assert raised.value.reason == "config_invalid"
