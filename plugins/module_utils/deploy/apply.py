@@ -21,6 +21,7 @@ from ..nodes.observe import listed_nodes
 from . import admin as deploy_admin
 from . import (
     admin_secret,
+    config_plan,
     existing,
     founding,
     fresh,
