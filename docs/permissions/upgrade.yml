@@ -20,6 +20,7 @@ items:
       - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [patch]}
       - {apiGroups: [""], resources: [events], verbs: [create]}
       - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, patch]} # closed while a member is away
+      - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [get, patch]} # follows a change of the engine port
       - {apiGroups: [""], resources: [limitranges], verbs: [list]} # what pods beside the members have to ask for
       - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, patch]}
   - apiVersion: rbac.authorization.k8s.io/v1

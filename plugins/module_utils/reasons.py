@@ -38,6 +38,10 @@ RULES: t.Mapping[str, Rule] = {
     "variable_unknown": Rule("Correct its name; one of your own goes into the list ``pc_own_variables``."),
     "config_owned": Rule("Leave the key away: it is derived from the cluster's name, size and profile."),
     "config_other_version": Rule("Leave the key away, give its new place, or name an image that has it."),
+    "raft_groups_changed": Rule(
+        "Remove the key from ``pc_config``: the cluster then keeps its number. Another number needs a new"
+        " cluster."
+    ),
     "log_level_invalid": Rule("Name one of those levels, or leave it empty."),
     "line_end": Rule("Run ``dos2unix FILE`` or ``sed -i 's/\\r$//' FILE`` on the file that it comes from."),
     "forbidden": Rule("Grant it."),

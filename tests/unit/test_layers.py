@@ -56,6 +56,7 @@ EDGES = {
     "deploy.destroy",
     "deploy.founding",
     "deploy.fresh",
+    "deploy.in_use",
     "deploy.prune",
     "evidence.collect",
     "evidence.oc",
