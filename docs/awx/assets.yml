@@ -489,7 +489,7 @@ job_templates:
     natural_key: *expand
   - <<: *template
     name: placement-center backup
-    description: Copies one caught-up member and proves the copy.
+    description: Copies the members' volumes and verifies the copies.
     playbook: playbooks/backup.yml
     related:
       <<: *related

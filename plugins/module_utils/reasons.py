@@ -283,6 +283,12 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "copy_short": Rule("Make another; if it is short again, the storage's snapshots cannot be trusted."),
     "not_opened": Rule("Make room for one more member, or see what the message names."),
+    "copies_inconsistent": Rule(
+        "Make every member healthy, run ``gather`` if raft leaders are on different members, and back up."
+    ),
+    "messages_not_covered": Rule(
+        "Back up the brokers' volumes with another tool. For messages on members, use a complete backup."
+    ),
     "clock_off": Rule("Set that host's clock."),
     "mover_stuck": Rule("Correct what the message names: often an image, a Secret, a quota or room."),
     "mover_killed": Rule(

@@ -7,13 +7,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_backup
-short_description: Backs up the data of one caught-up voter, and proves that the copy is whole
+short_description: Backs up the members' volumes and verifies the copies
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - One member is copied; a restore brings that copy to every ordinal. The copy lies between two looks at raft
-    that agree on leader, term and voters of every group, and its member had applied all that was committed
-    when it was asked for. An election in between throws the copy away, and it is made again.
+  - On profile V(v0_4) members also store messages, so every member's volume is copied, followers first and
+    raft leaders last. On the other profiles one member is copied, and a restore gives that copy to every
+    member. Writes are never paused.
+  - The main copy is of a voter that had applied everything committed when the backup started. If a leader,
+    term or voter changes while snapshots are taken, they are deleted and taken again.
   - Method V(snapshot) keeps a VolumeSnapshot, with C(Retain) whatever its class says. Method V(restic) stores
     the volume in a restic repository, from a claim made of a snapshot, or from the claim of the highest
     ordinal while that is stopped (O(source=cold)).
@@ -41,7 +43,7 @@ options:
     description:
       - Of what restic copies. V(snapshot) is a claim made of a VolumeSnapshot; V(cold) the claim of the
         highest ordinal, which is stopped for as long as restic reads; V(live) is database files while they
-        are written, and wants O(grade_c).
+        are written, and wants O(grade_c). On profile V(v0_4), V(cold) reads the other members live.
       - V(auto) is V(snapshot).
     type: str
     choices: [auto, snapshot, cold, live]
@@ -51,7 +53,7 @@ options:
     type: bool
     default: false
   ordinal:
-    description: The member to copy. Without it a follower that has caught up, the highest ordinal of them.
+    description: The member of the main copy. The default is the caught-up follower with the highest ordinal.
     type: int
   snapshot_class:
     description: The VolumeSnapshotClass. Without it the driver's default, else its first by name.
@@ -69,7 +71,8 @@ options:
     description:
       - How many verified backups to keep of those that are kept in the same way and place; 0 keeps all,
         unless another rule is given.
-      - The newest verified one is never removed, and nothing is after a backup that failed.
+      - The newest verified backup and the newest complete backup are never removed. Nothing is removed after
+        a backup that failed.
     type: int
     default: 0
   keep_daily:
@@ -83,7 +86,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: A snapshot of one member
+- name: Back up into VolumeSnapshots
   robustmq.placement_center.pc_backup:
     namespace: robustmq
 
@@ -114,9 +117,28 @@ grade:
   type: str
   returned: success
 member:
-  description: Ordinal that is copied.
+  description: Ordinal of the main copy.
   type: int
   returned: success
+members:
+  description: Ordinals of all members whose volume is copied.
+  type: list
+  elements: int
+  returned: success
+complete:
+  description: Whether a restore brings back the data of every member. If not, RV(concerns) gives the reason.
+  type: bool
+  returned: success and not check mode
+shards:
+  description:
+    - The message shards, as the lists C(covered) and C(not_covered) with one row per leading node. Null if no
+      member could list them.
+    - C(reason) is V(on_broker), V(in_memory) or V(no_own_copy) for shards that are not covered. C(topics)
+      is cut off in large clusters; C(topic_count) is exact.
+  type: dict
+  returned: success
+  sample: {"covered": [{"node": 1, "shards": 1, "topic_count": 1, "topics": ["$retain-message"], "reason":
+    ""}], "not_covered": []}
 fence:
   description: Raft group and the log index up to which the copy has everything.
   type: dict
@@ -221,7 +243,7 @@ def work(job: Job) -> dict[str, t.Any]:
                 maker.raft.settle()
 
         refused, member = maker.preflight()
-        facts = {
+        facts: dict[str, t.Any] = {
             "grade": wish.grade,
             "member": member.ordinal if member else None,
             "cleaned": [f"{each['kind']}/{each['metadata']['name']}" for each in left],
@@ -229,8 +251,7 @@ def work(job: Job) -> dict[str, t.Any]:
         }
         raise_first(refused)
         if job.check_mode:
-            told = f"member {facts['member']} would be copied"
-            return {"changed": True, "state": "planned", "summary": told, "concerns": [], **facts}
+            return {"changed": True, "state": "planned", **facts, **run.preview(maker, facts["member"])}
         lease.take()
 
         def make(settling: int) -> dict[str, t.Any]:

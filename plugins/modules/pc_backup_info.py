@@ -50,6 +50,7 @@ backups:
     grade: {description: 'V(A), V(B) or V(C).', type: str}
     method: {description: How it is kept., type: str}
     level: {description: How far it is proven; 3 means that a cluster was restored from it., type: int}
+    complete: {description: Whether a restore brings back the data of every member., type: bool}
     counts: {description: Whether a restore would take it without further questions., type: bool}
     reason: {description: Stable code of what is wrong with it; empty where nothing is., type: str}
     where: {description: 'Where its manifest was read: V(cluster), V(storage) or V(repository).', type: str}

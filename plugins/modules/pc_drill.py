@@ -87,6 +87,11 @@ cleaned:
   type: list
   elements: str
   returned: success
+concerns:
+  description: Warnings about message data that a restore of this backup would lack.
+  type: list
+  elements: dict
+  returned: success
 reason:
   description: Stable code of the refusal or failure.
   type: str
@@ -96,7 +101,7 @@ reason:
 import time
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import gaps, manifest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import Store
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import DRESS_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import MOVER_SPEC
@@ -139,7 +144,9 @@ def work(job: Job) -> dict[str, t.Any]:
     objects.hosts(stored.paper, profile)
     raise_first(unfinished_restore(job.kube, job.namespace, job.name))
     raise_first(drill.privileged(job, stored))
+    drill.check_volumes(job, stored)
     facts: dict[str, t.Any] = {
+        "concerns": [warning.row("code", "message") for warning in gaps.list_warnings(stored.paper)],
         "id": stored.id,
         "scratch": drills.prepared or objects.scratch_name(job.name, stored.id),
     }

@@ -36,6 +36,8 @@ LAYERS = [
 ]
 # Files that reach out of the process, or import one that does. Every other file is pure.
 EDGES = {
+    "backup.all_volumes",
+    "backup.capture",
     "backup.cold",
     "backup.make",
     "backup.member",
@@ -45,6 +47,7 @@ EDGES = {
     "backup.snapshot",
     "backup.store",
     "backup.sweep",
+    "backup.volume",
     "cluster.custom_checks",
     "cluster.observe",
     "cluster.surroundings",
@@ -95,11 +98,13 @@ EDGES = {
     "restore.act",
     "restore.source",
     "restore.drill",
+    "restore.first_members",
     "restore.observe",
     "restore.rehearsal",
     "restore.run",
     "restore.sweep",
     "server.calls",
+    "server.shard_calls",
     "upgrade.act",
     "upgrade.costs",
     "upgrade.pull",

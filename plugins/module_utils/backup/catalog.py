@@ -23,6 +23,7 @@ class Kept(t.NamedTuple):
     id: str
     created: str  # RFC 3339
     verified: bool
+    complete: bool = True  # a restore brings back the data of every member
 
 
 @dataclass(frozen=True)
@@ -41,7 +42,7 @@ class Rules:
 
 def surplus(backups: t.Sequence[Kept], rules: Rules) -> list[str]:
     """Ids that may be removed, the oldest first. Only a verified backup takes a place; an unverified one goes
-    once a newer verified one is kept.
+    once a newer verified one is kept. The newest complete backup always stays.
     """
     verified = [backup for backup in backups if backup.verified]
     if not rules.any or not verified:
@@ -50,6 +51,7 @@ def surplus(backups: t.Sequence[Kept], rules: Rules) -> list[str]:
     good = sorted(verified, key=lambda backup: backup.created, reverse=True)
     last = max(rules.last, 1)  # the newest that is verified stays, whatever the rules say
     keep = {backup.id for backup in good[:last]}
+    keep.update([backup.id for backup in good if backup.complete][:1])
     keep |= _newest_of_each(good, rules.daily, lambda at: at.strftime("%Y-%m-%d"))
     keep |= _newest_of_each(good, rules.weekly, lambda at: at.strftime("%G-%V"))
 
@@ -105,10 +107,11 @@ def row(backup: t.Any, known: Keys | None, now: float) -> Object:
     }
     if not paper or rule_of(wrong).unbelieved:
         nothing = {"created": "", "age_seconds": 0, "grade": "", "method": "", "level": 0, "bytes": 0}
-        return {**told, **nothing, "fence": {}}
+        return {**told, **nothing, "fence": {}, "complete": False}
 
     age = now - moment(paper["created"]).timestamp()
-    parts = {name: paper[name] for name in ("created", "grade", "method", "bytes", "fence")}
+    parts = {name: paper[name] for name in ("created", "grade", "method", "fence")}
+    parts |= {"bytes": manifest.total_bytes(paper), "complete": manifest.restores_every_member(paper)}
     return {**told, **parts, "age_seconds": int(age), "level": 3 if proven else paper["level"]}
 
 

@@ -107,10 +107,20 @@ def _ranked(
     return sorted(fit, key=rank)
 
 
+def caught_up_ordinals(seen: Observation, verdict: Verdict, limits: Limits) -> set[int]:
+    """Return the members that vote in every group, are caught up, and have all records."""
+    return {m.ordinal for m in _ranked(seen, verdict, limits, incomplete_members(seen))}
+
+
+def has_usable_pvc(member: Member) -> bool:
+    """Return whether the member has a bound PVC that is not being deleted."""
+    return member.claim is not None and member.claim.phase == "Bound" and not member.claim.terminating
+
+
 def _fit(m: Member, seen: Observation, verdict: Verdict, limits: Limits) -> bool:
     if m.pod is None or m.pod.terminating or not m.raft:
         return False
-    if m.claim is None or m.claim.phase != "Bound" or m.claim.terminating:
+    if not has_usable_pvc(m):
         return False
     leads = heads(seen, verdict)
 
@@ -230,7 +240,12 @@ def copy_facts(said: t.Mapping[str, GroupView]) -> Object:
     """What an opened copy has, as a manifest tells it."""
     told = {}
     for name, view in sorted(said.items()):
-        told[name] = {"last_log": view.last_log, "applied": view.applied, "voters": _sets(view)}
+        told[name] = {
+            "last_log": view.last_log,
+            "applied": view.applied,
+            "applied_term": view.applied_term,
+            "voters": _sets(view),
+        }
     return told
 
 

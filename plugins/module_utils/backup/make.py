@@ -21,6 +21,7 @@ from ..copies.output import File
 from ..copies.runner import Runner
 from ..errors import PcError, Refused
 from ..k8s.client import Kube
+from ..k8s.limits import is_quota_error
 from ..k8s.objects import Taken, container_status, quantity, references, volume_claim
 from ..k8s.snapshots import Snapshots
 from ..server.calls import KeyValueClient, contents
@@ -29,7 +30,7 @@ from ..server.metrics import GroupView
 from ..server.profiles import container
 from ..volumes import model
 from ..volumes.observe import Storage
-from ..wait import retry_while_unreachable
+from ..wait import attempts, retry_while_unreachable
 from . import fence as backup_fence
 from . import manifest, plan
 from .cold import Absence, Cold
@@ -41,7 +42,7 @@ from .store import Store
 
 T = t.TypeVar("T")
 
-ATTEMPTS = 3  # copies that an election may spoil
+QUOTA_SECONDS = 20.0  # a deleted PVC counts against a ResourceQuota until it is gone
 
 
 @dataclass
@@ -53,6 +54,7 @@ class Copy:
     before: Look
     after: Look
     taken: Taken | None = None
+    is_caught_up: bool = True  # False: the member was lagging or down, so its log may end before the fence
 
 
 def new_id(now: float) -> str:
@@ -82,6 +84,7 @@ class BackupRun:
     snapshot_class: str = ""
     settling: int = 0  # seconds for which the disk may lack what is behind the fence
     verify: bool = True
+    suffix: str = ""  # of object names; differs between the volumes of one backup
     content: Object | None = None  # what the opened copy holds, as the manifest tells it
     concerns: list[Reason] = field(default_factory=list)
     seconds: dict[str, float] = field(default_factory=dict)  # how long each part took
@@ -114,7 +117,7 @@ class BackupRun:
     @property
     def ref(self) -> BackupRef:
         """The backup that it makes."""
-        return BackupRef(self.store.namespace, self.store.name, self.id)
+        return BackupRef(self.store.namespace, self.store.name, self.id, self.suffix)
 
     @property
     def method(self) -> Method:
@@ -125,39 +128,6 @@ class BackupRun:
     def absence(self) -> Absence:
         """Watches the log while a member is away; what the others hold is compared when it is back."""
         return Absence(replace(self.raft, observer=replace(self.raft.observer, content=OFF)))
-
-    def snapshot(self) -> Copy:
-        """A VolumeSnapshot of a voter, taken again where an election fell into it.
-
-        :raises Refused: every attempt was spoiled.
-        """
-        for attempt in range(1, ATTEMPTS + 1):
-            chosen, fence, before = self.raft.fenced()
-            name = self.ref.named(f"s{attempt}")
-            claim = chosen.claim.name if chosen.claim else ""
-            with copy.on_disk(self.runner, self.ref.named(f"sync{attempt}"), chosen, self.settling):
-                start = time.monotonic()
-                taken = self.snapshots.take(name, claim, self.snapshot_class, self.ref.labels)
-            self.seconds["snapshot"] = round(time.monotonic() - start, 2)
-            self.seconds["ready"] = round(time.monotonic() - self.began, 2)
-
-            copied = self.copied(chosen, fence, before, taken)
-            broken = backup_fence.moved(before, copied.after)
-            if not broken:
-                self.say(f"snapshot {name}: ready, and nobody's term has changed")
-                return copied
-            self.say(f"snapshot {name}: thrown away: {broken[0].message}")
-            spoiled = self.store.leftovers(self.keys, self.id)
-            self.snapshots.remove_all(spoiled)
-
-        text = f"raft has changed in each of {ATTEMPTS} attempts; last: {broken[0].message}"
-        raise Refused("bracket_broken", text)
-
-    def copied(self, chosen: Member, fence: dict[str, int], before: Look, taken: Taken | None = None) -> Copy:
-        """What was cut since that look."""
-        after = self.raft.look()
-        self.witness.after(chosen)
-        return Copy(chosen, fence, before, after, taken)
 
     def patiently(self, ask: t.Callable[[], T]) -> T:
         """The answer to what may be asked or written twice, also where the API server is away meanwhile."""
@@ -218,10 +188,17 @@ class BackupRun:
     def claim(self, part: str, like: Object, snapshot: str = "", least: int = 0) -> str:
         """Make one for a moment. :param least: bytes that the snapshot needs."""
         name = self.ref.named(part)
-        self.check_lease()
         wanted = {**like, "size": max(like["size"], str(least), key=quantity)}
-        self.kube.create(volume_claim(self.ref.namespace, name, self.ref.labels, wanted, snapshot))
-        return name
+        for _attempt in attempts(QUOTA_SECONDS, 1.0, self.check_lease):
+            try:
+                self.kube.create(volume_claim(self.ref.namespace, name, self.ref.labels, wanted, snapshot))
+            except PcError as error:
+                if not is_quota_error(error):
+                    raise
+                rejected = error
+            else:
+                return name
+        raise rejected
 
     def drop(self, claim: str) -> None:
         """Remove one that was made for a moment, with its volume."""
@@ -248,7 +225,8 @@ class BackupRun:
             self.concerns.append(Reason("not_opened", f"the copy was not opened: {said}"))
             return None
 
-        doubts = backup_fence.doubts(said, copied.fence, groups)
+        required = copied.fence if copied.is_caught_up else dict.fromkeys(copied.fence, 0)
+        doubts = backup_fence.doubts(said, required, groups)
         if doubts:
             raise Refused(doubts[0].code, doubts[0].message)
 
@@ -306,7 +284,7 @@ def describe(maker: BackupRun, live: Object, copied: Copy, files: tuple[File, ..
 
     now = time.gmtime(time.time() + maker.clock_offset)
     return {
-        "schema": manifest.SCHEMA,
+        "schema": manifest.SCHEMA_ONE_VOLUME,
         "id": maker.id,
         "created": time.strftime("%Y-%m-%dT%H:%M:%SZ", now),
         "grade": wish.grade,
@@ -318,9 +296,7 @@ def describe(maker: BackupRun, live: Object, copied: Copy, files: tuple[File, ..
         "after": backup_fence.group_facts(*copied.after),
         "fence": copied.fence,
         "canary": {"key": plan.CANARY, "value": maker.id},
-        "files": manifest.rows(files),
-        "bytes": sum(file.size for file in files),
-        "tree": manifest.tree(files),
+        **manifest.describe_files(files),
         "objects": _belongings(maker, live),
         "content": maker.content,
         **facts,

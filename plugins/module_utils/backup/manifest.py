@@ -21,9 +21,15 @@ from ..aliases import Object
 from ..cluster.names import PREFIX
 from ..copies.output import File
 from ..k8s.objects import Taken
+from ..server.profiles import PROFILES
+from ..server.shards import stores_messages
 from ..untrusted import fits, natural, parse, parse_object
+from . import coverage
+from .layout import Layout
 
-SCHEMA = 1
+# Schema 1 describes the copy of one volume. Schema 2 has the same keys for its main copy, and adds the other
+# members' volumes (``others``), the way to restore them (``layout``) and the message shards (``shards``).
+SCHEMA_ONE_VOLUME, SCHEMA_ALL_VOLUMES = 1, 2
 SET, BACKUP, STATE = f"{PREFIX}set", f"{PREFIX}backup", f"{PREFIX}backup-state"
 BESIDE = f"{PREFIX}manifest"  # the annotation that carries it on the storage's side
 UNFINISHED, COMPLETE = "unfinished", "complete"
@@ -103,6 +109,7 @@ class BackupRef(t.NamedTuple):
     namespace: str
     name: str
     id: str
+    suffix: str = ""  # of object names; differs between the volumes of one backup
 
     @property
     def labels(self) -> dict[str, str]:
@@ -111,7 +118,7 @@ class BackupRef(t.NamedTuple):
 
     def named(self, part: str) -> str:
         """The name of one of its objects."""
-        return object_name(self.name, self.id, part)
+        return object_name(self.name, self.id, part + self.suffix)
 
 
 class Content(t.NamedTuple):
@@ -148,7 +155,7 @@ def verify(paper: t.Mapping[str, t.Any], seal: Signature, known: Keys | None) ->
     text = canonical(paper).encode()
     if hashlib.sha256(text).hexdigest() != seal.sha256:
         return "manifest_damaged"
-    if paper.get("schema") != SCHEMA:
+    if paper.get("schema") not in (SCHEMA_ONE_VOLUME, SCHEMA_ALL_VOLUMES):
         return "manifest_unknown_schema"
     if not known:
         return "signature_unknown"
@@ -232,6 +239,7 @@ _SOURCE: t.Mapping[str, type] = {
 }
 _GROUP: t.Mapping[str, type] = {"term": int, "voters": list, "nodes": dict}
 _CLUSTER: t.Mapping[str, type] = {**dict.fromkeys(("namespace", "name", "profile"), str), "replicas": int}
+_LAYOUT: t.Mapping[str, type] = {"copy_of": dict, "start_first": list, "longest": dict, "problems": list}
 MOST = 1000  # members; whoever goes through more would never end
 
 
@@ -241,7 +249,7 @@ def complete(paper: Object) -> bool:
     """
     if not fits(paper, _PARTS) or not _is_time(paper["created"]):
         return False
-    if not fits(paper["source"], _SOURCE) or not fits(paper["cluster"], _CLUSTER):
+    if not fits(paper["cluster"], _CLUSTER) or not all(map(_is_valid_volume, list_volumes(paper))):
         return False
     if not 0 <= paper["cluster"]["replicas"] <= MOST:
         return False
@@ -252,10 +260,41 @@ def complete(paper: Object) -> bool:
     numbers = [natural(number) for group in groups for number in group["nodes"]]
     return (
         None not in numbers
-        and all(fits(file, _FILE) for file in paper["files"])
         and all(fits(each, _OBJECT) for each in paper["objects"])
-        and all(fits(where, {}) for where in paper["data"].values())
+        and (not has_all_volumes(paper) or _is_valid_layout(paper))
     )
+
+
+def _is_valid_volume(volume: Object) -> bool:
+    return (
+        fits(volume, _PARTS)
+        and fits(volume["source"], _SOURCE)
+        and all(fits(file, _FILE) for file in volume["files"])
+        and all(fits(where, {}) for where in volume["data"].values())
+    )
+
+
+def _is_valid_layout(paper: Object) -> bool:
+    if not fits(paper, {"others": list, "layout": dict}) or not fits(paper["layout"], _LAYOUT):
+        return False
+    layout = paper["layout"]
+    stored_copies = [volume["source"]["ordinal"] for volume in list_volumes(paper)]
+    ordinals = [natural(ordinal) for ordinal in layout["copy_of"]]
+    first = layout["start_first"]
+    return (
+        None not in ordinals
+        and len(ordinals) == paper["cluster"]["replicas"]
+        and all(copy in stored_copies for copy in layout["copy_of"].values())
+        and all(isinstance(ordinal, int) and ordinal in ordinals for ordinal in first)
+        and all(_is_index_pair(end) for end in layout["longest"].values())
+        and layout["longest"].keys() == paper["fence"].keys()
+        and "shards" in paper
+        and coverage.is_valid(paper["shards"])
+    )
+
+
+def _is_index_pair(value: object) -> bool:
+    return isinstance(value, list) and len(value) == 2 and all(isinstance(index, int) for index in value)
 
 
 def _is_time(text: str) -> bool:
@@ -264,6 +303,51 @@ def _is_time(text: str) -> bool:
     except ValueError:
         return False
     return f"{read_as.isoformat()}Z" == text  # strptime takes 7 for 07, and other readers do not
+
+
+def has_all_volumes(paper: t.Mapping[str, t.Any]) -> bool:
+    """Return whether the manifest describes every member's volume, rather than one."""
+    return paper.get("schema") == SCHEMA_ALL_VOLUMES
+
+
+def list_volumes(paper: t.Mapping[str, t.Any]) -> list[Object]:
+    """Return one manifest per stored volume, the main copy first. Each has that volume's source and files."""
+    others = paper.get("others") if has_all_volumes(paper) else None
+    extras = others if isinstance(others, list) else []
+    return [dict(paper), *({**paper, **other} for other in extras if isinstance(other, dict))]
+
+
+def read_layout(paper: t.Mapping[str, t.Any]) -> Layout:
+    """Return the layout. That of a single-volume backup lists no member, and gives each the same copy."""
+    if not has_all_volumes(paper):
+        return Layout({})
+    layout = paper["layout"]
+    copy_of = {int(ordinal): copy for ordinal, copy in layout["copy_of"].items()}
+    return Layout(copy_of, tuple(layout["start_first"]))
+
+
+def volume_for(paper: t.Mapping[str, t.Any], ordinal: int) -> Object:
+    """Return the manifest of the volume that a member is restored from."""
+    wanted = read_layout(paper).copy_of.get(ordinal, paper["source"]["ordinal"])
+    return next(volume for volume in list_volumes(paper) if volume["source"]["ordinal"] == wanted)
+
+
+def restores_every_member(paper: t.Mapping[str, t.Any]) -> bool:
+    """Return whether a restore brings back the data of every member, including the messages it stores."""
+    if has_all_volumes(paper):
+        return not read_layout(paper).borrowers
+    profile = PROFILES.get(paper["cluster"]["profile"])
+    return paper["cluster"]["replicas"] == 1 or not (profile and stores_messages(profile))
+
+
+def count_files(paper: t.Mapping[str, t.Any]) -> int:
+    """Return the number of files of all volumes."""
+    return sum(len(volume["files"]) for volume in list_volumes(paper))
+
+
+def total_bytes(paper: t.Mapping[str, t.Any]) -> int:
+    """Return the size of all files of all volumes."""
+    return sum(volume["bytes"] for volume in list_volumes(paper))
 
 
 def location(paper: t.Mapping[str, t.Any]) -> tuple[str, Object]:
@@ -311,6 +395,11 @@ def tree(files: t.Sequence[File]) -> str:
 def rows(files: t.Sequence[File]) -> list[Object]:
     """The files as a paper has them."""
     return [{"path": f.path, "size": f.size, "mode": f.mode, "sha256": f.sha256} for f in files]
+
+
+def describe_files(files: t.Sequence[File]) -> Object:
+    """Return the manifest's keys that describe the files of one volume."""
+    return {"files": rows(files), "bytes": sum(file.size for file in files), "tree": tree(files)}
 
 
 def differences(paper: t.Mapping[str, t.Any], files: t.Sequence[File]) -> list[str]:

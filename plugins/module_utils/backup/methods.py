@@ -53,7 +53,7 @@ class Method(t.Protocol):
         """Is this object, which carries a backup's label, part of the copy, so that it stays?"""
 
     def lost(self, kube: Kube, kept: t.Mapping[str, Object]) -> t.Iterable[str]:
-        """Which copies are seen to be gone, without a Job. :param kept: a backup's id -> where it is."""
+        """Which copies are seen to be gone, without a Job. :param kept: any key -> where it is."""
 
     # Giving back, to a restore, a drill, and the proof of a backup
 

@@ -25,6 +25,7 @@ from . import fence
 COLD = f"{PREFIX}cold-replicas"
 CANARY = "placement-center-backup"
 SOURCES = ("auto", "snapshot", "cold", "live")
+GRADES = {"cold": "A", "snapshot": "B", "live": "C"}  # by source
 SMALL_PERCENT = 50  # of the newest verified backup's bytes; less is suspicious
 
 
@@ -41,7 +42,7 @@ class BackupOptions:
     @property
     def grade(self) -> str:
         """How much the copy is worth by the way it is made."""
-        return {"cold": "A", "live": "C"}.get(self.source, "B")
+        return GRADES[self.source]
 
     def unwritten_seconds(self, profile: Profile) -> int:
         """How long what is copied may lack what the server has acknowledged; 0: it has it at once."""

@@ -1,42 +1,42 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A backup from beginning to end, of each of the three sources: a snapshot, a member that has stopped, files
-that are written meanwhile.
-"""
+"""Runs one backup from its options to its result."""
 
 from __future__ import annotations
 
 import time
 
 from ..aliases import Object, Options
-from ..cluster.model import Claim, Member, Reason
+from ..cluster.model import Reason
 from ..cluster.observe import Observer
 from ..cluster.raft import Limits
 from ..copies.jobs import checked_repository
 from ..copies.options import mover_of
-from ..copies.output import File
 from ..copies.runner import Runner
-from ..errors import BadInput, PcError, Refused, raise_first
+from ..errors import BadInput, PcError
 from ..k8s.client import live_set
 from ..k8s.objects import ordinals_of
 from ..k8s.snapshots import Snapshots
 from ..module import Job, Progress
-from ..operation import budget
 from ..operation.lease import LazyLease, guard
 from ..server.calls import KeyValueClient
-from ..volumes.observe import Storage
-from . import catalog, manifest, plan
+from ..server.shard_calls import read_shards
+from ..server.shards import stores_messages
+from . import catalog, coverage, gaps, manifest, plan
+from .all_volumes import describe_all_volumes
+from .capture import capture_volumes, verify_volumes
 from .catalog import Rules
 from .cold import Cold
-from .make import BackupRun, Copy, describe, new_id
-from .manifest import Content, Keys
+from .fence import has_usable_pvc
+from .gaps import name_members
+from .make import BackupRun, describe, new_id
+from .manifest import Keys
 from .member import Fencing, Witness
 from .methods import METHODS
 from .plan import BackupOptions
 from .store import Store
 
 CLOCK_SECONDS = 60  # that two clocks may differ before it is told
-Made = tuple[Copy, Object, tuple[File, ...]]  # what was copied, the manifest's facts about it, its files
 
 
 def parse_options(want: Options) -> BackupOptions:
@@ -65,8 +65,8 @@ def parse_options(want: Options) -> BackupOptions:
     return BackupOptions(want["method"], source, want["grade_c"], want["ordinal"], want["allow_small"])
 
 
-def make(maker: BackupRun, key: bytes, newest: int | None) -> Object:
-    """Make it, prove it, seal it; returns its paper. :param newest: bytes of the newest verified backup."""
+def make(maker: BackupRun, key: bytes, previous: Object | None) -> Object:
+    """Copy, verify and sign, and return the manifest. :param previous: that of the newest verified backup."""
     store = maker.store
     method = maker.method
     live = live_set(maker.kube, store.namespace, store.name)
@@ -76,11 +76,18 @@ def make(maker: BackupRun, key: bytes, newest: int | None) -> Object:
         maker.witness.before()
     method.prepare(maker.runner, maker.ref)
 
-    sources = {"snapshot": _from_snapshot, "cold": _from_cold, "live": _from_live}
-    copied, facts, files = sources[maker.wish.source](maker, live, newest)
+    sizes = _sizes_by_ordinal(previous, ordinals_of(live)) if previous else {}
+    captured = capture_volumes(maker, sizes)
+    verify_volumes(maker, captured, live)
+    if maker.wish.source == "cold":
+        maker.raft.settle()
+    main = captured.volumes[captured.main.member.ordinal]
 
     # What may have taken hours is not given up for an API server that is away for a moment.
-    paper = maker.patiently(lambda: describe(maker, live, copied, files, facts))
+    paper = maker.patiently(lambda: describe(maker, live, captured.main, main.files, main.to_manifest()))
+    if stores_messages(maker.raft.observer.profile):
+        paper = describe_all_volumes(captured, paper)
+    maker.suffix = ""
     seal = manifest.sign(paper, key)
     maker.check_lease()
     if method.APART:  # its Jobs take it from there
@@ -90,105 +97,11 @@ def make(maker: BackupRun, key: bytes, newest: int | None) -> Object:
     return paper
 
 
-def _from_snapshot(maker: BackupRun, live: Object, newest: int | None) -> Made:
-    """A volume made of the snapshot is what is read; it goes again."""
-    copied = maker.snapshot()
-    claims = Storage(maker.kube, maker.store.namespace, maker.store.name).look()
-    claim = plan.claim_of(claims, copied.member)
-    taken = copied.taken
-    if claim is None or taken is None:
-        raise Refused("claim_missing", f"member {copied.member.ordinal} has no claim any more")
-
-    like = plan.source(copied.member, claim, taken.driver, taken.handle)
-    source = maker.claim("source", like, taken.name, taken.size)
-    with maker.needing(lambda: maker.snapshots.demand(taken.name)):
-        files = maker.listed(source, newest)
-        data = maker.keep(Content(source, files, claim.name, taken=taken))
-
-    if maker.method.APART:
-        maker.drop(source)
-        opened = _proven(maker, like, data, files, copied, live)
-    else:
-        opened = maker.opened(source, copied, live) if maker.verify else None
-        maker.drop(source)
-    return copied, {"data": data, "source": like, "opened": opened}, files
-
-
-def _claimed(maker: BackupRun, chosen: Member) -> tuple[Claim, str]:
-    """The claim of a member that is copied without a snapshot, and the node where it runs.
-
-    :raises Refused: it has none.
-    """
-    claims = Storage(maker.kube, maker.store.namespace, maker.store.name).look()
-    claim = plan.claim_of(claims, chosen)
-    if claim is None or chosen.pod is None:
-        raise Refused("claim_missing", f"member {chosen.ordinal} has no claim")
-    return claim, chosen.pod.node
-
-
-def _from_cold(maker: BackupRun, live: Object, newest: int | None) -> Made:
-    """The volume of a member that has stopped by itself; it is back before anything is proven."""
-    chosen, fence, before = maker.raft.fenced()
-    claim, _node = _claimed(maker, chosen)
-    like = plan.source(chosen, claim, "", "")
-    raise_first(maker.absence.refusals(chosen.ordinal))
-
-    cluster = maker.kube, maker.store.namespace, maker.store.name
-    with budget.closed(*cluster, maker.say):  # of a set that is scaled in it would let one more go
-        try:
-            maker.cold.send(live_set(*cluster))
-            with maker.needing(maker.absence.check):
-                files = maker.listed(claim.name, newest)
-                data = maker.keep(Content(claim.name, files, claim.name))
-        finally:
-            maker.cold.bring()
-
-    copied = maker.copied(chosen, fence, before)
-    opened = _proven(maker, like, data, files, copied, live)
-    maker.raft.settle()
-    return copied, {"data": data, "source": like, "opened": opened}, files
-
-
-def _from_live(maker: BackupRun, live: Object, newest: int | None) -> Made:
-    """Files that are read while they are written. Nothing can be proven of it but what the server makes of
-    it.
-    """
-    chosen, fence, before = maker.raft.fenced()
-    claim, node = _claimed(maker, chosen)
-    like = plan.source(chosen, claim, "", "")
-    maker.listed(claim.name, newest, node)
-    data = maker.keep(Content(claim.name, (), claim.name, node))
-    copied = maker.copied(chosen, fence, before)
-
-    files = maker.read_back(like, data)
-    opened = _opened(maker, copied, live)
-    return copied, {"data": data, "source": like, "opened": opened}, files
-
-
-def _proven(
-    maker: BackupRun, like: Object, data: Object, files: tuple[File, ...], copied: Copy, live: Object
-) -> Object | None:
-    """Read everything back from where it is kept, compare it, and let the server open it.
-
-    :raises Refused: it differs from what was stored.
-    """
-    if not maker.verify:
-        return None
-    found = maker.read_back(like, data)
-    wrong = manifest.differences({"files": manifest.rows(files)}, found)
-    if wrong:
-        text = f"what the repository gives back is not what was stored: {wrong[0]}"
-        raise Refused("data_damaged", text)
-    maker.say("the repository gives back every file as it was")
-    return _opened(maker, copied, live)
-
-
-def _opened(maker: BackupRun, copied: Copy, live: Object) -> Object | None:
-    """What the server finds in what was read back, whose claim goes then."""
-    proof = maker.ref.named("proof")
-    opened = maker.opened(proof, copied, live)
-    maker.drop(proof)
-    return opened
+def _sizes_by_ordinal(previous: Object, ordinals: range) -> dict[int, int]:
+    """Return the bytes that each member had in an earlier backup, as far as that backup shows them."""
+    if manifest.restores_every_member(previous) and not manifest.has_all_volumes(previous):
+        return dict.fromkeys(ordinals, manifest.total_bytes(previous))
+    return {volume["source"]["ordinal"]: volume["bytes"] for volume in manifest.list_volumes(previous)}
 
 
 def maker_of(
@@ -212,6 +125,10 @@ def maker_of(
     limits = Limits(want["max_lag"], job.profile.quorum_ack_stale_ms, 0)
     raft = Fencing(observer, limits, wish, progress.say, check_lease, patience)
 
+    verify = want.get("verify", True)
+    if not verify and stores_messages(job.profile):
+        # Without opening the copies, only a synced disk shows that they fit together.
+        settling = wish.unwritten_seconds(job.profile)
     return BackupRun(
         kube=job.kube,
         store=store,
@@ -230,7 +147,7 @@ def maker_of(
         clock_offset=clock_offset,
         snapshot_class=want["snapshot_class"],
         settling=settling,
-        verify=want.get("verify", True),
+        verify=verify,
         concerns=_clock_off(clock_offset),
     )
 
@@ -241,6 +158,26 @@ def _clock_off(offset: float) -> list[Reason]:
     side = "behind" if offset > 0 else "ahead of"
     text = f"this machine's clock is {abs(offset):.0f} s {side} the cluster's, which is the one that counts"
     return [Reason("clock_off", text)]
+
+
+def preview(maker: BackupRun, main: int) -> Object:
+    """Return what check mode reports: the members that would be copied, and the shards on their volumes."""
+    observer = maker.raft.observer
+    ordinals = [main]
+    shards: Object | None = coverage.summarize((), (), ())
+    if stores_messages(observer.profile):
+        observation, _verdict = maker.raft.look()
+        copied = [member for member in observation.members if has_usable_pvc(member)]
+        ordinals = [member.ordinal for member in copied]
+        found = read_shards(maker.kube, observer.namespace, f"{observer.name}-{main}", observer.profile)
+        ids = [member.id for member in observation.members]
+        shards = None if found is None else coverage.summarize(found, ids, [member.id for member in copied])
+    return {
+        "summary": f"{name_members(ordinals)} would be copied",
+        "members": ordinals,
+        "shards": shards,
+        "concerns": [warning.row("code", "message") for warning in gaps.warn_about_shards(shards)],
+    }
 
 
 def result(job: Job, maker: BackupRun, facts: Object) -> Object:
@@ -254,23 +191,31 @@ def result(job: Job, maker: BackupRun, facts: Object) -> Object:
     keys = maker.keys
     good = [backup for backup in there if not catalog.reason(backup, keys)]
     try:
-        paper = make(maker, keys[0], good[0].paper["bytes"] if good else None)
+        paper = make(maker, keys[0], good[0].paper if good else None)
     except PcError as exc:
         exc.partial["changed"] = True
         raise
     finally:
         maker.clean()
 
+    for warning in gaps.list_warnings(paper):
+        maker.say(f"warning: {warning.code}: {warning.message}")
     rules = Rules(want["keep_last"], want["keep_daily"], want["keep_weekly"])
     removed, concerns = maker.store.expire(maker.runner, rules, keys, paper, maker.say)
+    concerns = [*dict.fromkeys(maker.concerns), *gaps.list_warnings(paper), *concerns]
+    copied = [volume["source"]["ordinal"] for volume in manifest.list_volumes(paper)]
     return {
         "changed": True,
         "state": "done",
         **facts,
-        "summary": f"backup {paper['id']} of member {facts['member']}, proven to level {paper['level']}",
-        **{part: paper[part] for part in ("id", "level", "fence", "bytes")},
-        "files": len(paper["files"]),
+        "summary": f"backup {paper['id']} of {name_members(copied)}, proven to level {paper['level']}",
+        **{part: paper[part] for part in ("id", "level", "fence")},
+        "members": sorted(copied),
+        "complete": manifest.restores_every_member(paper),
+        "shards": paper.get("shards", coverage.summarize((), (), ())),
+        "bytes": manifest.total_bytes(paper),
+        "files": manifest.count_files(paper),
         "seconds": {**maker.seconds, "whole": round(time.monotonic() - start, 1)},
         "removed": removed,
-        "concerns": [r.row("code", "message") for r in [*maker.concerns, *concerns]],
+        "concerns": [r.row("code", "message") for r in concerns],
     }

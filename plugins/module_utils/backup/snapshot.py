@@ -41,19 +41,24 @@ def store(runner: Runner, ref: BackupRef, content: Content) -> Object:
 
 
 def keep_manifest(runner: Runner, ref: BackupRef, paper: Object, seal: Signature) -> None:
-    """Beside the snapshot, where it outlives the namespace.
+    """Store the manifest with each snapshot, where it outlives the namespace.
 
-    :raises Refused: it is too large, or the snapshot is gone.
+    :raises Refused: the manifest is too large, or a snapshot is gone.
     """
-    _method, where = manifest.location(paper)
     snapshots = _snapshots(runner)
-    snapshots.demand(where["name"])
+    for where in _locations(paper):
+        snapshots.demand(where["name"])
 
     text = manifest.packed(manifest.data(paper, seal))
     if len(text) > manifest.LARGEST_BESIDE:
-        why = f"the manifest has {len(text)} bytes packed: the volume has {len(paper['files'])} files"
+        why = f"the manifest has {len(text)} bytes packed: it lists {manifest.count_files(paper)} files"
         raise Refused("manifest_too_large", why)
-    snapshots.write_beside(where["content"], where["name"], {BESIDE: text})
+    for where in _locations(paper):
+        snapshots.write_beside(where["content"], where["name"], {BESIDE: text})
+
+
+def _locations(paper: Object) -> list[Object]:
+    return [manifest.location(volume)[1] for volume in manifest.list_volumes(paper)]
 
 
 def manifests(kube: Kube, ref: BackupRef, runner: Runner | None) -> list[Stored]:
@@ -150,11 +155,11 @@ def forget(runner: Runner, ref: BackupRef, now: str, old: t.Sequence[Object]) ->
     """Each with what the storage keeps of it."""
     snapshots = _snapshots(runner)
     for paper in old:
-        where = manifest.location(paper)[1]
-        found = runner.kube.get("VolumeSnapshot", where["name"], ref.namespace)
-        if found is not None:
-            snapshots.remove(found)
-        snapshots.remove_content(where["content"], where["name"])
+        for where in _locations(paper):
+            found = runner.kube.get("VolumeSnapshot", where["name"], ref.namespace)
+            if found is not None:
+                snapshots.remove(found)
+            snapshots.remove_content(where["content"], where["name"])
         yield paper
 
 

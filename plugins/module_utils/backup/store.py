@@ -110,13 +110,14 @@ class Store:
         """The same; a paper outlives its copy, as where somebody has deleted the snapshots."""
         kept: dict[str, dict[str, Object]] = {name: {} for name in METHODS}
         for each in papers:
-            method, where = manifest.location(each.paper)
-            if method in kept:
-                kept[method][each.id] = where
+            for number, volume in enumerate(manifest.list_volumes(each.paper)):
+                method, where = manifest.location(volume)
+                if method in kept:
+                    kept[method][f"{each.id}/{number}"] = where
 
         lost: set[str] = set()
         for name, copies in kept.items():
-            lost.update(METHODS[name].lost(self.kube, copies))
+            lost.update(key.rpartition("/")[0] for key in METHODS[name].lost(self.kube, copies))
         return [replace(each, lost=each.id in lost) for each in papers]
 
     def here(self) -> list[Stored]:
@@ -146,7 +147,7 @@ class Store:
         texts = manifest.data(paper, seal)
         size = sum(map(len, texts.values()))
         if size > manifest.LARGEST:
-            text = f"the manifest has {size} bytes: the volume has {len(paper['files'])} files"
+            text = f"the manifest has {size} bytes: it lists {manifest.count_files(paper)} files"
             raise Refused("manifest_too_large", text)
 
         name = manifest.object_name(self.name, backup, "" if finished else PAPERS)
@@ -230,7 +231,8 @@ class Store:
             if wrong in ("", "backup_unverified") and _place(backup.paper) == _place(latest):
                 papers[backup.id] = backup.paper
                 good = not wrong and not backup.lost
-                kept.append(Kept(backup.id, backup.paper["created"], verified=good))
+                complete = manifest.restores_every_member(backup.paper)
+                kept.append(Kept(backup.id, backup.paper["created"], good, complete))
 
         return [papers[backup] for backup in catalog.surplus(kept, rules)]
 

@@ -32,7 +32,9 @@ class Protected:
         self._name = name
         finished = [paper for paper in papers if paper.finished]
         signed = [paper for paper in finished if not manifest.verify(paper.paper, paper.seal, known)]
-        self._places = [manifest.location(paper.paper) for paper in signed]
+        self._places = [
+            manifest.location(each) for paper in signed for each in manifest.list_volumes(paper.paper)
+        ]
 
         # Not of a backup that has a signed one: what that does not name is a spoilt copy.
         believed = {paper.id for paper in signed}

@@ -145,3 +145,8 @@ def exceeded_quotas(
             would_use = quantity(used) + wanted
             if would_use > quantity(hard):
                 yield f"quota {name} allows {hard} of {resource}, {used} are used", wanted
+
+
+def is_quota_error(error: Exception) -> bool:
+    """Return whether a ResourceQuota rejected the request, or the pod of a Job."""
+    return "exceeded quota" in str(error)

@@ -61,7 +61,12 @@ class Snapshots:
         :raises Refused: the driver fails; the words are its own. :raises TimedOut: it does not get ready.
         """
         self.kube.create(self.wanted(name, claim, snapshot_class, labels))
-        return self._ready(name, labels)
+        return self.wait_until_ready(name, labels)
+
+    def cut(self, name: str, claim: str, snapshot_class: str, labels: t.Mapping[str, str]) -> None:
+        """Snapshot a PVC, and return once its content is fixed. It may need minutes more to get ready."""
+        self.kube.create(self.wanted(name, claim, snapshot_class, labels))
+        self._wait_for(name, "creationTime", "readyToUse")
 
     def wanted(self, name: str, claim: str, snapshot_class: str, labels: t.Mapping[str, str]) -> Object:
         """The VolumeSnapshot of a claim, as it is made."""
@@ -90,9 +95,15 @@ class Snapshots:
         meta = {"name": name, "namespace": self.namespace, "labels": dict(labels)}
         with contextlib.suppress(Conflict):
             self.kube.create({"apiVersion": API, "kind": "VolumeSnapshot", "metadata": meta, "spec": spec})
-        return self._ready(name, labels)
+        return self.wait_until_ready(name, labels)
 
-    def _ready(self, name: str, labels: t.Mapping[str, str]) -> Taken:
+    def wait_until_ready(self, name: str, labels: t.Mapping[str, str]) -> Taken:
+        """Wait until a snapshot can be used, and set it to outlive its namespace."""
+        found = self._wait_for(name, "readyToUse")
+        return self._kept(name, found["status"]["boundVolumeSnapshotContentName"], found, labels)
+
+    def _wait_for(self, name: str, *fields: str) -> Object:
+        """Return the VolumeSnapshot once it is bound and one of these status fields is set."""
         start = asked = time.monotonic()
         failing = 0.0
         behind = ""
@@ -101,8 +112,8 @@ class Snapshots:
             found = self.demand(name)
             status = found.get("status", {})
             content = status.get("boundVolumeSnapshotContentName", "")
-            if content and status.get("readyToUse"):
-                return self._kept(name, content, found, labels)
+            if content and any(map(status.get, fields)):
+                return found
 
             now = time.monotonic()
             if now - asked > PATIENCE:  # some drivers' words stay on the storage's side

@@ -200,6 +200,9 @@ class Executor:
         patch = names.replacement_patch(look.set.version, None)
         patch["metadata"]["annotations"] |= dict.fromkeys((names.ASLEEP, names.SCALING))
         patch["spec"] = {"replicas": action.replicas}
+        first = _journal(look).first if action.first is None else action.first
+        if first != look.set.first_ordinal:
+            patch["spec"]["ordinals"] = {"start": first}
         if action.replicas:
             patch["metadata"]["annotations"] |= model.recorded_claims(look, _journal(look))
         self.kube.merge("StatefulSet", self.wanted.namespace, self.wanted.name, patch)

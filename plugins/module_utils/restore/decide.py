@@ -9,7 +9,8 @@ them.
 
 from __future__ import annotations
 
-from ..cluster.model import Reason
+from ..backup.gaps import name_members
+from ..cluster.model import Reason, SetView
 from ..operation import model
 from ..operation.model import Hold, Wait
 from . import verify
@@ -168,13 +169,13 @@ def _started(look: State, journal: Journal, goal: Goal) -> Action | None:
     """The restored members start among themselves, and are proven before anybody else may reach them."""
     if look.set is None:
         return Hold.of(Reason("set_missing", "the StatefulSet does not exist, and the manifest has none"))
-    if look.set.replicas not in (0, journal.replicas):
+    if look.set.replicas not in (0, len(goal.start_first), journal.replicas):
         text = f"{journal.name} was scaled to {look.set.replicas}, the copy knows {journal.replicas} members"
         return Hold.of(Reason("scaled_back", text))
     if goal.guard and look.policy == OPEN:
         return IsolateClients()
     if look.set.replicas != journal.replicas:
-        return Scale(journal.replicas)
+        return _start_first_members(look, look.set, goal) or Scale(journal.replicas)
 
     if look.unproven is None:
         return Wait((Reason("unknown_fact", "the restored members were not asked yet"),))
@@ -186,6 +187,19 @@ def _started(look: State, journal: Journal, goal: Goal) -> Action | None:
     if proven < goal.stable_seconds:
         return model.steadily(look.memory.gain, goal.step_timeout, proven, goal.stable_seconds, "proven")
     return None
+
+
+def _start_first_members(look: State, statefulset: SetView, goal: Goal) -> Action | None:
+    """Run only the members that must start first, until they have caught up. None: all members may start."""
+    first = goal.start_first
+    if not first:
+        return None
+    if (statefulset.replicas, statefulset.first_ordinal) != (len(first), first[0]):
+        return Scale(len(first), first[0])
+    if look.first_caught_up:
+        return None
+    text = f"{name_members(first)} must have the longest restored raft log before the other members start"
+    return patiently(look, goal, Reason("not_caught_up", text))
 
 
 def decide_rollback(look: State, journal: Journal, goal: Goal) -> Action:

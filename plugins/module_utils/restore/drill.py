@@ -10,6 +10,8 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
+from ..backup import manifest
+from ..backup.gaps import name_members
 from ..backup.manifest import Stored
 from ..cluster import verdict as cluster_verdict
 from ..cluster.model import Reason
@@ -32,6 +34,7 @@ from ..server.profiles import Profile
 from ..server.protocol import MalformedReply
 from ..wait import attempts, retry_while_unreachable
 from . import belongings, objects, rehearsal, source, sweep, verify
+from .first_members import have_first_members_caught_up
 from .objects import Scratch
 from .source import Filler
 from .sweep import Drills
@@ -80,8 +83,10 @@ class Driller:
             self.kube.create(objects.namespace(self.scratch, self.own, members))
         servers = asking(self.kube, journal.namespace, journal.name)
         self._make(objects.policy(self.scratch, self.own, servers))
+        first = manifest.read_layout(self.paper).start_first or journal.ordinals
+        later = sorted(self.volumes.keys() - set(first))
         for ordinal, volume in sorted(self.volumes.items()):
-            self._moved(ordinal, volume)
+            self._move_volume(ordinal, volume, hold_back=ordinal in later)
 
         for each in objects.maps(self.paper, self.scratch):
             self._make(each)
@@ -100,6 +105,11 @@ class Driller:
         )
         if not verify.recorded(self.paper):
             self.say(verify.NOT_RECORDED)
+        if later:
+            self._wait_for_first_members()
+        for ordinal in later:
+            self._reserve_volume(ordinal, self.volumes[ordinal])
+            self._delete_fill_pvc(ordinal)
         self._proven()
 
     def _make(self, obj: Object) -> None:
@@ -126,19 +136,37 @@ class Driller:
         patch_volume(self.kube, volume, {"metadata": {"labels": self.own}}, ours)
         self.volumes[ordinal] = volume
 
-    def _moved(self, ordinal: int, volume: str) -> None:
-        """From the claim that it was filled by to the one that the copy mounts. One of both names the volume
-        at any moment: whoever may list no volumes finds it by them.
-        """
-        filled = ClaimRef(self.journal.namespace, self.journal.copy(ordinal))
-        claim = objects.scratch_claim(self.scratch, self.journal, ordinal, volume)
-        patch = {"spec": reserve("", self.scratch, claim["metadata"]["name"])["spec"]}
-        retry_conflicts(lambda: patch_volume(self.kube, volume, patch, is_for(filled)))
-        self.kube.create(claim)
+    def _move_volume(self, ordinal: int, volume: str, hold_back: bool = False) -> None:
+        """Move a volume from the PVC that filled it to the PVC that the copy mounts.
 
-        live = self.kube.get("PersistentVolumeClaim", filled.name, filled.namespace)
+        :param hold_back: only create the new PVC. Its pod stays Pending until the volume is reserved for it.
+        """
+        if not hold_back:
+            self._reserve_volume(ordinal, volume)
+        self.kube.create(objects.scratch_claim(self.scratch, self.journal, ordinal, volume))
+        if not hold_back:
+            self._delete_fill_pvc(ordinal)
+
+    def _reserve_volume(self, ordinal: int, volume: str) -> None:
+        filled = ClaimRef(self.journal.namespace, self.journal.copy(ordinal))
+        patch = {"spec": reserve("", self.scratch, self.journal.claim(ordinal))["spec"]}
+        retry_conflicts(lambda: patch_volume(self.kube, volume, patch, is_for(filled)))
+
+    def _delete_fill_pvc(self, ordinal: int) -> None:
+        """Call this once the other PVC exists: a user who may not list volumes finds them by their PVCs."""
+        live = self.kube.get("PersistentVolumeClaim", self.journal.copy(ordinal), self.journal.namespace)
         if live is not None:
             self.kube.delete({**live, "kind": "PersistentVolumeClaim"})
+
+    def _wait_for_first_members(self) -> None:
+        """:raises Refused: the members that start first do not catch up with each other."""
+        observer = Observer(self.kube, self.scratch, self.journal.name, self.profile, measure=False)
+        for _attempt in attempts(self.patience, LOOK_SECONDS, self.check_lease):
+            if have_first_members_caught_up(observer, self.paper):
+                return
+        first = name_members(manifest.read_layout(self.paper).start_first)
+        text = f"backup {self.journal.backup} gave no healthy cluster: {first} did not start or catch up"
+        raise Refused("drill_failed", text)
 
     def _address(self, ordinal: int) -> str:
         made = self.kube.create(
@@ -226,6 +254,13 @@ def check_place(job: Job, drills: Drills) -> None:
     if job.kube.get("Namespace", drills.prepared) is None:
         hint = "make it, or leave the option away: then each drill makes one"
         raise BadInput("scratch", drills.prepared, "is no namespace that there is", hint)
+
+
+def check_volumes(job: Job, stored: Stored) -> None:
+    """:raises Refused: one of the backup's VolumeSnapshots is gone."""
+    if stored.lost and manifest.has_all_volumes(stored.paper):
+        text = f"Cannot test backup {stored.id} of {job.namespace}/{job.name}: one of its snapshots is gone"
+        raise Refused("snapshot_gone", text)
 
 
 def privileged(job: Job, stored: Stored) -> list[Refused]:

@@ -30,6 +30,7 @@ class Goal:
     stable_seconds: float = 0.0
     step_timeout: float = 900.0
     recovery: bool = False  # it stands on a quorum that is lost
+    start_first: tuple[int, ...] = ()  # ordinals that must catch up before the other members start
 
 
 @dataclass(frozen=True)
@@ -67,6 +68,7 @@ class State:
     unproven: tuple[Reason, ...] | None = None
     memory: Memory = Memory()
     unready: tuple[Pod, ...] = ()  # of the set, and not yet being deleted
+    first_caught_up: bool = False  # the members that start first have the longest restored logs
     serving: bool = False  # the members of before take writes, with all of them as voters
 
 
@@ -266,9 +268,10 @@ class RecordStopping(t.NamedTuple):
 
 
 class Scale(t.NamedTuple):
-    """As many members."""
+    """Set the number of members."""
 
     replicas: int
+    first: int | None = None  # the lowest ordinal; None is the cluster's usual one
 
 
 class StopPod(t.NamedTuple):

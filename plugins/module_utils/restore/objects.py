@@ -36,13 +36,11 @@ def like(paper: t.Mapping[str, t.Any], sts: Object, template: str) -> Object:
             found = each["spec"]
             break
 
-    _method, where = manifest.location(paper)
-    sizes = [
-        found.get("resources", {}).get("requests", {}).get("storage", "0"),
-        source["size"],
-        source.get("capacity") or "0",
-        str(where.get("size") or 0),
-    ]
+    sizes = [found.get("resources", {}).get("requests", {}).get("storage", "0")]
+    for volume in manifest.list_volumes(paper):
+        _method, where = manifest.location(volume)
+        pvc = volume["source"]
+        sizes += [pvc["size"], pvc.get("capacity") or "0", str(where.get("size") or 0)]
     modes = found.get("accessModes") or [source["mode"] or "ReadWriteOnce"]
     return {
         "size": max(sizes, key=quantity),

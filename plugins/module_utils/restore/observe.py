@@ -12,6 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
+from ..backup import manifest
 from ..cluster import names as cluster_names
 from ..cluster import verdict as cluster_verdict
 from ..cluster import views
@@ -26,6 +27,7 @@ from ..server.protocol import MalformedReply
 from ..volumes.model import volume_view
 from . import belongings, clients, objects, verify
 from . import journal as restore_journal
+from .first_members import have_first_members_caught_up
 from .journal import RESTORE, Journal, Old, Seal
 from .model import NARROW, NONE, OPEN, Memory, State, in_place
 
@@ -230,8 +232,12 @@ class RestoreObserver:
             return look
 
         whole = look.set is not None and look.set.replicas == journal.replicas
-        if whole and not (journal.opened or journal.back):
-            look = replace(look, unproven=self._unproven(journal))
+        if journal.opened or journal.back:
+            return look
+        if whole:
+            return replace(look, unproven=self._unproven(journal))
+        if look.pods and manifest.read_layout(self.paper).start_first:
+            return replace(look, first_caught_up=have_first_members_caught_up(self.observer, self.paper))
         return look
 
     def _unproven(self, journal: Journal) -> tuple[Reason, ...]:

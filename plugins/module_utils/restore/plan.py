@@ -9,6 +9,7 @@ from dataclasses import dataclass
 
 from ..aliases import Object
 from ..backup import manifest
+from ..backup.gaps import name_members
 from ..cluster.names import AUTO, FIRST, data_template, note, profile_refusals
 from ..cluster.views import container
 from ..errors import Refused
@@ -47,6 +48,7 @@ class Facts:
     quotas: tuple[Object, ...] = ()
     secret: bool | None = True  # the movers' Secret is there; None: it was not looked for
     snapshot: str = ""  # what keeps the copy from being read, in words
+    resuming: bool = False  # a restore is under way, and may have started only some members
 
 
 @dataclass(frozen=True)
@@ -139,7 +141,8 @@ def _set(paper: t.Mapping[str, t.Any], facts: Facts, wish: RestoreOptions) -> t.
 
     spec = sts["spec"]
     replicas = spec.get("replicas", 1)
-    if replicas not in (0, cluster["replicas"]) and not note(sts, "scaling"):
+    first_members = len(manifest.read_layout(paper).start_first) if facts.resuming else 0
+    if replicas not in (0, first_members, cluster["replicas"]) and not note(sts, "scaling"):
         text = f"the StatefulSet has {replicas} members, the backup knows {cluster['replicas']}"
         yield Refused("replicas_differ", text)
     if spec.get("persistentVolumeClaimRetentionPolicy", {}).get("whenScaled") == "Delete":
@@ -206,6 +209,8 @@ def lost_entries(paper: t.Mapping[str, t.Any], newest: t.Mapping[str, int]) -> l
         end = opened.get(group, {}).get("last_log")
         if end is None:
             end = fence
+        if manifest.has_all_volumes(paper):
+            end = max(fence, paper["layout"]["longest"][group][0])
 
         last = newest.get(group)
         entries = None if last is None else max(0, last - end)
@@ -234,22 +239,24 @@ def plan(
     made: t.Sequence[str],
     lost: t.Sequence[Object],
     unfinished: str,
+    about_messages: t.Sequence[str] = (),
 ) -> list[str]:
     """The whole of it, for people. :param made: kind/name of what is made again. :param unfinished: how far a
     run before this one is.
     """
-    source = paper["source"]
+    copied = name_members([volume["source"]["ordinal"] for volume in manifest.list_volumes(paper)])
     where = f"{journal.namespace}/{journal.name}"
     worth = LEVELS.get(paper["level"], "unproven")
     head = (
         f"restore of {where} from backup {paper['id']}: {paper['method']}, grade {paper['grade']}, of"
-        f" {paper['created']}, member {source['ordinal']}; {worth}"
+        f" {paper['created']}, {copied}; {worth}"
     )
 
     lines = [head]
     if unfinished:
         lines.append(f"  goes on with a restore that was begun at {journal.began}: {unfinished}")
     lines += [f"  lost: {loss_line(row)}" for row in lost]
+    lines += [f"  {line}" for line in about_messages]
     if not verify.recorded(paper):
         lines.append(f"  {verify.NOT_RECORDED}")
 
@@ -257,6 +264,8 @@ def plan(
         old = journal.old.get(ordinal)
         before = f"volume {old.volume} is kept untouched" if old and old.volume else "has no volume now"
         after = f"a new one of {journal.like['size']} takes its place"
+        if manifest.has_all_volumes(paper):
+            after += f", with the copy of member {manifest.volume_for(paper, ordinal)['source']['ordinal']}"
         lines.append(f"  {journal.claim(ordinal)}: {before}; {after}")
 
     described = belongings.described(paper)

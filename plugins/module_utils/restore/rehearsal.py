@@ -13,6 +13,7 @@ from ..deploy import admin_secret
 from ..deploy.settings import Cluster
 from ..errors import Conflict, Forbidden, Invalid, Refused
 from ..k8s.client import Kube
+from ..k8s.limits import is_quota_error
 from ..server.profiles import Profile
 from . import objects
 from .objects import Scratch
@@ -40,7 +41,7 @@ def rehearse(
         try:
             kube.create(placed(each, journal), dry_run=True)
         except Invalid as exc:
-            if journal.prepared or "exceeded quota" not in str(exc):  # a new namespace has none of these
+            if journal.prepared or not is_quota_error(exc):  # a new namespace has none of these
                 raise
         except Conflict:
             name = f"{each['kind']} {each['metadata']['name']}"

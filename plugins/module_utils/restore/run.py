@@ -13,10 +13,11 @@ import typing as t
 from dataclasses import dataclass, replace
 
 from ..aliases import Object
+from ..backup import manifest
 from ..backup.manifest import Keys, Stored
 from ..backup.store import Store
 from ..cluster import names
-from ..cluster.model import Reason
+from ..cluster.model import Observation, Reason
 from ..cluster.observe import Observer
 from ..cluster.raft import Limits
 from ..copies.runner import Runner
@@ -31,8 +32,10 @@ from ..operation.model import Hold
 from ..operation.reconcile import End, Ended, Loop
 from ..server.calls import KeyValueClient
 from ..server.profiles import Profile
+from ..server.shard_calls import read_shards
+from ..server.shards import Shard
 from ..volumes import data_note_act
-from . import belongings, objects, source, verify
+from . import belongings, messages, objects, source, verify
 from . import journal as restore_journal
 from . import plan as restore_plan
 from .act import Executor, Restoration
@@ -143,9 +146,9 @@ def make_plan(job: Job, keys: Keys | None, progress: Progress) -> Plan:
         progress.say(line)
     raise_first(refused)
 
-    concerns: tuple[Reason, ...] = ()
+    concerns = plan.concerns
     if wrong:
-        concerns = (Reason(wrong, f"backup {stored.id}: {restore_plan.WORDS[wrong]}"),)
+        concerns += (Reason(wrong, f"backup {stored.id}: {restore_plan.WORDS[wrong]}"),)
     return replace(plan, confirmed=_confirmed(job, stored.id), concerns=concerns)
 
 
@@ -182,9 +185,30 @@ def _filled(
     newest = verify.newest(seen) if seen else journal.newest
     lost = restore_plan.lost_entries(paper, newest)
     unfinished = restore_plan.stage(journal) if journal is known else ""
-    lines = restore_plan.plan(paper, shown, made, lost, unfinished)
+    warnings = messages.list_warnings(paper, _read_current_shards(eye.observer, seen, paper))
+    lines = restore_plan.plan(paper, shown, made, lost, unfinished, messages.describe(paper, warnings))
     there = frozenset(old.volume for old in shown.old.values() if old.volume)
-    return Plan(paper, shown, seal, tuple(lines), tuple(lost), there=there, made=made, stored=stored)
+    return Plan(
+        paper,
+        shown,
+        seal,
+        tuple(lines),
+        tuple(lost),
+        there=there,
+        made=made,
+        stored=stored,
+        concerns=tuple(warnings),
+    )
+
+
+def _read_current_shards(observer: Observer, seen: Observation | None, paper: Object) -> list[Shard] | None:
+    """Return the shards of the running cluster if the manifest lists none. None if they are unknown."""
+    if seen is None or manifest.has_all_volumes(paper):
+        return None
+    pods = [member.pod.name for member in seen.members if member.pod and member.raft]
+    answers = (read_shards(observer.kube, observer.namespace, pod, observer.profile) for pod in pods)
+    # A member that lost its volume lists no shard, although the cluster has some.
+    return max(filter(None, answers), key=len, default=None)
 
 
 def _looked(eye: RestoreObserver, back: bool) -> State:
@@ -276,6 +300,7 @@ def restoration(job: Job, plan: Plan, lease: LazyLease, progress: Progress) -> R
         run=journal.run,
         back=want["rollback"],
         recovery=want["recovery"],
+        start_first=manifest.read_layout(paper).start_first,
         guard=servers is not None or bool(journal.policy),
         stable_seconds=want["stable_seconds"],
         step_timeout=want["step_timeout"],

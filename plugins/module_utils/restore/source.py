@@ -66,6 +66,8 @@ def find(
         gone = backup.lost and not clone
         meant = backup.id == wanted if exact else wrong in tolerated and not gone
         if meant:
+            if not exact and not manifest.restores_every_member(backup.paper):
+                _mention_complete_backup(known, keys, progress)
             return backup, wrong
         if not exact:
             why = wrong or "snapshot_gone"
@@ -76,6 +78,20 @@ def find(
     there = ", ".join(states) or "none"
     what = f"no backup {wanted}" if exact else "no backup that is finished, verified and signed"
     raise Refused("backup_missing", f"there is {what} of {job.namespace}/{job.name}; known: {there}")
+
+
+def _mention_complete_backup(backups: t.Iterable[Stored], keys: Keys | None, progress: Progress) -> None:
+    """Name the newest backup that restores every member's messages, as an alternative to the latest."""
+    for backup in backups:
+        if (
+            not catalog.reason(backup, keys)
+            and not backup.lost
+            and manifest.restores_every_member(backup.paper)
+        ):
+            progress.say(
+                f"backup {backup.id} is older, but has every member's messages: pc_backup_id={backup.id}"
+            )
+            return
 
 
 def _unbelieved(backup: Stored, keys: Keys | None) -> bool:
@@ -112,7 +128,7 @@ def gather(job: Job, paper: Object, progress: Progress, going_on: bool) -> Facts
     """
     kube = job.kube
     reader = _reader(job, progress, paper)
-    method, where = methods.of(paper)
+    method, _where = methods.of(paper)
     sts = kube.get("StatefulSet", job.name, job.namespace)
     described = sts or belongings.set_of(paper)
     class_name = objects.like(paper, described, data_template(described))["class"] if described else ""
@@ -124,8 +140,7 @@ def gather(job: Job, paper: Object, progress: Progress, going_on: bool) -> Facts
     quotas = [] if going_on else kube.find("ResourceQuota", job.namespace).items
     snapshot = ""
     if secret and not going_on:
-        ref = manifest.BackupRef(job.namespace, job.name, paper["id"])
-        snapshot = method.unusable(reader, ref, where, job.params["clone"])
+        snapshot = _explain_unusable_copy(reader, job.name, paper, job.params["clone"])
 
     return Facts(
         namespace=job.namespace,
@@ -137,7 +152,23 @@ def gather(job: Job, paper: Object, progress: Progress, going_on: bool) -> Facts
         quotas=tuple(quotas),
         secret=secret,
         snapshot=snapshot,
+        resuming=going_on,
     )
+
+
+def _explain_unusable_copy(reader: Runner, name: str, paper: Object, clone: bool) -> str:
+    """Return why one of the backup's volumes cannot be read, or an empty string if all can."""
+    ref = manifest.BackupRef(reader.mover.namespace, name, paper["id"])
+
+    def explain(volume: Object) -> str:
+        method, where = methods.of(volume)
+        problem = method.unusable(reader, ref, where, clone)
+        if problem and manifest.has_all_volumes(paper):
+            return f"the copy of member {volume['source']['ordinal']}: {problem}"
+        return problem
+
+    with ThreadPoolExecutor(max_workers=AT_ONCE) as pool:
+        return "; ".join(filter(None, pool.map(explain, manifest.list_volumes(paper))))
 
 
 @dataclass
@@ -167,11 +198,16 @@ class Filler:
             ordinal and its volume.
         :raises Refused: a file differs, or a program failed.
         """
-        method, where = methods.of(self.paper)
-        snapshot = method.data_source(self.runner, journal.ref, where)
+        fillers = {o: replace(self, paper=manifest.volume_for(self.paper, o)) for o in ordinals}
+        snapshots = {}
+        for ordinal, filler in fillers.items():
+            method, where = methods.of(filler.paper)
+            snapshots[ordinal] = method.data_source(self.runner, journal.ref, where)
 
         with ThreadPoolExecutor(max_workers=AT_ONCE) as pool:
-            asked = [pool.submit(self._one, journal, o, snapshot, places.get(o), done) for o in ordinals]
+            asked = [
+                pool.submit(fillers[o]._one, journal, o, snapshots[o], places.get(o), done) for o in ordinals
+            ]
             try:
                 for each in asked:
                     each.result()

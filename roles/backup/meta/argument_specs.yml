@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Backs up one caught-up member, and proves the copy
+    short_description: Backs up the members' volumes and verifies the copies
     description:
       - No member is stopped, but with `source` cold. May be killed at any moment; the next run removes what is left.
     options:
@@ -31,7 +31,7 @@ argument_specs:
         type: bool
         default: false
       backup_ordinal:
-        description: The member to copy. Without it a follower that has caught up.
+        description: The member of the main copy. The default is a follower that has caught up.
         type: int
       backup_snapshot_class:
         description: The VolumeSnapshotClass. Without it the driver's own.

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: The robustmq.placement_center developers
-  description: Backs up one member of a cluster, and proves the copy
+  description: Backs up the members' volumes and verifies the copies
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
 dependencies: []

@@ -1,9 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Copy a member, and say how it ended
+- name: Back up and report the result
   block:
-    - name: Copy one member, prove the copy, sign its manifest
+    - name: Copy the volumes, verify the copies, sign the manifest
       robustmq.placement_center.pc_backup:
         namespace: "{{ backup_namespace }}"
         name: "{{ backup_name }}"

@@ -102,7 +102,8 @@ def tools(cluster: Cluster) -> list[str]:
         if o["metadata"]["labels"].get(f"{PREFIX}/backup-state") == "complete"
     }
     manifests = {i: json.loads(o["data"]["manifest.json"]) for i, o in kept.items()}
-    mine = {p["data"]["snapshot"]["name"] for p in manifests.values() if "snapshot" in p["data"]} | {
+    copies = [volume["data"] for p in manifests.values() for volume in (p, *p.get("others", ()))]
+    mine = {data["snapshot"]["name"] for data in copies if "snapshot" in data} | {
         o["metadata"]["name"] for o in kept.values()
     }
     return sorted(f"{o['kind']}/{o['metadata']['name']}" for o in items if o["metadata"]["name"] not in mine)

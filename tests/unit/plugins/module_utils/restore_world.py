@@ -65,6 +65,7 @@ class World:
         self.volumes: dict[str, SimVolume] = {}
         self.replicas: int | None = (3 if running else 0) if made else None
         self.pods: set[int] = set()
+        self.first = 0  # the lowest ordinal of the StatefulSet
         self.journal: Journal | None = None
         self.policy, self.missing, self.tools = OPEN, [WEB] if not made else [], set[str]()
         self.proven_at, self.ill = 0.0, False
@@ -91,7 +92,7 @@ class World:
         }
         owner = None
         if self.replicas is not None:
-            owner = SetView("pc", "set", self.replicas, 0, True, 0, "r", "r", "image")
+            owner = SetView("pc", "set", self.replicas, self.first, True, 0, "r", "r", "image")
         look = State(
             self.now,
             journal,
@@ -113,6 +114,7 @@ class World:
             look,
             fresh=self.begun(journal) == journal,
             missing=tuple(self.missing) if len(journal.new) == 3 else (),
+            first_caught_up=len(self.pods) == 2 and self.now - self.proven_at > 2,
             newest={"g": 100} if self.pods and not restored else {},
             unproven=(
                 ()
@@ -144,7 +146,7 @@ class World:
 
     def tick(self) -> None:
         self.now += 1
-        wanted = set(range(self.replicas or 0))
+        wanted = set(range(self.first, self.first + (self.replicas or 0)))
         if gone := self.pods - wanted:
             self.pods.discard(max(gone))
         elif self.pods != wanted:
@@ -249,7 +251,7 @@ class World:
         self.journal = replace(self.j, stopped=True, newest={"g": 100})
 
     def do_scale(self, action: model.Scale) -> None:
-        self.replicas = action.replicas
+        self.replicas, self.first = action.replicas, action.first or 0
 
     def do_remove(self, action: model.Remove) -> None:
         claim = self.claims[action.claim]

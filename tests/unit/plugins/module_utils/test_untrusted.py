@@ -15,7 +15,7 @@ import random
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, manifest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, gaps, manifest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifest import Signature
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import output
@@ -111,6 +111,19 @@ PAPER: Object = {
     "files": [{"path": "a", "size": 1, "sha256": "0"}],
     "objects": [{"kind": "StatefulSet", "metadata": {"name": "pc"}}],
 }
+SHARDS: Object = {"node": 9, "shards": 1, "topic_count": 1, "topics": ["a"], "reason": "on_broker"}
+ALL_VOLUMES: Object = {
+    **PAPER,
+    "schema": 2,
+    "others": [{"source": {**PAPER["source"], "ordinal": 2}, "files": PAPER["files"], "bytes": 1}],
+    "layout": {
+        "copy_of": {"1": 1, "2": 2, "3": 1},
+        "start_first": [1, 2],
+        "longest": {"g": [812, 813]},
+        "problems": ["p"],
+    },
+    "shards": {"covered": [{**SHARDS, "reason": ""}], "not_covered": [SHARDS]},
+}
 JOURNAL: Object = json.loads(
     journal.data(
         journal.Journal(
@@ -146,6 +159,7 @@ STATUS: Object = {
 }
 DOCUMENTS: t.Mapping[str, t.Any] = {
     "paper": PAPER,
+    "all volumes": ALL_VOLUMES,
     "journal": JOURNAL,
     "groups": {"g": GROUP},
     "set": SET,
@@ -172,7 +186,8 @@ def paper(said: str) -> None:
         row = catalog.row(backup, known, 1.8e9)
         if row["reason"] == "signature_unknown":
             verify.members(backup.paper)
-            verify.paths(backup.paper, ("a",))
+            verify.paths(manifest.volume_for(backup.paper, 3), ("a",))
+            gaps.list_warnings(backup.paper)
 
 
 def unpacked(said: bytes) -> None:
@@ -214,6 +229,7 @@ READERS = {
     "a call's end": Reader(lambda said: protocol.grpc_status({}, said), "status"),
     "a refusal": Reader(rest.status_object, "refusal"),
     "a paper": Reader(text(paper), "paper"),
+    "a manifest of all volumes": Reader(text(paper), "all volumes"),
     "a proof": Reader(text(lambda said: manifest.proven(said, "b", (KEY,))), "proof"),
     "a packed paper": Reader(unpacked, "paper"),
     "signing keys": Reader(manifest.parse_keys, "who", (ValueError,)),
@@ -317,6 +333,7 @@ def test_damaged_documents_end_no_reader(reader: str) -> None:
 
 
 def test_a_time_that_lacks_a_digit_is_none() -> None:
+    assert manifest.complete(ALL_VOLUMES)
     assert manifest.complete(PAPER) and not manifest.complete({**PAPER, "created": "2026-11-25T07:05:0Z"})
 
 

@@ -61,7 +61,7 @@ REASONS: list[tuple[str, Stored, bytes | None, str]] = [
     ("somebody else has signed it", stored(), OTHER, "signature_bad"),
     ("the key is not here", stored(), None, "signature_unknown"),
     ("its copy is gone", stored(lost=True), KEY, "snapshot_gone"),
-    ("a newer schema", stored({"schema": 2}), KEY, "manifest_unknown_schema"),
+    ("a newer schema", stored({"schema": 3}), KEY, "manifest_unknown_schema"),
 ]
 
 
@@ -91,12 +91,13 @@ def test_a_row_tells_what_the_paper_says() -> None:
         "level": 2,
         "bytes": 7,
         "fence": {"metadata_0": 812},
+        "complete": True,
     }
 
 
 @pytest.mark.parametrize(
     "backup",
-    [UNREAD, altered(), LESS, stored({"schema": 2, "created": 7})],
+    [UNREAD, altered(), LESS, stored({"schema": 3, "created": 7})],
     ids=["unread", "altered", "cut", "newer"],
 )
 def test_nothing_that_a_damaged_or_unknown_paper_says_is_told(backup: Stored) -> None:

@@ -46,6 +46,11 @@ def test_what_is_kept(rules: Rules, wanted: list[str]) -> None:
     assert left(DAYS, rules) == wanted
 
 
+def test_the_newest_complete_backup_outlasts_any_number_of_incomplete_ones() -> None:
+    backups = [*DAYS[:3], *(backup._replace(complete=False) for backup in DAYS[3:])]
+    assert left(backups, Rules(last=1)) == ["11-18", "11-25 18"]
+
+
 def test_the_oldest_go_first() -> None:
     assert surplus(list(reversed(DAYS)), Rules(last=8)) == ["11-16", "11-17", "11-18"]
 

@@ -15,11 +15,11 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import make
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.make import BackupRun
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifest import BackupRef
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.volume import VolumeCopy
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from ..cluster.test_verdict import three
-from .test_fence import look
 from .test_witness import WISH
 
 
@@ -54,14 +54,8 @@ def test_only_a_snapshot_may_lack_what_a_server_does_not_sync(profile: str, sour
 
 
 @pytest.mark.parametrize("allowed", [True, False], ids=["it is synced", "or waited for"])
-def test_the_disk_gets_everything_between_the_fence_and_the_cut(
-    monkeypatch: pytest.MonkeyPatch, allowed: bool
-) -> None:
+def test_the_disk_gets_everything_before_the_cut(monkeypatch: pytest.MonkeyPatch, allowed: bool) -> None:
     done: list[t.Any] = []
-
-    def fenced() -> tuple[t.Any, ...]:
-        done.append("fence")
-        return three().members[2], {}, look()
 
     @contextlib.contextmanager
     def beside(*_task: t.Any) -> t.Iterator[None]:
@@ -73,11 +67,8 @@ def test_the_disk_gets_everything_between_the_fence_and_the_cut(
 
     runner = SimpleNamespace(beside=beside, patience=1, say=print, check_lease=lambda: None)
     monkeypatch.setattr(make.copy, "stand_by", lambda seconds, _check: done.append(seconds))
-    snapshots = SimpleNamespace(take=lambda name, *_claim: done.append(name))
-    run(
-        settling=75, runner=runner, snapshots=snapshots, raft=SimpleNamespace(fenced=fenced, look=look)
-    ).snapshot()
+    snapshots = SimpleNamespace(cut=lambda name, *_claim: done.append(name))
+    backup = run(settling=75, runner=runner, snapshots=snapshots, raft=None)
+    VolumeCopy(backup, three().members[2], "snapshot", None).capture(attempt=1)
     cut = BackupRef("ns", "pc", "b").named("s1")
-    assert done == (
-        ["fence", "syncs", cut, "no longer"] if allowed else ["fence", pytest.approx(75, abs=5), cut]
-    )
+    assert done == (["syncs", cut, "no longer"] if allowed else [pytest.approx(75, abs=5), cut])

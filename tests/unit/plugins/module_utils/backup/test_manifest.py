@@ -85,7 +85,7 @@ def test_who_changes_the_paper_and_its_hash_still_lacks_the_key() -> None:
 
 
 def test_a_paper_of_a_newer_schema_is_not_guessed_at() -> None:
-    newer = {**PAPER, "schema": 2}
+    newer = {**PAPER, "schema": 3}
     assert manifest.verify(newer, manifest.sign(newer, KEY), (KEY,)) == "manifest_unknown_schema"
     older = {k: v for k, v in PAPER.items() if k != "schema"}
     assert manifest.verify(older, manifest.sign(older, KEY), (KEY,)) == "manifest_unknown_schema"

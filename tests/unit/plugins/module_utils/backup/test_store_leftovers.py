@@ -74,7 +74,7 @@ def finished(**cluster: str) -> Object:
         "handle": "snap-done",
     }
     paper = {
-        "schema": manifest.SCHEMA,
+        "schema": manifest.SCHEMA_ONE_VOLUME,
         "id": DONE,
         "cluster": {"namespace": "ns", **cluster},
         "data": {"snapshot": named},
@@ -155,7 +155,12 @@ def test_the_pods_of_a_job_are_the_jobs_to_remove() -> None:
 
 def test_what_a_newer_versions_method_keeps_stays() -> None:
     paper = finished()
-    told = {"schema": manifest.SCHEMA, "id": DONE, "cluster": {"namespace": "ns"}, "data": {"tape": {}}}
+    told = {
+        "schema": manifest.SCHEMA_ONE_VOLUME,
+        "id": DONE,
+        "cluster": {"namespace": "ns"},
+        "data": {"tape": {}},
+    }
     paper["data"] = manifest.data(told, manifest.sign(told, KEY))
     kept = [thing("PersistentVolumeClaim", DONE, "tape"), thing("VolumeSnapshot", DONE, "s1")]
     assert names(paper, *kept, thing("Job", KILLED, "hash")) == [

@@ -183,7 +183,7 @@ def test_what_a_manifest_tells_of_records_is_short_and_signed() -> None:
     content = fence.content_facts("metadata_0", view(3), many)
     text = manifest.canonical({"content": content})
     assert len(text) + len(INITIALS) * len("00000000") <= 8192, "a billion records of each kind"
-    paper = {"schema": manifest.SCHEMA, "id": "b", "content": content}
+    paper = {"schema": manifest.SCHEMA_ONE_VOLUME, "id": "b", "content": content}
     seal = manifest.sign(paper, b"key")
     assert manifest.verify(paper, seal, (b"key",)) == ""
     assert manifest.verify({**paper, "content": None}, seal, (b"key",)) == "manifest_damaged"

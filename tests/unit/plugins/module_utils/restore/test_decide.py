@@ -284,3 +284,31 @@ def test_a_journal_that_calls_the_members_own_volumes_copies_deletes_none() -> N
     for _tick in range(9):
         world.tick()  # which asserts that the volumes of before are there
     assert all(world.volumes[name].reclaim == "Retain" for name in world.had)
+
+
+class WorldWithUnequalCopies(World):
+    """Member 2 has the longest log, so member 0 must not start before member 1 has caught up with it."""
+
+    def start(self, ordinal: int) -> None:
+        if ordinal == 0 and self.volumes[self.claims["data-pc-0"].volume].holds == "copy":
+            assert self.pods == {1, 2} and self.now - self.proven_at > 2
+        super().start(ordinal)
+
+
+@given(WORLDS, STEPS)
+@settings(deadline=None, max_examples=60)
+def test_the_members_with_the_longest_log_start_first_wherever_the_run_is_killed(how, steps) -> None:
+    world = WorldWithUnequalCopies(**how)
+    assert drive(world, replace(GOAL, start_first=(1, 2)), steps) == model.Done("done")
+    restored(world)
+    assert world.first == 0
+
+
+def test_undoing_a_restore_while_the_first_members_run_resets_the_ordinals() -> None:
+    world, goal, memory = WorldWithUnequalCopies(), replace(GOAL, start_first=(1, 2)), Memory()
+    while world.first == 0:
+        look = world.look(memory)
+        action = decide(look, goal)
+        memory = remember(memory, look, action, world.act(action))
+    assert drive(world, replace(GOAL, back=True), []) == model.Done("rolled_back")
+    assert (world.first, world.replicas) == (0, 3)

@@ -163,7 +163,7 @@ def test_a_volume_that_is_handed_over_is_found_wherever_the_drill_is_killed(writ
     parts = dict.fromkeys(f.name for f in fields(Driller) if f.name != "volumes")
     driller = Driller(**{**parts, "kube": server, "journal": journal})  # type: ignore[arg-type]
     with contextlib.suppress(KeyboardInterrupt):
-        driller._moved(0, "pv")
+        driller._move_volume(0, "pv")
     assert len(server.done) == min(writes, 3)
     found = sweep.leftovers(t.cast(t.Any, server), MADE_ANEW)
     assert "pv" in [each["metadata"]["name"] for each in found]

@@ -1,0 +1,108 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Builds the part of a manifest that describes the volumes of all members (schema 2)."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from ..aliases import Object
+from . import coverage, fence, layout, manifest
+from .capture import Captured
+from .layout import LogEnd
+from .plan import GRADES
+from .volume import VolumeCopy
+
+
+def describe_all_volumes(captured: Captured, main_manifest: Object) -> Object:
+    """Return the manifest of the main copy, extended by the other volumes and the way to restore them."""
+    observation, _verdict = captured.main.before
+    problems = {
+        member.ordinal: _explain_unusable(captured, member.ordinal, main_manifest["groups"])
+        for member in observation.members
+    }
+    logs = {o: _find_log_ends(captured, volume) for o, volume in captured.volumes.items() if not problems[o]}
+    copies = captured.copy_set(logs)
+
+    ids = {member.ordinal: member.id for member in observation.members}
+    led = Counter(shard.leader for shard in captured.shards or () if not shard.in_memory)
+    chosen = layout.choose_layout(copies, {ordinal: led[node] for ordinal, node in ids.items()})
+    used = set(chosen.copy_of.values())
+
+    reasons = [f"member {ordinal}: {problem}" for ordinal, problem in problems.items() if problem]
+    if chosen.borrowers and (mismatch := layout.explain_mismatch(copies)):
+        reasons.append(mismatch)
+    own_copy = {node for ordinal, node in ids.items() if ordinal not in chosen.borrowers}
+    shards = None if captured.shards is None else coverage.summarize(captured.shards, ids.values(), own_copy)
+
+    ends = {
+        group: LogEnd(*(max(logs[o][group][side] for o in used) for side in (0, 1)))
+        for group in copies.leaders
+    }
+    is_opened = all(captured.volumes[ordinal].opened for ordinal in used)
+    return {
+        **main_manifest,
+        "schema": manifest.SCHEMA_ALL_VOLUMES,
+        "level": main_manifest["level"] if is_opened else min(main_manifest["level"], 1),
+        "content": _widen_content(main_manifest["content"], [logs[o] for o in used | {copies.donors[0]}]),
+        "others": [_describe(v) for v in captured.volumes.values() if v.data and not v.is_main],
+        "layout": {
+            **chosen.to_manifest(),
+            "longest": {group: list(end) for group, end in ends.items()},
+            "problems": reasons,
+        },
+        "shards": shards,
+    }
+
+
+def _describe(volume: VolumeCopy) -> Object:
+    return {**volume.to_manifest(), **manifest.describe_files(volume.files), "grade": GRADES[volume.source]}
+
+
+def _explain_unusable(captured: Captured, ordinal: int, groups: Object) -> str:
+    """Return why a member cannot be restored from its own copy, whatever the other copies contain."""
+    observation, _verdict = captured.main.before
+    volume = captured.volumes.get(ordinal)
+    if volume is None:
+        return "it has no bound PVC to copy"
+    if volume.is_main or volume.defect:
+        return volume.defect
+    if incomplete := fence.incomplete_members(observation).get(ordinal):
+        return incomplete.message
+    if any(group["voters"] != [sorted(m.id for m in observation.members)] for group in groups.values()):
+        return "the raft voters are not exactly the members of the StatefulSet"
+    if volume.opened is None:
+        needs_opening = volume.source == "live" or not volume.is_caught_up
+        return "the server did not open its copy" if needs_opening else ""
+    for name, group in groups.items():
+        if not volume.is_caught_up and volume.opened[name]["applied_term"] != group["term"]:
+            return f"its copy is from an earlier term of {name}"
+    return ""
+
+
+def _find_log_ends(captured: Captured, volume: VolumeCopy) -> dict[str, LogEnd]:
+    """Return the log ends of a copy: measured if the server opened it, otherwise bounded by observation."""
+    ordinal = volume.member.ordinal
+    observed = captured.observed_logs(ordinal)
+    if volume.opened is None:
+        was_on_disk = volume.source == "cold" or (volume.source == "snapshot" and volume.run.settling)
+        return {group: end if was_on_disk else end._replace(at_least=0) for group, end in observed.items()}
+
+    ends = {}
+    for group, end in observed.items():
+        found = volume.opened[group]
+        # An opened leader resumes its term and appends entries that the stored copy does not have.
+        at_least = found["applied" if captured.leaders[group] == ordinal else "last_log"] or 0
+        ends[group] = LogEnd(at_least, min(end.at_most, found["last_log"]))
+    return ends
+
+
+def _widen_content(content: Object | None, logs: list[dict[str, LogEnd]]) -> Object | None:
+    """Return the main copy's record digest, allowing for the entries by which the other copies differ."""
+    if content is None:
+        return None
+    spread = sum(
+        max(log[group].at_most for log in logs) - min(log[group].at_least for log in logs)
+        for group in logs[0]
+    )
+    return {**content, "unapplied": content["unapplied"] + spread}

@@ -1,0 +1,82 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Lists the message shards that a backup covers and those that it does not. Pure.
+
+A shard counts as covered only if its leader gets its own volume back. A leader that starts without its data
+makes the other replicas discard theirs.
+"""
+
+from __future__ import annotations
+
+import typing as t
+from collections import defaultdict
+
+from ..aliases import Object
+from ..redact import readable
+from ..server.shards import MAX_TOPIC_LENGTH, MAX_TOPICS_SHOWN, Shard
+from ..untrusted import fits
+
+# The manifest has to fit into an annotation, and MQTT creates a shard for every topic.
+MAX_TOPICS_STORED = 600
+
+# Why shards are not covered.
+ON_BROKER, IN_MEMORY, NO_OWN_COPY = "on_broker", "in_memory", "no_own_copy"
+_PLACES = {
+    ON_BROKER: "on the volume of broker {node}",
+    IN_MEMORY: "only in the memory of node {node}",
+    NO_OWN_COPY: "on the member with id {node}, which is restored from another member's copy",
+}
+_ROW: t.Mapping[str, type] = {"node": int, "shards": int, "topic_count": int, "topics": list, "reason": str}
+
+
+def summarize(shards: t.Iterable[Shard], member_ids: t.Container[int], own_copy: t.Container[int]) -> Object:
+    """Return the lists ``covered`` and ``not_covered``, with one row per leading node and reason.
+
+    :param own_copy: ids of the members that are restored from their own copy.
+    """
+    groups: dict[tuple[int, str], list[Shard]] = defaultdict(list)
+    for shard in shards:
+        reason = ""
+        if shard.in_memory:
+            reason = IN_MEMORY
+        elif shard.leader not in member_ids:
+            reason = ON_BROKER
+        elif shard.leader not in own_copy:
+            reason = NO_OWN_COPY
+        groups[shard.leader, reason].append(shard)
+
+    summary: Object = {"covered": [], "not_covered": []}
+    for (node, reason), group in sorted(groups.items()):
+        topics = sorted({shard.topic for shard in group})
+        stored = [readable(topic, MAX_TOPIC_LENGTH) for topic in topics[: MAX_TOPICS_STORED // len(groups)]]
+        count = len({shard.name for shard in group})
+        row = {"node": node, "shards": count, "topic_count": len(topics), "topics": stored, "reason": reason}
+        summary["not_covered" if reason else "covered"].append(row)
+    return summary
+
+
+def is_valid(summary: t.Any) -> bool:
+    """Return whether a manifest's summary has the form that ``summarize`` returns, or is None (unknown)."""
+    if summary is None:
+        return True
+    if not fits(summary, {"covered": list, "not_covered": list}):
+        return False
+    return all(fits(row, _ROW) for row in summary["covered"]) and all(
+        fits(row, _ROW) and row["reason"] in _PLACES for row in summary["not_covered"]
+    )
+
+
+def describe_gaps(summary: Object | None) -> list[str]:
+    """Return one line for each group of shards that is not covered. None means that the list is unknown."""
+    if summary is None:
+        return ["which topics are affected is unknown, because no member could list the shards"]
+    return [
+        f"{row['shards']} shards {_PLACES[row['reason']].format(node=row['node'])}: {_format_topics(row)}"
+        for row in summary["not_covered"]
+    ]
+
+
+def _format_topics(row: Object) -> str:
+    shown = [readable(str(topic), MAX_TOPIC_LENGTH) for topic in row["topics"][:MAX_TOPICS_SHOWN]]
+    more = row["topic_count"] - len(shown)
+    return ", ".join(shown) + (f" and {more} more topics" if more > 0 else "")

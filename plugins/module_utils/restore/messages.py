@@ -1,0 +1,40 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Explains which message data a restore brings back and which it does not. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object
+from ..backup import coverage, gaps, manifest
+from ..cluster.model import Reason
+from ..server.shards import Shard
+from . import verify
+
+
+def list_warnings(paper: Object, current_shards: t.Sequence[Shard] | None) -> list[Reason]:
+    """Return a warning for each part of the message data that the backup does not restore.
+
+    :param current_shards: as the cluster lists them now; None if it cannot. Only a backup of one volume
+        needs them, because its manifest lists no shards.
+    """
+    warnings = gaps.list_warnings(paper)
+    if manifest.has_all_volumes(paper) or not warnings:
+        return warnings
+    summary = None
+    if current_shards is not None:
+        summary = coverage.summarize(current_shards, verify.members(paper), {paper["source"]["id"]})
+    return warnings + gaps.warn_about_shards(summary)
+
+
+def describe(paper: Object, warnings: t.Iterable[Reason]) -> list[str]:
+    """Return the lines of the restore plan about messages and the start order."""
+    lines = []
+    if manifest.has_all_volumes(paper):
+        covered = sum(row["shards"] for row in (paper["shards"] or {}).get("covered", ()))
+        shards = f"{covered} shards" if paper["shards"] else "the shards"
+        lines.append(f"messages: {shards} return to their state at the backup; later messages are lost")
+    if first := manifest.read_layout(paper).start_first:
+        lines.append(f"{gaps.name_members(first)} start first, because the longest raft log is among them")
+    return lines + [f"warning: {warning.code}: {warning.message}" for warning in warnings]

@@ -1,0 +1,198 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""On RobustMQ 0.4 every member stores messages, so a backup has every volume and a restore loses none."""
+
+from __future__ import annotations
+
+import json
+import pathlib
+import subprocess
+
+import pytest
+
+from tests.integration.support import faults, restore_runs
+from tests.integration.support.backup_runs import (
+    RESTIC,
+    UNFROZEN,
+    backup,
+    contents,
+    made,
+    manifest,
+    repository,
+    tools,
+)
+from tests.integration.support.client_writer import Writer
+from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, kubectl, wait_healthy
+from tests.integration.support.messages import RETAINED, Messages
+from tests.integration.support.restore_runs import restore
+from tests.integration.support.upgrade_runs import deployed, serving, until
+
+PROFILE, IMAGE, _GROUPS = GENERATIONS[2]
+QUICK_ELECTIONS = {"REFERENCE_ELECTION_MIN_MS": "3000", "REFERENCE_ELECTION_MAX_MS": "5000"}
+RELEASE_WITH_ONE_VOLUME = "eb03803c"
+ROOT = pathlib.Path(__file__).parents[3]
+
+
+def deploy_with_messages(cluster: Cluster, **variables) -> Messages:
+    cluster.profile, cluster.ordinals = PROFILE, (1, 2, 3)
+    deployed(cluster, pc_profile=PROFILE, pc_image=IMAGE, **variables)
+    messages = Messages(cluster)
+    messages.publish()
+    assert {shard.leader for shard in messages.shards()} == {1, 2, 3}
+    return messages
+
+
+def move_leadership_to_last_member(cluster: Cluster) -> None:
+    """Freeze the leader of the group that clients write to, until member 3 wins an election."""
+
+    def find_leader(ordinals):
+        return next((o for o in ordinals if cluster.raft(o)["metadata_0"]["state"] == "Leader"), None)
+
+    for _attempt in range(20):
+        leader = find_leader(cluster.ordinals)
+        if leader == 3:
+            return
+        with faults.stopped(cluster, leader):
+            others = set(cluster.ordinals) - {leader}
+            until(lambda others=others: find_leader(others), "another leader")
+        wait_healthy(cluster)
+    raise AssertionError("member 3 never became the leader")
+
+
+def codes(result) -> list[str]:
+    return [concern["code"] for concern in result["concerns"]]
+
+
+def topics(rows) -> set[str]:
+    return {topic for row in rows for topic in row["topics"]}
+
+
+def restore_and_check(cluster: Cluster, backup_id: str, **variables):
+    run = restore(cluster, backup_id, **variables)
+    assert run.code == 0, run.screen
+    spec = cluster.get("statefulset", NAME)["spec"]
+    assert (spec["ordinals"]["start"], spec["replicas"]) == (1, 3)
+    wait_healthy(cluster)
+    return run.last("pc_restore")
+
+
+@pytest.mark.core
+def test_every_message_survives_a_backup_under_writes_with_the_leader_on_the_last_member(cluster: Cluster):
+    messages = deploy_with_messages(cluster, pc_env=QUICK_ELECTIONS)
+    move_leadership_to_last_member(cluster)
+    with Writer(cluster, pause=0.05) as writer:
+        serving(writer)
+        before_backup = list(writer.acknowledged)
+        result = made(cluster)
+
+    assert (result["members"], result["complete"], result["level"], codes(result)) == ([1, 2, 3], True, 2, [])
+    assert topics(result["shards"]["covered"]) >= {topic for topic, _shard in messages.acknowledged}
+    assert manifest(cluster, result["id"])["layout"]["start_first"] == [2, 3]
+    assert len(contents(cluster)) == 3 and tools(cluster) == []
+
+    restore_runs.destroyed(cluster)
+    assert codes(restore_and_check(cluster, result["id"])) == []
+    assert messages.missing() == {}
+    writer.acknowledged = before_backup
+    assert writer.missing() == []
+
+
+def test_a_drill_and_a_killed_restore_start_the_member_with_the_longest_log_first(cluster: Cluster):
+    messages = deploy_with_messages(cluster, pc_env=QUICK_ELECTIONS)
+    move_leadership_to_last_member(cluster)
+    with Writer(cluster, pause=0.05) as writer:
+        serving(writer)
+        result = made(cluster, **UNFROZEN)
+    assert manifest(cluster, result["id"])["layout"]["start_first"] == [2, 3]
+
+    drill = cluster.play("drill")
+    assert drill.code == 0 and drill.last("pc_drill")["proven"], drill.screen
+    assert restore_runs.left_by_drills(cluster) == []
+
+    run = restore_runs.start(cluster, result["id"])
+    run.until(lambda: cluster.get("statefulset", NAME)["spec"]["ordinals"]["start"] == 2, "members 2, 3", 300)
+    run.kill()
+    restore_and_check(cluster, result["id"])
+    assert messages.missing() == {}
+
+
+@pytest.mark.parametrize("source", ["snapshot", "cold"])
+def test_restic_stores_and_restores_every_volume(cluster: Cluster, source: str):
+    messages = deploy_with_messages(cluster)
+    repository(cluster)
+    result = made(cluster, **RESTIC, pc_backup_source=source)
+    assert (result["members"], result["complete"]) == ([1, 2, 3], True), result
+    assert tools(cluster) == [] and contents(cluster) == []
+
+    restore_runs.destroyed(cluster)
+    restore_and_check(cluster, result["id"], **RESTIC)
+    assert messages.missing() == {}
+
+
+def test_copies_that_cannot_be_verified_are_stored_and_never_displace_a_complete_backup(cluster: Cluster):
+    messages = deploy_with_messages(cluster)
+    older = made(cluster, pc_backup_verify=False)
+    complete = made(cluster, pc_keep_last=1)
+    assert older["complete"] and complete["removed"] == [older["id"]]
+    until(lambda: len(contents(cluster)) == 3, "all snapshots of the older backup are deleted")
+
+    with faults.stopped(cluster, 2):
+        partial = made(cluster, pc_keep_last=1, pc_backup_verify=False)
+    assert (partial["members"], partial["complete"], partial["removed"]) == ([1, 2, 3], False, [])
+    assert codes(partial) == ["copies_inconsistent", "messages_not_covered"]
+    announced = topics(partial["shards"]["not_covered"])
+    assert announced == {shard.topic for shard in messages.shards() if shard.leader == 2}
+
+    planned = restore(cluster, "latest", typed=False)
+    assert complete["id"] in planned.screen
+    assert codes(restore_and_check(cluster, partial["id"])) == codes(partial)
+    assert set(messages.missing()) == announced
+
+
+def test_a_quota_for_one_more_pvc_is_enough(cluster: Cluster):
+    deploy_with_messages(cluster)
+    kubectl("create", "quota", "tight", "-n", cluster.namespace, "--hard=persistentvolumeclaims=4,pods=4")
+    until(lambda: cluster.get("resourcequota", "tight").get("status", {}).get("used"), "the quota is counted")
+    result = made(cluster)
+    assert (result["complete"], result["level"]) == (True, 2) and tools(cluster) == []
+
+
+def test_a_missing_volume_and_another_number_of_members_are_refused_and_change_nothing(cluster: Cluster):
+    deploy_with_messages(cluster)
+    planned = backup(cluster, "--check").last("pc_backup")
+    assert planned["members"] == [1, 2, 3] and RETAINED in topics(planned["shards"]["covered"])
+    result = made(cluster)
+
+    kubectl("scale", "statefulset", NAME, "-n", cluster.namespace, "--replicas=1")
+    volumes = restore_runs.bound(cluster)
+    assert restore(cluster, result["id"]).failure()["reason"] == "replicas_differ"
+    kubectl("scale", "statefulset", NAME, "-n", cluster.namespace, "--replicas=3")
+
+    lost = manifest(cluster, result["id"])["others"][0]["data"]["snapshot"]
+    policy = json.dumps({"spec": {"deletionPolicy": "Delete"}})
+    kubectl("patch", "volumesnapshotcontent", lost["content"], "--type=merge", "-p", policy)
+    kubectl("delete", "volumesnapshot", lost["name"], "-n", cluster.namespace)
+    until(lambda: len(contents(cluster)) == 2, "the snapshot is gone")
+    for run in (restore(cluster, result["id"]), cluster.play("drill", pc_backup_id=result["id"])):
+        assert run.failure()["reason"] == "snapshot_gone" and not run.changed
+    assert restore_runs.bound(cluster) == volumes and restore_runs.journal(cluster) == {}
+
+
+def test_a_backup_of_one_volume_from_an_earlier_release_restores_and_names_what_it_lacks(cluster, tmp_path):
+    collection = tmp_path / "ansible_collections/robustmq/placement_center"
+    collection.mkdir(parents=True)
+    archive = subprocess.run(
+        ["git", "archive", RELEASE_WITH_ONE_VOLUME], cwd=ROOT, capture_output=True, check=True
+    )
+    subprocess.run(["tar", "-x", "-C", collection], input=archive.stdout, check=True)
+    cluster.env = {"ANSIBLE_COLLECTIONS_PATH": str(tmp_path)}
+    messages = deploy_with_messages(cluster)
+    old = made(cluster)
+    assert manifest(cluster, old["id"])["schema"] == 1
+
+    cluster.env = {}
+    elsewhere = {shard.topic for shard in messages.shards() if shard.leader != old["member"]}
+    result = restore_and_check(cluster, old["id"])
+    assert set(codes(result)) == {"messages_not_covered"}
+    assert all(topic in "\n".join(result["plan"]) for topic in elsewhere)
+    assert RETAINED in messages.missing() and set(messages.missing()) <= elsewhere
