@@ -25,4 +25,15 @@ options:
         ready or not. Three members are needed.
     type: int
     default: 0
+  discard_messages:
+    description:
+      - Names of the pods whose stored messages may be lost. On RobustMQ 0.4, members store message shards
+        that raft does not replicate.
+      - An operation that would lose the only good copy of a shard, or make a follower truncate its copy,
+        fails with C(messages_at_risk) unless this option names the member. The error names the topics.
+      - M(robustmq.placement_center.pc_recover) needs it only where gathering the leaders gives a healthy
+        member a new volume. For lost volumes, the confirmation of its plan is enough.
+    type: list
+    elements: str
+    default: []
 """

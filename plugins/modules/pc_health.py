@@ -176,6 +176,15 @@ groups:
   elements: dict
   returned: always
   sample: [{"name": "metadata_0", "leader": 0, "term": 1, "voters": [1, 2, 3], "writes_possible": true}]
+single_copy_topics:
+  description:
+    - One entry for each member that has the only good copy of a message shard (RobustMQ 0.4), with the number
+      of affected topics and up to 100 of their names. Shards known to be empty are omitted.
+    - Null if no member lists the shards, and with O(wait_timeout), which does not read them.
+  type: list
+  elements: dict
+  returned: always
+  sample: [{"member": 1, "count": 2, "topics": ["$retain-message", "sensors/1"]}]
 profile:
   description: Generation of the server, as O(profile) or the set has it.
   type: str
@@ -238,12 +247,13 @@ reason:
 """
 
 import typing as t
+from dataclasses import replace
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils import compat
 
 compat.compile_once()  # most of the time of a look is that of its imports
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import report
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import report, shard_loss
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
     verdict as cluster_verdict,
 )
@@ -264,6 +274,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     Observer,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import LAG_SPEC, Limits
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.shard_survey import (
+    survey_shards,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, Progress, run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
@@ -275,6 +288,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.wait imp
 )
 
 Look = tuple[Observation, Verdict]
+MAX_SHARDS_MEASURED = 64  # one request each; enough for the system topics
 
 SPEC: dict[str, t.Any] = {
     **LAG_SPEC,
@@ -344,7 +358,27 @@ def work(job: Job) -> dict[str, t.Any]:
         timeout=want["wait_timeout"] or want["measure_timeout"],
         clock=Clock(pause=lambda seconds: job.kube.wait_for_change("Pod", job.namespace, version, seconds)),
     )
-    return _told(waited, want)
+    seen, verdict = waited.last
+    single_copies, warnings = (None, []) if want["wait_timeout"] else _find_single_copies(observer, seen)
+    for warning in warnings:
+        verdict = cluster_verdict.with_concern(verdict, warning)
+    return _told(waited, verdict, single_copies, want)
+
+
+def _find_single_copies(
+    observer: Observer, seen: Observation
+) -> tuple[list[dict[str, t.Any]] | None, list[Reason]]:
+    """Return the members that have the only copy of a shard (None if unknown), and the warnings."""
+    observer = replace(observer, profile=PROFILES[seen.profile])
+    placement = survey_shards(observer, seen, {m.id for m in seen.members}, limit=MAX_SHARDS_MEASURED)
+    if placement is None:
+        text = "no member lists the message shards, so it is unknown which topics have only one copy"
+        answers = any(m.raft for m in seen.members)  # otherwise the reasons already explain it
+        return None, [Reason("single_copy_topics", text)] if answers else []
+
+    losses = shard_loss.find_single_copies(placement, seen)
+    warnings = [shard_loss.build_warning(loss, observer.name) for loss in losses]
+    return [shard_loss.build_row(loss) for loss in losses], warnings
 
 
 def _refuse(want: dict[str, t.Any]) -> None:
@@ -367,10 +401,16 @@ def _refuse(want: dict[str, t.Any]) -> None:
         )
 
 
-def _told(waited: Waited[Look], want: dict[str, t.Any]) -> dict[str, t.Any]:
+def _told(
+    waited: Waited[Look],
+    verdict: Verdict,
+    single_copies: list[dict[str, t.Any]] | None,
+    want: dict[str, t.Any],
+) -> dict[str, t.Any]:
     """The result, or the refusal that carries it."""
-    seen, verdict = waited.last
+    seen, _verdict = waited.last
     facts = {
+        "single_copy_topics": single_copies,
         "changed": False,
         "summary": report.summary(seen, verdict),
         "screen": report.screen(seen, verdict),

@@ -58,6 +58,7 @@ outages:
     place: {description: The node or zone., type: str}
     stopped: {description: Raft groups that would have no majority of members that are well., type: list}
     elections: {description: Other groups that would lose their leader., type: list}
+    topics: {description: Topics with a shard whose good copies are all there; null if unknown., type: list}
     election_ms: {description: For how long writes are expected to wait for a new one., type: int}
     moves: {description: Its members as M(robustmq.placement_center.pc_restart) has them., type: list}
 screen:
@@ -81,6 +82,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import report
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import Observer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import Limits
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.shard_survey import (
+    survey_shards,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import live_set
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
@@ -122,12 +126,14 @@ def work(job: Job) -> dict[str, t.Any]:
 def _outages(job: Job, live: Object) -> tuple[list[outage.Outage], int]:
     """Those that were asked about, and the milliseconds of an election."""
     profile = job.profile_of(live)
-    seen = Observer(job.kube, job.namespace, job.name, profile, measure=False).look()
+    observer = Observer(job.kube, job.namespace, job.name, profile, measure=False)
+    seen = observer.look()
     verdict = judge(seen, Limits(quorum_ack_ms=profile.quorum_ack_stale_ms, min_free_percent=0))
     around = observe.surroundings(job.kube, live, seen)
     costs = read_costs(job.kube, job.namespace, seen, profile, seen.set.config_map if seen.set else "")
 
-    found = [outage.what_if(place, around, seen, verdict) for place in job.params["what_if"]]
+    placement = survey_shards(observer, seen, {m.id for m in seen.members})
+    found = [outage.what_if(place, around, seen, verdict, placement) for place in job.params["what_if"]]
     return found, costs.election(max(1, len(seen.members) - 1))
 
 

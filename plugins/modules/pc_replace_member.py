@@ -18,6 +18,9 @@ description:
     one live member leads every raft group. Both go group by group on the one that is asked, and stay half
     done where different members lead; RobustMQ has no transfer of leadership.
   - Refused where the member answers as a voter and lacks nothing, unless O(discard) names its pod.
+  - Fails with C(messages_at_risk) if the member has the only good copy of a message shard, unless
+    O(discard_messages) names its pod. A member that leads replicated shards stays stopped until the server
+    has moved their leadership.
   - The old claim is deleted and held by a finalizer until the member votes nowhere. A StatefulSet makes no
     pod while its claim is being deleted, so nobody starts on an empty volume while the member has a vote.
   - The old volume stays (C(Retain)); RV(kept) has the command that removes it.
@@ -118,6 +121,7 @@ plan:
     - {"step": "leave", "object": "placement-center-1", "groups": ["metadata_0"]}
     - {"step": "release", "object": "data-placement-center-1"}
     - {"step": "join", "object": "placement-center-1", "groups": ["metadata_0"]}
+  # where messages are lost, first: discard_messages, with "why" and up to 100 "topics"
   # with node_off first: taint, and move or replace
   # with a copy: hold, delete, stop, copy (and "why" it is one), release, start
   # before the copy of a stopped member: pause, with "why", the "seconds" expected, and "bytes" of files

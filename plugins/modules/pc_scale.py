@@ -15,6 +15,9 @@ description:
     counts once it has caught up and was compared. Nobody else is restarted.
   - The highest ordinal leaves every raft group before it stops. Its claim is deleted; its volume is kept and
     marked, and nobody votes from it again.
+  - On RobustMQ 0.4, replicated message shards are moved off a member before it leaves. If a leaving member
+    has the only good copy of a shard, the module fails with C(messages_at_risk) unless O(discard_messages)
+    names its pod.
   - It may be killed at any moment; run again it goes on. With the number of before it goes back.
 extends_documentation_fragment:
   - robustmq.placement_center.auth

@@ -7,16 +7,24 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..cluster import names
+from ..cluster import names, shard_loss
+from ..cluster.members import find
 from ..cluster.model import Reason
+from ..cluster.shard_loss import Loss
 from ..copies.jobs import Mover
 from ..copies.options import rclone_mover
 from ..module import Job
 from ..operation.stepper import Stepper
 from ..operation.steps import Action, Look
-from ..replace.run import goal_of, replace_member
+from ..replace.act import find_message_loss
+from ..replace.run import goal_of, parse_discard_messages, replace_member
 from ..replace.seed import SEED
 from . import fence
+
+FENCE_RISK = (
+    "Those shards are unavailable while the member is fenced, and lost if the member misses more than the"
+    " raft log keeps and so needs a new volume."
+)
 
 
 class Fence(Stepper):
@@ -31,6 +39,8 @@ class Fence(Stepper):
         self.ordinal: int = job.params["ordinal"]
         self.fenced: bool = job.params["fenced"]
         self.operation = "fence" if self.fenced else "unfence"
+        self.confirmed = parse_discard_messages(job)
+        self.loss = Loss()
         super().__init__(job)
 
     def result(self) -> Object:
@@ -38,6 +48,8 @@ class Fence(Stepper):
         job, ordinal = self.job, self.ordinal
         look = self.first_look()
         if self.fenced:
+            if fence.note_of(look) is None and (m := find(look.seen, ordinal)):
+                self.loss = find_message_loss(self.observer, look.seen, m)
             self.mover = rclone_mover(job, {}, look.live["spec"]["template"]["spec"])
             return self.run(look, fence.how_to_look(look, ordinal))
 
@@ -47,15 +59,21 @@ class Fence(Stepper):
 
         line = f"{look.name(ordinal)}  has missed more than the log keeps: it gets a copy; its volume is kept"
         self.progress.say(f"plan: {line}")
-        return {**replace_member(job, goal_of(job, ordinal, discard=True), SEED), "plan": [line]}
+        replaced = replace_member(job, goal_of(job, ordinal, discard=True), SEED)
+        lost = [step["why"] for step in replaced["plan"] if step["step"] == "discard_messages"]
+        return {**replaced, "plan": [line, *lost]}
 
     def refusals(self, look: Look) -> t.Iterable[Reason]:
         """See ``fence``."""
-        return fence.refusals(look, self.ordinal, self.fenced)
+        yield from fence.refusals(look, self.ordinal, self.fenced)
+        action = f"fence {look.name(self.ordinal)}"
+        remark = FENCE_RISK if self.loss.only_copy else ""
+        yield from shard_loss.check_confirmation(self.loss, self.job.name, self.confirmed, action, remark)
 
     def plan(self, look: Look) -> list[str]:
         """See ``fence``."""
-        return fence.plan(look, self.ordinal, self.fenced)
+        risk = [f"messages are at risk: {shard_loss.describe_loss(self.loss, self.job.name)}"]
+        return fence.plan(look, self.ordinal, self.fenced) + (risk if self.loss else [])
 
     def step(self, look: Look) -> Action:
         """See ``fence``."""

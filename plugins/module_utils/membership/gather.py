@@ -109,6 +109,12 @@ def _too_fast(look: Look, goal: Goal, m: Member) -> bool:
     return content.too_fast(look.roll.pace, look.seen.snapshots, m.ordinal, away) is not None
 
 
+def find_member_to_reseed(look: Look, goal: Goal) -> Member | None:
+    """Return the member that gets a new volume in the next round, or None if that round only restarts one."""
+    m = None if _hold(look) else next_held(look, goal)
+    return m if m and _too_fast(look, goal, m) else None
+
+
 def refusals(look: Look, goal: Goal) -> list[Reason]:
     """Why no round begins; nothing keeps anybody from ending a hold."""
     if _hold(look):

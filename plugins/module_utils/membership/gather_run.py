@@ -7,15 +7,17 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..cluster import names
+from ..cluster import names, shard_loss
 from ..cluster.model import Reason
+from ..cluster.shard_loss import Loss
 from ..deploy import fresh
 from ..errors import Refused, after
 from ..k8s.client import live_set
 from ..module import Job
 from ..operation.stepper import Stepper, confirmed
 from ..operation.steps import Action, Create, Look
-from ..replace.run import goal_of, replace_member
+from ..replace.act import find_message_loss
+from ..replace.run import goal_of, parse_discard_messages, replace_member
 from ..replace.seed import SEED
 from ..upgrade.costs import read_costs
 from . import gather
@@ -36,6 +38,7 @@ class Gathering(Stepper):
     rights = (("create", "Pod"), ("delete", "Pod"))
     wanted: Goal
     reseed: Reseed | None = None
+    loss = Loss()
 
     def result(self, not_on: t.Iterable[int], rounds: int) -> Object:
         """A module's. :param rounds: that there were already."""
@@ -44,6 +47,8 @@ class Gathering(Stepper):
         look = self.first_look()
         costs = read_costs(job.kube, job.namespace, look.seen, job.profile, look.sts.config_map)
         self.wanted = Goal(costs, frozenset(not_on), gather.absent(look), typed, rounds)
+        if m := gather.find_member_to_reseed(look, self.wanted):
+            self.loss = find_message_loss(self.observer, look.seen, m)
         return self.run(look, "one member leads every group")
 
     def refusals(self, look: Look) -> t.Iterator[Reason]:
@@ -51,10 +56,14 @@ class Gathering(Stepper):
         yield from gather.refusals(look, self.wanted)
         if gather.next_held(look, self.wanted) and (words := fresh.shut_out(self.job.kube, look.live)):
             yield Reason("pod_cannot_be_created", f"a member that goes would not come back: {words}")
+        confirmed_ordinals = parse_discard_messages(self.job)
+        remark = "At this write rate the member needs a new volume; with fewer writes it keeps its own."
+        action = "gather the leaders"
+        yield from shard_loss.check_confirmation(self.loss, self.job.name, confirmed_ordinals, action, remark)
 
     def plan(self, look: Look) -> list[str]:
         """See ``gather``."""
-        return gather.plan(look, self.wanted)
+        return [*gather.plan(look, self.wanted), *shard_loss.format_plan_lines(self.loss, self.job.name)]
 
     def step(self, look: Look) -> Action:
         """See ``gather``."""
@@ -71,11 +80,12 @@ def gathered(job: Job, not_on: t.Sequence[int] = ()) -> Object:
     if reseed is not None and job.check_mode:
         raise Refused("replacement_unfinished", f"member {reseed} is being given a copy, which ends first")
 
-    rounds, plan = 0, list[str]()
+    rounds, plan, concerns = 0, list[str](), list[str]()
     while True:
         with after(changed=rounds > 0):
             if reseed is not None:
-                replace_member(job, goal_of(job, reseed, discard=True), SEED)
+                replaced = replace_member(job, goal_of(job, reseed, discard=True), SEED)
+                concerns += replaced["concerns"]
                 rounds += 1
             gathering = Gathering(job)
             done = gathering.result(not_on, rounds)
@@ -83,6 +93,7 @@ def gathered(job: Job, not_on: t.Sequence[int] = ()) -> Object:
         rounds += sum(isinstance(each, Create) for each in gathering.written)
         plan = plan or done["plan"]
         if gathering.reseed is None:
+            done["concerns"] = [*concerns, *done["concerns"]]
             return {**done, "plan": plan, "rounds": rounds, "changed": done["changed"] or rounds > 0}
         reseed = gathering.reseed.ordinal
 
@@ -108,4 +119,5 @@ def after_gathering(job: Job, going: t.Sequence[int], operation: t.Callable[[], 
         return first
     with after(changed=first["changed"]):
         done = operation()
-    return {**done, "changed": first["changed"] or done["changed"]}
+    concerns = [*first["concerns"], *done.get("concerns", ())]
+    return {**done, "concerns": concerns, "changed": first["changed"] or done["changed"]}

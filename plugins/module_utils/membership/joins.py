@@ -26,6 +26,8 @@ from ..replace.interlock import OUTSIDE, STALLED, Membership
 from ..replace.seed import SEEDS
 from ..server import protocol
 from ..volumes.model import volume_view
+from . import shard_moves
+from .shard_moves import ShardState
 
 JOIN_SECONDS = 2.0  # from the look that a join stands on until every group sends its log
 
@@ -89,8 +91,14 @@ def _unled(look: Look) -> list[Reason]:
 def _ask(look: Look, line: str, call: protocol.Call) -> Action:
     if apart := list(led_wrongly(look)):
         return steps.patiently(look, *apart)
-    leader = next(m for m in look.seen.members if m.id == interlock.leader(look.verdict))
-    return Ask(line, leader.ordinal, call)
+    return Ask(line, _find_metadata_leader(look), call)
+
+
+def _find_metadata_leader(look: Look) -> int:
+    """Return the ordinal that leads the raft group with the cluster's metadata. Every group must be led."""
+    leaders = {group.name: group.leader for group in look.verdict.groups}
+    leader = leaders.get(look.profile.kv_group, look.verdict.groups[0].leader)
+    return next(m.ordinal for m in look.seen.members if m.id == leader)
 
 
 def _voters(look: Look) -> set[int]:
@@ -215,8 +223,8 @@ def _take_in(look: Look, note: Scaling, membership: Membership) -> Action:
 # Leaving
 
 
-def leave(look: Look, note: Scaling) -> Action:
-    """The next action for the member that leaves: every group first, then the set, then its claim."""
+def leave(look: Look, note: Scaling, shards: ShardState) -> Action:
+    """Return the next action for a leaving member: move its shards, leave raft, stop, delete its PVC."""
     ordinal, name = note.leaving, look.name(note.leaving)
     m = members.find(look.seen, ordinal)
     if unled := _unled(look):
@@ -230,6 +238,8 @@ def leave(look: Look, note: Scaling) -> Action:
             )
         if m and (against := _needed(look, m)):
             return steps.patiently(look, *against)
+        if first := shard_moves.move_shards(look, shards, ordinal, _find_metadata_leader(look)):
+            return first
         return _ask(look, f"{name}  leaves every group", protocol.leave(look.profile, member, _voters(look)))
 
     if first := _mark(look, ordinal):
@@ -239,7 +249,12 @@ def leave(look: Look, note: Scaling) -> Action:
 
     gone = note._replace(leaving=NOBODY)
     stops = steps.remove(look, look.pod(ordinal), f"{name}  stops")
-    return stops or steps.remove_claim(look, ordinal) or noted(look, gone, f"{name}  has left")
+    return (
+        stops
+        or shard_moves.unregister_stopped(look, shards, ordinal, _find_metadata_leader(look))
+        or steps.remove_claim(look, ordinal)
+        or noted(look, gone, f"{name}  has left")
+    )
 
 
 def _needed(look: Look, m: Member) -> list[Reason]:

@@ -17,6 +17,7 @@ from ..upgrade.checks import update_under_way
 from ..volumes import data_note
 from . import joins, peers
 from .joins import Goal, noted
+from .shard_moves import NOTHING_TO_MOVE, ShardState
 
 
 def note_of(look: Look) -> Scaling | None:
@@ -88,7 +89,7 @@ def plan(look: Look, goal: Goal) -> list[str]:
     return lines
 
 
-def decide(look: Look, goal: Goal) -> Action:
+def decide(look: Look, goal: Goal, shards: ShardState = NOTHING_TO_MOVE) -> Action:
     """The next action."""
     sts, note = look.sts, note_of(look)
     if note is None:
@@ -106,7 +107,7 @@ def decide(look: Look, goal: Goal) -> Action:
         return Hold.of(Reason("foreign_change", "somebody has changed the pod template meanwhile; undo that"))
 
     if note.leaving != NOBODY:
-        return joins.leave(look, note)
+        return joins.leave(look, note, shards)
     if note.joining != NOBODY:
         return joins.join(look, note, goal)
 

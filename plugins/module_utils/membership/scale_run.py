@@ -7,10 +7,12 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..cluster import content, names
+from ..cluster import content, names, shard_loss
 from ..cluster.model import Member, Reason
 from ..cluster.names import ReplacementNote
 from ..cluster.observe import NOT_STARTED
+from ..cluster.shard_loss import Loss
+from ..cluster.shard_survey import read_placement, survey_shards
 from ..deploy import fresh
 from ..deploy.settings import odd
 from ..errors import Conflict, raise_first, retry_conflicts
@@ -19,16 +21,21 @@ from ..k8s.limits import claims_need, exceeded_quotas
 from ..k8s.objects import ordinals_of, quantity, removal
 from ..module import Job
 from ..operation import notes
+from ..operation.reconcile import Pass
 from ..operation.stepper import Stepper
 from ..operation.steps import CLAIM, VOLUME, Action, Look, Patch, Write
 from ..replace.copying import VolumeCopier
 from ..replace.model import State
-from ..replace.run import copier_of
+from ..replace.run import copier_of, parse_discard_messages
 from ..server.profiles import EMPTY
-from . import scale
+from . import joins, scale
 from .gather_run import after_gathering
 from .joins import Goal, HandOver, MakeSeed
 from .peers import Configure
+from .shard_moves import ShardState
+
+ONLY_COPY_STAYS = "The server cannot move an only copy, so those shards would stay unavailable."
+RETURNING_ID = "That copy is on the volume of an earlier member, and the new member starts without it."
 
 
 class Scale(Stepper):
@@ -45,16 +52,45 @@ class Scale(Stepper):
     def __init__(self, job: Job, replicas: int) -> None:
         super().__init__(job)
         self.wanted = Goal(replicas)
+        self.shards = ShardState(confirmed=parse_discard_messages(job))
+        self.loss = Loss()
 
     def result(self) -> Object:
         """That of ``pc_scale``."""
         look = self.first_look()
         self.wanted = self.wanted._replace(by_copy=self._by_copy(look))
+        self.loss = self._find_message_loss(look)
         done = self.run(look, f"{self.job.name} has {self.wanted.replicas} members")
 
         patched = [each.live for each in self.written if isinstance(each, Patch)]
         kept = [each["metadata"]["name"] for each in patched if each["kind"] == VOLUME]
         return {**done, "kept": [{"volume": name, "remove": removal(name)} for name in kept]}
+
+    def _find_message_loss(self, look: Look) -> Loss:
+        """Return which messages are lost by the members that have not yet begun to leave or to join."""
+        member_id, note = look.profile.member_id, scale.note_of(look)
+        going = {member_id(each): each for each in scale.going(look, self.wanted) if joins.votes(look, each)}
+        if going:
+            return shard_loss.find_removal_loss(survey_shards(self.observer, look.seen, going), going)
+
+        # Shards may still name the id of a member that was scaled away. The new member would lead them.
+        joining = note.joining if note else None
+        coming = {member_id(each): each for each in scale.coming(look, self.wanted) if each != joining}
+        if not coming:
+            return Loss()
+        placement = read_placement(self.observer, look.seen)
+        if placement is None and note:
+            return Loss()  # the run that began this change has checked
+        return shard_loss.find_replacement_loss(placement, coming, hands_over=False)
+
+    def observe(self, before: Pass[Look] | None) -> Look:
+        """Observe the cluster, and the shards too while a member leaves."""
+        look = super().observe(before)
+        note = scale.note_of(look)
+        if note and note.leaving != notes.NOBODY:
+            placement = survey_shards(self.observer, look.seen, [look.profile.member_id(note.leaving)])
+            self.shards = self.shards._replace(placement=placement)
+        return look
 
     def _by_copy(self, look: Look) -> bool:
         """Where raft may not fill an empty volume. :raises Refused: it would not, and no copy can be made."""
@@ -89,7 +125,11 @@ class Scale(Stepper):
         more = len(scale.coming(look, self.wanted))
         if more and look.sts.has_claims and not scale.note_of(look):
             found += self._without_room(look.live, more)
-        return found
+
+        action = f"scale to {self.wanted.replicas} members"
+        remark = (RETURNING_ID if more else ONLY_COPY_STAYS) if self.loss.only_copy else ""
+        confirmed = self.shards.confirmed
+        return found + shard_loss.check_confirmation(self.loss, self.job.name, confirmed, action, remark)
 
     def _without_room(self, live: Object, more: int) -> t.Iterator[Reason]:
         kube = self.job.kube
@@ -105,11 +145,11 @@ class Scale(Stepper):
 
     def plan(self, look: Look) -> list[str]:
         """See ``scale``."""
-        return scale.plan(look, self.wanted)
+        return [*scale.plan(look, self.wanted), *shard_loss.format_plan_lines(self.loss, self.job.name)]
 
     def step(self, look: Look) -> Action:
         """See ``scale``."""
-        return scale.decide(look, self.wanted)
+        return scale.decide(look, self.wanted, self.shards)
 
     def write(self, action: Write, look: Look) -> None:
         """Its own actions too."""

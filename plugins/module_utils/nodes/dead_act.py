@@ -10,6 +10,7 @@ import typing as t
 from dataclasses import replace
 
 from ..aliases import Object
+from ..cluster.model import Observation
 from ..cluster.observe import Observer
 from ..cluster.places import OUT_OF_SERVICE, out_of_service
 from ..cluster.verdict import judge
@@ -97,15 +98,18 @@ class Left(t.NamedTuple):
     needs_volume: bool = False
 
 
-def leave(job: Job, goal: Goal) -> Left:
+def leave(job: Job, goal: Goal, check_messages: t.Callable[[Observation], list[Object]]) -> Left:
     """Have the member leave the node.
 
+    :param check_messages: called before any write if the member cannot keep its volume. It returns plan
+        steps about the messages that are lost, or raises Refused.
     :raises PcError: the node lives, is another's, or the last; or it holds.
     """
     departure = Departure(job, goal)
     look = departure.observe(None)
     if reason := dead.refusal(look, goal):
         raise Refused(reason.code, reason.message)
+    message_steps = [] if dead.keeps_volume(look, goal) else check_messages(look.seen)
     if not out_of_service(node := look.around.nodes[goal.node]):
         departure.taint(node, dry_run=True)
 
@@ -116,6 +120,7 @@ def leave(job: Job, goal: Goal) -> Left:
     facts["concerns"] = [f"node {goal.node} stays out of service; {back}"]
     if job.check_mode:
         summary = f"{member} {'would leave' if plan else 'has left'} node {goal.node}"
+        facts["plan"] = [*message_steps, *plan]  # in a real run the replacement reports them
         return Left({**facts, "changed": bool(plan), "state": "planned", "summary": summary})
     return _run(departure, facts, look.seen.budget_closed)
 

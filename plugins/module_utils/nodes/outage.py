@@ -7,10 +7,12 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..cluster import places
+from ..cluster import places, shard_loss
 from ..cluster.model import Observation, Reason, Verdict
 from ..cluster.raft import majorities
+from ..cluster.shard_loss import NO_SHARDS, Placement
 from ..errors import Refused
+from ..server.shards import format_topics
 from . import drain, spread
 from .drain import Move, Surroundings
 
@@ -61,9 +63,16 @@ class Outage(t.NamedTuple):
     moves: tuple[Move, ...]  # of the members that are there
     stopped: tuple[str, ...]  # groups that are left without a majority of members that are well
     elections: tuple[str, ...]  # other groups that lose their leader
+    topics: tuple[str, ...] | None = ()  # with shards whose good copies are all there; None: unknown
 
 
-def what_if(place: str, around: Surroundings, seen: Observation, verdict: Verdict) -> Outage:
+def what_if(
+    place: str,
+    around: Surroundings,
+    seen: Observation,
+    verdict: Verdict,
+    placement: Placement | None = NO_SHARDS,
+) -> Outage:
     """:raises Refused: there is no such node or zone."""
     lost = [name for name, node in around.nodes.items() if place and place in (name, places.zone(node))]
     if not lost:
@@ -76,7 +85,12 @@ def what_if(place: str, around: Surroundings, seen: Observation, verdict: Verdic
 
     stopped = [g.name for g in verdict.groups if not majorities((frozenset(g.voters),), left)]
     elections = [g.name for g in verdict.groups if g.leader in gone and g.name not in stopped]
-    return Outage(place, tuple(moves), tuple(stopped if verdict.groups else ["all groups"]), tuple(elections))
+    nodes = {m.id: m.ordinal for m in seen.members if m.id in gone}
+    loss = shard_loss.find_replacement_loss(placement, nodes, hands_over=True)
+    topics = None if loss.unknown and nodes else loss.only_copy
+    return Outage(
+        place, tuple(moves), tuple(stopped if verdict.groups else ["all groups"]), tuple(elections), topics
+    )
 
 
 def lines(name: str, outage: Outage, election_ms: int) -> list[str]:
@@ -90,6 +104,11 @@ def lines(name: str, outage: Outage, election_ms: int) -> list[str]:
     members = [
         f"    {name}-{move.ordinal} is on {move.node}, and {drain.whither(move)}" for move in outage.moves
     ]
+    if outage.topics is None:
+        members.append("    it is unknown which topics have their only copy there")
+    elif outage.topics:
+        topics = format_topics(outage.topics)
+        members.append(f"    messages are unavailable, and lost if the volumes are lost: {topics}")
     return [f"without {outage.place}: {cost}", *(members or ["    no member is there"])]
 
 

@@ -17,8 +17,9 @@ from ..backup.manifest import SURVIVOR
 from ..backup.plan import BackupOptions
 from ..backup.run import maker_of
 from ..backup.store import Store
-from ..cluster import names
+from ..cluster import names, shard_loss
 from ..cluster.model import Reason
+from ..cluster.shard_survey import survey_shards
 from ..deploy import remains, settings
 from ..errors import Refused, after, raise_first
 from ..k8s import asked
@@ -30,8 +31,9 @@ from ..module import Job, Progress
 from ..operation.lease import unfinished_restore
 from ..operation.stepper import Stepper, confirmed
 from ..operation.steps import CLAIM, VOLUME, Action, Look
-from ..replace.run import goal_of, replace_member
+from ..replace.run import goal_of, parse_discard_messages, replace_member
 from ..replace.seed import AUTO
+from ..server.shards import stores_messages
 from ..volumes import data_note, expand
 from ..volumes.observe import Storage
 from . import states, survivors
@@ -46,6 +48,8 @@ def recovered(job: Job) -> Object:
     """The result of ``pc_recover``. :raises PcError: it is refused, or holds."""
     if job.params["replicas"] is not None:
         settings.odd(job.params["replicas"])
+
+    parse_discard_messages(job)  # a wrong name fails before anything is changed
 
     # Without the word it is a plan, for which copies may be opened.
     looking = replace(job, check_mode=not confirmed(job) or job.check_mode)
@@ -97,6 +101,12 @@ def _without_set(job: Job) -> Object:
     freed = {claim: each.volume for claim, each in left.items() if not each.waits}
     plan = ["the StatefulSet is gone: it is deployed on the volumes that are left"]
     plan += [f"{claim} gets its volume {volume} back" for claim, volume in freed.items()]
+    bound = {
+        c["metadata"]["name"] for c in remains.met(where, claims, waiting) if c["spec"].get("volumeName")
+    }
+    lost = [job.profile.first_ordinal + index for index, name in enumerate(where.claims) if name not in bound]
+    if lost and stores_messages(job.profile):
+        plan += shard_loss.format_plan_lines(shard_loss.Loss(tuple(lost), unknown=True), job.name)
     for claim, volume in freed.items():
         patch = {"spec": reserve("", job.namespace, claim)["spec"]}
         patch_volume(kube, volume, patch, is_for(ClaimRef(job.namespace, claim)), job.check_mode)
@@ -132,6 +142,7 @@ class Recovery(Stepper):
         *(("patch", kind) for kind in ("StatefulSet", CLAIM, VOLUME)),
     )
     found: Damage
+    message_lines: t.Sequence[str] = ()
 
     def result(self, may_copy: bool) -> Object:
         """A module's. :param may_copy: copies may be made and opened, also for a plan."""
@@ -151,12 +162,29 @@ class Recovery(Stepper):
             with self.stack:
                 return self._from_survivor(look, may_copy)
 
+        if found.majority:
+            self.message_lines = self._describe_message_loss(look, found.lost, hands_over=True)
         done = self.run(look, "every member has its volume, and serves")
         if self.job.check_mode:
             return done
         with after(changed=done["changed"]):
             rest = self._replaced() if found.majority else Recovery(self.job).result(may_copy)
-        return {**done, **rest, "changed": done["changed"] or bool(rest)}
+        concerns = [*done["concerns"], *rest.get("concerns", ())]
+        return {**done, **rest, "concerns": concerns, "changed": done["changed"] or bool(rest)}
+
+    def _describe_message_loss(self, look: Look, ordinals: t.Collection[int], hands_over: bool) -> list[str]:
+        """Return the plan's line about the messages that are lost with these members' volumes, or nothing.
+
+        This never refuses: ``pc_confirm`` confirms the whole plan, including a loss that is unknown.
+        """
+        if not ordinals:
+            return []
+        nodes = {look.profile.member_id(ordinal): ordinal for ordinal in ordinals}
+        placement = survey_shards(self.observer, look.seen, nodes, distrusted=self.found.lost)
+        # A member that already runs on an empty volume may have made its followers truncate.
+        stopped = not any(m.raft for m in look.seen.members if m.ordinal in ordinals)
+        loss = shard_loss.find_replacement_loss(placement, nodes, hands_over and stopped)
+        return shard_loss.format_plan_lines(loss, self.job.name)
 
     def _with_all_volumes(self, look: Look) -> Object | None:
         """What is wrong where no volume is lost; None: nothing, or members have no pods."""
@@ -181,12 +209,15 @@ class Recovery(Stepper):
 
     def _replaced(self) -> Object:
         """Each lost member's new volume; one that was begun first."""
-        job, kept = self.job, list[Object]()
+        job, kept, concerns = self.job, list[Object](), list[str]()
         begun = names.replacement_under_way(self.observe(None).sts.annotations)
         for ordinal in sorted(self.found.lost, key=lambda each: not (begun and begun.ordinal == each)):
-            replacement = functools.partial(replace_member, job, goal_of(job, ordinal, discard=True), AUTO)
-            kept += after_gathering(job, [ordinal], replacement).get("kept", [])
-        return {"kept": kept, "summary": "every member has a volume, and serves"} if self.found.lost else {}
+            goal = replace(goal_of(job, ordinal, discard=True), discard_messages=True)
+            replaced = after_gathering(job, [ordinal], functools.partial(replace_member, job, goal, AUTO))
+            kept += replaced.get("kept", [])
+            concerns += replaced.get("concerns", [])
+        summary = "every member has a volume, and serves"
+        return {"kept": kept, "concerns": concerns, "summary": summary} if self.found.lost else {}
 
     def _from_survivor(self, look: Look, may_copy: bool) -> Object:
         """Too few volumes are left to elect."""
@@ -203,6 +234,8 @@ class Recovery(Stepper):
         plan += [f"{look.name(ordinal)}  {why}" for ordinal, why in found.lost.items()]
         way = "a survivor's copy is rehearsed apart, then goes to every member; volumes of before are kept"
         if not may_copy:
+            overwritten = [each for each in found.ordinals if [each] != left]  # any survivor may be chosen
+            plan += self._describe_message_loss(look, overwritten, hands_over=False)
             return _handed_on(job, [*plan, way, "without --check it opens copies, and tells what is lost"])
 
         self.lease.take()
@@ -214,6 +247,8 @@ class Recovery(Stepper):
             named = job.params["survivor"] is not None
             best = all_of[0] if named else survivors.choose(all_of, backup, look.profile)
             plan += [*map(survivors.found, all_of), *survivors.lines(best, backup, look.profile), way]
+            overwritten = [each for each in found.ordinals if each != best.ordinal]
+            plan += self._describe_message_loss(look, overwritten, hands_over=False)
             done = _handed_on(job, plan, "drill", "restore", entries=survivors.entries(best, backup))
             if job.check_mode:
                 return done
@@ -246,7 +281,7 @@ class Recovery(Stepper):
 
     def plan(self, look: Look) -> list[str]:
         """See ``states``."""
-        return states.plan(look, self.found)
+        return [*states.plan(look, self.found), *self.message_lines]
 
     def step(self, look: Look) -> Action:
         """See ``states``."""

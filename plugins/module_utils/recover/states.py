@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which disaster it is, by the volumes that are left, and how a majority of them is brought back. Pure.
 
-While a majority has its volumes nothing that was acknowledged is lost. The others are kept from starting, as
-a replacement does it, until that majority has elected.
+While a majority has its volumes, no acknowledged raft write is lost; message shards are another matter (see
+``cluster/shard_loss``). The other members are kept from starting until that majority has elected.
 """
 
 from __future__ import annotations

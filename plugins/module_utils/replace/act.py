@@ -9,14 +9,16 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
-from ..cluster import members, names
+from ..cluster import members, names, shard_loss
 from ..cluster import verdict as cluster_verdict
 from ..cluster.content import Pace
-from ..cluster.model import Claim, Member, Reason
+from ..cluster.model import Claim, Member, Observation, Reason
 from ..cluster.names import DONE, GUARD, HELD, HOLD, RELEASED, SEEDED, ReplacementNote
 from ..cluster.observe import Observer
+from ..cluster.shard_loss import Loss
+from ..cluster.shard_survey import survey_shards
 from ..copies.copy import UNWRITTEN
-from ..errors import Conflict, PcError, Refused, Unreachable, attempt
+from ..errors import Conflict, PcError, Refused, Unreachable, attempt, raise_first
 from ..k8s.client import Kube, live_set
 from ..k8s.objects import reclaim
 from ..k8s.volumes import ClaimRef, is_for, patch_volume
@@ -24,7 +26,7 @@ from ..operation.model import Stability
 from ..operation.reconcile import Operation, Pass
 from ..server import calls, protocol
 from ..volumes.model import Volume, volume_view
-from . import decide, pause, seed, steps
+from . import decide, messages, pause, seed, steps
 from .copying import Seed, VolumeCopier
 from .files import FileCopier, bytes_to_copy
 from .holding import Holder
@@ -101,6 +103,10 @@ class Replacement(Operation[State]):
             self.holder.hold() if note and note.source is not None else None,
         )
 
+        stopped = m is not None and m.pod is None and messages.can_stay_stopped(m)
+        if m and stopped and note and (note.ordinal, note.phase, note.source) == (m.ordinal, HELD, None):
+            look = replace(look, placement=survey_shards(self.observer, seen, [m.id]))
+
         by_copy = self._by_copy(look)
         goes_on = memory.roll.at is None and note is not None and note.by_copy and note.phase != DONE
         if (by_copy and not self.goal.by_copy) or goes_on:
@@ -165,6 +171,8 @@ class Replacement(Operation[State]):
 
     def act(self, action: Action, state: State) -> bool:
         """One write, or one call to the leader."""
+        if isinstance(action, (WriteNote, DiscardCopy)) and _begins_round(action.note, state):
+            self._check_messages(state)
         try:
             if isinstance(action, (Leave, Join)):
                 return self._call(action, state)
@@ -176,6 +184,13 @@ class Replacement(Operation[State]):
             self.refused = str(silence)
             return False
         return True
+
+    def _check_messages(self, state: State) -> None:
+        """Check again just before a volume is given up: messages may have arrived since the plan was made."""
+        m = self._member(state)
+        loss = find_message_loss(self.observer, state.seen, m)
+        refusals = messages.check_loss(loss, m, state.seen, self.goal)
+        raise_first([Refused(reason.code, reason.message) for reason in refusals])
 
     def _seed(self, action: CopyVolume | HandOver | DiscardCopy, look: State) -> None:
         if isinstance(action, CopyVolume):
@@ -348,6 +363,18 @@ class Replacement(Operation[State]):
 
         if sources and pause.planned(look, self.goal):
             yield _tried(self.holder.rehearse, sources[0])
+
+
+def find_message_loss(observer: Observer, seen: Observation, m: Member) -> Loss:
+    """Return which messages are lost if this member gets a new volume."""
+    placement = survey_shards(observer, seen, [m.id])
+    return shard_loss.find_replacement_loss(placement, {m.id: m.ordinal}, messages.can_stay_stopped(m))
+
+
+def _begins_round(note: ReplacementNote | None, state: State) -> bool:
+    """Return whether writing this note starts the replacement of a volume that was not given up before."""
+    before = names.replacement_under_way(state.seen.set.annotations) if state.seen.set else None
+    return note is not None and note.phase == HELD and (before is None or note.rounds > before.rounds)
 
 
 def _tried(rehearsal: t.Callable[..., None], *given: t.Any) -> Refused | None:

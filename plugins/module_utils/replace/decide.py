@@ -19,7 +19,7 @@ from ..operation import model
 from ..operation.model import Hold, Wait, timed_out
 from ..reasons import rule_of
 from ..volumes.model import Volume
-from . import interlock, pause, seed
+from . import interlock, messages, pause, seed
 from .interlock import OUTSIDE, WAITING, Membership, membership_of
 from .model import (
     Action,
@@ -199,10 +199,13 @@ def _going(look: State, goal: Goal, membership: Membership, note: ReplacementNot
         if interlock.fenced(membership.member, look.seen):
             return LiftFence()
 
-    if note.by_copy and membership.votes:
+    if membership.votes and not note.by_copy:
+        return _leave(look, goal)  # where nothing keeps a new pod away, it leaves before its pod does
+    # The wait comes before the copy, which would otherwise grow too old for the raft log.
+    if waiting := messages.wait_for_handover(look, goal, membership.member):
+        return waiting
+    if membership.votes:
         return seed.copy(look, goal, claim, note)
-    if membership.votes:  # where nothing keeps a new pod away, it leaves before its pod does
-        return _leave(look, goal)
     return WriteNote(note._replace(phase=LEFT))
 
 

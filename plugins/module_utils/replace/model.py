@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from ..cluster.model import Claim, Member, Observation, Pod, Reason, Verdict
 from ..cluster.names import ReplacementNote
 from ..cluster.raft import Limits
+from ..cluster.shard_loss import NO_SHARDS, Placement
 from ..operation import model
 from ..operation.model import Hold, Wait
 from ..volumes.model import Volume
@@ -36,6 +37,7 @@ class Goal:
     file_bytes: int | None = None  # to be copied file by file, at most; None: there are snapshots
     namespace: str = ""
     limits: Limits = field(default_factory=Limits)
+    discard_messages: bool = False  # the user accepts the loss of messages stored on this member
 
 
 @dataclass(frozen=True)
@@ -62,6 +64,8 @@ class State:
     memory: Memory = Memory()
     seed: Volume | Reason | None = None
     hold: Pod | None = None
+    # Read only while the member is stopped and still has its old PVC. None: no member lists the shards.
+    placement: Placement | None = NO_SHARDS
 
     @property
     def at(self) -> float | None:

@@ -9,14 +9,17 @@ import time
 import typing as t
 
 from ..aliases import Object, Say
-from ..cluster import names
+from ..cluster import names, shard_loss
 from ..cluster.content import MEASURE_SECONDS
 from ..cluster.dress import DRESS_SPEC
 from ..cluster.members import find, leaving
+from ..cluster.model import Observation
 from ..cluster.observe import Observer
+from ..cluster.shard_loss import Loss
 from ..copies.options import RCLONE_SPEC, rclone_mover
 from ..deploy import destroy
 from ..errors import (
+    BadInput,
     PcError,
     Refused,
     after,
@@ -29,9 +32,10 @@ from ..operation.lease import LazyLease, guard, unfinished_restore
 from ..operation.model import Hold
 from ..operation.reconcile import End, Ended, Loop
 from ..operation.stepper import WAIT_SPEC, times_of
+from ..untrusted import natural
 from ..volumes import data_note_act
-from . import checks, decide, interlock, seed
-from .act import Replacement
+from . import checks, decide, interlock, messages, seed
+from .act import Replacement, find_message_loss
 from .copying import VolumeCopier
 from .model import Done, Goal, Memory, State
 from .progress import groups
@@ -39,10 +43,26 @@ from .progress import groups
 SEED_SPEC: dict[str, t.Any] = {
     "snapshot_class": {"type": "str", "default": ""},
     "pause_writes": {"type": "int", "default": 0},
+    "discard_messages": {"type": "list", "elements": "str", "default": []},
     **RCLONE_SPEC,
     **WAIT_SPEC,
     **DRESS_SPEC,
 }
+
+
+def parse_discard_messages(job: Job) -> frozenset[int]:
+    """Return the ordinals of the members whose messages the user gives up.
+
+    :raises BadInput: an entry is not the name of a pod of this StatefulSet.
+    """
+    ordinals = set()
+    for pod in filter(None, map(str.strip, job.params["discard_messages"])):
+        ordinal = natural(pod.rpartition("-")[2])
+        if ordinal is None or pod != f"{job.name}-{ordinal}":
+            hint = f"set ``pc_discard_messages`` to pod names such as {job.name}-1, separated by commas"
+            raise BadInput("discard_messages", pod, f"is not a pod of {job.name}", hint, "not_confirmed")
+        ordinals.add(ordinal)
+    return frozenset(ordinals)
 
 
 def goal_of(job: Job, ordinal: int, discard: bool, source: int | None = None) -> Goal:
@@ -62,6 +82,7 @@ def goal_of(job: Job, ordinal: int, discard: bool, source: int | None = None) ->
         syncs=not profile.unwritten_seconds,
         source=source,
         cut_off_seconds=profile.cut_off_seconds,
+        discard_messages=ordinal in parse_discard_messages(job),
     )
 
 
@@ -117,11 +138,13 @@ def _replaced(job: Job, loop: Loop[State], replacement: Replacement, live: Objec
     look = _measured(replacement)
     goal = replacement.goal
     planned = checks.plan(look, goal)
+    loss, loss_refusals = _assess_messages(replacement.observer, look.seen, goal) if planned else (Loss(), [])
+    planned = [*messages.build_plan_steps(loss, job.name), *planned]
     facts: Object = {
         "member": f"{job.name}-{goal.ordinal}",
         "plan": planned,
         "receipt_path": "",
-        "concerns": [],
+        "concerns": shard_loss.format_plan_lines(loss, job.name),
     }
     before = _left(job, look, goal)
     if before and planned:
@@ -131,8 +154,10 @@ def _replaced(job: Job, loop: Loop[State], replacement: Replacement, live: Objec
     done = checks.finished(look, goal)
     if not done:
         raise_first(unfinished_restore(job.kube, job.namespace, job.name))
-        raise_first(checks.refusals(look, goal, live))
+        raise_first([*checks.refusals(look, goal, live), *loss_refusals])
         raise_first(replacement.rehearse(look))
+        for line in facts["concerns"]:
+            loop.say(line)
     if done and look.seen.budget_closed and not job.check_mode:
         loop.lease.take()  # the run that was killed has left it so, and who has the Lease opens it in the end
     if done or job.check_mode:
@@ -146,6 +171,21 @@ def _replaced(job: Job, loop: Loop[State], replacement: Replacement, live: Objec
     loop.lease.take()  # before the loop's first look, since it may have to be waited for
     began = job.kube.now()
     return _told(job, loop.run(), began, goal, facts, before)
+
+
+def _assess_messages(observer: Observer, seen: Observation, goal: Goal) -> tuple[Loss, list[Refused]]:
+    """Return which messages the replacement loses, and the refusal if the user has not confirmed that.
+
+    A replacement that has already begun is not refused: the member is stopped by then, so it can no longer
+    report which of its shards are empty.
+    """
+    m = find(seen, goal.ordinal)
+    note = names.replacement_under_way(seen.set.annotations) if seen.set else None
+    if m is None or (note and (note.ordinal != goal.ordinal or note.phase == names.RELEASED)):
+        return Loss(), []
+    loss = find_message_loss(observer, seen, m)
+    reasons = [] if note else messages.check_loss(loss, m, seen, goal)
+    return loss, [Refused(reason.code, reason.message) for reason in reasons]
 
 
 def _left(job: Job, look: State, goal: Goal) -> list[str]:
@@ -187,7 +227,7 @@ def _told(
         if not isinstance(ended.action, Hold):
             observer = Observer(job.kube, job.namespace, job.name, job.profile, measure=False)
             concerns += data_note_act.note_new(observer)
-        facts["concerns"] = [r.message for r in concerns]
+        facts["concerns"] = [*facts["concerns"], *(r.message for r in concerns)]
     if isinstance(ended.action, Hold):
         raise reconcile.refusal("the replacement", ended.action, facts)
 
@@ -207,7 +247,14 @@ def from_dead_node(job: Job, goal: Goal, fill: str) -> dict[str, t.Any]:
         goal.limits,
         goal.discard,
     )
-    left, needs_volume = dead_act.leave(job, wanted)
+    observer = Observer(job.kube, job.namespace, job.name, job.profile, measure=False)
+
+    def check_messages(seen: Observation) -> list[Object]:
+        loss, refusals = _assess_messages(observer, seen, goal)
+        raise_first(refusals)
+        return messages.build_plan_steps(loss, job.name)
+
+    left, needs_volume = dead_act.leave(job, wanted, check_messages)
     if not needs_volume:
         return left
 

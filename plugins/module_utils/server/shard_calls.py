@@ -9,7 +9,7 @@ from ..k8s.client import Kube
 from . import shards
 from .profiles import Profile
 from .protocol import HEADERS, Call, MalformedReply
-from .shards import Shard
+from .shards import Offsets, Shard
 
 MAX_REPLY_BYTES = 1 << 27  # about half a million shards
 
@@ -26,6 +26,14 @@ def read_shards(kube: Kube, namespace: str, pod: str, profile: Profile) -> list[
         return shards.decode_shards(segments, _call(kube, namespace, pod, profile, shards.LIST_SHARDS))
     except (Forbidden, Unreachable, MalformedReply):
         return None
+
+
+def read_offsets(kube: Kube, namespace: str, pod: str, profile: Profile, shard: Shard) -> Offsets | None:
+    """Return the offsets of this member's own copy of a shard, or None if the member has no record of it.
+
+    :raises Forbidden, Unreachable, MalformedReply: the member cannot be asked, or lacks the call.
+    """
+    return shards.decode_offsets(_call(kube, namespace, pod, profile, shards.build_offsets_call(shard)))
 
 
 def _call(kube: Kube, namespace: str, pod: str, profile: Profile, call: Call) -> list[bytes]:

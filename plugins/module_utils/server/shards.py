@@ -30,7 +30,7 @@ MAX_TOPIC_LENGTH = 80
 _SEGMENT_STATES = 6
 _SEGMENT_DELETED = (3, 4)  # PreDelete, Deleting
 _SEGMENT_UNAVAILABLE = 5
-_STORAGE_MEMORY = 0
+_STORAGE_MEMORY, _STORAGE_FILES = 0, 1
 
 
 class Shard(t.NamedTuple):
@@ -44,6 +44,14 @@ class Shard(t.NamedTuple):
     in_sync: tuple[int, ...]
     available: bool = True  # False: the leader is down and no in-sync replica could take over
     in_memory: bool = False  # True: the messages are on no volume, and a restart of the node drops them
+    resyncs: bool = True  # False: stored in segment files, whose in-sync list only a leader change updates
+
+
+class Offsets(t.NamedTuple):
+    """The messages in one node's copy of a shard: from ``start`` up to, but not including, ``end``."""
+
+    start: int
+    end: int
 
 
 def stores_messages(profile: Profile) -> bool:
@@ -56,6 +64,32 @@ def format_topics(topics: t.Iterable[str], limit: int = MAX_TOPICS_SHOWN) -> str
     names = sorted(set(topics))
     shown = ", ".join(readable(name, MAX_TOPIC_LENGTH) for name in names[:limit])
     return f"{shown} and {len(names) - limit} more" if len(names) > limit else shown
+
+
+def build_offsets_call(shard: Shard) -> protocol.Call:
+    """Return the request for the offsets of a node's own copy. Servers before 0.4.5 reject it."""
+    message = protocol.text(1, shard.name) + protocol.number(2, shard.segment)
+    return protocol.Call("/broker.BrokerService/QueryReplicaLeo", protocol.framed(message))
+
+
+def decode_offsets(messages: t.Sequence[bytes]) -> Offsets | None:
+    """Return the offsets in a reply, or None if the node has no record of the shard.
+
+    :raises MalformedReply: the reply is not a valid answer.
+    """
+    if len(messages) != 1:
+        raise MalformedReply(f"expected one message with offsets, got {len(messages)}")
+    fields = _decode_fields(messages[0])
+    end, start, available = (fields.get(number, 0) for number in (1, 3, 4))
+    if not isinstance(start, int) or not isinstance(end, int):
+        raise MalformedReply("an offset is not a number")
+    return Offsets(start, end) if available == 1 else None
+
+
+def build_unregister_call(node: int) -> protocol.Call:
+    """Return the request that takes a node out of the replicas of every shard."""
+    path = "/meta.service.common.MetaServiceService/UnRegisterNode"
+    return protocol.Call(path, protocol.framed(protocol.number(3, node)))
 
 
 def split_stream(status: int, headers: t.Mapping[str, str], body: bytes) -> list[bytes]:
@@ -97,11 +131,19 @@ def decode_shards(segment_messages: t.Iterable[bytes], shard_messages: t.Iterabl
     for name, number, replicas, state, _layout in segments:
         if state.status in _SEGMENT_DELETED:
             continue
-        topic, in_memory = details.get(name, ("", False))
-        available = state.status != _SEGMENT_UNAVAILABLE
-        shards.append(
-            Shard(name, topic or name, number, state.leader, replicas, state.in_sync, available, in_memory)
+        topic, storage = details.get(name, ("", None))
+        shard = Shard(
+            name=name,
+            topic=topic or name,
+            segment=number,
+            leader=state.leader,
+            replicas=replicas,
+            in_sync=state.in_sync,
+            available=state.status != _SEGMENT_UNAVAILABLE,
+            in_memory=storage == _STORAGE_MEMORY,
+            resyncs=storage != _STORAGE_FILES,
         )
+        shards.append(shard)
     return sorted(shards)
 
 
@@ -218,11 +260,11 @@ def _decode_segment(record: bytes) -> _Segment:
     raise MalformedReply("a segment record has an unknown layout")
 
 
-def _decode_shard(record: bytes, has_topic: bool) -> tuple[str, tuple[str, bool]]:
-    """Return the shard's name, with its topic and whether the shard is stored in memory only."""
+def _decode_shard(record: bytes, has_topic: bool) -> tuple[str, tuple[str, int]]:
+    """Return the shard's name, with its topic and the number of its storage type."""
     reader = _Reader(record)
     reader.string()  # unique id
     name = reader.string()
     topic = reader.string() if has_topic else ""
     reader.take(3 * 4 + 4 + 4)  # three segment numbers, status, replica count
-    return name, (topic, reader.integer(4) == _STORAGE_MEMORY)
+    return name, (topic, reader.integer(4))

@@ -30,6 +30,10 @@ argument_specs:
       fence_snapshot_class:
         description: The VolumeSnapshotClass for a copy; not given, the driver's own.
         type: str
+      fence_discard_messages:
+        description: Names of the pods whose stored messages may be lost (RobustMQ 0.4), as the error C(messages_at_risk) lists them.
+        type: list
+        elements: str
       fence_pause_writes:
         description: Seconds for which writes may stand still, where the member that is copied has to stop for it.
         type: int

@@ -10,6 +10,7 @@
         profile: "{{ fence_profile }}"
         ordinal: "{{ fence_ordinal }}"
         fenced: "{{ fence_fenced }}"
+        discard_messages: "{{ fence_discard_messages | default(omit) }}"
         snapshot_class: "{{ fence_snapshot_class | default(omit) }}"
         pause_writes: "{{ fence_pause_writes | default(omit) }}"
         rclone_image: "{{ fence_rclone_image | default(omit) }}"

@@ -9,6 +9,7 @@
         name: "{{ gather_name }}"
         profile: "{{ gather_profile }}"
         confirm: "{{ gather_confirm | default(omit) }}"
+        discard_messages: "{{ gather_discard_messages | default(omit) }}"
         snapshot_class: "{{ gather_snapshot_class | default(omit) }}"
         pause_writes: "{{ gather_pause_writes | default(omit) }}"
         rclone_image: "{{ gather_rclone_image | default(omit) }}"

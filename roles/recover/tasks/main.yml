@@ -15,6 +15,7 @@
         size: "{{ recover_size | default(omit) }}"
         signing_key_file: "{{ recover_signing_key_file | default(omit) }}"
         gather: "{{ recover_gather }}"
+        discard_messages: "{{ recover_discard_messages | default(omit) }}"
         snapshot_class: "{{ recover_snapshot_class | default(omit) }}"
         pause_writes: "{{ recover_pause_writes | default(omit) }}"
         rclone_image: "{{ recover_rclone_image | default(omit) }}"

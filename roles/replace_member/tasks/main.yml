@@ -15,6 +15,7 @@
         gather: "{{ replace_member_gather }}"
         confirm: "{{ replace_member_confirm | default(omit) }}"
         seed_from: "{{ replace_member_seed_from | default(omit) }}"
+        discard_messages: "{{ replace_member_discard_messages | default(omit) }}"
         snapshot_class: "{{ replace_member_snapshot_class | default(omit) }}"
         pause_writes: "{{ replace_member_pause_writes | default(omit) }}"
         rclone_image: "{{ replace_member_rclone_image | default(omit) }}"

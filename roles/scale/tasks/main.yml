@@ -11,6 +11,7 @@
         replicas: "{{ scale_replicas | default(omit) }}"
         gather: "{{ scale_gather }}"
         confirm: "{{ scale_confirm | default(omit) }}"
+        discard_messages: "{{ scale_discard_messages | default(omit) }}"
         snapshot_class: "{{ scale_snapshot_class | default(omit) }}"
         pause_writes: "{{ scale_pause_writes | default(omit) }}"
         rclone_image: "{{ scale_rclone_image | default(omit) }}"

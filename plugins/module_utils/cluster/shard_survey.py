@@ -1,0 +1,91 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads where a cluster's message shards are, and how many messages the members' copies contain."""
+
+from __future__ import annotations
+
+import time
+import typing as t
+from concurrent.futures import ThreadPoolExecutor
+
+from ..errors import Forbidden, Unreachable
+from ..k8s.transport import POOL
+from ..server.protocol import MalformedReply
+from ..server.shard_calls import read_offsets, read_shards
+from ..server.shards import Offsets, Shard, stores_messages
+from .model import Observation
+from .observe import Observer
+from .shard_loss import NO_SHARDS, Placement, rank_sources
+
+# Each copy takes one request. A shard beyond the limit counts as one that contains messages.
+MAX_SHARDS_MEASURED = 200
+FOLLOWER_LAG_SECONDS = 1.0
+
+_Copy: t.TypeAlias = tuple[int, Shard]  # node id and shard
+
+
+def read_placement(
+    observer: Observer, seen: Observation, distrusted: t.Container[int] = ()
+) -> Placement | None:
+    """Return the shards without offsets, or None if no member with complete raft data lists them.
+
+    :param distrusted: ordinals that are not asked.
+    """
+    profile = observer.profile
+    if not stores_messages(profile):
+        return NO_SHARDS
+    for m in rank_sources(seen, profile.kv_group, distrusted):
+        shards = read_shards(observer.kube, observer.namespace, f"{observer.name}-{m.ordinal}", profile)
+        if shards is not None:
+            return Placement(shards)
+    return None
+
+
+def survey_shards(
+    observer: Observer,
+    seen: Observation,
+    nodes: t.Container[int],
+    distrusted: t.Container[int] = (),
+    limit: int = MAX_SHARDS_MEASURED,
+) -> Placement | None:
+    """Return the shards, with the offsets of those that these nodes lead. None: see ``read_placement``."""
+    placement = read_placement(observer, seen, distrusted)
+    if placement is None:
+        return None
+
+    pods = {
+        m.id: m.pod.name for m in seen.members if m.pod and m.raft is not None and m.ordinal not in distrusted
+    }
+    led = [shard for shard in placement.shards if shard.leader in nodes]
+    # Shards without a follower come first, because only being empty saves them. System topics begin with $.
+    led = sorted(led, key=lambda shard: (len(shard.in_sync) > 1, shard.topic))[:limit]
+
+    # Leaders are read first, so a follower that keeps up has reached at least the same offset.
+    offsets = _read_copies(observer, pods, [(shard.leader, shard) for shard in led])
+    followers = [(node, shard) for shard in led for node in shard.in_sync if node != shard.leader]
+    offsets |= _read_copies(observer, pods, followers)
+
+    placement = Placement(placement.shards, offsets)
+    lagging = [(node, shard) for node, shard in followers if node not in placement.good_copies(shard)]
+    if lagging:
+        time.sleep(FOLLOWER_LAG_SECONDS)
+        placement = Placement(placement.shards, offsets | _read_copies(observer, pods, lagging))
+    return placement
+
+
+def _read_copies(observer: Observer, pods: t.Mapping[int, str], copies: list[_Copy]) -> dict[_Copy, Offsets]:
+    """Return the offsets of the copies that are on these pods. A pod that fails is not asked again."""
+    failed: set[int] = set()
+
+    def read(copy: _Copy) -> Offsets | None:
+        node, shard = copy
+        if node not in pods or node in failed:
+            return None
+        try:
+            return read_offsets(observer.kube, observer.namespace, pods[node], observer.profile, shard)
+        except (Forbidden, Unreachable, MalformedReply):
+            failed.add(node)
+            return None
+
+    with ThreadPoolExecutor(max_workers=POOL) as pool:
+        return {copy: offsets for copy, offsets in zip(copies, pool.map(read, copies)) if offsets}

@@ -1,0 +1,65 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A member leaves raft only after its shards have moved, or the user has given them up."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.shard_loss import Placement
+from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import joins, scale
+from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.shard_moves import (
+    ShardState,
+    Unregister,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold, Wait
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import Action, Ask
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import (
+    Shard,
+    build_unregister_call,
+)
+
+from ..cluster.test_shard_loss import shard
+from .looks import look
+from .test_scale import LEAVES, marked
+
+CALLED = (Unregister("", 1, build_unregister_call(5), 5, stopped=False),)
+CATCHING_UP = shard("a", 5, replicas=(5, 2))
+# The shard (None: no listing), whether confirmed, whether already called, seconds waited, the next action.
+CASES: dict[str, tuple[Shard | None, bool, bool, float, type]] = {
+    "no shard on the member": (shard("a", 1, 2), False, False, 0, Ask),
+    "a replicated shard is moved": (shard("a", 5, 1), False, False, 0, Unregister),
+    "the move is awaited": (shard("a", 5, 1), False, True, 0, Wait),
+    "the call is repeated": (shard("a", 5, 1), False, True, 31, Unregister),
+    "a member that is down stays listed": (shard("a", 1, replicas=(1, 5)), False, True, 0, Ask),
+    "an only copy stops the run": (shard("a", 5), False, False, 0, Hold),
+    "a confirmed only copy is left in place": (shard("a", 5), True, False, 0, Ask),
+    "a new replica is awaited": (CATCHING_UP, False, False, 400, Wait),
+    "a new replica is awaited even if confirmed": (CATCHING_UP, True, False, 0, Wait),
+    "a confirmed run does not wait for ever": (CATCHING_UP, True, False, 400, Ask),
+    "no listing stops the run": (None, False, False, 20, Hold),
+    "no listing, confirmed": (None, True, False, 20, Ask),
+}
+
+
+@pytest.mark.parametrize("case", CASES)
+def test_the_action_before_a_member_leaves(case: str) -> None:
+    one, confirmed, called, waited, expected = CASES[case]
+    state = ShardState(Placement([one]) if one else None, frozenset([5] * confirmed))
+    observed = replace(look(5, noted=LEAVES, waited=waited), written=CALLED if called else ())
+    action = scale.decide(observed, joins.Goal(3), state)
+    assert type(action) is expected
+    if isinstance(action, (Wait, Hold)):
+        assert action.reasons[0].code == "messages_at_risk"
+
+
+def test_a_stopped_member_is_unregistered_once_unless_it_has_an_only_copy() -> None:
+    def decide(written: tuple[Unregister, ...], *shards: Shard) -> Action:
+        stopped = replace(look(4, noted=LEAVES, more=marked(5), gone=["pc-5"]), written=written)
+        return scale.decide(stopped, joins.Goal(3), ShardState(Placement(shards)))
+
+    call = decide(CALLED)
+    assert isinstance(call, Unregister) and call.stopped and call.call.body == b"\0\0\0\0\x02\x18\x05"
+    assert not isinstance(decide((*CALLED, call)), Unregister)
+    assert not isinstance(decide(CALLED, shard("a", 5)), Unregister)

@@ -1,0 +1,85 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A replaced member stays stopped until other replicas lead its shards."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Claim
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import HELD
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.shard_loss import (
+    Loss,
+    Placement,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold, Wait
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import messages
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import decide
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import WriteNote
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.run import (
+    parse_discard_messages,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import Comparison
+
+from ..cluster.test_shard_loss import shard
+from ..membership import looks
+from .test_decide import GOAL, GOING, GUARDED, OLD, TWO, code, look, member, note, seen, waited
+
+LEADS = Placement([shard("a", 2, 3)])  # the member with ordinal 1 has node id 2
+
+
+@pytest.mark.parametrize(
+    "placement, seconds, confirmed, expected",
+    [
+        (LEADS, 0, False, Wait),
+        (LEADS, 0, True, Wait),
+        (LEADS, 55, False, Hold),
+        (LEADS, 55, True, WriteNote),
+        (None, 0, True, Wait),
+        (None, 55, False, Hold),
+        (None, 55, True, WriteNote),
+        (Placement([shard("a", 3, replicas=(2, 3))]), 0, False, WriteNote),
+        (Placement([shard("a", 2)]), 0, False, WriteNote),
+    ],
+)
+def test_handover(placement: Placement | None, seconds: int, confirmed: bool, expected: type) -> None:
+    stopped = seen(pod=None, claim=GOING, note=note(HELD), voters=TWO)
+    state = look(stopped, memory=waited(seconds), placement=placement)
+    action = decide(state, replace(GOAL, discard_messages=confirmed))
+    assert type(action) is expected
+    assert code(action) == ("" if expected is WriteNote else "messages_at_risk")
+
+
+def test_no_copy_is_made_before_the_handover() -> None:
+    stopped = seen(pod=None, claim=GOING, note=note(HELD)._replace(by_copy=True))
+    assert code(decide(look(stopped, placement=LEADS), GOAL)) == "messages_at_risk"
+
+
+@pytest.mark.parametrize(
+    "claim, expected",
+    [(OLD, True), (GOING, True), (GUARDED, True), (replace(OLD, terminating=True), False), (None, False)],
+)
+def test_only_our_finalizers_keep_a_member_stopped(claim: Claim | None, expected: bool) -> None:
+    assert messages.can_stay_stopped(member(1, None, claim=claim)) == expected
+
+
+def test_the_refusal_says_when_an_intact_volume_cannot_be_repaired() -> None:
+    observation = looks.look(content={1: Comparison(9, missing=1)}).seen
+    for m in observation.members[:2]:
+        (reason,) = messages.check_loss(Loss((m.ordinal,), ("a",)), m, observation, GOAL)
+        assert (messages.NO_REPAIR in reason.message) == (m.ordinal == 1)
+
+
+def test_the_confirmation_is_a_list_of_pod_names() -> None:
+    job = Job({"name": "pc", "discard_messages": ["pc-4", " pc-5", ""]}, False)
+    assert parse_discard_messages(job) == {4, 5}
+
+
+@pytest.mark.parametrize("typed", ["true", "pc", "1", "other-1", "pc-01", "pc--1"])
+def test_anything_else_confirms_nothing(typed: str) -> None:
+    with pytest.raises(BadInput) as raised:
+        parse_discard_messages(Job({"name": "pc", "discard_messages": [typed]}, False))
+    assert raised.value.reason == "not_confirmed"
