@@ -100,6 +100,7 @@ shared:  # what is named more than once below; the client passes over it
       default: 0
     - &gathering {<<: *no, variable: pc_gather, question_name: Gather the leaders, question_description: Where nobody could join or leave otherwise.}
     - &confirmed {<<: *text, variable: pc_confirm, question_name: Type the name, question_description: Where the plan asks for it.}
+    - &messages {<<: *text, variable: pc_discard_messages, question_name: Pods whose messages may be lost, question_description: Where an error asks for it.}
     - &stable {<<: *number, variable: pc_stable_seconds, question_name: Stable seconds, question_description: Before the next member goes., default: 10}
     - &timeout {<<: *number, variable: pc_step_timeout, question_name: Seconds for a step, question_description: "", min: 1, default: 900}
     - &age
@@ -334,6 +335,7 @@ job_templates:
           - *timeout
           - *confirmed
           - *standstill
+          - *messages
     natural_key: *scale
   - <<: *template
     name: placement-center gather
@@ -351,6 +353,7 @@ job_templates:
           - *standstill
           - *stable
           - *timeout
+          - *messages
     natural_key: *gather
   - <<: *template
     name: placement-center hibernate
@@ -402,6 +405,7 @@ job_templates:
           - *standstill
           - *stable
           - *timeout
+          - *messages
     natural_key: *fence
   - <<: *template
     name: placement-center recover
@@ -426,6 +430,7 @@ job_templates:
           - *timeout
           - {<<: *text, variable: pc_storage_class, question_name: Storage class, question_description: Where the StatefulSet is gone.}
           - {<<: *number, variable: pc_replicas, question_name: Members, question_description: Where nothing says how many., min: 1, max: 7, default: ""}
+          - *messages
     natural_key: *recover
   - <<: *template
     name: placement-center pause
@@ -574,6 +579,7 @@ job_templates:
           - *timeout
           - *gathering
           - *confirmed
+          - *messages
     natural_key: *replace_member
   - <<: *template
     name: placement-center evidence

@@ -82,6 +82,14 @@ RULES: t.Mapping[str, Rule] = {
         "Nothing. To go back from an update that has come to its end, leave ``pc_unfinished_only`` away."
     ),
     "nothing_to_replace": Rule("Leave it; to give its volume up, type its pod's name: ``pc_discard``."),
+    "messages_at_risk": Rule(
+        "If a replica is catching up, wait and run again. Otherwise read the messages that you need, then set"
+        " ``pc_discard_messages`` to the pods that the error names."
+    ),
+    "single_copy_topics": Rule(
+        "Run ``backup`` regularly. Have the brokers create new topics with two or more"
+        " replicas; existing topics keep their number of replicas."
+    ),
     "ordinal_unknown": Rule("Set ``pc_ordinal`` to one that the message names."),
     "log_window": Rule("Allow the pause, where one is named; else slow the writers, or take a quieter hour."),
     "member_held": Rule("If no replacement runs, run ``replace_member`` for the other member now.", rank=5),
@@ -186,7 +194,11 @@ RULES: t.Mapping[str, Rule] = {
         lasting=True,
     ),
     "content_missing": Rule(
-        "Run ``replace_member``, which gives it a copy of a whole volume.", rank=10, stuck=True, no_room=True
+        "Run ``replace_member``, which gives the member a copy of a healthy member's volume. On 0.4 no repair"
+        " keeps message shards that only this member stores; ``replace_member`` names them and asks first.",
+        rank=10,
+        stuck=True,
+        no_room=True,
     ),
     "content_surplus": Rule(
         "On 0.1 ``replace_member``; on 0.4 ``backup`` the right member (``pc_ordinal``), and ``restore`` it.",

@@ -50,6 +50,7 @@ EDGES = {
     "backup.volume",
     "cluster.custom_checks",
     "cluster.observe",
+    "cluster.shard_survey",
     "cluster.surroundings",
     "copies.copy",
     "copies.options",
