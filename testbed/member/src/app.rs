@@ -4,12 +4,13 @@
 //! What all parts of a running member share.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, Mutex};
 use std::time::Instant;
 
 use openraft::SnapshotPolicy;
 
+use crate::engine::Engine;
 use crate::exposition::Writes;
 use crate::faults::Faults;
 use crate::network::Network;
@@ -35,6 +36,9 @@ pub struct App {
     pub faults: Arc<Faults>,
     /// In the order in which joins and leaves go through them.
     pub groups: Vec<Group>,
+    pub engine: Engine,
+    /// MQTT sessions that are not stored, by tenant and client id.
+    pub transient_sessions: Mutex<BTreeMap<String, Vec<u8>>>,
     pub probe: Probe,
     pub reach: Reach,
     pub watchdog: Watchdog,
@@ -57,6 +61,8 @@ impl App {
             groups.push(group.map_err(|e| format!("group {name}: {e}"))?);
         }
         Ok(Self {
+            engine: Engine::new(&settings, faults.clone()),
+            transient_sessions: Mutex::default(),
             probe: Probe::start(settings.data.clone(), faults.clone()),
             reach: Reach::default(),
             watchdog: Watchdog::default(),

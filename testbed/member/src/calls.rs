@@ -10,9 +10,10 @@ use std::time::{Duration, Instant};
 use serde::Serialize;
 use tonic::Status;
 
-use crate::app::App;
+use crate::app::{App, Group};
 use crate::membership;
 use crate::newer_metrics::newer_metrics;
+use crate::records::visible_text;
 use crate::settings::Shape;
 use crate::types::{Command, Node};
 use crate::wire::{
@@ -27,7 +28,7 @@ const WRITE_WITHIN: Duration = Duration::from_secs(30);
 const USERS: &str = "/mqtt/user/";
 
 /// RobustMQ reports every failure of a call as `INTERNAL`.
-fn failed(error: impl std::fmt::Display) -> Status {
+pub fn failed(error: impl std::fmt::Display) -> Status {
     Status::internal(error.to_string())
 }
 
@@ -62,17 +63,22 @@ fn nonempty(app: &App, request: &str, fields: &[(&str, &str)]) -> Result<(), Sta
     Err(Status::invalid_argument(format!("{field}: characters length must be greater than or equal to 1")))
 }
 
-/// Acknowledges a change once a quorum has it on disk and this member has applied it.
+/// Changes the key-value state that clients see.
 pub async fn write(app: &App, command: Command) -> Result<Empty, Status> {
+    write_to(app, app.main_group(), command).await
+}
+
+/// Acknowledges a change once a quorum has it on disk and this member has applied it.
+pub async fn write_to(app: &App, group: &Group, command: Command) -> Result<Empty, Status> {
     // Writing on would only make the engine wait with the write half done.
     app.probe.check().map_err(|e| failed(format!("storage is not writable: {e}")))?;
     let begun = Instant::now();
-    let write = app.main_group().raft.client_write(command);
+    let write = group.raft.client_write(command);
     let outcome = match tokio::time::timeout(WRITE_WITHIN, write).await {
         Ok(outcome) => outcome.map(|_| Empty {}).map_err(failed),
         Err(_) => Err(failed(format!("not committed within {WRITE_WITHIN:?}"))),
     };
-    app.main_group().writes.count(begun.elapsed(), outcome.is_ok());
+    group.writes.count(begun.elapsed(), outcome.is_ok());
     outcome
 }
 
@@ -113,7 +119,7 @@ pub async fn get(app: Arc<App>, request: KeyRequest) -> Result<GetReply, Status>
 pub async fn get_prefix(app: Arc<App>, request: PrefixRequest) -> Result<PrefixReply, Status> {
     nonempty(&app, "GetPrefixRequest", &[("prefix", &request.prefix)])?;
     let found = app.main_group().machine.beginning(&request.prefix).map_err(failed)?;
-    let values = found.into_iter().map(|(key, value)| as_text(&app, &key, value));
+    let values = found.into_iter().filter_map(|(key, value)| Some(as_text(&app, &key, visible_text(&key, value)?)));
     Ok(PrefixReply { values: values.collect::<Result<_, _>>()? })
 }
 

@@ -10,9 +10,9 @@ use std::time::{Duration, Instant};
 use crate::app::App;
 use crate::peer::Peer;
 use crate::settings::{Roles, Shape};
-use crate::tenant;
 use crate::types::{Metrics, Node};
 use crate::wire::{Empty, JoinRequest, StatusReply};
+use crate::{engine, tenant};
 
 pub const STATUS: &str = "/reference.member.Peer/Status";
 pub const JOIN: &str = "/reference.member.Peer/Join";
@@ -65,6 +65,8 @@ pub async fn enter(app: &Arc<App>, has_data: bool) -> Result<(), String> {
     }
     find_a_place(app, has_data).await?;
     if app.settings.shape == Shape::V0_4 {
+        tokio::spawn(engine::controller::run(app.clone()));
+        tokio::spawn(engine::replica::run(app.clone()));
         tenant::ensure(app).await?;
     }
     Ok(())

@@ -16,18 +16,39 @@ use tonic_prost::ProstCodec;
 use tonic_web::GrpcWebLayer;
 
 use crate::app::App;
+use crate::broker_calls::{self, list};
+use crate::engine::{self, controller, replica};
 use crate::gate::Gate;
 use crate::peer::MESSAGE_LIMIT;
+use crate::records::Kind;
 use crate::settings::Shape;
-use crate::wire::{CENTER_KV, CENTER_MQTT, CENTER_RAFT, CENTER_SERVICE, META_SERVICE, PEER_SERVICE};
+use crate::wire::{
+    BytesReply, CENTER_KV, CENTER_MQTT, CENTER_RAFT, CENTER_SERVICE, Empty, META_SERVICE, MQ9_SERVICE, MQTT_SERVICE,
+    NATS_SERVICE, PEER_SERVICE, RecordList, SHARD_SERVICE,
+};
 use crate::{calls, peer_calls, tenant};
 
 /// Serves until the process ends.
 pub async fn serve(app: Arc<App>, gate: Gate) -> Result<(), String> {
+    serve_routes(routes(&app), gate).await
+}
+
+/// Serves the engine port, if this member has one. The protocol is this program's own.
+pub async fn serve_engine(app: Arc<App>, gate: Option<Gate>) -> Result<(), String> {
+    let Some(gate) = gate else { return Ok(()) };
+    let table = Router::new()
+        .route(replica::WRITE, method(&app, replica::write))
+        .route(replica::READ, method(&app, replica::read))
+        .route(replica::FETCH, method(&app, replica::fetch));
+    serve_routes(table, gate).await
+}
+
+async fn serve_routes(table: Router, gate: Gate) -> Result<(), String> {
+    let table = table.fallback(async || Status::unimplemented("").into_http::<tonic::body::Body>());
     tonic::transport::Server::builder()
         .accept_http1(true)
         .layer(GrpcWebLayer::new())
-        .add_routes(Routes::from(routes(&app)))
+        .add_routes(Routes::from(table))
         .serve_with_incoming(gate.into_stream())
         .await
         .map_err(|e| format!("gRPC server: {e}"))
@@ -38,10 +59,55 @@ fn routes(app: &Arc<App>) -> Router {
     if app.settings.shape != Shape::V0_1 {
         table = table.merge(meta_routes(app));
     }
-    if app.settings.shape != Shape::V0_4 {
-        table = table.merge(center_routes(app));
+    if app.settings.shape == Shape::V0_4 {
+        table.merge(shard_routes(app)).merge(broker_routes(app))
+    } else {
+        table.merge(center_routes(app))
     }
-    table.fallback(async || Status::unimplemented("").into_http::<tonic::body::Body>())
+}
+
+/// The placement of shards in RobustMQ v0.4.
+fn shard_routes(app: &Arc<App>) -> Router {
+    Router::new()
+        .route(&format!("{META_SERVICE}/NodeList"), method(app, |app, _: Empty| list(app, Kind::NODE)))
+        .route(&format!("{META_SERVICE}/UnRegisterNode"), method(app, controller::unregister_node))
+        .route(&format!("{SHARD_SERVICE}/CreateShard"), method(app, controller::create_shard))
+        .route(&format!("{SHARD_SERVICE}/ListShard"), stream(app, engine::calls::list_shards))
+        .route(&format!("{SHARD_SERVICE}/ListSegment"), stream(app, engine::calls::list_segments))
+        .route(engine::calls::QUERY_LEO, method(app, engine::calls::query_leo))
+        .route(replica::HEARTBEAT, method(app, controller::heartbeat))
+}
+
+/// The records of brokers in RobustMQ v0.4.
+fn broker_routes(app: &Arc<App>) -> Router {
+    let unary = |kind| method(app, move |app, _: Empty| list(app, kind));
+    let streamed = |kind| stream(app, move |app, _: Empty| list(app, kind));
+    let named = |kind| method(app, move |app, request| broker_calls::store_named(app, kind, request));
+    let of_tenant = |kind| method(app, move |app, request| broker_calls::store_of_tenant(app, kind, request));
+    let table = [
+        (META_SERVICE, "SaveOffsetData", method(app, broker_calls::save_offsets)),
+        (META_SERVICE, "GetOffsetData", method(app, broker_calls::get_offsets)),
+        (META_SERVICE, "CreateShareGroup", method(app, broker_calls::create_share_group)),
+        (META_SERVICE, "ListShareGroup", unary(Kind::SHARE_GROUP)),
+        (META_SERVICE, "AddShareGroupMember", method(app, broker_calls::add_share_member)),
+        (META_SERVICE, "ListShareGroupMember", unary(Kind::SHARE_MEMBER)),
+        (MQTT_SERVICE, "CreateTopic", named(Kind::TOPIC)),
+        (MQTT_SERVICE, "ListTopic", streamed(Kind::TOPIC)),
+        (MQTT_SERVICE, "CreateUser", named(Kind::USER)),
+        (MQTT_SERVICE, "ListUser", unary(Kind::USER)),
+        (MQTT_SERVICE, "SetSubscribe", named(Kind::SUBSCRIPTION)),
+        (MQTT_SERVICE, "ListSubscribe", streamed(Kind::SUBSCRIPTION)),
+        (MQTT_SERVICE, "CreateSession", method(app, broker_calls::create_sessions)),
+        (MQTT_SERVICE, "DeleteSession", method(app, broker_calls::delete_session)),
+        (MQTT_SERVICE, "ListSession", stream(app, broker_calls::list_sessions)),
+        (NATS_SERVICE, "CreateNatsSubscribe", method(app, broker_calls::create_nats_subscriptions)),
+        (NATS_SERVICE, "ListNatsSubscribe", streamed(Kind::NATS_SUBSCRIPTION)),
+        (MQ9_SERVICE, "CreateMail", of_tenant(Kind::MAILBOX)),
+        (MQ9_SERVICE, "ListMail", streamed(Kind::MAILBOX)),
+        (MQ9_SERVICE, "CreateAgent", of_tenant(Kind::AGENT)),
+        (MQ9_SERVICE, "ListAgent", streamed(Kind::AGENT)),
+    ];
+    table.into_iter().fold(Router::new(), |all, (service, name, call)| all.route(&format!("{service}/{name}"), call))
 }
 
 /// RobustMQ since v0.3.9.
@@ -86,7 +152,7 @@ fn peer_routes(app: &Arc<App>) -> Router {
 }
 
 /// A unary method: decode, call, encode.
-fn method<Q, A, F>(app: &Arc<App>, call: fn(Arc<App>, Q) -> F) -> MethodRouter
+fn method<Q, A, F>(app: &Arc<App>, call: impl Fn(Arc<App>, Q) -> F + Copy + Send + Sync + 'static) -> MethodRouter
 where
     Q: Message + Default + Send + Sync + 'static,
     A: Message + Default + Send + Sync + 'static,
@@ -102,5 +168,25 @@ where
             .max_decoding_message_size(MESSAGE_LIMIT)
             .unary(service, request)
             .await
+    })
+}
+
+/// A method that streams a list, one record per message.
+fn stream<Q, F>(app: &Arc<App>, call: impl Fn(Arc<App>, Q) -> F + Copy + Send + Sync + 'static) -> MethodRouter
+where
+    Q: Message + Default + Send + Sync + 'static,
+    F: Future<Output = Result<RecordList, Status>> + Send + 'static,
+{
+    let app = app.clone();
+    post(move |request: Request| async move {
+        let service = tower::service_fn(move |message: tonic::Request<Q>| {
+            let answer = call(app.clone(), message.into_inner());
+            async move {
+                let records = answer.await?.records.into_iter();
+                let messages: Vec<Result<BytesReply, Status>> = records.map(|value| Ok(BytesReply { value })).collect();
+                Ok::<_, Status>(Response::new(futures_util::stream::iter(messages)))
+            }
+        });
+        tonic::server::Grpc::new(ProstCodec::<BytesReply, Q>::default()).server_streaming(service, request).await
     })
 }

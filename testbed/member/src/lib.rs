@@ -6,7 +6,9 @@
 mod admin;
 mod api;
 mod app;
+mod broker_calls;
 mod calls;
+mod engine;
 mod entry;
 mod exposition;
 mod faults;
@@ -23,6 +25,7 @@ pub mod peer;
 mod peer_calls;
 mod probe;
 mod reach;
+mod records;
 mod resolve;
 mod run;
 mod settings;

@@ -45,6 +45,17 @@ pub async fn has_no_address(address: &str) -> bool {
     lookup(host).await.is_err_and(|e| e.kind() == io::ErrorKind::NotFound)
 }
 
+/// Returns the IP address of this pod, or the host of `configured` if that is an IP address or the pod has none.
+pub async fn own_ip(configured: &str) -> String {
+    let host = split(configured).map_or(configured, |(host, _)| host);
+    if host.parse::<IpAddr>().is_ok() {
+        return host.into();
+    }
+    let hosts = tokio::fs::read_to_string("/etc/hosts").await.unwrap_or_default();
+    let found = in_hosts(&hosts, &gethostname::gethostname().to_string_lossy());
+    found.first().map_or(host.into(), IpAddr::to_string)
+}
+
 fn split(address: &str) -> io::Result<(&str, u16)> {
     let malformed = || io::Error::new(io::ErrorKind::InvalidInput, format!("{address} is not host:port"));
     let (host, port) = address.rsplit_once(':').ok_or_else(malformed)?;

@@ -15,7 +15,7 @@ use tracing_subscriber::EnvFilter;
 use crate::app::App;
 use crate::faults::Faults;
 use crate::gate::{Caller, Gate};
-use crate::settings::{self, Environment, Settings, Shape};
+use crate::settings::{self, Environment, Roles, Settings, Shape};
 use crate::{admin, api, entry, first_start, grpc, health, reach, watchdog};
 
 const STOP_WITHIN: Duration = Duration::from_secs(5);
@@ -82,6 +82,12 @@ async fn live(settings: Settings, faults: Arc<Faults>, slot: &OnceLock<Arc<App>>
         Shape::V0_1 => None,
         _ => Some(Gate::bind(&settings.bind, settings.http_port, faults.clone()).await.map_err(listens)?),
     };
+    let engine = match (settings.shape, &settings.roles) {
+        (Shape::V0_4, Roles::Complete) => {
+            Some(Gate::bind(&settings.bind, settings.engine.port, faults.clone()).await.map_err(listens)?)
+        }
+        _ => None,
+    };
     let app = Arc::new(App::start(settings, faults).await?);
     let _ = slot.set(app.clone());
     if app.settings.data_names_its_member() {
@@ -96,6 +102,7 @@ async fn live(settings: Settings, faults: Arc<Faults>, slot: &OnceLock<Arc<App>>
     tokio::try_join!(
         admin::serve(app.clone(), admin),
         grpc::serve(app.clone(), grpc),
+        grpc::serve_engine(app.clone(), engine),
         serve_http(app.clone(), http),
         entry::enter(&app, has_data),
     )?;

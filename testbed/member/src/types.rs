@@ -18,6 +18,7 @@ pub struct Node {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Command {
     Set { key: String, value: String },
+    SetAll { rows: Vec<(String, String)> },
     Delete { key: String },
 }
 

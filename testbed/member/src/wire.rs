@@ -3,8 +3,12 @@
 
 //! The messages on the gRPC port. Field numbers are RobustMQ's; nothing is generated.
 
-/// Path of RobustMQ's service since v0.3.9.
+/// Paths of RobustMQ's services since v0.3.9.
 pub const META_SERVICE: &str = "/meta.service.common.MetaServiceService";
+pub const SHARD_SERVICE: &str = "/meta.service.journal.EngineService";
+pub const MQTT_SERVICE: &str = "/meta.service.mqtt.MqttService";
+pub const NATS_SERVICE: &str = "/meta.service.nats.NatsService";
+pub const MQ9_SERVICE: &str = "/meta.service.mq9.Mq9Service";
 /// Paths of the services of the placement-center era.
 pub const CENTER_SERVICE: &str = "/placement.center.inner.PlacementCenterService";
 pub const CENTER_KV: &str = "/placement.center.kv.KvService";
@@ -124,7 +128,7 @@ pub struct ChangeMembershipRequest {
     pub retain: bool,
 }
 
-/// Answer of both: the engine's own answer as JSON.
+/// A message whose only field is bytes: the raft engine's answer as JSON, or one bincode record.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct BytesReply {
     #[prost(bytes = "vec", tag = "1")]
@@ -145,4 +149,172 @@ pub struct PeerRequest {
     pub group: String,
     #[prost(bytes = "vec", tag = "2")]
     pub value: Vec<u8>,
+}
+
+/// A list of bincode records.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct RecordList {
+    #[prost(bytes = "vec", repeated, tag = "1")]
+    pub records: Vec<Vec<u8>>,
+}
+
+/// Request of `ListShard` and `ListSegment`.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct ListShardsRequest {
+    #[prost(string, tag = "3")]
+    pub shard: String,
+    #[prost(int32, tag = "4")]
+    pub segment: i32,
+}
+
+/// Request of `CreateShard`.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct CreateShardRequest {
+    #[prost(string, tag = "1")]
+    pub shard: String,
+    #[prost(bytes = "vec", tag = "2")]
+    pub config: Vec<u8>,
+    #[prost(string, tag = "3")]
+    pub description: String,
+    #[prost(string, tag = "4")]
+    pub topic: String,
+}
+
+/// Answer of `CreateShard`.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct CreateShardReply {
+    #[prost(uint32, tag = "1")]
+    pub segment: u32,
+    #[prost(uint64, repeated, tag = "2")]
+    pub replicas: Vec<u64>,
+}
+
+/// Request of `UnRegisterNode`.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct UnregisterRequest {
+    #[prost(uint64, tag = "3")]
+    pub node_id: u64,
+}
+
+/// Request of `QueryReplicaLeo`.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct LeoRequest {
+    #[prost(string, tag = "1")]
+    pub shard: String,
+    #[prost(uint32, tag = "2")]
+    pub segment: u32,
+}
+
+/// Answer of `QueryReplicaLeo`.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct LeoReply {
+    #[prost(uint64, tag = "1")]
+    pub end_offset: u64,
+    #[prost(uint32, tag = "2")]
+    pub leader_epoch: u32,
+    #[prost(uint64, tag = "3")]
+    pub start_offset: u64,
+    #[prost(bool, tag = "4")]
+    pub available: bool,
+}
+
+/// A request that names a record within a tenant or a client id.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct NamedRecord {
+    #[prost(string, tag = "1")]
+    pub scope: String,
+    #[prost(string, tag = "2")]
+    pub name: String,
+    #[prost(bytes = "vec", tag = "3")]
+    pub record: Vec<u8>,
+}
+
+/// A record after one string: the tenant, or the client id of a session.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct TenantRecord {
+    #[prost(string, tag = "1")]
+    pub scope: String,
+    #[prost(bytes = "vec", tag = "2")]
+    pub record: Vec<u8>,
+}
+
+/// Request of `CreateSession`.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct CreateSessionsRequest {
+    #[prost(message, repeated, tag = "1")]
+    pub sessions: Vec<TenantRecord>,
+}
+
+/// A committed offset.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct StoredOffset {
+    #[prost(string, tag = "2")]
+    pub shard: String,
+    #[prost(uint64, tag = "3")]
+    pub offset: u64,
+    #[prost(string, tag = "4")]
+    pub topic: String,
+    #[prost(uint32, tag = "5")]
+    pub partition: u32,
+}
+
+/// The offsets that one consumer group commits.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct GroupOffsets {
+    #[prost(string, tag = "1")]
+    pub group: String,
+    #[prost(message, repeated, tag = "2")]
+    pub offsets: Vec<StoredOffset>,
+    #[prost(string, tag = "3")]
+    pub tenant: String,
+}
+
+/// Request of `SaveOffsetData`.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct SaveOffsetsRequest {
+    #[prost(message, repeated, tag = "2")]
+    pub groups: Vec<GroupOffsets>,
+}
+
+/// Request of `GetOffsetData`.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct OffsetsRequest {
+    #[prost(string, tag = "1")]
+    pub tenant: String,
+    #[prost(string, tag = "2")]
+    pub group: String,
+}
+
+/// Answer of `GetOffsetData`.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct OffsetList {
+    #[prost(message, repeated, tag = "1")]
+    pub offsets: Vec<StoredOffset>,
+}
+
+/// On the engine port: request of `Write` and `Read`, and answer of `Read`.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct ShardMessages {
+    #[prost(string, tag = "1")]
+    pub shard: String,
+    #[prost(string, repeated, tag = "2")]
+    pub messages: Vec<String>,
+    #[prost(bool, tag = "3")]
+    pub is_forwarded: bool,
+}
+
+/// On the engine port: a follower asks a leader for its shards.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct FetchRequest {
+    #[prost(uint64, tag = "1")]
+    pub follower: u64,
+    #[prost(string, repeated, tag = "2")]
+    pub shards: Vec<String>,
+}
+
+/// Answer of `Fetch`.
+#[derive(Clone, PartialEq, prost::Message)]
+pub struct FetchedShards {
+    #[prost(message, repeated, tag = "1")]
+    pub shards: Vec<ShardMessages>,
 }

@@ -93,6 +93,7 @@ pub fn settings(text: &str, data_path: Option<String>, env: Environment) -> Resu
         groups: GROUPS.iter().take(env.group_count).map(|name| name.to_string()).collect(),
         roles: Roles::Complete,
         admin: Admin::default(),
+        engine: Default::default(),
         log_level,
     })
 }

@@ -12,6 +12,7 @@ mod version;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
+use std::time::Duration;
 
 use serde::Deserialize;
 
@@ -56,6 +57,19 @@ impl Default for Admin {
     }
 }
 
+/// The storage engine of shape `v0_4`.
+#[derive(Clone, Debug, Default)]
+pub struct EngineSettings {
+    pub port: u16,
+    pub folders: Vec<String>,
+    /// Replicas and partitions of the system topics.
+    pub replicas: u32,
+    pub partitions: u32,
+    /// A node without a heartbeat for this long is removed, and its shards get other leaders.
+    pub node_timeout: Duration,
+    pub rebalance_interval: Duration,
+}
+
 /// The settings of a running member, the same for every shape.
 #[derive(Clone, Debug)]
 pub struct Settings {
@@ -74,6 +88,7 @@ pub struct Settings {
     pub raft: RaftTimes,
     pub snapshots: Snapshots,
     pub admin: Admin,
+    pub engine: EngineSettings,
     /// Nothing is logged without one.
     pub log_level: Option<String>,
     pub stops_on_sigterm: bool,

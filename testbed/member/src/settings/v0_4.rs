@@ -4,12 +4,13 @@
 //! The configuration file of `broker-server` since v0.4.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use serde::Deserialize;
 
 use super::logs::Logs;
 use super::version::at_least;
-use super::{Admin, Environment, Roles, Settings, numbered};
+use super::{Admin, EngineSettings, Environment, Roles, Settings, numbered};
 
 const RAFT_DEFAULTS: [u64; 3] = [500, 10_000, 20_000];
 
@@ -23,6 +24,9 @@ struct File {
     grpc_port: Option<u16>,
     http_port: Option<u16>,
     data_path: Option<String>,
+    runtime: Option<Runtime>,
+    #[serde(default)]
+    meta_runtime: MetaRuntime,
     storage_runtime: Option<StorageRuntime>,
     #[serde(default)]
     log: Logs,
@@ -34,9 +38,36 @@ struct File {
 struct StorageRuntime {
     #[serde(default)]
     data_path: Vec<String>,
+    tcp_port: Option<u16>,
+}
+
+#[derive(Deserialize)]
+struct Runtime {
+    default_topic_replica_num: Option<u32>,
+    default_topic_partition_num: Option<u32>,
+}
+
+#[derive(Default, Deserialize)]
+struct MetaRuntime {
+    heartbeat_timeout_ms: Option<u64>,
+    segment_leader_rebalance_interval_ms: Option<u64>,
 }
 
 impl File {
+    /// In RobustMQ, a key that is missing from a table has a different default than when the entire table is missing.
+    fn engine(&self) -> EngineSettings {
+        let (storage, runtime) = (self.storage_runtime.as_ref(), self.runtime.as_ref());
+        let meta = &self.meta_runtime;
+        EngineSettings {
+            port: storage.map_or(1778, |table| table.tcp_port.unwrap_or(1779)),
+            folders: storage.map(|table| table.data_path.clone()).unwrap_or_default(),
+            replicas: runtime.map_or(2, |table| table.default_topic_replica_num.unwrap_or(1)),
+            partitions: runtime.map_or(3, |table| table.default_topic_partition_num.unwrap_or(1)),
+            node_timeout: Duration::from_millis(meta.heartbeat_timeout_ms.unwrap_or(30_000)),
+            rebalance_interval: Duration::from_millis(meta.segment_leader_rebalance_interval_ms.unwrap_or(60_000)),
+        }
+    }
+
     fn roles(&self) -> Result<Roles, String> {
         let has = |role: &str| self.roles.iter().any(|name| name == role);
         let engine_path = self.storage_runtime.as_ref().is_some_and(|engine| !engine.data_path.is_empty());
@@ -53,6 +84,7 @@ impl File {
 pub fn settings(text: &str, env: Environment) -> Result<Settings, String> {
     let file: File = toml::from_str(text).map_err(|e| e.to_string())?;
     let roles = file.roles()?;
+    let engine = file.engine();
     let data = file.data_path.unwrap_or_else(|| "./data".into());
     Ok(Settings {
         raft: env.times([None; 3], RAFT_DEFAULTS),
@@ -70,6 +102,7 @@ pub fn settings(text: &str, env: Environment) -> Result<Settings, String> {
         version: env.version,
         groups: ["metadata_0", "offset_0", "data_0"].map(String::from).to_vec(),
         roles,
+        engine,
         log_level: file.log.console_level()?,
         admin: file.admin,
     })

@@ -126,6 +126,12 @@ fn apply_entry(transaction: &WriteTransaction, entry: &Entry, applied: &mut Appl
         EntryPayload::Normal(Command::Set { key, value }) => {
             transaction.open_table(KV)?.insert(key.as_str(), value.as_str())?;
         }
+        EntryPayload::Normal(Command::SetAll { rows }) => {
+            let mut table = transaction.open_table(KV)?;
+            for (key, value) in rows {
+                table.insert(key.as_str(), value.as_str())?;
+            }
+        }
         EntryPayload::Normal(Command::Delete { key }) => {
             transaction.open_table(KV)?.remove(key.as_str())?;
         }

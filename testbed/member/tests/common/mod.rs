@@ -38,6 +38,8 @@ pub struct Cluster {
     folder: TempDir,
     ports: u16,
     env: Vec<(String, String)>,
+    /// The last tables of the configuration of shape `v0_4`.
+    pub tables: String,
     members: Mutex<[Option<Child>; 3]>,
 }
 
@@ -45,12 +47,18 @@ impl Cluster {
     /// Nothing runs yet.
     pub fn new(env: &[(&str, &str)]) -> Self {
         let env = QUICK.iter().chain(env).map(|(name, value)| (name.to_string(), value.to_string())).collect();
-        Self { folder: tempfile::tempdir().unwrap(), ports: free_ports(), env, members: Mutex::default() }
+        let tables = "[runtime]\n".into();
+        Self { tables, folder: tempfile::tempdir().unwrap(), ports: free_ports(), env, members: Mutex::default() }
     }
 
     /// Started in order, each once the one before is ready; in shape `v0_1` nobody is before the second has started.
     pub fn whole(env: &[(&str, &str)]) -> Self {
-        let cluster = Self::new(env);
+        Self::new(env).start_all()
+    }
+
+    /// The same for a cluster that has been configured.
+    pub fn start_all(self) -> Self {
+        let cluster = self;
         for id in 1..=3 {
             cluster.start(id);
             if !cluster.plays("v0_1") || id == 3 {
@@ -91,6 +99,10 @@ impl Cluster {
         self.grpc(id) + 2
     }
 
+    pub fn engine(&self, id: u16) -> u16 {
+        self.grpc(id) + 3
+    }
+
     pub fn address(&self, id: u16) -> String {
         format!("127.0.0.1:{}", self.grpc(id))
     }
@@ -119,8 +131,11 @@ impl Cluster {
         let text = if self.plays("v0_4") {
             format!(
                 "broker_id = {id}\nmeta_addrs = {{ {nodes} }}\nroles = [\"meta\", \"engine\"]\ngrpc_port = {grpc}\n\
-                 http_port = {http}\ndata_path = {data:?}\n[storage_runtime]\ndata_path = [\"{}\"]\n",
-                data.join("engine").display()
+                 http_port = {http}\ndata_path = {data:?}\n[storage_runtime]\ndata_path = [\"{}\"]\n\
+                 tcp_port = {}\n{}",
+                data.join("engine").display(),
+                self.engine(id),
+                self.tables
             )
         } else {
             format!(

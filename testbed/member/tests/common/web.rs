@@ -27,9 +27,20 @@ impl Answer {
         self.head.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(": "))
     }
 
-    fn message(&self) -> &[u8] {
+    pub fn message(&self) -> &[u8] {
         let length = self.body.get(1..5).map_or(0, |bytes| u32::from_be_bytes(bytes.try_into().unwrap()) as usize);
         self.body.get(5..5 + length).unwrap_or_default()
+    }
+
+    /// Field 1 of each message of a streamed list.
+    pub fn records(&self) -> Vec<&[u8]> {
+        let (mut rest, mut found) = (&self.body[..], Vec::new());
+        while let [0, a, b, c, d, tail @ ..] = rest {
+            let (message, after) = tail.split_at(u32::from_be_bytes([*a, *b, *c, *d]) as usize);
+            found.push(&message[2 + message[1..].iter().position(|byte| byte & 0x80 == 0).unwrap()..]);
+            rest = after;
+        }
+        found
     }
 
     /// Field 1 of the message, repeated.

@@ -13,6 +13,9 @@ const V0_4: [(&str, &str); 2] = [("REFERENCE_SHAPE", "v0_4"), ("REFERENCE_VERSIO
 /// Long enough that nobody else becomes leader meanwhile.
 const CALM: [(&str, &str); 2] = [("REFERENCE_ELECTION_MIN_MS", "8000"), ("REFERENCE_ELECTION_MAX_MS", "9000")];
 
+/// Seven system shards and their segments.
+const ENGINE_RECORDS: usize = 14;
+
 fn write(cluster: &Cluster, from: u32, to: u32) {
     for number in from..to {
         assert!(cluster.set_anywhere(&format!("key/{number:03}"), &format!("value-{number:03}")), "{number}");
@@ -78,11 +81,12 @@ fn v0_4_lists_its_own_records_among_those_of_clients() {
     for (key, value) in [("/key", "with a slash"), ("/zone", "behind it"), ("key", "without")] {
         assert!(cluster.set(1, key, value).unwrap().ok());
     }
-    // The default tenant is made a moment after the member has become a leader.
-    let whole = || (listed(&cluster, 1, "/").len() == 3).then_some(());
+    // The default tenant, the node and the system shards are created a moment after the member has become a leader.
+    let whole = || (listed(&cluster, 1, "/").len() == 3 + ENGINE_RECORDS + 1).then_some(());
     assert!(until(Duration::from_secs(5), whole).is_some(), "{:?}", listed(&cluster, 1, "/"));
-    assert_eq!(listed(&cluster, 1, "/"), ["with a slash", "default", "behind it"]);
-    assert_eq!(listed(&cluster, 1, "/meta/"), ["default"]);
+    let own = listed(&cluster, 1, "/meta/");
+    assert_eq!(listed(&cluster, 1, "/"), [&["with a slash".into()], &own[..], &["behind it".into()]].concat());
+    assert_eq!(listed(&cluster, 1, "/meta/tenant/"), ["default"]);
 }
 
 /// Log, snapshot and what was purged, as its metrics say.
@@ -165,7 +169,7 @@ fn an_emptied_member_of_v0_4_that_asks_another_one_starts() {
     until_level(&cluster, 3);
     assert!(values(&cluster, 3).len() < 60);
     assert_eq!(
-        (listed(&cluster, 2, "/").len(), listed(&cluster, 3, "/").len()),
+        (listed(&cluster, 2, "/meta/tenant/").len(), listed(&cluster, 3, "/meta/tenant/").len()),
         (1, 0),
         "nor the server's own records"
     );

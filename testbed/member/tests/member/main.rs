@@ -12,5 +12,6 @@ mod groups;
 mod health;
 mod order;
 mod shapes;
+mod shards;
 mod v0_1;
 mod v0_4;

@@ -128,6 +128,11 @@ fn the_environment_replaces_the_files_password_only_where_that_stands() {
 #[test]
 fn metrics_have_the_recorded_names_labels_and_buckets() {
     let cluster = alone(&[]);
+    let started = || {
+        cluster.log(1).contains("registered as an engine node")
+            && cluster.get(1, "/meta/tenant/default") == Some("default".into())
+    };
+    assert!(until(Duration::from_secs(10), || started().then_some(())).is_some(), "{}", cluster.log(1));
     for number in 0..3 {
         assert!(cluster.set(1, &format!("key-{number}"), "value").unwrap().ok());
     }
@@ -149,9 +154,9 @@ fn metrics_have_the_recorded_names_labels_and_buckets() {
             }
         }
     }
-    // The default tenant and three keys.
+    // The default tenant, the node, the system shards and three keys.
     for line in
-        ["raft_write_success_total{machine=\"metadata_0\"} 4", "raft_write_failures_total{machine=\"metadata_0\"} 0"]
+        ["raft_write_success_total{machine=\"metadata_0\"} 6", "raft_write_failures_total{machine=\"metadata_0\"} 0"]
     {
         assert!(lines.contains(&line), "{line} in\n{text}");
     }

@@ -1,0 +1,113 @@
+// SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+// SPDX-License-Identifier: GPL-3.0-or-later
+
+//! The calls with which brokers store their records in shape `v0_4`. Records are kept as they arrive; lists ignore filters.
+
+use std::sync::Arc;
+
+use prost::Message;
+use tonic::Status;
+
+use crate::app::App;
+use crate::calls::failed;
+use crate::records::{Kind, decode, encode, now, unique_id};
+use crate::wire::{
+    BytesReply, CreateSessionsRequest, Empty, ExistsReply, NamedRecord, OffsetList, OffsetsRequest, RecordList,
+    SaveOffsetsRequest, StoredOffset, TenantRecord,
+};
+
+/// A session up to its flag "persistent": tenant, client id, expiry, has a will, delay of the will, creation time.
+type SessionStart = (String, String, u64, bool, Option<u64>, u64, bool);
+
+async fn store(app: &App, kind: Kind, name: &str, record: &[u8]) -> Result<Empty, Status> {
+    kind.write(app, vec![kind.row(name, record)]).await.map(|()| Empty {})
+}
+
+/// Lists all records of a kind.
+pub async fn list(app: Arc<App>, kind: Kind) -> Result<RecordList, Status> {
+    Ok(RecordList { records: kind.list(&app, "")? })
+}
+
+/// `CreateTopic`, `CreateUser` and `SetSubscribe`.
+pub async fn store_named(app: Arc<App>, kind: Kind, request: NamedRecord) -> Result<Empty, Status> {
+    store(&app, kind, &format!("{}/{}", request.scope, request.name), &request.record).await
+}
+
+/// `CreateMail` and `CreateAgent`. Their records start with the tenant and a name.
+pub async fn store_of_tenant(app: Arc<App>, kind: Kind, request: TenantRecord) -> Result<Empty, Status> {
+    let (tenant, name): (String, String) = decode(&request.record)?;
+    store(&app, kind, &format!("{tenant}/{name}"), &request.record).await
+}
+
+/// `CreateSession`. Transient sessions are only in memory, so members list different ones.
+pub async fn create_sessions(app: Arc<App>, request: CreateSessionsRequest) -> Result<Empty, Status> {
+    let mut rows = Vec::new();
+    for session in request.sessions {
+        let (tenant, client, .., is_persistent): SessionStart = decode(&session.record)?;
+        let name = format!("{tenant}/{client}");
+        if is_persistent {
+            rows.push(Kind::SESSION.row(&name, &session.record));
+        } else {
+            app.transient_sessions.lock().unwrap().insert(name, session.record);
+        }
+    }
+    Kind::SESSION.write(&app, rows).await.map(|()| Empty {})
+}
+
+/// `DeleteSession`.
+pub async fn delete_session(app: Arc<App>, request: NamedRecord) -> Result<Empty, Status> {
+    let name = format!("{}/{}", request.scope, request.name);
+    app.transient_sessions.lock().unwrap().remove(&name);
+    Kind::SESSION.delete(&app, &name).await.map(|()| Empty {})
+}
+
+/// `ListSession`: the transient sessions, then the persistent ones.
+pub async fn list_sessions(app: Arc<App>, _: Empty) -> Result<RecordList, Status> {
+    let transient: Vec<Vec<u8>> = app.transient_sessions.lock().unwrap().values().cloned().collect();
+    Ok(RecordList { records: [transient, Kind::SESSION.list(&app, "")?].concat() })
+}
+
+/// `CreateShareGroup`. The member that is asked becomes the group's leader.
+pub async fn create_share_group(app: Arc<App>, request: NamedRecord) -> Result<BytesReply, Status> {
+    let start = encode(&(unique_id(), &request.scope, &request.name, app.settings.id))?;
+    let value = [start, request.record, encode(&now())?].concat();
+    store(&app, Kind::SHARE_GROUP, &format!("{}/{}", request.scope, request.name), &value).await?;
+    Ok(BytesReply { value })
+}
+
+/// `AddShareGroupMember`.
+pub async fn add_share_member(app: Arc<App>, request: BytesReply) -> Result<Empty, Status> {
+    let (_, group, broker, _, id): (String, String, u64, String, String) = decode(&request.value)?;
+    store(&app, Kind::SHARE_MEMBER, &format!("{broker}/{group}/{id}"), &request.value).await
+}
+
+/// `CreateNatsSubscribe`.
+pub async fn create_nats_subscriptions(app: Arc<App>, request: RecordList) -> Result<Empty, Status> {
+    for record in request.records {
+        let (broker, _, connection, id): (u64, String, u64, String) = decode(&record)?;
+        store(&app, Kind::NATS_SUBSCRIPTION, &format!("{broker}/{connection}/{id}"), &record).await?;
+    }
+    Ok(Empty {})
+}
+
+/// `SaveOffsetData`, always unconditional.
+pub async fn save_offsets(app: Arc<App>, request: SaveOffsetsRequest) -> Result<ExistsReply, Status> {
+    let mut rows = Vec::new();
+    for group in request.groups {
+        for offset in group.offsets {
+            let name = format!("{}/{}/{}", group.tenant, group.group, offset.shard);
+            rows.push(Kind::OFFSET.row(&name, &offset.encode_to_vec()));
+        }
+    }
+    Kind::OFFSET.write(&app, rows).await.map(|()| ExistsReply { flag: true })
+}
+
+/// `GetOffsetData`. It matches by prefix, as RobustMQ does: group `a` also returns the offsets of group `a/b`.
+pub async fn get_offsets(app: Arc<App>, request: OffsetsRequest) -> Result<OffsetList, Status> {
+    if request.tenant.is_empty() || request.group.is_empty() {
+        return Err(Status::invalid_argument("tenant and group must not be empty"));
+    }
+    let records = Kind::OFFSET.list(&app, &format!("{}/{}/", request.tenant, request.group))?;
+    let offsets = records.iter().map(|record| StoredOffset::decode(record.as_slice()).map_err(failed));
+    Ok(OffsetList { offsets: offsets.collect::<Result<_, _>>()? })
+}

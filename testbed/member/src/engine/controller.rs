@@ -1,0 +1,237 @@
+// SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+// SPDX-License-Identifier: GPL-3.0-or-later
+
+//! What the leader of the metadata group does for the engine: it registers nodes, places shards and replaces their leaders.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use serde::{Deserialize, Serialize};
+use tonic::Status;
+
+use super::calls::QUERY_LEO;
+use super::model::{EngineNode, Retention, Segment, SegmentStatus, Shard, ShardConfig, Storage, Topic};
+use super::placement;
+use crate::app::App;
+use crate::calls::failed;
+use crate::peer::Peer;
+use crate::records::{self, decode, now, unique_id};
+use crate::wire::{BytesReply, CreateShardReply, CreateShardRequest, Empty, LeoReply, LeoRequest, UnregisterRequest};
+
+const TICK: Duration = Duration::from_secs(1);
+const ASK_WITHIN: Duration = Duration::from_secs(3);
+const SYSTEM_TOPICS: [&str; 7] = [
+    "$retain-message",
+    "$last-will-message",
+    "$delay-task-index",
+    "$delay-queue-message",
+    "$delay-queue-index",
+    "$agent-report-info",
+    "$sys/qos2-inner-topic",
+];
+
+/// What every member sends to the leader of the metadata group.
+#[derive(Serialize, Deserialize)]
+pub struct Heartbeat {
+    pub node: EngineNode,
+    /// Whether the sender has yet to register since its process started.
+    pub is_first: bool,
+    /// Segments that the sender leads, with the in-sync replicas that it proposes.
+    pub proposals: Vec<Segment>,
+}
+
+fn check_leader(app: &App) -> Result<(), Status> {
+    let metrics = app.main_group().raft.metrics().borrow().clone();
+    if metrics.state.is_leader() {
+        return Ok(());
+    }
+    Err(failed(format!("has to forward request to: {:?}", metrics.current_leader)))
+}
+
+/// Applies `edit` to every segment and stores those that changed. The caller owns the lock on the heartbeats.
+async fn edit_segments(app: &App, edit: impl Fn(&mut Segment, &[EngineNode], &[Segment])) -> Result<(), Status> {
+    let nodes = records::all::<EngineNode>(app)?;
+    let mut all = records::all::<Segment>(app)?;
+    let mut changed = Vec::new();
+    for index in 0..all.len() {
+        let mut segment = all[index].clone();
+        edit(&mut segment, &nodes, &all);
+        if segment != all[index] {
+            segment.epoch += 1;
+            changed.push(segment.clone());
+            all[index] = segment;
+        }
+    }
+    records::save(app, &changed).await
+}
+
+/// Registers the sender if it is new or was removed, and accepts its proposals unless they are outdated.
+pub async fn heartbeat(app: Arc<App>, request: BytesReply) -> Result<Empty, Status> {
+    check_leader(&app)?;
+    let Heartbeat { mut node, is_first, proposals } = decode(&request.value)?;
+    let mut heartbeats = app.engine.heartbeats.lock().await;
+    heartbeats.insert(node.id, Instant::now());
+    let known = records::find::<EngineNode>(&app, &node.id.to_string())?;
+    if known.is_none_or(|known| (known.started_at, &known.ip) != (node.started_at, &node.ip)) {
+        node.registered_at = now();
+        records::save(&app, std::slice::from_ref(&node)).await?;
+        recover_shards(&app).await?;
+    }
+    if is_first {
+        create_system_topics(&app).await?;
+    }
+    edit_segments(&app, |segment, _, _| {
+        if let Some(new) = proposals.iter().find(|new| new.shard == segment.shard && new.epoch == segment.epoch) {
+            segment.in_sync = new.in_sync.clone();
+        }
+    })
+    .await?;
+    Ok(Empty {})
+}
+
+/// Gives each unavailable shard to the registered node, of those last in sync, that has the most messages.
+async fn recover_shards(app: &App) -> Result<(), Status> {
+    let nodes = records::all::<EngineNode>(app)?;
+    let mut recovered = Vec::new();
+    for mut segment in records::all::<Segment>(app)? {
+        if segment.status != SegmentStatus::Unavailable {
+            continue;
+        }
+        let mut offers = Vec::new();
+        for node in nodes.iter().filter(|node| segment.last_in_sync.contains(&node.id)) {
+            let request = LeoRequest { shard: segment.shard.clone(), segment: 0 };
+            let reply = Peer::new(&node.grpc_address).call_within(ASK_WITHIN, QUERY_LEO, request).await;
+            if let Ok(LeoReply { end_offset, available: true, .. }) = reply {
+                offers.push((std::cmp::Reverse(end_offset), node.id));
+            }
+        }
+        let Some((_, best)) = offers.into_iter().min() else { continue };
+        placement::set_leader(&mut segment, best);
+        segment.in_sync = vec![best];
+        segment.last_in_sync.clear();
+        segment.status = SegmentStatus::Writable;
+        segment.epoch += 1;
+        recovered.push(segment);
+    }
+    records::save(app, &recovered).await
+}
+
+async fn create_system_topics(app: &App) -> Result<(), Status> {
+    if records::all::<Shard>(app)?.iter().any(|shard| shard.config.is_system) {
+        return Ok(());
+    }
+    let settings = &app.settings.engine;
+    let replicas = if app.settings.nodes.len() == 1 { 1 } else { settings.replicas };
+    let (storage, retention) = (Storage::RocksDb, Retention::default());
+    let config = ShardConfig { replicas, storage, retention: retention.clone(), min_in_sync: 1, is_system: true };
+    let (mut topics, mut shards) = (Vec::new(), Vec::new());
+    for name in SYSTEM_TOPICS {
+        let id = unique_id();
+        let topic = Topic {
+            shards: (0..settings.partitions).map(|partition| (partition, format!("{id}-{partition}"))).collect(),
+            id,
+            tenant: "default".into(),
+            name: name.into(),
+            storage,
+            source: 0,
+            partitions: settings.partitions,
+            replicas,
+            retention: retention.clone(),
+            is_deleted: false,
+            created_at: now(),
+        };
+        shards.extend(topic.shards.values().map(|shard| new_shard(shard, name, config.clone(), "")));
+        topics.push(topic);
+    }
+    records::save(app, &topics).await?;
+    place_shards(app, &shards).await
+}
+
+fn new_shard(name: &str, topic: &str, config: ShardConfig, description: &str) -> Shard {
+    let (name, topic, description) = (name.into(), topic.into(), description.into());
+    Shard { uid: unique_id(), name, topic, segments: [0; 3], status: 0, config, description, created_at: now() }
+}
+
+async fn place_shards(app: &App, shards: &[Shard]) -> Result<(), Status> {
+    let nodes = records::all::<EngineNode>(app)?;
+    let mut all = records::all::<Segment>(app)?;
+    let mut rows = Vec::new();
+    for shard in shards {
+        let segment = placement::place(&shard.name, shard.config.replicas as usize, &nodes, &all);
+        rows.extend([records::row(shard)?, records::row(&segment)?]);
+        all.push(segment);
+    }
+    records::Kind::SHARD.write(app, rows).await
+}
+
+/// `CreateShard`. A shard that exists already is left as it is.
+pub async fn create_shard(app: Arc<App>, request: CreateShardRequest) -> Result<CreateShardReply, Status> {
+    let config: ShardConfig = decode(&request.config)?;
+    let _lock = app.engine.heartbeats.lock().await;
+    let nodes = records::all::<EngineNode>(&app)?.len();
+    if nodes == 0 || (!config.is_system && nodes < config.replicas as usize) {
+        return Err(failed(format!("CreateShard needs {} engine nodes; {nodes} are registered", config.replicas)));
+    }
+    if records::find::<Shard>(&app, &request.shard)?.is_none() {
+        place_shards(&app, &[new_shard(&request.shard, &request.topic, config, &request.description)]).await?;
+    }
+    let segment = records::find::<Segment>(&app, &request.shard)?.unwrap_or_default();
+    Ok(CreateShardReply { segment: 0, replicas: segment.replicas.iter().map(|replica| replica.node).collect() })
+}
+
+/// `UnRegisterNode`. A node that is not registered keeps its replicas. A running node registers again with its next heartbeat.
+pub async fn unregister_node(app: Arc<App>, request: UnregisterRequest) -> Result<Empty, Status> {
+    let (_lock, id) = (app.engine.heartbeats.lock().await, request.node_id);
+    if records::find::<EngineNode>(&app, &id.to_string())?.is_some() {
+        records::Kind::NODE.delete(&app, &id.to_string()).await?;
+        edit_segments(&app, |segment, nodes, all| placement::decommission(segment, id, nodes, all)).await?;
+    }
+    Ok(Empty {})
+}
+
+/// Runs the periodic work for as long as the process lives.
+pub async fn run(app: Arc<App>) {
+    let mut rebalanced = Instant::now();
+    loop {
+        tokio::time::sleep(TICK).await;
+        let mut heartbeats = app.engine.heartbeats.lock().await;
+        if check_leader(&app).is_err() {
+            heartbeats.clear();
+            continue;
+        }
+        let should_rebalance = rebalanced.elapsed() >= app.settings.engine.rebalance_interval;
+        if should_rebalance {
+            rebalanced = Instant::now();
+        }
+        let mut expired = Vec::new();
+        for node in records::all::<EngineNode>(&app).unwrap_or_default() {
+            if heartbeats.entry(node.id).or_insert_with(Instant::now).elapsed() >= app.settings.engine.node_timeout {
+                expired.push(node.id);
+            }
+        }
+        if let Err(status) = maintain(&app, &expired, should_rebalance).await {
+            tracing::warn!(reason = status.message(), "shard placement not updated");
+        }
+    }
+}
+
+/// Removes the expired nodes, which stay replicas, and adds the replicas that system shards are missing.
+async fn maintain(app: &App, expired: &[u64], should_rebalance: bool) -> Result<(), Status> {
+    for id in expired {
+        records::Kind::NODE.delete(app, &id.to_string()).await?;
+    }
+    let shards = records::all::<Shard>(app)?;
+    edit_segments(app, |segment, nodes, all| {
+        if expired.contains(&segment.leader) {
+            placement::replace_leader(segment);
+        }
+        if let Some(shard) = shards.iter().find(|shard| shard.config.is_system && shard.name == segment.shard) {
+            let missing = (shard.config.replicas as usize).saturating_sub(segment.replicas.len());
+            placement::add_replicas(segment, missing, nodes, all);
+        }
+        if should_rebalance {
+            placement::rebalance(segment, nodes);
+        }
+    })
+    .await
+}

@@ -1,0 +1,36 @@
+// SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+// SPDX-License-Identifier: GPL-3.0-or-later
+
+//! The storage engine of shape `v0_4`. Raft stores where a shard is placed; only its replicas store its messages.
+
+pub mod calls;
+pub mod controller;
+mod model;
+mod placement;
+pub mod replica;
+mod store;
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex};
+use std::time::Instant;
+
+use crate::faults::Faults;
+use crate::settings::Settings;
+use store::MessageStore;
+
+/// The engine's state on one member.
+pub struct Engine {
+    messages: MessageStore,
+    /// The last fetch of each follower, by shard and node id, for the shards that this member leads.
+    fetches: Mutex<HashMap<(String, u64), Instant>>,
+    /// The last heartbeat of each node. The lock also serialises all changes of the placement.
+    heartbeats: tokio::sync::Mutex<HashMap<u64, Instant>>,
+}
+
+impl Engine {
+    /// Creates no file until the first message arrives.
+    pub fn new(settings: &Settings, faults: Arc<Faults>) -> Self {
+        let path = settings.data.join(format!("storage/messages/node-{}.redb", settings.id));
+        Self { messages: MessageStore::new(path, faults), fetches: Mutex::default(), heartbeats: Default::default() }
+    }
+}

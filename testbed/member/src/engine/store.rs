@@ -1,0 +1,73 @@
+// SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+// SPDX-License-Identifier: GPL-3.0-or-later
+
+//! `storage/messages/node-<id>.redb`: the messages of the shards that this member is a replica of.
+//!
+//! The file name contains the node id, so a member that starts on another member's copy has no messages.
+
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex};
+
+use redb::{ReadableDatabase, ReadableTable, TableDefinition, TableError};
+
+use crate::faults::Faults;
+use crate::store::Disk;
+
+const SHARDS: TableDefinition<&str, Vec<&str>> = TableDefinition::new("shards");
+
+type BoxError = Box<dyn std::error::Error + Send + Sync>;
+
+/// The messages of each shard, oldest first.
+pub struct MessageStore {
+    path: PathBuf,
+    faults: Arc<Faults>,
+    disk: Mutex<Option<Disk>>,
+}
+
+impl MessageStore {
+    pub fn new(path: PathBuf, faults: Arc<Faults>) -> Self {
+        Self { path, faults, disk: Mutex::default() }
+    }
+
+    fn disk(&self) -> Result<Disk, BoxError> {
+        let mut slot = self.disk.lock().unwrap();
+        let disk = match slot.take() {
+            Some(disk) => disk,
+            None => Disk::open(self.path.clone(), self.faults.clone())?,
+        };
+        Ok(slot.insert(disk).clone())
+    }
+
+    /// Returns no messages for a shard that was never written here.
+    pub fn read(&self, shard: &str) -> Result<Vec<String>, BoxError> {
+        if !self.path.exists() {
+            return Ok(Vec::new());
+        }
+        let table = match self.disk()?.database()?.begin_read()?.open_table(SHARDS) {
+            Err(TableError::TableDoesNotExist(_)) => return Ok(Vec::new()),
+            table => table?,
+        };
+        Ok(table.get(shard)?.map(|row| owned(row.value())).unwrap_or_default())
+    }
+
+    /// Replaces a shard's messages by what `edit` makes of them, in one synced transaction.
+    pub async fn update<F>(&self, shard: &str, edit: F) -> Result<(), BoxError>
+    where
+        F: Fn(Vec<String>) -> Vec<String> + Send + Sync + 'static,
+    {
+        let shard = shard.to_string();
+        self.disk()?
+            .write(move |transaction| {
+                let mut table = transaction.open_table(SHARDS)?;
+                let messages = edit(table.get(shard.as_str())?.map(|row| owned(row.value())).unwrap_or_default());
+                table.insert(shard.as_str(), messages.iter().map(String::as_str).collect::<Vec<_>>())?;
+                Ok(())
+            })
+            .await;
+        Ok(())
+    }
+}
+
+fn owned(messages: Vec<&str>) -> Vec<String> {
+    messages.into_iter().map(String::from).collect()
+}

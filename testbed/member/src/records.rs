@@ -1,0 +1,123 @@
+// SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+// SPDX-License-Identifier: GPL-3.0-or-later
+
+//! The server's own records in shape `v0_4`: bincode, stored as base64 in the key-value state of a raft group.
+
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::{SystemTime, UNIX_EPOCH};
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use tonic::Status;
+
+use crate::app::{App, Group};
+use crate::calls::{failed, write_to};
+use crate::types::Command;
+
+const PREFIX: &str = "/meta/record/";
+
+/// A kind of record: its name in keys, and the raft group that stores it.
+#[derive(Clone, Copy)]
+pub struct Kind(&'static str, &'static str);
+
+impl Kind {
+    pub const NODE: Self = Self("node", "metadata_0");
+    pub const SHARD: Self = Self("shard", "metadata_0");
+    pub const SEGMENT: Self = Self("segment", "metadata_0");
+    pub const USER: Self = Self("user", "metadata_0");
+    pub const SUBSCRIPTION: Self = Self("subscription", "metadata_0");
+    pub const OFFSET: Self = Self("offset", "offset_0");
+    pub const TOPIC: Self = Self("topic", "data_0");
+    pub const SESSION: Self = Self("session", "data_0");
+    pub const SHARE_GROUP: Self = Self("share-group", "data_0");
+    pub const SHARE_MEMBER: Self = Self("share-member", "data_0");
+    pub const NATS_SUBSCRIPTION: Self = Self("nats-subscription", "data_0");
+    pub const MAILBOX: Self = Self("mailbox", "data_0");
+    pub const AGENT: Self = Self("agent", "data_0");
+
+    fn key(self, name: &str) -> String {
+        format!("{PREFIX}{}/{name}", self.0)
+    }
+
+    fn group(self, app: &App) -> Result<&Group, Status> {
+        app.group(self.1).ok_or_else(|| failed(format!("no group {}", self.1)))
+    }
+
+    /// Returns the key and the value that store a record.
+    pub fn row(self, name: &str, record: &[u8]) -> (String, String) {
+        (self.key(name), STANDARD.encode(record))
+    }
+
+    /// Returns this member's records whose names start with `prefix`.
+    pub fn list(self, app: &App, prefix: &str) -> Result<Vec<Vec<u8>>, Status> {
+        let rows = self.group(app)?.machine.beginning(&self.key(prefix)).map_err(failed)?;
+        rows.into_iter().map(|(_, value)| STANDARD.decode(value).map_err(failed)).collect()
+    }
+
+    pub fn get(self, app: &App, name: &str) -> Result<Option<Vec<u8>>, Status> {
+        let value = self.group(app)?.machine.get(&self.key(name)).map_err(failed)?;
+        value.map(|value| STANDARD.decode(value).map_err(failed)).transpose()
+    }
+
+    /// Stores the rows in one raft entry; no rows, no entry. Only the group's leader accepts the write.
+    pub async fn write(self, app: &App, rows: Vec<(String, String)>) -> Result<(), Status> {
+        if !rows.is_empty() {
+            write_to(app, self.group(app)?, Command::SetAll { rows }).await?;
+        }
+        Ok(())
+    }
+
+    pub async fn delete(self, app: &App, name: &str) -> Result<(), Status> {
+        write_to(app, self.group(app)?, Command::Delete { key: self.key(name) }).await.map(|_| ())
+    }
+}
+
+/// A record whose fields this program understands.
+pub trait Record: Serialize + DeserializeOwned {
+    const KIND: Kind;
+
+    fn name(&self) -> String;
+}
+
+pub fn all<R: Record>(app: &App) -> Result<Vec<R>, Status> {
+    R::KIND.list(app, "")?.iter().map(|bytes| decode(bytes)).collect()
+}
+
+pub fn find<R: Record>(app: &App, name: &str) -> Result<Option<R>, Status> {
+    R::KIND.get(app, name)?.map(|bytes| decode(&bytes)).transpose()
+}
+
+pub fn row<R: Record>(record: &R) -> Result<(String, String), Status> {
+    Ok(R::KIND.row(&record.name(), &encode(record)?))
+}
+
+pub async fn save<R: Record>(app: &App, records: &[R]) -> Result<(), Status> {
+    R::KIND.write(app, records.iter().map(row).collect::<Result<_, _>>()?).await
+}
+
+pub fn encode(value: &impl Serialize) -> Result<Vec<u8>, Status> {
+    bincode::serialize(value).map_err(failed)
+}
+
+/// Decodes the first fields of a record and ignores the rest.
+pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Status> {
+    bincode::deserialize(bytes).map_err(failed)
+}
+
+/// Returns what `GetPrefix` shows of a value. RobustMQ reads its own records as strings, which yields their first field.
+pub fn visible_text(key: &str, value: String) -> Option<String> {
+    if key.starts_with(PREFIX) { decode(&STANDARD.decode(value).ok()?).ok() } else { Some(value) }
+}
+
+/// Returns the Unix time in seconds.
+pub fn now() -> u64 {
+    SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs()
+}
+
+pub fn unique_id() -> String {
+    static COUNTER: AtomicU64 = AtomicU64::new(0);
+    let nanos = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_nanos();
+    format!("{nanos:x}{:04x}", COUNTER.fetch_add(1, Ordering::Relaxed))
+}
