@@ -33,13 +33,13 @@ Metrics = dict[str, t.Any]
 
 
 def free_base() -> int:
-    """A number whose ports at +1 to +3, +101 to +103 and +201 to +203 are free, below the ranges of node
-    ports and of connections that go out.
+    """A number whose ports at +1 to +3, and 100, 200 and 300 above those, are free, below the ranges of
+    node ports and of connections that go out.
     """
     while True:
         base = random.randrange(20_000, 29_000, 10)
         with contextlib.ExitStack() as taken, contextlib.suppress(OSError):
-            for port in (base + hundreds + member for hundreds in (0, 100, 200) for member in (1, 2, 3)):
+            for port in (base + hundreds + member for hundreds in (0, 100, 200, 300) for member in (1, 2, 3)):
                 taken.enter_context(socket.socket()).bind(("127.0.0.1", port))
             return base
 
@@ -62,7 +62,8 @@ class Three:
         config.write_text(
             f'broker_id = {member}\nroles = ["meta", "engine"]\ngrpc_port = {self.port(member)}\nhttp_port ='
             f' {self.base + 100 + member}\ndata_path = "{self.data(member)}"\nmeta_addrs = {{ {peers}'
-            f' }}\n[storage_runtime]\ndata_path = ["{self.data(member)}/engine"]\n[log]\nlog_config ='
+            f' }}\n[storage_runtime]\ndata_path = ["{self.data(member)}/engine"]\ntcp_port ='
+            f" {self.base + 300 + member}\n[runtime]\n[log]\nlog_config ="
             f' "{logger}"\nlog_path = "{self.folder}/logs"\n'
         )
         env = {
