@@ -175,7 +175,9 @@ def work(job: Job) -> dict[str, t.Any]:
             pass
     live = live_set(job.kube, job.namespace, job.name)
     limits = Limits(want["max_lag"], job.profile.quorum_ack_stale_ms, want["min_free_percent"])
-    seen, verdict = stage.look(job.kube, job.namespace, job.name, job.profile, limits)
+    seen, verdict = stage.look(
+        job.kube, job.namespace, job.name, job.profile, limits, records_installs=not job.check_mode
+    )
     return (_drain if want["nodes"] else _restart)(job, Before(live, seen, verdict), progress)
 
 

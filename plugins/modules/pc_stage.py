@@ -241,7 +241,9 @@ def work(job: Job) -> dict[str, t.Any]:
     staged = stage.rehearse(kube, live, template, rules)
     configs = [*configs, *again]
     limits = Limits(want["max_lag"], job.profile.quorum_ack_stale_ms, want["min_free_percent"])
-    seen, verdict = stage.look(kube, job.namespace, job.name, job.profile, limits)
+    seen, verdict = stage.look(
+        kube, job.namespace, job.name, job.profile, limits, records_installs=not job.check_mode
+    )
     costs = read_costs(kube, job.namespace, seen, job.profile, config_map)
     container = views.container(staged.would_be["spec"]["template"]["spec"], job.profile.container)
     made = plan(seen, verdict, container["image"], want["order"], costs, job.profile.clients_feel)

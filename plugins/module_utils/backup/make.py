@@ -251,7 +251,7 @@ class BackupRun:
 
         group = profile.kv_group
         missing = self.witness.missing(copied.member, own)
-        if missing > backup_fence.unapplied(said[group], copied.fence[group]):
+        if missing > sum(backup_fence.unapplied(said[name], end) for name, end in copied.fence.items()):
             text = (
                 f"{group}: the copy of member {copied.member.ordinal} lacks {missing} of the"
                 f" {count(self.witness.held)} records that were there before it was made and after it"

@@ -121,7 +121,9 @@ def maker_of(
     backup = new_id(time.time() + clock_offset)
     template = live_set(job.kube, job.namespace, job.name)["spec"]["template"]["spec"]
     mover = mover_of(job, manifest.labels(job.name, backup), template)
-    observer = Observer(job.kube, job.namespace, job.name, job.profile, measure=False)
+    observer = Observer(
+        job.kube, job.namespace, job.name, job.profile, measure=False, records_installs=not job.check_mode
+    )
     limits = Limits(want["max_lag"], job.profile.quorum_ack_stale_ms, 0)
     raft = Fencing(observer, limits, wish, progress.say, check_lease, patience)
 

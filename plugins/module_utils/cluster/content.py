@@ -8,13 +8,21 @@ RobustMQ v0.4.11 and v0.1.28).
 
 from __future__ import annotations
 
+import json
+import re
 import typing as t
 
 from ..server.content import Comparison
 from ..server.metrics import GroupView
 from ..server.profiles import ADDITIVE, COMPLETE, EMPTY, OWN_RECORDS, PROFILES, Snapshots
+from ..untrusted import parse_object
 from .model import Member, Observation, Reason, Verdict
+from .names import PREFIX
 from .raft import follows, heads, lag
+
+# On the StatefulSet: the raft groups in which a member installed an empty snapshot, by the UID of its PVC.
+SNAPSHOT_INSTALLS = f"{PREFIX}snapshot-installs"
+_GROUP_NAME = re.compile(r"[a-z]{1,20}_[0-9]{1,5}")
 
 # What a snapshot does, and what then is wrong with whoever was filled by it.
 FAULTS = {
@@ -98,18 +106,18 @@ def differences(seen: Observation) -> t.Iterator[Reason]:
             yield Reason("content_surplus", text + _where(found, seen), m.ordinal)
         if found.stale:
             text = f"{m.pod.name} has {found.stale} records in another version than the others hold"
-            yield Reason("content_stale", text, m.ordinal)
+            yield Reason("content_stale", text + _where(found, seen), m.ordinal)
 
 
 def _where(found: Comparison, seen: Observation) -> str:
     """As much as is known: a server lists values and no keys, and any group may keep its own records."""
+    places = [kind.replace("_", " ") for kind in found.kinds]
     profile = PROFILES.get(seen.profile)
-    if profile is None or not found.initials:
-        return ""
-
-    group = "" if OWN_RECORDS in found.initials else f"{profile.kv_group}, "
-    ends = dict.fromkeys([found.initials[0], found.initials[-1]])
-    return f" ({group}keys that begin with {' to '.join(map(repr, ends))})"
+    if profile and found.initials:
+        group = "" if OWN_RECORDS in found.initials else f"{profile.kv_group}, "
+        ends = dict.fromkeys([found.initials[0], found.initials[-1]])
+        places.append(f"{group}keys that begin with {' to '.join(map(repr, ends))}")
+    return f" ({'; '.join(places)})" if places else ""
 
 
 def _leads(m: Member, seen: Observation) -> bool:
@@ -127,8 +135,7 @@ def doubts(seen: Observation) -> t.Iterator[Reason]:
             text = f"what member {m.ordinal} holds could not be compared: {found.why}"
             yield Reason("content_unknown", text, m.ordinal)
 
-        filled = _filled(m, seen.snapshots)
-        if filled and seen.snapshots.carry == EMPTY:
+        if filled := _groups_missing_records(m, seen):
             does, then = FAULTS[EMPTY]
             text = (
                 f"member {m.ordinal} was filled by a snapshot in {', '.join(filled)}, and one {does}"
@@ -150,7 +157,7 @@ def whole(m: Member, seen: Observation) -> bool | None:
         found.missing or found.stale or (found.surplus and seen.snapshots.carry != EMPTY)
     ):
         return False
-    return not (seen.snapshots.carry == EMPTY and _filled(m, seen.snapshots))
+    return not _groups_missing_records(m, seen)
 
 
 def disputed(seen: Observation) -> Reason | None:
@@ -224,6 +231,52 @@ def process(m: Member, snapshots: Snapshots) -> tuple[object, ...]:
 def _filled(m: Member, snapshots: Snapshots) -> list[str]:
     """The groups in which a snapshot of the leader filled it."""
     return sorted(name for name, view in (m.raft or {}).items() if was_filled(view, snapshots))
+
+
+def _groups_missing_records(m: Member, seen: Observation) -> list[str]:
+    """Return the raft groups in which the member installed an empty snapshot, now or as recorded earlier."""
+    if seen.snapshots.carry != EMPTY:
+        return []
+    recorded = _recorded_installs(seen).get(m.claim.uid, []) if m.claim else []
+    return sorted({*_filled(m, seen.snapshots), *recorded})
+
+
+def _recorded_installs(seen: Observation) -> dict[str, list[str]]:
+    """Return the raft groups by the UID of the PVC. Invalid parts of the annotation are ignored."""
+    try:
+        recorded = parse_object(seen.set.annotations.get(SNAPSHOT_INSTALLS) if seen.set else None)
+    except ValueError:
+        return {}
+    return {
+        uid: [name for name in groups if isinstance(name, str) and _GROUP_NAME.fullmatch(name)]
+        for uid, groups in recorded.items()
+        if isinstance(groups, list)
+    }
+
+
+def installs_to_record(seen: Observation) -> str | None:
+    """Return the new value of ``SNAPSHOT_INSTALLS``, or None if there is no new snapshot install to record.
+
+    Raft's metrics show an install only for the next ``Snapshots.window`` entries, but the records stay
+    missing. The annotation names the PVC by its UID, so a repair, which creates a new PVC, ends the finding.
+    """
+    if seen.set is None or seen.snapshots.carry != EMPTY:
+        return None
+    recorded = _recorded_installs(seen)
+    current = {}
+    for m in seen.members:
+        if m.claim is None or m.claim.terminating:
+            continue
+        # A log that is purged beyond the snapshot only means that the snapshot metric is outdated.
+        installed = {
+            name
+            for name, view in (m.raft or {}).items()
+            if was_filled(view, seen.snapshots) and (view.snapshot or 0) >= (view.purged or 0)
+        }
+        if groups := installed.union(recorded.get(m.claim.uid, ())):
+            current[m.claim.uid] = sorted(groups)
+    is_new = any(set(groups) - set(recorded.get(uid, ())) for uid, groups in current.items())
+    return json.dumps(current, sort_keys=True) if is_new else None
 
 
 def purged(members: t.Iterable[Member]) -> bool:

@@ -86,6 +86,8 @@ class Observer:
     restarting: frozenset[str] = frozenset()  # UIDs of pods that are to be made anew as they are
     # the profile of the set as each look finds it, where nobody has read the set before
     profile_of: t.Callable[[Object | None], Profile] | None = None
+    # Record a snapshot install on the StatefulSet. For operations that write, outside check mode.
+    records_installs: bool = False
 
     def look(self) -> Observation:
         """One pass."""
@@ -93,9 +95,24 @@ class Observer:
         before = self.kube.requests
         with ThreadPoolExecutor(max_workers=POOL) as pool:
             seen = self._look(pool)
+        if self.records_installs:
+            seen = self._record_installs(seen)
 
         took_ms = round((time.monotonic() - start) * 1000)
         return replace(seen, took_ms=took_ms, requests=self.kube.requests - before)
+
+    def _record_installs(self, seen: Observation) -> Observation:
+        """Return the observation with the annotated StatefulSet. The next pass retries a failed write."""
+        value = content.installs_to_record(seen)
+        if value is None or seen.set is None:
+            return seen
+        meta = {"resourceVersion": seen.set.version, "annotations": {content.SNAPSHOT_INSTALLS: value}}
+        sts = attempt(Reason, self.kube.merge, "StatefulSet", self.namespace, self.name, {"metadata": meta})
+        if isinstance(sts, Reason):
+            return seen
+        written = sts["metadata"]
+        view = replace(seen.set, annotations=written["annotations"], version=written["resourceVersion"])
+        return replace(seen, set=view)
 
     def refresh_pods(self, before: Observation, ask: bool) -> Observation:
         """The set and its pods anew, and the raft of all where it is asked; all else as it was ``before``:
@@ -273,12 +290,10 @@ class Observer:
             if m.pod:
                 pods[m.id] = m.pod.name
                 images.add(m.pod.image)
-        same_release = len(images) == 1
-        lists = self.profile.whole_lists if same_release else ()
 
         whole = found.first_term and self.content == AUTO
         comparer = Comparer(
-            self.kube, self.namespace, self.profile, pool, whole_lists=lists, whole_leader=whole
+            self.kube, self.namespace, self.profile, pool, same_release=len(images) == 1, whole_leader=whole
         )
         told = comparer.compare(pods, found.leader)
         return {m.ordinal: told[m.id] for m in found.members}

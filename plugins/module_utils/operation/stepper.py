@@ -92,7 +92,13 @@ class Stepper(Operation[Look]):
         self.goal = times_of(job)
         self.progress = Progress(job.params["progress_file"])
         self.observer = Observer(
-            job.kube, job.namespace, job.name, job.profile, measure=False, leaving=members.leaving
+            job.kube,
+            job.namespace,
+            job.name,
+            job.profile,
+            measure=False,
+            leaving=members.leaving,
+            records_installs=not job.check_mode,
         )
         self.stack = contextlib.ExitStack()
         self.lease = LazyLease(job, self.operation, self.stack, self.progress.say, closes=True)

@@ -14,7 +14,7 @@ from ..aliases import Object
 from ..cluster.content import was_filled
 from ..errors import Refused
 from ..restore.verify import recorded
-from ..server.content import Digest, short_of
+from ..server.content import Digest, count_digested, short_of
 from ..server.metrics import GroupView
 from ..server.profiles import EMPTY, OWN_RECORDS, Profile
 
@@ -29,7 +29,7 @@ class Survivor(t.NamedTuple):
     @property
     def listed(self) -> int:
         """How many records it lists."""
-        return sum(number for number, _total in (self.records or {}).values())
+        return count_digested(self.records or {})
 
 
 def foreign(survivor: Survivor, peers: t.Mapping[str, str]) -> str:
@@ -72,7 +72,9 @@ def choose(survivors: t.Sequence[Survivor], backup: Object | None, profile: Prof
     :raises Refused: none has, or it is worse than that backup.
     """
     group = profile.kv_group
-    best = next((one for one in survivors if all(_covers(one, other, group) for other in survivors)), None)
+    complete = [one for one in survivors if all(_covers(one, other, group) for other in survivors)]
+    # Equal logs do not mean equal sessions and offsets: a snapshot install may have skipped some.
+    best = max(complete, key=lambda one: one.listed, default=None)
     if best is None:
         told = "; ".join(map(found, survivors))
         raise Refused("two_histories", f"no survivor has all that the others have: {told}")

@@ -103,7 +103,15 @@ def replace_member(job: Job, goal: Goal, fill: str) -> dict[str, t.Any]:
     :param fill: one of ``seed.FILLS``. :raises PcError: it was refused, or holds.
     """
     want = job.params
-    observer = Observer(job.kube, job.namespace, job.name, job.profile, measure=False, leaving=leaving)
+    observer = Observer(
+        job.kube,
+        job.namespace,
+        job.name,
+        job.profile,
+        measure=False,
+        leaving=leaving,
+        records_installs=not job.check_mode,
+    )
     progress = Progress(want["progress_file"])
     live = job.kube.get("StatefulSet", job.name, job.namespace)
     with contextlib.ExitStack() as stack:

@@ -16,7 +16,7 @@ from ..aliases import Object
 from ..cluster.model import Observation, Reason, Verdict
 from ..cluster.raft import heads
 from ..copies.jobs import map_key
-from ..server.content import Digest, Lists, digest, short_of
+from ..server.content import Digest, Lists, count_digested, digest, lost_records, short_of
 from ..server.metrics import GroupView
 from ..server.profiles import OWN_RECORDS
 from ..untrusted import parse
@@ -209,17 +209,22 @@ def content(
     group = paper["content"]["group"]
     later = paper["content"]["unapplied"]
     wanted = recorded(paper)
-    number = sum(records for records, _total in wanted.values())
+    number = count_digested(wanted)
+    digests = {ordinal: digest(lists) for ordinal, lists in said.items() if not isinstance(lists, str)}
     found = []
     for ordinal, lists in sorted(said.items()):
         if isinstance(lists, str):
             text = f"member {ordinal} does not list its records: {lists}"
             found.append(Reason("content_unknown", text, ordinal, group))
             continue
-        missing = short_of(wanted, digest(lists), alone and not later)
+        missing = short_of(wanted, digests[ordinal], alone and not later)
         if missing > later:
             text = f"{group}: member {ordinal} lacks {missing} or more of the {number} records of the backup"
             found.append(Reason("content_lost", text, ordinal, group))
+        elif lost := lost_records(wanted, digests[ordinal], list(digests.values()), later):
+            kinds = ", ".join(f"{count} {kind.replace('_', ' ')}" for kind, count in lost.items())
+            text = f"member {ordinal} is missing records of the backup: at least {kinds}"
+            found.append(Reason("content_lost", text, ordinal))
     return tuple(found)
 
 

@@ -4,19 +4,24 @@
 
 from __future__ import annotations
 
+import contextlib
+import itertools
 import time
 import typing as t
 from array import array
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from functools import partial
 
 from ..errors import Forbidden, PcError, Refused, Unreachable
 from ..k8s.client import Kube
 from ..k8s.rest import Reply
 from ..k8s.transport import POOL
 from ..wait import attempts
-from . import metrics, protocol
+from . import metrics, protocol, records
 from .content import (
+    APPLIED,
+    VERSIONS,
     Comparison,
     Decoder,
     Difference,
@@ -25,13 +30,14 @@ from .content import (
     by_initial,
     compared,
     count,
-    difference,
+    distinct,
+    hash_record,
     lasting,
     summed,
 )
 from .metrics import Answer, GroupView
 from .profiles import ADDITIVE, INITIALS, OWN_RECORDS, Profile
-from .protocol import HEADERS, MalformedReply
+from .protocol import HEADERS, MalformedReply, NotImplementedByServer
 
 CHANGE_SECONDS = 20.0  # a member that is taken in is first filled
 EMPTY_MESSAGE = b"\0\0\0\0\0"  # a gRPC-web frame of an empty request
@@ -104,6 +110,8 @@ def _code(words: str, status: int | None) -> str:
 PAUSE = 0.2  # seconds
 BIGGEST = 1 << 28  # bytes of one list of records
 
+Consumer: t.TypeAlias = t.Callable[[bytes], None]
+
 
 @dataclass(frozen=True)
 class KeyValueClient:
@@ -162,9 +170,11 @@ class KeyValueClient:
         path = f"{self.profile.kv_service}/GetPrefix"
         return self.listed(pod, path, protocol.request(initial), seconds)
 
-    def listed(self, pod: str, path: str, wanted: bytes, seconds: float) -> Hashes:
-        """One list, read as it arrives. :param wanted: the request."""
-        decoder = Decoder()
+    def listed(
+        self, pod: str, path: str, wanted: bytes, seconds: float, consume: Consumer | None = None
+    ) -> Hashes:
+        """One list, read as it arrives. :param wanted: the request. :param consume: as for ``Decoder``."""
+        decoder = Decoder(consume)
         reply = self._sent(pod, path, wanted, limit=BIGGEST, seconds=seconds, sink=decoder.feed)
         if reply.status != 200:
             raise MalformedReply(f"HTTP {reply.status}: {protocol.excerpt(reply.body)}")
@@ -185,7 +195,12 @@ class KeyValueClient:
 CATCH_UP = 2.0  # seconds that a member is given to apply what the leader had when it was read
 CATCH_UP_PAUSE = 0.05  # seconds until it is asked again
 
+# Each consumer group costs one request per member, so a health check compares the offsets of only so many.
+MAX_CONSUMER_GROUPS = 200
+OFFSET_READERS = 8  # concurrent requests for one member's offsets
+
 Indexes: t.TypeAlias = t.Mapping[str, int]  # raft group -> its last entry that is applied
+Differences: t.TypeAlias = t.Mapping[str, Difference]  # by the name of the list
 
 
 class Head(t.NamedTuple):
@@ -193,25 +208,26 @@ class Head(t.NamedTuple):
 
     pod: str
     records: Lists
-    initials: tuple[str, ...]  # of the keys for which the others are asked
-    versions: Hashes | None  # of its own records, each as a whole; None where they are not compared
+    names: tuple[str, ...]  # of the lists for which the others are asked
     applied: Indexes
 
 
 @dataclass(frozen=True)
 class Comparer:
-    """Compares the members of one cluster. :param seconds: that one list may take. :param whole_lists: the
-    profile's, where all members are of one release: another may write down the same record otherwise.
-    """
+    """Compares the members of one cluster. :param seconds: that one list may take."""
 
     kube: Kube
     namespace: str
     profile: Profile
     pool: ThreadPoolExecutor
     seconds: float = 10.0
-    whole_lists: tuple[str, ...] = ()
+    # Compare the content of records too. Two releases may encode the same record differently.
+    same_release: bool = False
     # The leader is known to lack nothing, so that others are asked only for keys that begin as its own do.
     whole_leader: bool = False
+    # Whose offsets are read from every member. None: all that each member's own records name.
+    consumer_groups: tuple[records.ConsumerGroup, ...] | None = None
+    has_subscriptions: bool = False  # see ``content.distinct``
 
     def compare(self, pods: t.Mapping[int, str], leader: int) -> dict[int, Comparison]:
         """How each member differs from the leader, and the leader from all others.
@@ -223,18 +239,22 @@ class Comparer:
         """
         head = pods[leader]
         others = {member: pod for member, pod in pods.items() if member != leader}
+        kinds = records.list_names(self.profile)
 
         try:
-            records, found = self._round(head, others, self.profile.compared)
-            differ = {m: each for m, each in found.items() if isinstance(each, Difference) and each}
+            comparer = self._with_groups_of(head) if kinds else self
+            number, found = comparer._round(head, others, (*self.profile.compared, *kinds))
+            differ = {m: each for m, each in found.items() if each and not isinstance(each, str)}
             if differ:
-                initials = {initial for each in differ.values() for initial in each.initials}
-                _records, again = self._round(head, {m: others[m] for m in differ}, initials)
-                found |= {member: _in_both(found[member], each) for member, each in again.items()}
+                names = {name.removesuffix(VERSIONS) for each in differ.values() for name in each}
+                _number, again = comparer._round(head, {m: others[m] for m in differ}, names)
+                for member, each in again.items():
+                    found[member] = each if isinstance(each, str) else _in_both(differ[member], each)
         except (PcError, MalformedReply) as exc:
             return dict.fromkeys(pods, Comparison(why=str(exc)))
 
-        return compared(records, leader, found, self.keeps_deleted)
+        totals = {member: each if isinstance(each, str) else summed(each) for member, each in found.items()}
+        return compared(number, leader, totals, self.keeps_deleted)
 
     @property
     def keeps_deleted(self) -> bool:
@@ -248,53 +268,41 @@ class Comparer:
         except (PcError, MalformedReply) as exc:
             return Comparison(why=str(exc))
 
-    def _round(
-        self, leader: str, others: t.Mapping[int, str], initials: t.Collection[str]
-    ) -> tuple[int, dict[int, Difference | str]]:
-        """How many records the leader has, and how each other member differs, or why it could not be read."""
-        lists = self.lists(leader, initials)
-        try:
-            versions = self._versions(leader) if self.whole_lists else None
-        except MalformedReply:  # a release that does not have these lists
-            versions = None
+    def _with_groups_of(self, pod: str) -> Comparer:
+        """Return a comparer that asks every member about the same consumer groups."""
+        groups = self._find_consumer_groups(pod)
+        first = tuple(itertools.islice(groups, MAX_CONSUMER_GROUPS))
+        return replace(self, consumer_groups=first, has_subscriptions=groups.has_subscriptions)
 
+    def _round(
+        self, leader: str, others: t.Mapping[int, str], names: t.Collection[str]
+    ) -> tuple[int, dict[int, Differences | str]]:
+        """How many records the leader has, and how each other member differs, or why it could not be read."""
+        lists = self.lists(leader, names)
         # what a leader lacks, or has deleted, may begin with anything
-        fewer = self.whole_leader and not self.keeps_deleted
-        head = Head(leader, lists, tuple(lists if fewer else initials), versions, self._applied(leader))
+        if self.whole_leader and not self.keeps_deleted:
+            names = [name for name in names if name in lists or name in records.NAMES]
+        head = Head(leader, lists, tuple(names), self._applied(leader))
 
         asked = {member: self.pool.submit(self._beside, head, pod) for member, pod in others.items()}
         found = {member: answer.result() for member, answer in asked.items()}
         return count(lists), found
 
-    def _beside(self, head: Head, pod: str) -> Difference | str:
+    def _beside(self, head: Head, pod: str) -> Differences | str:
         """What the leader held before and after the member was read, and the member does not; and the
         contrary.
         """
         try:
             self._wait_until_applied(pod, head)
-            own = self.lists(pod, head.initials)
-            before = by_initial(head.records, own, head.initials)
-            after = by_initial(self.lists(head.pod, before), own, before)
-
-            found = summed({initial: lasting(before[initial], each) for initial, each in after.items()})
-            return found if found or head.versions is None else self._stale(head, head.versions, pod)
+            own = self.lists(pod, head.names)
+            before = by_initial(head.records, own, {*head.records, *own})
+            names = {name.removesuffix(VERSIONS) for name in before}
+            if not names.isdisjoint(records.NAMES):
+                # Another member may lead the raft groups of these records, and be ahead of this leader.
+                self._wait_until_applied(head.pod, head._replace(pod=pod, applied=self._applied(pod)))
+            return _in_both(before, by_initial(self.lists(head.pod, names), own, before))
         except (PcError, MalformedReply) as exc:
             return str(exc)
-
-    def _stale(self, head: Head, versions: Hashes, pod: str) -> Difference:
-        """The same of a member that has the same records, as far as their first fields tell."""
-        own = self._versions(pod)
-        before = difference(versions, own)
-        found = lasting(before, difference(self._versions(head.pod), own)) if before else before
-        return found._replace(stale=bool(found))
-
-    def _versions(self, pod: str) -> Hashes:
-        """A member's own records, each as a whole."""
-        keys = KeyValueClient(self.kube, self.namespace, self.profile)
-        found: Hashes = array("Q")
-        for method in self.whole_lists:
-            found.extend(keys.listed(pod, method, EMPTY_MESSAGE, self.seconds))
-        return found
 
     def _wait_until_applied(self, pod: str, head: Head) -> None:
         """Of every group. :raises MalformedReply: it has not applied as much after some seconds."""
@@ -316,39 +324,96 @@ class Comparer:
             raise MalformedReply(f"{pod}: {said.why.detail}")
         return {name: view.applied or 0 for name, view in said.items()}
 
-    def lists(self, pod: str, initials: t.Iterable[str]) -> Lists:
-        """A member's records by the first character of their keys; those that there are.
+    def lists(self, pod: str, names: t.Iterable[str]) -> Lists:
+        """Return those of a member's lists that are not empty.
 
+        :param names: first characters of keys, kinds of records, and ``APPLIED``.
         :raises PcError: it cannot be asked. :raises MalformedReply: what it answers is no list.
         """
-        keys = KeyValueClient(self.kube, self.namespace, self.profile)
-        asked = {each: self.pool.submit(keys.records, pod, each, self.seconds) for each in initials}
-        found = {}
+        names = list(names)
+        plain = [name for name in names if name not in (records.OFFSETS, APPLIED)]
+        asked = [self.pool.submit(self._read_list, pod, name) for name in plain]
+        found: dict[str, Hashes] = {}
         try:
-            for initial, answer in asked.items():
-                records = answer.result()
-                if records:
-                    found[initial] = records
+            if records.OFFSETS in names:
+                found |= self._read_offsets(pod)
+            for answer in asked:
+                found |= answer.result()
+            if APPLIED in names:
+                found[APPLIED] = array("Q", [sum(self._applied(pod).values()) % (1 << 64)])
         finally:
-            for answer in asked.values():
+            for answer in asked:
                 answer.cancel()  # where one has failed, nobody waits for those that have not begun
-        return found
+        return {name: hashes for name, hashes in found.items() if hashes}
+
+    @property
+    def _client(self) -> KeyValueClient:
+        return KeyValueClient(self.kube, self.namespace, self.profile)
+
+    def _read_list(self, pod: str, name: str) -> Lists:
+        kind = records.KINDS.get(name)
+        if kind is None:
+            values = self._client.records(pod, name, self.seconds)
+            return {name: distinct(values) if name == OWN_RECORDS and self.has_subscriptions else values}
+
+        identities: Hashes = array("Q")
+        versions: Hashes = array("Q")
+
+        def consume(record: bytes) -> None:
+            identity = kind.identify(record)
+            if identity is not None:
+                identities.append(hash_record(name.encode() + identity))
+                if kind.version and self.same_release:
+                    versions.append(hash_record(identity + kind.version(record)))
+
+        self._read_kind(pod, name, consume)
+        return {name: identities, name + VERSIONS: versions}
+
+    def _read_kind(self, pod: str, name: str, consume: Consumer) -> None:
+        with contextlib.suppress(NotImplementedByServer):  # such a release has no records of this kind
+            self._client.listed(pod, records.KINDS[name].path, EMPTY_MESSAGE, self.seconds, consume)
+
+    def _find_consumer_groups(self, pod: str) -> records.ConsumerGroups:
+        groups = records.ConsumerGroups()
+        for name in groups.SOURCES:
+            self._read_kind(pod, name, partial(groups.add, name))
+        return groups
+
+    def _read_offsets(self, pod: str) -> Lists:
+        def read(group: records.ConsumerGroup) -> list[tuple[bytes, bytes]]:
+            offsets: list[bytes] = []
+            self._client.listed(pod, records.GET_OFFSETS, group.request(), self.seconds, offsets.append)
+            return [group.describe(offset) for offset in offsets]
+
+        groups = self._find_consumer_groups(pod) if self.consumer_groups is None else self.consumer_groups
+        identities: Hashes = array("Q")
+        versions: Hashes = array("Q")
+        with ThreadPoolExecutor(max_workers=OFFSET_READERS) as readers:
+            for identity, version in itertools.chain.from_iterable(readers.map(read, groups)):
+                identities.append(hash_record(identity))
+                if self.same_release:
+                    versions.append(hash_record(version))
+        return {records.OFFSETS: identities, records.OFFSETS + VERSIONS: versions}
 
 
 LONG = 60.0  # seconds that one list may take where nobody waits at a screen
 
 
 def contents(
-    kube: Kube, namespace: str, pod: str, profile: Profile, initials: t.Iterable[str] = ""
+    kube: Kube, namespace: str, pod: str, profile: Profile, names: t.Iterable[str] = ""
 ) -> Lists | str:
     """All that a member holds, or why it does not say.
 
-    :param initials: of the keys that are asked for; none asks for all.
+    :param names: the lists to read, as an earlier reading or a digest names them. Nothing, or
+        ``profile.compared``, asks for all keys and all kinds of records.
     """
+    if not names or names == profile.compared:
+        kinds = records.list_names(profile)
+        names = (*profile.compared, *kinds, APPLIED) if kinds else profile.compared
     with ThreadPoolExecutor(max_workers=POOL) as pool:
         comparer = Comparer(kube, namespace, profile, pool, LONG)
         try:
-            return comparer.lists(pod, initials or profile.compared)
+            return comparer.lists(pod, names)
         except (PcError, MalformedReply) as exc:
             return str(exc)
 
@@ -371,8 +436,7 @@ def weight(kube: Kube, namespace: str, pod: str, profile: Profile) -> int | None
     return sum(sizes)
 
 
-def _in_both(one: Difference | str, other: Difference | str) -> Difference | str:
-    """What two rounds say of a member; a round in which it could not be read says why."""
-    if isinstance(one, str) or isinstance(other, str):
-        return one if isinstance(one, str) else other
-    return lasting(one, other)
+def _in_both(one: Differences, other: Differences) -> Differences:
+    """Return the differences that two readings agree on, for the lists that have any."""
+    common = {name: lasting(one[name], other[name]) for name in one.keys() & other.keys()}
+    return {name: each for name, each in common.items() if each}

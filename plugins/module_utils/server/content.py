@@ -14,10 +14,12 @@ from collections import Counter
 from hashlib import blake2b
 
 from .profiles import OWN_RECORDS
-from .protocol import TRAILERS, MalformedReply, excerpt, grpc_status
+from .protocol import TRAILERS, UNIMPLEMENTED, MalformedReply, NotImplementedByServer, excerpt, grpc_status
+from .records import DELETED_IN_BULK, NAMES, SUBSCRIPTIONS
 
 Hashes: t.TypeAlias = "array[int]"  # one for each record, in the order in which the member lists them
-Lists: t.TypeAlias = t.Mapping[str, Hashes]  # first character of the keys -> their records
+# The records by the name of their list: the first character of their keys, or one of ``records.NAMES``.
+Lists: t.TypeAlias = t.Mapping[str, Hashes]
 Found: t.TypeAlias = "Counter[int]"  # hash -> how many records have it
 
 HEADER = 5  # bytes before each frame: a flag, and how long it is
@@ -25,6 +27,15 @@ RECORD = 1 << 24  # bytes; a longer one is no record of a server that keeps meta
 PARTS = 16  # of a list, compared one after the other: a sixteenth of the memory
 BLOCK = 256  # records that are passed over at once where two lists agree
 _UNFED = blake2b(digest_size=8)  # to copy one is quicker than to make one
+VERSIONS = " versions"  # after a kind's name: the list that has a hash of each record's content
+# Not a list of records: its one element is the number of raft entries, of all groups, that the member had
+# applied after the reading. A digest keeps that number as the list's sum.
+APPLIED = "applied_entries"
+
+
+def hash_record(record: bytes) -> int:
+    """Return the hash that stands for a record in a list."""
+    return int.from_bytes(blake2b(record, digest_size=8).digest(), "big")
 
 
 class Decoder:
@@ -33,7 +44,9 @@ class Decoder:
     A record is an element of the message's first field. A list that is streamed has a frame for each.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, consume: t.Callable[[bytes], None] | None = None) -> None:
+        """:param consume: receives each record, which is then not hashed."""
+        self._consume = consume
         self.hashes: Hashes = array("Q")
         self._unread = b""
         self._frame = 0  # bytes that are left of the data frame at hand
@@ -60,7 +73,8 @@ class Decoder:
         """
         status = grpc_status(headers, self._trailers)
         if status.code not in (0, None):
-            raise MalformedReply(f"grpc-status {status.code}: {status.words}")
+            error = NotImplementedByServer if status.code == UNIMPLEMENTED else MalformedReply
+            raise error(f"grpc-status {status.code}: {status.words}")
         if self._frame or self._unread:
             raise MalformedReply("the list is cut short")
         return self.hashes
@@ -87,6 +101,7 @@ class Decoder:
         begin = at
         end = min(len(unread), at + self._frame)
         digests = []
+        consume = self._consume
         while at < end:  # once for each record: no call in here that can be done without
             if unread[at] != 0x0A:
                 raise MalformedReply(f"no list of records: {excerpt(unread[at : at + 40])}")
@@ -99,6 +114,9 @@ class Decoder:
                 break  # the rest of it is still to come
 
             at = data + size
+            if consume:
+                consume(unread[data:at])
+                continue
             hashed = _UNFED.copy()
             hashed.update(unread[data:at])
             digests.append(hashed.digest())
@@ -134,7 +152,7 @@ class Difference(t.NamedTuple):
     missing: Found
     surplus: Found
     stale: bool = False
-    initials: frozenset[str] = frozenset()  # of the keys under which they differ
+    initials: frozenset[str] = frozenset()  # the names of the lists that differ
 
     def __bool__(self) -> bool:
         return bool(self.missing or self.surplus)
@@ -142,7 +160,18 @@ class Difference(t.NamedTuple):
 
 def count(lists: Lists) -> int:
     """How many records they have together."""
-    return sum(map(len, lists.values()))
+    return sum(
+        len(records) for name, records in lists.items() if name != APPLIED and not name.endswith(VERSIONS)
+    )
+
+
+def distinct(records: Hashes) -> Hashes:
+    """Return each hash once.
+
+    ``GetPrefix`` shows an MQTT subscription as the name of its tenant. The number of those duplicates changes
+    whenever a client connects, so it cannot be compared while there are subscriptions.
+    """
+    return array("Q", dict.fromkeys(records))
 
 
 def difference(head: Hashes, own: Hashes) -> Difference:
@@ -168,11 +197,15 @@ def by_initial(head: Lists, own: Lists, initials: t.Iterable[str]) -> dict[str, 
 
 
 def summed(parts: t.Mapping[str, Difference]) -> Difference:
-    """Differences by the beginning of their keys, as one."""
-    whole = Difference(Counter(), Counter(), initials=frozenset(name for name in parts if parts[name]))
-    for each in parts.values():
-        whole.missing.update(each.missing)
-        whole.surplus.update(each.surplus)
+    """Combine the differences of several lists. Versions count only if no record is missing or surplus."""
+    differing = [name for name in parts if parts[name]]
+    names = [name for name in differing if not name.endswith(VERSIONS)]
+    is_stale = bool(differing) and not names
+    counted = names or differing
+    whole = Difference(Counter(), Counter(), is_stale, frozenset(n.removesuffix(VERSIONS) for n in counted))
+    for name in counted:
+        whole.missing.update(parts[name].missing)
+        whole.surplus.update(parts[name].surplus)
     return whole
 
 
@@ -214,8 +247,10 @@ def lacking(wanted: Lists, own: Lists) -> int:
     for initial, records in wanted.items():
         there = own.get(initial, array("Q"))
         if initial == OWN_RECORDS:
+            if wanted.get(SUBSCRIPTIONS):
+                records = distinct(records)
             lacks += max(0, len(records) - len(there))
-        else:
+        elif initial != APPLIED:
             lacks += difference(records, there).missing.total()
     return lacks
 
@@ -234,17 +269,54 @@ def digest(lists: Lists) -> dict[str, list[t.Any]]:
     return found
 
 
+def count_digested(lists: Digest) -> int:
+    """Return how many records a digest stands for."""
+    return sum(number for name, (number, _total) in lists.items() if name != APPLIED)
+
+
 def short_of(wanted: Digest, own: Digest, alone: bool) -> int:
-    """How many records at least a member lacks of those that a digest stands for.
+    """How many keys at least a member lacks of those that a digest stands for.
+
+    The records of brokers expire without a client, so ``lost_records`` checks them instead.
 
     :param alone: nobody else can have written since, so that another sum tells of other records too.
     """
     lacks = 0
     for initial, (number, total) in wanted.items():
+        if initial in NAMES or initial == APPLIED:
+            continue
         has, its = own.get(initial, (0, ""))
         changed = alone and its != total
         lacks += max(number - has, int(changed), 0)
     return lacks
+
+
+def lost_records(wanted: Digest, own: Digest, peers: t.Sequence[Digest], slack: int = 0) -> dict[str, int]:
+    """Return, by kind, how many brokers' records of a backup a restored member is missing at least.
+
+    A server that starts on an old backup removes expired sessions, mailboxes and offsets through raft. A
+    record therefore counts as lost only if another member still has it, or if too few raft entries were
+    written to have removed it.
+
+    :param peers: what the restored members contain now.
+    :param slack: raft entries by which the restored state may differ from the digest's from the start.
+    """
+    if APPLIED not in wanted or APPLIED not in own:
+        return {}  # the backup has no such records
+    entries = slack + max(0, int(own[APPLIED][1], 16) - int(wanted[APPLIED][1], 16))
+
+    def number(digest: Digest, name: str) -> int:
+        return int(digest[name][0]) if name in digest else 0
+
+    lost = {}
+    for name in NAMES:
+        stored = number(wanted, name)
+        expected = min(stored, max((number(peer, name) for peer in peers), default=0))
+        if name not in DELETED_IN_BULK:
+            expected = max(expected, stored - entries)
+        if expected > number(own, name):
+            lost[name] = expected - number(own, name)
+    return lost
 
 
 def lasting(one: Difference, other: Difference) -> Difference:
@@ -266,6 +338,7 @@ class Comparison(t.NamedTuple):
     why: str = ""  # it could not be compared; empty where it was
     stale: int = 0  # that it has in another version than the others
     initials: str = ""  # what the keys of those that are missing or surplus are among: their first characters
+    kinds: tuple[str, ...] = ()  # the kinds of brokers' records that differ
 
 
 def compared(
@@ -304,9 +377,12 @@ def compared(
 def _told(records: int, own: Difference) -> Comparison:
     missing = own.missing.total()
     surplus = own.surplus.total()
+    names = sorted(own.initials) if own else []
+    kinds = tuple(name for name in names if name in NAMES)
     if own.stale:
-        return Comparison(records, stale=max(missing, surplus))
-    return Comparison(records, missing, surplus, initials="".join(sorted(own.initials)) if own else "")
+        return Comparison(records, stale=max(missing, surplus), kinds=kinds)
+    initials = "".join(name for name in names if name not in NAMES)
+    return Comparison(records, missing, surplus, initials=initials, kinds=kinds)
 
 
 def _held_by_all(found: t.Sequence[Found]) -> Found:

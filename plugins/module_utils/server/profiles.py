@@ -104,8 +104,6 @@ class Profile:
     # What follows ``OWN_RECORDS`` in the keys of its own records, where a list that has one of them fails;
     # empty where they are listed like all others.
     unlisted: str = ""
-    # gRPC methods that list records of its own whole; they are the same bytes on all members of one release
-    whole_lists: tuple[str, ...] = ()
     not_compared: str = ""  # what no call lists, in words
     # what a leader's turn costs clients beyond the time without writes, as far as known
     clients_feel: str = ""
@@ -329,8 +327,10 @@ PROFILES: dict[str, Profile] = {
             "MQTT clients feel the leader's turn for longer than writes wait: new topics are slow for about a"
             " minute after it, longer on busy nodes"
         ),
-        not_compared="further fields of records other than topics and users, keys that begin beyond ASCII",
-        whole_lists=("/meta.service.mqtt.MqttService/ListTopic", "/meta.service.mqtt.MqttService/ListUser"),
+        not_compared=(
+            "messages, transient sessions, offsets of groups other than 200 MQTT subscriptions and share"
+            " groups, details of the other records (see the page on status)"
+        ),
         format_moves=((0, 4, 1),),  # the data directory and its key were renamed, without a migration
     ),
 }

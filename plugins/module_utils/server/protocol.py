@@ -18,10 +18,15 @@ from .profiles import Profile
 
 HEADERS = {"Content-Type": "application/grpc-web+proto", "X-Grpc-Web": "1"}
 TRAILERS = 0x80
+UNIMPLEMENTED = 12  # gRPC status
 
 
 class MalformedReply(ValueError):
     """The answer is not what the profile's server says; the text tells how."""
+
+
+class NotImplementedByServer(MalformedReply):
+    """This release of the server does not have the call."""
 
 
 class Status(t.NamedTuple):

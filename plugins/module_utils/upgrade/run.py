@@ -217,6 +217,7 @@ def _looking(job: Job, restart: Restart) -> tuple[Observer, Limits]:
         measure=want["min_free_percent"] > 0,
         leaving=members.leaving,
         restarting=restart.pods,
+        records_installs=not job.check_mode,
     )
     return observer, Limits(want["max_lag"], job.profile.quorum_ack_stale_ms, want["min_free_percent"])
 

@@ -143,10 +143,12 @@ def other_peers(kube: Kube, profile: Profile, staged: Staged) -> list[Refused]:
 
 
 def look(
-    kube: Kube, namespace: str, name: str, profile: Profile, limits: Limits
+    kube: Kube, namespace: str, name: str, profile: Profile, limits: Limits, records_installs: bool = False
 ) -> tuple[Observation, Verdict]:
     """A look, judged: the last one, where what speaks against health may pass by itself within seconds."""
-    observer = Observer(kube, namespace, name, profile, measure=limits.min_free_percent > 0)
+    observer = Observer(
+        kube, namespace, name, profile, measure=limits.min_free_percent > 0, records_installs=records_installs
+    )
 
     def judged() -> tuple[Observation, Verdict]:
         seen = observer.look()

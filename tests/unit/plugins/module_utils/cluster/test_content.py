@@ -298,3 +298,40 @@ def test_what_is_missing_is_told_with_its_group_and_keys(initials: str) -> None:
     seen = three(EMPTY, {**SAME, 3: Comparison(100, 7, initials=initials)})
     (reason,) = content.differences(dataclasses.replace(seen, profile="v0_4"))
     assert reason.message.endswith(WHERE[initials])
+
+
+def with_installs(seen: Observation, annotation: str) -> Observation:
+    """Return the observation with this annotation, and with a PVC of its own for each member."""
+    assert seen.set is not None
+    members = tuple(
+        dataclasses.replace(m, claim=m.claim and dataclasses.replace(m.claim, uid=f"pvc-{m.id}"))
+        for m in seen.members
+    )
+    annotated = dataclasses.replace(seen.set, annotations={content.SNAPSHOT_INSTALLS: annotation})
+    return dataclasses.replace(seen, set=annotated, members=members)
+
+
+def test_a_recorded_snapshot_install_outlasts_the_metrics_and_ends_with_the_pvc() -> None:
+    installed = three(EMPTY, SAME, purged=4900)
+    annotation = content.installs_to_record(with_installs(installed, '{"replaced": ["data_0"]}'))
+    assert annotation == '{"pvc-3": ["metadata_0"]}'
+    assert content.installs_to_record(with_installs(installed, annotation)) is None
+
+    later = with_installs(three(EMPTY, SAME), annotation)
+    assert [r.code for r in content.doubts(later)] == ["filled_by_snapshot"]
+    assert [content.whole(m, later) for m in later.members] == [True, True, False]
+
+    repaired = with_installs(three(EMPTY, SAME), '{"replaced": ["metadata_0"]}')
+    assert not list(content.doubts(repaired)) and content.installs_to_record(repaired) is None
+
+
+@pytest.mark.parametrize(
+    "carry, third", [(EMPTY, {}), (EMPTY, {"purged": 4950}), (ADDITIVE, {"purged": 4900})]
+)
+def test_only_the_install_of_an_empty_snapshot_is_recorded(carry: str, third: dict[str, int]) -> None:
+    assert content.installs_to_record(with_installs(three(carry, SAME, **third), "")) is None
+
+
+@pytest.mark.parametrize("annotation", ["", "[", "[]", '{"pvc-3": 1}', '{"pvc-3": [1, "\\u001b[2J"]}'])
+def test_an_invalid_record_of_snapshot_installs_is_ignored(annotation: str) -> None:
+    assert not list(content.doubts(with_installs(three(EMPTY, SAME), annotation)))

@@ -18,7 +18,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore 
     verify,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import Seal
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import Lists
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import APPLIED, Lists
 
 from ..backup.test_witness import Observed, lists
 from ..cluster.test_verdict import LIMITS, view
@@ -120,3 +120,10 @@ def test_a_drill_demands_exactly_what_the_copy_had_and_asks_until_it_is_there(
     parts: dict[str, t.Any] = dict.fromkeys(("kube", "profile", "filler", "say", "check_lease"))
     driller = drill.Driller(**parts, paper=paper(), journal=journal, limits=LIMITS, patience=1.0, stable=1.0)
     assert [[r.code for r in driller._lost()] for _look in range(3)] == [["content_lost"] * 3, [], []]
+
+
+def test_a_restored_member_that_is_missing_sessions_of_the_backup_is_named() -> None:
+    copy = {**COPY, "sessions": lists(s="abc")["s"], APPLIED: lists(a="a")["a"]}
+    with_sessions = {**PAPER, "content": fence.content_facts("g", view(3, applied=100), copy)}
+    found = verify.content(with_sessions, {0: copy, 1: {**copy, "sessions": lists(s="a")["s"]}}, alone=True)
+    assert [(r.code, r.member) for r in found] == [("content_lost", 1)]

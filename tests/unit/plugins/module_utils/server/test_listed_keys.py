@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import itertools
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
 from types import SimpleNamespace
@@ -26,8 +25,10 @@ class Store:
         self.keys, self.own, self.asked = keys, own, 0
 
     def proxy(
-        self, _namespace: str, _pod: str, _port: int, _path: str, body: bytes, *_headers: t.Any, **how: t.Any
+        self, _namespace: str, _pod: str, _port: int, path: str, body: bytes, *_headers: t.Any, **how: t.Any
     ) -> Reply:
+        if not path.endswith("/GetPrefix"):
+            return Reply(200, {"grpc-status": "12"}, b"")
         self.asked += 1
         prefix = body[7:].decode()  # behind the frame's header, the field and its length
         if any(key.startswith(prefix) for key in self.own):
@@ -89,49 +90,6 @@ def test_only_the_keys_that_differ_are_read_again() -> None:
 
     once = len(PROFILES["v0_4"].compared)
     assert (leader.asked, hollow.asked) == (once + 3 * 2, once + 2)
-
-
-class Users:
-    """Members who keep the same user, each with the password that it knows; some releases list no users."""
-
-    def __init__(self, passwords: dict[str, str], lists: bool, written: bool) -> None:
-        """:param written: a client changes one value all the time."""
-        self.passwords, self.lists, self.written = passwords, lists, written
-        self.values = map(str, itertools.count())
-
-    def proxy(
-        self, _namespace: str, pod: str, _port: int, path: str, body: bytes, *_headers: t.Any, **how: t.Any
-    ) -> Reply:
-        if path.endswith("ListUser"):
-            if not self.lists:
-                return Reply(200, {"grpc-status": "12"}, b"")
-            how["sink"](listed([f"admin {self.passwords[pod]}"]))
-        elif self.written and body.endswith(b"w"):
-            how["sink"](listed([next(self.values)] if pod == "pc-1" else []))
-        else:
-            how["sink"](listed(["admin"] if body.endswith(b"/") else []))
-        return Reply(200, {}, b"")
-
-
-@pytest.mark.parametrize(
-    "passwords, lists, stale",
-    [("nnn", True, [0, 0, 0]), ("nno", True, [0, 0, 1]), ("onn", True, [1, 0, 0]), ("nno", False, [0, 0, 0])],
-    ids=["the same", "one has the old password", "the leader has it", "an older release"],
-)
-@pytest.mark.parametrize("written", [False, True], ids=["quiet", "under a writer"])
-def test_who_has_missed_the_change_of_a_password_is_found(
-    written: bool, passwords: str, lists: bool, stale: list[int]
-) -> None:
-    pods = {1: "pc-1", 2: "pc-2", 3: "pc-3"}
-    users = t.cast(t.Any, Users(dict(zip(pods.values(), passwords)), lists, written))
-    profile = PROFILES["v0_4"]
-    with ThreadPoolExecutor(max_workers=8) as pool:
-        found = Comparer(users, "n", profile, pool, whole_lists=profile.whole_lists).compare(pods, 1)
-    assert [found[member].stale for member in pods] == stale
-    assert all(
-        (each.records, each.missing, each.surplus, each.why) == (1 + written, 0, 0, "")
-        for each in found.values()
-    )
 
 
 def test_a_store_that_has_only_records_of_the_servers_own_is_not_taken_for_an_empty_one() -> None:

@@ -1,0 +1,220 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The records of brokers are compared, and what differs between healthy members raises no alarm."""
+
+from __future__ import annotations
+
+import itertools
+import typing as t
+from array import array
+from concurrent.futures import ThreadPoolExecutor
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import Reply
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import (
+    calls,
+    content,
+    protocol,
+    records,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+
+V0_4 = PROFILES["v0_4"]
+Records: t.TypeAlias = "list[bytes] | t.Callable[[], list[bytes]]"
+
+
+def encode(*fields: str | int | bytes) -> bytes:
+    """Return bincode: strings with their length, numbers in 64 bits, bytes as they are."""
+    parts = []
+    for each in fields:
+        if isinstance(each, str):
+            parts.append(len(each).to_bytes(8, "little") + each.encode())
+        else:
+            parts.append(each.to_bytes(8, "little") if isinstance(each, int) else each)
+    return b"".join(parts)
+
+
+def topic(name: str, shards: t.Iterable[str] = "a", is_deleted: bool = False) -> bytes:
+    return encode(f"id-{name}", "default", name, *shards, bytes([is_deleted]), 1)
+
+
+def session(client: str, is_persistent: bool = True, will_delay: bytes = b"\0") -> bytes:
+    return encode("default", client, 60, b"\1", will_delay, 1, bytes([is_persistent]), b"\0\0\0\0")
+
+
+def subscription(client: str, topic_filter: str, created: int = 1) -> bytes:
+    return encode("default", client, topic_filter, 7, created)
+
+
+def offset(value: int) -> bytes:
+    return protocol.text(2, "shard") + protocol.number(3, value)
+
+
+class Member:
+    """Answers each method with the records of that name; ``GetPrefix`` only for a slash."""
+
+    def __init__(self, **lists: Records) -> None:
+        self.lists = lists
+        self.offset_requests = 0
+
+    def answer(self, _port: int, path: str, body: bytes, *_headers: t.Any, **how: t.Any) -> Reply:
+        method = path.rpartition("/")[2]
+        self.offset_requests += method == "GetOffsetData"
+        if method not in self.lists and method not in ("GetPrefix", "GetOffsetData"):
+            return Reply(200, {"grpc-status": "12"}, b"")
+        found = self.lists.get(method, []) if method != "GetPrefix" or body.endswith(b"/") else []
+        for record in found() if callable(found) else found:
+            how["sink"](protocol.framed(protocol.nested(1, record)))
+        return Reply(200, {}, b"")
+
+
+@pytest.fixture(autouse=True)
+def no_lag(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(calls.Comparer, "_applied", lambda *_arguments: {})
+
+
+def kube_of(members: t.Sequence[Member]) -> t.Any:
+    return SimpleNamespace(proxy=lambda _namespace, pod, *rest, **how: members[int(pod)].answer(*rest, **how))
+
+
+def compare(*members: Member, same_release: bool = True) -> dict[int, tuple[t.Any, ...]]:
+    """Return missing, surplus, stale and the kinds, for each member that differs. Member 0 leads."""
+    with ThreadPoolExecutor(max_workers=8) as pool:
+        comparer = calls.Comparer(kube_of(members), "n", V0_4, pool, same_release=same_release)
+        found = comparer.compare({index: str(index) for index in range(len(members))}, 0)
+    assert not any(each.why for each in found.values()), found
+    rows = {index: (each.missing, each.surplus, each.stale, *each.kinds) for index, each in found.items()}
+    return {index: row for index, row in rows.items() if any(row)}
+
+
+def read(member: Member, names: t.Iterable[str] = "") -> content.Lists:
+    found = calls.contents(kube_of([member]), "n", "0", V0_4, names)
+    assert not isinstance(found, str), found
+    return found
+
+
+@pytest.mark.parametrize("odd", [0, 2], ids=["the leader", "a follower"])
+@pytest.mark.parametrize("same_release", [True, False])
+def test_a_missing_session_is_found(odd: int, same_release: bool) -> None:
+    both = [session("a"), session("b", will_delay=encode(b"\1", 30))]
+    members = [Member(ListSession=both[:1] if index == odd else both) for index in range(3)]
+    assert compare(*members, same_release=same_release) == {odd: (1, 0, 0, "sessions")}
+
+
+@pytest.mark.parametrize("odd", [0, 2], ids=["the leader", "a follower"])
+@pytest.mark.parametrize("same_release", [True, False])
+def test_an_old_password_is_found_on_one_release_even_while_keys_change(odd: int, same_release: bool) -> None:
+    counter = itertools.count()
+    members = [
+        Member(
+            ListUser=[encode("default", "admin", "old" if index == odd else "new")],
+            GetPrefix=lambda: [b"%d" % next(counter)],
+        )
+        for index in range(3)
+    ]
+    assert compare(*members, same_release=same_release) == ({odd: (0, 0, 1, "users")} if same_release else {})
+
+
+def test_missing_and_outdated_offsets_are_found() -> None:
+    def member(*offsets: bytes) -> Member:
+        return Member(ListSubscribe=[subscription("c", "a/b")], GetOffsetData=list(offsets))
+
+    assert compare(member(offset(9)), member(offset(3)), member(), member(offset(9))) == {
+        1: (0, 0, 1, "offsets"),
+        2: (1, 0, 0, "offsets"),
+    }
+
+
+def test_healthy_members_under_live_brokers_are_the_same() -> None:
+    commits = itertools.count()
+    orders = itertools.cycle(itertools.permutations("abc"))
+
+    def member(index: int) -> Member:
+        return Member(
+            ListTopic=lambda: [topic("t", next(orders)), *[topic("gone", is_deleted=True)] * index],
+            ListSession=[session("kept"), session(f"transient-{index}", is_persistent=False)],
+            ListSubscribe=[subscription("c", "t")],
+            GetOffsetData=lambda: [offset(next(commits))],
+            GetPrefix=[b"default"] * (5 - index),
+        )
+
+    assert compare(*map(member, range(3))) == {}
+
+
+def test_a_record_of_an_unknown_layout_makes_the_content_unknown() -> None:
+    assert isinstance(calls.contents(kube_of([Member(ListTopic=[b"\xff" * 20])]), "n", "0", V0_4), str)
+
+
+@pytest.mark.parametrize(
+    "topic_filter, prefixes",
+    [
+        ("a/+/c", ["directly_sub_c_a/+"]),
+        ("/a", ["directly_sub_c_"]),
+        ("flat", ["directly_sub_c_flat_flat"]),
+        ("#", ["directly_sub_c_#_a", "directly_sub_c_#_flat"]),
+        ("$share/g/flat", []),
+    ],
+)
+def test_consumer_groups_follow_from_subscriptions(topic_filter: str, prefixes: list[str]) -> None:
+    groups = records.ConsumerGroups()
+    groups.add(records.SUBSCRIPTIONS, subscription("c", topic_filter))
+    groups.add(records.SHARE_GROUPS, encode("id", "default", "g/flat"))
+    for name in ("a/b/c", "a/x/c", "flat"):
+        groups.add(records.TOPICS, topic(name))
+    assert [group.prefix.decode() for group in groups] == ["g/flat", *prefixes]
+
+
+def test_a_health_check_reads_a_limited_number_of_groups_and_a_backup_reads_all() -> None:
+    many = [subscription(f"c{number}", "t") for number in range(calls.MAX_CONSUMER_GROUPS + 50)]
+    members = [Member(ListSubscribe=many, GetOffsetData=[offset(1)]) for _index in range(2)]
+    assert compare(*members) == {}
+    assert [each.offset_requests for each in members] == [calls.MAX_CONSUMER_GROUPS] * 2
+    assert len(read(members[0])[records.OFFSETS]) == len(many)
+
+
+def test_a_copy_need_not_have_the_records_of_a_client_that_reconnected_meanwhile() -> None:
+    def connected(since: int) -> Member:
+        return Member(
+            ListSubscribe=[subscription("idle", "t"), subscription("c", "t", since)],
+            GetOffsetData=[offset(1)],
+            GetPrefix=[b"default"] * 2,
+        )
+
+    before = read(connected(since=1), V0_4.compared)
+    expected = content.in_both(before, read(connected(since=5), before))
+    copy = Member(
+        ListSubscribe=[subscription("idle", "t")], GetOffsetData=[offset(1)], GetPrefix=[b"default"]
+    )
+    assert content.lacking(expected, read(copy)) == 0
+    copy.lists["GetOffsetData"] = []
+    assert content.lacking(expected, read(copy)) == 1
+
+
+@pytest.mark.parametrize(
+    "kind, own, peer, entries, lost",
+    [
+        ("sessions", 10, 10, 0, 0),
+        ("sessions", 12, 14, 0, 0),
+        ("sessions", 4, 10, 100, 6),
+        ("sessions", 4, 4, 6, 0),
+        ("sessions", 0, 0, 3, 7),
+        ("offsets", 0, 0, 1, 0),
+        ("offsets", 0, 10, 1, 10),
+    ],
+)
+def test_a_restored_member_may_only_be_missing_what_can_have_expired(
+    kind: str, own: int, peer: int, entries: int, lost: int
+) -> None:
+    def digest(number: int, applied: int) -> content.Digest:
+        return content.digest({kind: array("Q", range(number)), content.APPLIED: array("Q", [applied])})
+
+    backup, restored = digest(10, 500), digest(own, 500 + entries)
+    assert content.lost_records(backup, restored, [digest(peer, 500)]) == ({kind: lost} if lost else {})
+    assert content.short_of(backup, restored, alone=True) == 0
+
+
+def test_a_digest_without_the_records_of_brokers_asks_for_none() -> None:
+    older = {"k": [0, f"{0:016x}"]}
+    found = content.digest(read(Member(ListTopic=[topic("t")]), older))
+    assert (found, content.lost_records(older, found, [found])) == ({}, {})
