@@ -1,0 +1,113 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The content checks see the records of brokers, and a snapshot install is remembered until the repair."""
+
+from __future__ import annotations
+
+import json
+import typing as t
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+from tests.integration.support import broker_records
+from tests.integration.support.backup_runs import PREFIX, UNFROZEN, backup, made, manifest
+from tests.integration.support.call_health import findings, look
+from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object
+from tests.integration.support.eventually import until
+from tests.integration.support.faults import stopped
+from tests.integration.support.health_rows import host
+from tests.integration.support.operator_account import Operator
+from tests.integration.support.replace_runs import claim, replace
+
+LEADER, FOLLOWER = 1, 3
+MANY = 1300  # raft entries; a member that is more than 1,000 behind installs a snapshot
+
+
+def deploy(cluster: Cluster) -> None:
+    cluster.profile, image, _groups = GENERATIONS[-1]
+    cluster.ordinals = (1, 2, 3)
+    run = cluster.play("deploy", pc_profile=cluster.profile, pc_image=image)
+    assert run.code == 0, run.screen
+
+
+def health(cluster: Cluster, **options: t.Any) -> Object:
+    return look(cluster.namespace, profile=cluster.profile, request_timeout=5, **options)
+
+
+def write_many_entries(leader: str) -> None:
+    """Write to ``data_0`` and ``offset_0``, but only change records that no check compares."""
+
+    def write(number: int) -> None:
+        broker_records.create_session(leader, "existing")
+        broker_records.commit_offset(leader, "kafka-group", number)
+
+    with ThreadPoolExecutor(max_workers=8) as pool:
+        list(pool.map(write, range(MANY)))
+
+
+def recorded_installs(cluster: Cluster) -> Object:
+    annotations = cluster.get("statefulset", NAME)["metadata"]["annotations"]
+    return t.cast(Object, json.loads(annotations.get(f"{PREFIX}/snapshot-installs", "{}")))
+
+
+@pytest.mark.core
+def test_missing_sessions_and_offsets_are_found_and_the_install_is_remembered(
+    cluster: Cluster, operator: t.Callable[..., Operator]
+) -> None:
+    observer = str(operator("observe").kubeconfig)
+    deploy(cluster)
+    leader = host(cluster, LEADER)
+    broker_records.create_one_of_each(leader, "existing")
+    until(lambda: health(cluster, content="full"), lambda found: bool(found["healthy"]))
+    group = broker_records.subscribe(leader, "idle", "alarms")
+
+    with stopped(cluster, FOLLOWER):
+        for _attempt in range(20):  # these may wait in the member's socket and still arrive
+            broker_records.create_session(leader, "existing")
+            broker_records.commit_offset(leader, "kafka-group", 0)
+        broker_records.create_session(leader, "idle")
+        broker_records.commit_offset(leader, group, 5)
+        write_many_entries(leader)
+
+    def misses_both(found: Object) -> bool:
+        return {m["ordinal"]: (m["content"] or {}).get("missing") for m in found["members"]} == {
+            1: 0,
+            2: 0,
+            FOLLOWER: 2,
+        }
+
+    found = until(lambda: health(cluster, kubeconfig=observer), misses_both)
+    assert findings(found) == {("content_missing", FOLLOWER)}
+    backup(cluster, "--check", pc_ordinal=FOLLOWER)
+    assert recorded_installs(cluster) == {}, "neither status nor check mode writes"
+
+    assert cluster.play("restart", pc_step_timeout=5).code != 0
+    assert recorded_installs(cluster) == {claim(cluster, FOLLOWER)["metadata"]["uid"]: ["data_0", "offset_0"]}
+    write_many_entries(leader)
+    until(lambda: all(g["snapshot"]["index"] - g["purged"]["index"] >= 1000 for g in cut_logs(cluster)))
+    later = health(cluster, kubeconfig=observer, content="off")
+    assert ("filled_by_snapshot", FOLLOWER) in {(r["code"], r["member"]) for r in later["concerns"]}
+
+    repaired = replace(cluster, FOLLOWER, **UNFROZEN)
+    assert repaired.code == 0, repaired.screen
+    healthy = until(lambda: health(cluster, content="full"), lambda found: bool(found["healthy"]))
+    assert "filled_by_snapshot" not in {r["code"] for r in healthy["concerns"]}
+
+
+def cut_logs(cluster: Cluster) -> list[Object]:
+    """Return the follower's metrics of the two groups that were written to."""
+    metrics = cluster.raft(FOLLOWER)
+    return [metrics["data_0"], metrics["offset_0"]]
+
+
+def test_a_backup_lists_the_records_of_brokers_and_its_drill_passes(cluster: Cluster) -> None:
+    deploy(cluster)
+    expected = broker_records.create_one_of_each(host(cluster, LEADER), "kept")
+    expected["topics"] += 7  # the system topics
+
+    backup_id = made(cluster, **UNFROZEN)["id"]
+    listed = manifest(cluster, backup_id)["content"]["records"]
+    assert {kind: listed[kind][0] for kind in expected} == expected
+    drill = cluster.play("drill", pc_backup_id=backup_id)
+    assert drill.code == 0, drill.screen
