@@ -14,10 +14,10 @@ from functools import cached_property
 from ansible.module_utils.basic import AnsibleModule
 
 from . import typed
-from .aliases import LOCK, Object
+from .aliases import LOCK, Object, Options
 from .cluster import dress
-from .cluster.names import AUTO, choose_profile
-from .errors import BadInput, Forbidden, PcError
+from .cluster.names import AUTO, choose_profile, controller_refusals
+from .errors import BadInput, Forbidden, PcError, raise_first
 from .k8s import auth, client
 from .redact import Redactor, presentable, readable
 from .server.profiles import PROFILES, Profile
@@ -64,6 +64,7 @@ class Job:
 
     params: dict[str, t.Any]
     check_mode: bool
+    read_only: bool = False  # the module does not change the StatefulSet or its members
 
     @cached_property
     def profile(self) -> Profile:
@@ -88,7 +89,15 @@ class Job:
         made = client.Kube(options, self.params["request_timeout"])
         if dress.LABELS_SPEC.keys() <= self.params.keys():
             made.dress = self._dressed
+        if not self.read_only:
+            made.check_read = self._reject_controlled
         return made
+
+    def _reject_controlled(self, kind: str, found: Object) -> None:
+        """Reject a StatefulSet that another controller owns. Every module reads it before a write."""
+        meta = found["metadata"]
+        if (kind, meta.get("namespace"), meta["name"]) == ("StatefulSet", self.namespace, self.name):
+            raise_first(controller_refusals(found))
 
     def _dressed(self, obj: Object) -> Object:
         return self._as_the_set(obj)
@@ -247,8 +256,16 @@ def no_negative(spec: t.Mapping[str, t.Any], given: t.Mapping[str, t.Any], above
             no_negative(option.get("options") or {}, value, f"{above}{name}.")
 
 
-def run(work: t.Callable[[Job], dict[str, t.Any]], spec: dict[str, t.Any]) -> None:
-    """Give ``work`` its job and Ansible its answer; an error of the family is a failure with its facts."""
+def run(
+    work: t.Callable[[Job], dict[str, t.Any]],
+    spec: dict[str, t.Any],
+    read_only: bool | t.Callable[[Options], bool] = False,
+) -> None:
+    """Give ``work`` its job and Ansible its answer; an error of the family is a failure with its facts.
+
+    :param read_only: whether the module leaves the StatefulSet and its members alone, with these options.
+        Only such a module accepts a StatefulSet that another controller owns.
+    """
     kubeconfig = Kubeconfig("raw")
     options = {**AUTH_SPEC, **CLUSTER_SPEC, **spec, "kubeconfig": {"type": kubeconfig}}
     module = Module(argument_spec=options, supports_check_mode=True)
@@ -259,7 +276,8 @@ def run(work: t.Callable[[Job], dict[str, t.Any]], spec: dict[str, t.Any]) -> No
 
     try:
         no_negative(options, module.params)
-        result = work(Job({**module.params, **contents}, module.check_mode))
+        reads = read_only(module.params) if callable(read_only) else read_only
+        result = work(Job({**module.params, **contents}, module.check_mode, reads))
     except PcError as exc:
         said = {"msg": readable(exc.words), "hint": readable(exc.hint)}
         facts = presentable({"changed": False, **exc.partial})

@@ -15,6 +15,7 @@ description:
   - Makes the parts that are named (O(storage), O(config), O(statefulset)) as the options say, in one go.
   - Everything is decided before anything is written. Options are checked, the cluster is read, and every
     write is first rehearsed on the API server as a dry run; one refusal, and nothing is changed.
+  - For a new cluster, the module waits until every member is a raft voter; see O(wait_timeout).
   - Objects that already are as they should be are not written at all, so a second run makes no write.
   - A change that would restart running members is refused; that is the work of an upgrade.
   - Server-side apply with the field manager C(robustmq.placement_center); a field that somebody else has set
@@ -46,8 +47,8 @@ options:
       - Leave a changed pod template of a set that exists to M(robustmq.placement_center.pc_stage), as
         RV(template), and apply the rest.
       - Without it such a change is refused, since it restarts members.
-      - A first deployment of which no member is ready yet, and only the first has a claim, is corrected at
-        once in either case.
+      - A cluster that has not finished its first start is corrected at once in either case. Its profile can
+        change only if no member has ever run on its volumes.
     type: bool
     default: false
   adopt:
@@ -60,6 +61,22 @@ options:
         M(robustmq.placement_center.pc_restore).
     type: bool
     default: false
+  wait_timeout:
+    description:
+      - Seconds to wait for the members of a new cluster. They start one at a time, each after raft counts the
+        one before as a working voter. The task fails if they have not all joined by then.
+      - V(0) starts only the first member and returns RV(bootstrapping).
+      - A later call with O(statefulset), or without any of O(storage), O(config) and O(statefulset),
+        continues an unfinished first start.
+    type: int
+    default: 900
+  wait_patience:
+    description: Seconds after which that wait ends if a member stays in a state that rarely ends by itself.
+    type: int
+    default: 15
+  progress_file:
+    description: File to which the module appends its progress. The action plugin sets it.
+    type: path
   record_claims:
     description:
       - Record on the StatefulSet, in an annotation, which claim and volume each member stands on. A claim
@@ -105,6 +122,22 @@ template:
   description: The pod template that is left to be staged; empty where there is none.
   type: dict
   returned: always
+bootstrapping:
+  description: Members of a new cluster have yet to start, as with a O(wait_timeout) of V(0).
+  type: bool
+  returned: success
+broker:
+  description:
+    - What a broker needs to connect; null without O(statefulset).
+    - C(meta_addrs) and C(cluster_name) go into its configuration; C(ids) is the range for its C(broker_id).
+    - C(client_labels) are the pod labels that the NetworkPolicy admits. They are empty without a policy, and
+      null if the policy does not select clients by pod labels.
+    - C(ports) are the members' ports, and C(summary) is all of it in one line.
+  type: dict
+  returned: success
+  sample: {"cluster_name": "placement-center", "meta_addrs": {"1": "HOST:1228"}, "client_labels": {"app":
+    "robustmq"}, "ids": {"first": 101, "last": 2147483647}, "ports": {"grpc": 1228, "http": 58080, "engine":
+    1779}, "summary": "for brokers: ..."}
 unguarded:
   description: Claims that are to be guarded and do not exist yet.
   type: list
@@ -139,7 +172,7 @@ refusals:
 import typing as t
 from dataclasses import dataclass, replace
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import dress
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import dress, names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import (
     PURGED,
     Observer,
@@ -148,17 +181,21 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
     admin,
     apply,
+    bootstrap,
+    bootstrap_run,
+    broker_access,
     config_plan,
     existing,
     founding,
     fresh,
+    in_use,
     manifests,
     plan,
     prune,
     settings,
     shown,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import raise_first
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import after, raise_first
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.facts import but_for_new_nodes
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.observe import unenforced
@@ -179,6 +216,7 @@ SPEC: dict[str, t.Any] = {
     "stage": {"type": "bool", "default": False},
     "adopt": {"type": "bool", "default": False},
     "record_claims": {"type": "bool", "default": False},
+    **bootstrap_run.SPEC,
     **settings.PARTS_SPEC,
     **dress.LABELS_SPEC,
 }
@@ -210,7 +248,19 @@ def work(job: Job) -> dict[str, t.Any]:
     planned = _planned(job)
     if not job.check_mode:
         _write(job, planned)
-    return _finished(job, planned, _members_brought(job, planned))
+    brought = _members_brought(job, planned)
+    with after(bool(brought) or any(step.action != "unchanged" for step in planned.steps)):
+        started = _continues_bootstrap(job, planned) and bootstrap_run.start_members(job)
+    result = _finished(job, planned, brought)
+    return {**result, "changed": result["changed"] or started}
+
+
+def _continues_bootstrap(job: Job, planned: Planned) -> bool:
+    """Check whether this call starts the members; a call for only the class or the configuration does not."""
+    want = job.params
+    has_parts = any(want[part] for part in settings.PARTS_SPEC)
+    concerned = bool(want["statefulset"] and planned.facts.bootstrap) or not has_parts
+    return concerned and want["wait_timeout"] > 0 and not job.check_mode
 
 
 def _planned(job: Job) -> Planned:
@@ -249,7 +299,16 @@ def _write(job: Job, planned: Planned) -> None:
     )
     apply.guard(job.kube, planned.guards)  # first, since the claims' versions are those that were read
     moved = planned.moved
-    apply.perform(job.kube, [step for step in planned.steps if step is not moved], planned.force)
+    steps = [step for step in planned.steps if step is not moved]
+    statefulsets = [step for step in steps if step.desired["kind"] == "StatefulSet"]
+    apply.perform(job.kube, [step for step in steps if step not in statefulsets], planned.force)
+    where, facts, members = planned.where, planned.facts, job.params["statefulset"]
+    if members and facts.bootstrap and bootstrap.supports_guard(where.profile, members["image"]):
+        name, files = config_plan.mounted_config(where, job.params, facts)
+        bootstrap_run.unlock_config(
+            job.kube, where, name, files, bootstrap.started_members(facts.stateful_set)
+        )
+    apply.perform(job.kube, statefulsets, planned.force)
     if any(step.live and is_closed(step.live) for step in planned.steps):
         open_budget(job.kube, job.namespace, job.name)
     if moved and moved.live and (patch := dress.remarked(moved.live, moved.would_be)):
@@ -260,7 +319,7 @@ def _members_brought(job: Job, planned: Planned) -> list[dict[str, str]]:
     """Members that stand on a template that never worked, or were scaled away, come (back); the actions."""
     done: list[dict[str, str]] = []
     if planned.facts.founding:
-        done += founding.renew(job.kube, planned.where, bool(planned.changed), job.check_mode)
+        done += founding.renew(job.kube, planned.where, planned.facts, bool(planned.changed), job.check_mode)
     if planned.facts.scaled_in:
         done += founding.bring_back(job.kube, planned.where, job.check_mode)
     return done
@@ -272,7 +331,10 @@ def _finished(job: Job, planned: Planned, brought: list[dict[str, str]]) -> dict
     where, facts, moved = planned.where, planned.facts, planned.moved
     template = moved.would_be["spec"]["template"] if moved else {}
     pruned = _pruned(job, where, facts, planned.steps, template) if members else []
-    recorded, noted, silent = _recorded(job) if want["record_claims"] else (Recorded(), [], [])
+    starting = facts.bootstrap and bool(members) and not _continues_bootstrap(job, planned)
+    recorded, noted, silent = (
+        _recorded(job, planned, starting) if want["record_claims"] else (Recorded(), [], [])
+    )
     if job.check_mode and members and want["record_claims"]:
         noted += apply.claims_to_come(where, facts)
 
@@ -287,10 +349,12 @@ def _finished(job: Job, planned: Planned, brought: list[dict[str, str]]) -> dict
         for s in steps
     ]
     return {
-        "changed": bool(brought or pruned or recorded.wrote or noted)
+        "changed": bool(brought or pruned or recorded.wrote or noted or (starting and job.check_mode))
         or any(job.check_mode or step is not moved for step in differing),
         "summary": f"{len(differing)} of {len(steps)} objects were not as wanted",
         "template": template,
+        "bootstrapping": starting,
+        "broker": _broker(job, planned) if members else None,
         "unguarded": apply.claims_to_come(where, facts) if members and members["guard_claims"] else [],
         "unrecorded": sorted({*recorded.left, *silent}),
         "actions": [*done, *brought, *pruned, *record.told(job.name, recorded), *data_note.told(noted)],
@@ -300,15 +364,30 @@ def _finished(job: Job, planned: Planned, brought: list[dict[str, str]]) -> dict
             *manifests.notes(where, want),
             *apply.open_to_all(where, want, facts),
             *record.warnings(recorded),
+            *plan.leftover_warnings(where, facts),
             *(f"{each.code}: {each.message}" for each in exposed),
         ],
     }
 
 
-def _recorded(job: Job) -> tuple[Recorded, list[str], list[str]]:
+def _broker(job: Job, planned: Planned) -> dict[str, t.Any]:
+    """Return what a broker needs, as it is after this deployment."""
+    where, facts, live = planned.where, planned.facts, planned.facts.stateful_set
+    config = config_plan.member_config(where, job.params, facts)
+    if live and plan.is_adopted(where, facts):
+        (config,) = in_use.read_configs(job.kube, where.profile, where.namespace, [live["spec"]["template"]])
+    policy = next((step.would_be for step in planned.steps if step.desired["kind"] == "NetworkPolicy"), None)
+    return broker_access.describe(where.profile, config, policy, policy_known=True)
+
+
+def _recorded(job: Job, planned: Planned, starting: bool) -> tuple[Recorded, list[str], list[str]]:
     """The claims, as the set that is there by now has them; those on which was noted what has written to
     them, and those that do not say it yet.
+
+    :param starting: the bootstrap is not finished, so nothing is recorded yet.
     """
+    if starting or (not job.params["statefulset"] and _is_starting(job)):
+        return Recorded(wrote=job.check_mode, left=tuple(planned.where.claims)), [], []
     observer = Observer(
         job.kube,
         job.namespace,
@@ -321,6 +400,10 @@ def _recorded(job: Job) -> tuple[Recorded, list[str], list[str]]:
     return record_act.record_claims(observer, job.check_mode), *data_note_act.note_members(
         observer, job.check_mode
     )
+
+
+def _is_starting(job: Job) -> bool:
+    return bool(names.bootstrap_target(job.kube.get("StatefulSet", job.name, job.namespace) or {}))
 
 
 def _pruned(
@@ -354,12 +437,14 @@ def _rehearsed(job: Job, where: settings.Cluster, facts: plan.Facts) -> tuple[li
         *config_plan.settings_refusals(where, want, facts),
     ]
     raise_first(but_for_new_nodes(job.kube, against))
-    if live is None or not plan.foreign(live):
+    if live is None or not plan.is_adopted(where, facts):
         steps = apply.rehearse(job.kube, where, objects, facts, want["force"])
         if facts.namespace is not None:
             fresh.members(job.kube, steps, bool(facts.orphans or facts.met(where)))
         return apply.settled(job.kube, where, want, facts, steps, want["force"]), want["force"]
     steps = apply.rehearse(job.kube, where, plan.adopted_objects(objects, live), facts, force=True)
+    if not want["adopt"] and not plan.foreign(live):
+        raise_first([existing.own_template_refusal(where.profile)])
     if not want["adopt"]:
         template = next(o["spec"]["template"] for o in objects if o["kind"] == "StatefulSet")
         raise_first([plan.refusal(live, steps, template)])
@@ -372,7 +457,7 @@ def _diff(step: plan.Step, told: t.Callable[[str], str]) -> dict[str, str]:
     header = told(f"{step.desired['kind']} {step.desired['metadata']['name']}")
     before, after = (
         told(yaml.safe_dump(each, sort_keys=True)) if each else ""
-        for each in shown.pair(step.live, step.would_be)
+        for each in shown.pair(step.live, bootstrap.finished(step.would_be))
     )
     return {"before_header": header, "after_header": header, "before": before, "after": after}
 

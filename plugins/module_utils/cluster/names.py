@@ -7,12 +7,13 @@ from __future__ import annotations
 import json
 import re
 import typing as t
+from dataclasses import replace
 
 from ..aliases import Object
 from ..errors import Refused, raise_first
-from ..server import profiles
+from ..server import profiles, versions
 from ..server.profiles import PROFILES, Profile, container
-from ..untrusted import fits, parse_object
+from ..untrusted import fits, natural, parse_object
 
 PREFIX = "placement-center.robustmq.io/"
 STAGED, PREVIOUS, STATE, WHY, PAUSED, RETURNING = (
@@ -25,6 +26,9 @@ CLOSED = f"{PREFIX}closed"  # on the disruption budget: what it allowed before a
 CLAIMS = f"{PREFIX}claims"  # which claim each member stands on
 PROFILE = f"{PREFIX}profile"  # which generation of the server the set has
 SETTINGS = f"{PREFIX}settings"  # on the PVCs of a destroyed cluster: the settings that it must keep
+BOOTSTRAP = f"{PREFIX}bootstrap"  # during the first start: the final number of members
+FIRST_ORDINAL = f"{PREFIX}first-ordinal"  # the ordinal of raft id 1, if it is not the profile's
+FIRST_POD = f"{PREFIX}first-pod"  # on a PVC: the UID of a pod before which no server has run on the volume
 INDEX = "apps.kubernetes.io/pod-index"  # Kubernetes' label with a pod's ordinal
 
 
@@ -36,6 +40,25 @@ def labels(name: str) -> dict[str, str]:
 def note(set_object: Object, name: str) -> str:
     """What an operation has left on the set under this name; empty where nothing."""
     return str((set_object["metadata"].get("annotations") or {}).get(PREFIX + name, ""))
+
+
+def bootstrap_target(set_object: Object) -> int:
+    """Return the final number of members of a StatefulSet in its first start; 0 for any other."""
+    return natural((set_object.get("metadata", {}).get("annotations") or {}).get(BOOTSTRAP, "")) or 0
+
+
+def controller_refusals(set_object: Object) -> list[Refused]:
+    """Reject a StatefulSet that another controller owns. Labels of Helm or Argo CD do not count."""
+    meta = set_object["metadata"]
+    return [
+        Refused(
+            "set_controlled",
+            f"Cannot change StatefulSet {meta['name']}: it is controlled by {owner.get('kind')}"
+            f" {owner.get('name')}, whose controller would undo the changes",
+        )
+        for owner in meta.get("ownerReferences") or ()
+        if owner.get("controller") is True
+    ]
 
 
 def recreate_note(name: str) -> str:
@@ -338,10 +361,54 @@ def choose_profile(set_object: Object | None, asked: str) -> Profile:
 
     :raises Refused: the set has another than that, or one that nobody knows.
     """
-    said = profile_statements(set_object) if set_object else {}
-    if set_object:
-        raise_first(list(profile_refusals(set_object, asked)))
-    return PROFILES[next(iter(said.values()), FIRST) if asked == AUTO else asked]
+    if not set_object:
+        return PROFILES[FIRST if asked == AUTO else asked]
+    raise_first(list(profile_refusals(set_object, asked)))
+    name = next(iter(profile_statements(set_object).values()), asked)
+    if name == AUTO:
+        image = container(set_object["spec"]["template"]["spec"], MEMBER).get("image", "")
+        name = profile_for_image(image).name if versions.is_published(image) else FIRST
+    return with_own_ordinals(PROFILES[name], set_object)
+
+
+def profile_for_image(image: str) -> Profile:
+    """Return the profile that an image's name identifies.
+
+    :raises Refused: the name leaves a doubt.
+    """
+    if name := versions.profile_name(image):
+        return PROFILES[name]
+    hint = (
+        "Set ``profile`` (``pc_profile``): ``pc_profile=v0_4`` for RobustMQ 0.4, ``pc_profile=v0_1`` for"
+        " RobustMQ 0.1, or ``pc_profile=contract`` for a server like the default image."
+    )
+    raise Refused(
+        "profile_unknown", f"Cannot tell from its name which server the image {image} contains", hint
+    )
+
+
+def with_own_ordinals(profile: Profile, set_object: Object) -> Profile:
+    """Return the profile with the ordinal that has raft id 1 in this StatefulSet.
+
+    ``hibernate`` and some recovery steps move ``ordinals.start`` for a while, which must not change an id. So
+    that field only counts for a StatefulSet that says nothing else about its ids.
+    """
+    annotations = set_object["metadata"].get("annotations") or {}
+    first = natural(annotations.get(FIRST_ORDINAL, ""))
+    if first is None and PROFILE not in annotations and not _takes_id_from_ordinal(profile, set_object):
+        try:
+            first = natural(parse_object(annotations.get(ASLEEP, "")).get("first"))
+        except ValueError:
+            first = (set_object["spec"].get("ordinals") or {}).get("start", 0)
+    return profile if first is None else replace(profile, first_ordinal=first)
+
+
+def _takes_id_from_ordinal(profile: Profile, set_object: Object) -> bool:
+    for variable in container(set_object["spec"]["template"]["spec"], MEMBER).get("env") or ():
+        field = ((variable.get("valueFrom") or {}).get("fieldRef") or {}).get("fieldPath", "")
+        if variable["name"] == profile.id_env and INDEX in field:
+            return True
+    return False
 
 
 def profile_refusals(set_object: Object, asked: str) -> t.Iterator[Refused]:

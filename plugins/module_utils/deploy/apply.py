@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import typing as t
 from concurrent.futures import Future, ThreadPoolExecutor
+from dataclasses import replace
 
 from ..aliases import Object, Options
 from ..cluster import dress, names
@@ -14,13 +15,16 @@ from ..cluster.views import is_closed
 from ..errors import Forbidden, Refused, raise_first
 from ..k8s.client import Kube
 from ..k8s.facts import api_servers, cluster_domain
+from ..k8s.objects import ordinals_of
 from ..k8s.permissions import ADMIN, GUARD, HEALTH, Right
 from ..k8s.transport import POOL
 from ..nodes import spread
 from ..nodes.observe import listed_nodes
+from ..volumes.model import EBS
 from . import admin as deploy_admin
 from . import (
     admin_secret,
+    bootstrap,
     config_plan,
     existing,
     founding,
@@ -30,6 +34,7 @@ from . import (
     network,
     plan,
     remains,
+    unused_volumes,
 )
 from . import config as deploy_config
 from .kept_settings import InUse
@@ -84,11 +89,18 @@ def gather(kube: Kube, where: Cluster, params: Options) -> Facts:
         there = {claim["metadata"]["name"]: claim for claim in remains.met(where, claims, left)}
         anew = plan.founding(where, live, claims)
         first = members and (live is None or anew)
-        return Facts(
+        never_ran = anew and _has_never_run(kube, where, live, claims)
+        driver_names = frozenset(driver["metadata"]["name"] for driver in _items(drivers))
+        lacks_storage = class_name and (
+            _result(storage_class) is None or (storage and not driver_names >= {EBS[0]})
+        )
+        facts = Facts(
             namespace=_result(namespace),
             stateful_set=live,
             founding=anew,
-            scaled_in=bool(members) and founding.scaled_in(where, live, claims | there),
+            never_ran=never_ran,
+            storage_classes=_storage_classes(kube) if lacks_storage else None,
+            scaled_in=bool(members) and not anew and founding.scaled_in(where, live, claims | there),
             orphans=orphans,
             left=left,
             revisions=revisions,
@@ -97,7 +109,7 @@ def gather(kube: Kube, where: Cluster, params: Options) -> Facts:
             config_map=_result(config_map),
             recreating=_result(recreate) is not None,
             restoring=names.unfinished_restore(_result(restore)),
-            drivers=frozenset(driver["metadata"]["name"] for driver in _items(drivers)),
+            drivers=driver_names,
             claims=claims,
             quotas=tuple(_items(quotas)),
             nodes=_result(nodes),
@@ -107,6 +119,7 @@ def gather(kube: Kube, where: Cluster, params: Options) -> Facts:
             policies=_result(policies) or (),
             denied=tuple(_named(right, space) for right, answer in asked.items() if not answer.result()),
         )
+    return replace(facts, bootstrap=plan.needs_bootstrap(where, facts, bool(members)))
 
 
 def wanted(where: Cluster, params: Options, facts: Facts) -> list[Object]:
@@ -158,7 +171,8 @@ def _stateful_set(
         made["spec"]["updateStrategy"] = live["spec"]["updateStrategy"]
     if live is not None and facts.scaled_in:  # ``bring_back`` does it, whoever has scaled it
         made["spec"]["replicas"] = live["spec"]["replicas"]
-    return dress.members(made, dress.told(params), live)
+    made = dress.members(made, dress.told(params), live)
+    return bootstrap.starting(made, live) if facts.bootstrap else made
 
 
 def open_to_all(where: Cluster, params: Options, facts: Facts) -> list[str]:
@@ -184,7 +198,7 @@ def rehearse(kube: Kube, where: Cluster, objects: list[Object], facts: Facts, fo
     :raises Refused: each alone is let in, and all of them are not.
     """
     with ThreadPoolExecutor(max_workers=POOL) as pool:
-        asked = [pool.submit(_rehearse_one, kube, obj, facts, force) for obj in objects]
+        asked = [pool.submit(_rehearse_one, kube, where, obj, facts, force) for obj in objects]
     steps = [a.result() for a in asked]
     raise_first(plan.crowded(steps, facts.quotas))
     return steps
@@ -203,7 +217,9 @@ def settled(
     """
 
     def first() -> Step:
-        return _rehearse_one(kube, _stateful_set(where, params, facts, deploy_config.FIRST), facts, force)
+        return _rehearse_one(
+            kube, where, _stateful_set(where, params, facts, deploy_config.FIRST), facts, force
+        )
 
     if facts.orphans and params["statefulset"]:
         return founding.taken_over(where, facts, steps, first)
@@ -275,7 +291,7 @@ def _needed(where: Cluster, members: Options) -> tuple[Right, ...]:
     )
 
 
-def _rehearse_one(kube: Kube, obj: Object, facts: Facts, force: bool) -> Step:
+def _rehearse_one(kube: Kube, where: Cluster, obj: Object, facts: Facts, force: bool) -> Step:
     kind = obj["kind"]
     meta = obj["metadata"]
     space = meta.get("namespace", "")
@@ -286,6 +302,8 @@ def _rehearse_one(kube: Kube, obj: Object, facts: Facts, force: bool) -> Step:
         return _rehearse_secret(kube, obj)
     live = kube.get(kind, meta["name"], space)
     if live and is_closed(live):  # a budget, by an operation: not to be opened by the way
+        return Step(obj, live, live)
+    if live and facts.bootstrap and bootstrap.is_unlocked(where.profile, live, obj):
         return Step(obj, live, live)
     fitted = existing.fitted(obj, live)
     return Step(fitted, live, kube.apply(fitted, dry_run=True, force=force))
@@ -305,6 +323,25 @@ def _rehearse_secret(kube: Kube, wanted: Object) -> Step:
         removal = f"kubectl delete secret {meta['name']} -n {meta['namespace']}"
         raise Refused("admin_copy_differs", text, f"delete that copy and run again: ``{removal}``")
     return Step(wanted, live, live)
+
+
+def _has_never_run(kube: Kube, where: Cluster, live: Object, claims: t.Mapping[str, Object]) -> bool:
+    """Check the PVCs that the StatefulSet uses now, and those that it would use with the desired profile."""
+    used = {names.claim_name(where.name, ordinal) for ordinal in ordinals_of(live)} | set(where.claims)
+    try:
+        pods = kube.find("Pod", where.namespace).items
+    except Forbidden:
+        return False
+    return not plan.foreign(live) and unused_volumes.has_never_run(
+        [claims[name] for name in used & claims.keys()], pods
+    )
+
+
+def _storage_classes(kube: Kube) -> tuple[Object, ...] | None:
+    try:
+        return tuple(kube.find("StorageClass").items)
+    except Forbidden:
+        return None
 
 
 def _read_in_use(kube: Kube, where: Cluster, live: Object | None, orphans: t.Mapping[int, Object]) -> InUse:

@@ -5,12 +5,14 @@
 from __future__ import annotations
 
 import typing as t
+from dataclasses import replace
 
 from ..aliases import Object, Options
 from ..errors import Refused
 from ..k8s.objects import texts
 from ..server import defaults
 from ..server.defaults import Settings
+from ..server.profiles import PROFILES
 from ..volumes import data_note
 from . import config as deploy_config
 from . import kept_settings, manifests, network, plan
@@ -27,6 +29,14 @@ def mounted_config(where: Cluster, params: Options, facts: Facts) -> tuple[str, 
 
     name = _config_name(where, params["statefulset"], facts)
     live = facts.config_map or {}
+    is_new = (facts.stateful_set is None and not facts.orphans) or facts.never_ran
+    other = [each.name for each in PROFILES.values() if each.config_file in live.get("data", {})]
+    if is_new and other and where.profile.name not in other:
+        text = (
+            f"ConfigMap {where.config_map} has no {where.profile.config_file}: it is for profile {other[0]}"
+        )
+        hint = f"run the role config with the profile {where.profile.name} first"
+        raise Refused("config_missing", text, hint)
     return name, live.get("data", {})
 
 
@@ -74,6 +84,8 @@ def _desired_config(params: Options, facts: Facts, files: t.Mapping[str, str]) -
 def _current_settings(where: Cluster, facts: Facts) -> list[Settings]:
     """Return the settings that the cluster has, the pod template's first; empty for a new cluster."""
     profile = where.profile
+    if facts.never_ran:
+        return []
     if found := list(
         filter(None, (kept_settings.settings_of(profile, each) for each in facts.in_use.configs))
     ):
@@ -96,16 +108,22 @@ def settings_refusals(where: Cluster, params: Options, facts: Facts) -> list[Ref
     """Return the reasons why the cluster cannot get the desired configuration."""
     if not params["config"] and not params["statefulset"]:
         return []
-    desired = _desired_config(params, facts, mounted_config(where, params, facts)[1])
-    settings = kept_settings.settings_of(where.profile, desired)
+    settings = kept_settings.settings_of(where.profile, member_config(where, params, facts))
     return kept_settings.raft_group_refusals(_current_settings(where, facts), settings)
+
+
+def member_config(where: Cluster, params: Options, facts: Facts) -> MemberConfig:
+    """Describe a member as these options configure it."""
+    return _desired_config(params, facts, mounted_config(where, params, facts)[1])
 
 
 def engine_ports(where: Cluster, params: Options, facts: Facts) -> list[int]:
     """Return the engine ports in use now, and the port that members will use with these options."""
+    if facts.never_ran:
+        facts = replace(facts, in_use=plan.NO_CONFIGS)
     configs = facts.in_use.configs
-    if not plan.foreign(facts.stateful_set):  # an adopted StatefulSet keeps its configuration
-        configs += (_desired_config(params, facts, mounted_config(where, params, facts)[1]),)
+    if not plan.is_adopted(where, facts):
+        configs += (member_config(where, params, facts),)
     policy = next((each for each in facts.policies if each["metadata"]["name"] == where.name), None)
     open_now = network.open_engine_ports(policy, where.profile)
     return kept_settings.engine_ports(where.profile, facts.in_use._replace(configs=configs), open_now)

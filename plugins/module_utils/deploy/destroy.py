@@ -75,6 +75,8 @@ def find(kube: Kube, namespace: str, name: str) -> Found:
         template, _ordinal = names.claim_parts(claim["metadata"]["name"], name)
         templates.add(template)
     wrote = data_note.of_pods(pods, claims, PROFILES[names.FIRST], live)
+    if live and names.bootstrap_target(live):  # the cluster was never complete
+        wrote = {name: note._replace(members=0) for name, note in wrote.items()}
 
     source = names.admin_source(name)
     stay = tuple(source for each in logins if each["metadata"]["name"] == source)

@@ -11,8 +11,8 @@ from ..aliases import Object
 from ..cluster import history
 from ..cluster.names import TEMPLATE
 from ..errors import Refused
-from ..k8s.objects import project_user, quantity
-from ..server.profiles import container
+from ..k8s.objects import ordinals_of, project_user, quantity
+from ..server.profiles import Profile, container
 from ..volumes import data_note
 
 FOR_LIFE = ("serviceName", "selector", "podManagementPolicy")
@@ -29,6 +29,30 @@ def refusals(live: Object, wanted: Object, claims: t.Iterable[Object]) -> t.Iter
         if has != wanted["spec"][key]:
             text = f"the set's {key} is {has!r}, wanted is {wanted['spec'][key]!r}"
             yield Refused("set_immutable", text, "this field cannot be changed while the set exists")
+
+
+def ordinal_refusals(live: Object, wanted: Object) -> t.Iterator[Refused]:
+    """Reject another first ordinal: Kubernetes would replace members by pods with other raft ids."""
+    has, needs = (ordinals_of(each).start for each in (live, wanted))
+    if has != needs:
+        text = f"Cannot deploy: the StatefulSet starts at ordinal {has}, but raft id 1 is ordinal {needs}"
+        hint = "if you moved ordinals.start, move it back; otherwise use every playbook except ``deploy``"
+        yield Refused("set_immutable", text, hint)
+
+
+def keeps_own_template(profile: Profile) -> bool:
+    """Check whether our pod template, which uses the ordinal as the raft id, would change the ids."""
+    return profile.id_env is not None and profile.member_id(profile.first_ordinal) != profile.first_ordinal
+
+
+def own_template_refusal(profile: Profile) -> Refused:
+    """Explain why a StatefulSet whose raft ids are not its ordinals does not get our pod template."""
+    text = (
+        f"Cannot replace the pod template: ordinal {profile.first_ordinal} has raft id 1, but this"
+        " collection's template uses the ordinal as the raft id"
+    )
+    hint = "keep the template with ``adopt: true`` (``pc_adopt=true``), and change it with ``upgrade``"
+    return Refused("set_immutable", text, hint)
 
 
 def _claim_template(live: Object, claim: Object, claims: t.Iterable[Object]) -> t.Iterator[Refused]:

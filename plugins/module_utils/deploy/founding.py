@@ -3,29 +3,31 @@
 """Founds the members one after the other, takes those over that a deleted set has left behind, and brings
 those back that somebody has scaled away.
 
-No gate has anything to protect in a founding: one member at most has a volume, and it does not serve.
-Kubernetes replaces no pod that never was ready, so the one that stands on the old template has to go; its
-volume stays.
+A cluster that has not finished its first start gets a new template at once, without the gates of an upgrade.
+Kubernetes replaces no pod that never was Ready, so such a pod is deleted; its volume stays.
 """
 
 from __future__ import annotations
 
+import contextlib
 import shlex
 import typing as t
 from dataclasses import replace
 
 from ..aliases import Object
+from ..cluster import names, views
 from ..cluster.history import template_of, without
 from ..cluster.names import AUTO, FIRST, TEMPLATE, claim_name, claim_ordinal, going
-from ..errors import Refused, TimedOut
+from ..errors import Conflict, Refused, TimedOut
 from ..k8s.client import Kube
 from ..k8s.objects import true_conditions
 from ..module import Job
 from ..operation.lease import Lease
-from ..server.profiles import PROFILES, container
+from ..server import versions
+from ..server.profiles import PROFILES, Profile, container
 from ..volumes import data_note
 from ..wait import attempts
-from . import settings
+from . import settings, unused_volumes
 from .plan import SHOWN, Facts, Step, changed_paths
 from .settings import Cluster
 
@@ -34,21 +36,46 @@ NULL = (None,)  # as some API servers write a time that there is none of
 
 
 def cluster_of(job: Job) -> Cluster:
-    """Names, size and profile: the option's here, since a first deployment that never got on its feet may
-    have had a wrong one; the plan refuses it elsewhere.
+    """Return names, size and profile.
+
+    The profile can differ from the StatefulSet's; the plan rejects that unless no member has ever run.
     """
     want, asked = job.params, job.params["profile"]
     where = settings.cluster(want, PROFILES[FIRST if asked == AUTO else asked])
     if not (want["config"] or want["statefulset"]):  # a StorageClass needs no right to see the set
         return where
 
-    if asked == AUTO:
-        where = replace(where, profile=job.profile)
-    return where if want["replicas"] else replace(where, replicas=_members(job) or where.replicas)
-
-
-def _members(job: Job) -> int | None:
+    image = (want["statefulset"] or {}).get("image") or ""
+    if image:
+        settings.image(image)
     live = job.kube.get("StatefulSet", job.name, job.namespace)
+    where = replace(where, profile=desired_profile(live, asked, image))
+    return where if want["replicas"] else replace(where, replicas=_members(job, live) or where.replicas)
+
+
+def desired_profile(live: Object | None, asked: str, image: str) -> Profile:
+    """Return the profile that the option or the image selects, else the StatefulSet's.
+
+    :param image: empty if none is named. :raises Refused: the image of a new cluster is of unknown origin.
+    """
+    if live is None:
+        return (
+            names.profile_for_image(image) if image and asked == AUTO else names.choose_profile(None, asked)
+        )
+    if asked != AUTO:
+        differs = any(names.profile_refusals(live, asked))
+        return PROFILES[asked] if differs else names.choose_profile(live, asked)
+
+    own = names.choose_profile(live, AUTO)
+    current_image = container(live["spec"]["template"]["spec"], own.container)["image"]
+    named = versions.profile_name(image)
+    is_another_server = named not in ("", own.name, versions.profile_name(current_image))
+    return PROFILES[named] if is_another_server else own
+
+
+def _members(job: Job, live: Object | None) -> int | None:
+    if target := names.bootstrap_target(live or {}):
+        return target
     return data_note.members_of(job.name, live, job.kube.find("PersistentVolumeClaim", job.namespace).items)
 
 
@@ -60,20 +87,35 @@ def stale(pod: Object | None, revision: str) -> bool:
     return "Ready" not in true_conditions(pod) and own != revision
 
 
-def renew(kube: Kube, where: Cluster, changed: bool, check_mode: bool) -> list[Object]:
-    """Delete the first member's pod where it stands on an older template than the set has.
+def renew(kube: Kube, where: Cluster, facts: Facts, changed: bool, check_mode: bool) -> list[Object]:
+    """Delete the pods that are not Ready and have an older template than the StatefulSet; return the actions.
 
     :param changed: the set has (in check mode: would have) another template than before.
-    :returns: that action, if there is one. :raises TimedOut: the controller takes no notice of the set.
+    :raises TimedOut: the controller takes no notice of the set.
     """
     revision = "" if check_mode and changed else _revision(kube, where, check_mode)
-    first = f"{where.name}-{where.ordinals[0]}"
-    pod = kube.get("Pod", first, where.namespace)
-    if pod is None or not stale(pod, revision):
-        return []
-    if not check_mode:
+    pods = views.owned(kube.find("Pod", where.namespace).items, facts.stateful_set)
+    old = {ordinal: pod for ordinal, pod in pods.items() if stale(pod, revision)}
+    for ordinal, pod in () if check_mode else old.items():
         kube.delete({**pod, "kind": "Pod"})
-    return [{"action": "replace", "kind": "Pod", "name": pod["metadata"]["name"]}]
+        if facts.never_ran and ordinal == where.ordinals[0] and unused_volumes.never_started(pod):
+            _record_first_pod(kube, where, pod)
+    return [{"action": "replace", "kind": "Pod", "name": pod["metadata"]["name"]} for pod in old.values()]
+
+
+def _record_first_pod(kube: Kube, where: Cluster, deleted_pod: Object) -> None:
+    """Record on the PVC that no server ran before the next pod; a later correction relies on that."""
+    for _attempt in attempts(OBSERVED_SECONDS, 0.2):
+        pvcs = kube.find("PersistentVolumeClaim", where.namespace).items
+        pvc = next((each for each in pvcs if each["metadata"]["name"] == where.claims[0]), None)
+        pod = unused_volumes.pod_of(pvc, kube.find("Pod", where.namespace).items) if pvc else None
+        if pvc is None:
+            return
+        if pod and pod["metadata"]["uid"] != deleted_pod["metadata"]["uid"]:
+            with contextlib.suppress(Conflict):
+                patch = unused_volumes.first_pod_patch(pvc, pod)
+                kube.merge("PersistentVolumeClaim", where.namespace, where.claims[0], patch)
+                return
 
 
 def deleted(live: Object | None) -> list[Refused]:

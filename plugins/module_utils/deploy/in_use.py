@@ -14,7 +14,7 @@ from ..errors import Forbidden, Refused, retry_conflicts
 from ..k8s.client import Kube
 from ..server.defaults import ENGINE_PORT
 from ..server.profiles import Profile
-from . import kept_settings, network
+from . import broker_access, kept_settings, network
 from .kept_settings import InUse, MemberConfig
 
 
@@ -45,6 +45,19 @@ def read_in_use(kube: Kube, profile: Profile, statefulset: Object) -> InUse:
         pods = list(views.owned(kube.find("Pod", namespace).items, statefulset).values())
     configs = read_configs(kube, profile, namespace, [spec["template"], *pods])
     return InUse(configs, len(pods) >= spec.get("replicas", 1))
+
+
+def read_broker_access(kube: Kube, profile: Profile, statefulset: Object) -> Object:
+    """Return what a broker needs to connect; a part that this account may not read is unknown."""
+    meta, template = statefulset["metadata"], statefulset["spec"]["template"]
+    config = kept_settings.member_config(profile, template["spec"], "", None)
+    with contextlib.suppress(Forbidden):
+        (config,) = read_configs(kube, profile, meta["namespace"], [template])
+    try:
+        policy = kube.get("NetworkPolicy", meta["name"], meta["namespace"])
+    except Forbidden:
+        return broker_access.describe(profile, config, None, policy_known=False)
+    return broker_access.describe(profile, config, policy, policy_known=True)
 
 
 class TemplateChange:

@@ -13,12 +13,12 @@ import typing as t
 from .. import errors
 from ..aliases import Object, Options
 from ..cluster import dress
-from ..cluster.names import PROFILE, TEMPLATE
+from ..cluster.names import FIRST_ORDINAL, PROFILE, TEMPLATE
 from ..k8s.asked import resources, size
 from ..k8s.objects import CONTAINER_SECURITY, USER, pod_security, texts
 from ..nodes import spread
 from ..server import keys, versions
-from ..server.profiles import Profile, Version
+from ..server.profiles import PROFILES, Profile, Version
 from ..volumes import model
 from . import admin as deploy_admin
 from . import config as deploy_config
@@ -188,6 +188,8 @@ def stateful_set(
         spec["ordinals"] = {"start": profile.first_ordinal}
     made = _object(where, "apps/v1", "StatefulSet", where.name, spec=spec)
     made["metadata"]["annotations"] = {PROFILE: profile.name}  # the template's would restart the members
+    if profile.first_ordinal != PROFILES[profile.name].first_ordinal:
+        made["metadata"]["annotations"][FIRST_ORDINAL] = str(profile.first_ordinal)
     return made
 
 

@@ -119,8 +119,8 @@ def open_engine_ports(live: Object | None, profile: Profile) -> list[int]:
 
 def engine_ports_patch(live: Object, profile: Profile, ports: t.Iterable[int]) -> Object:
     """Return the merge patch that replaces the engine ports of a policy and leaves everything else."""
-    old = _engine_rule(live, profile)
-    rules = [_rule(rule["from"], *ports) if rule is old else rule for rule in live["spec"]["ingress"]]
+    old = _engine_rule(live, profile) or {}
+    rules = [_rule(old["from"], *ports) if rule is old else rule for rule in live["spec"]["ingress"]]
     return {"metadata": {"resourceVersion": live["metadata"]["resourceVersion"]}, "spec": {"ingress": rules}}
 
 

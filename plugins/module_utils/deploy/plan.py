@@ -11,12 +11,13 @@ from fractions import Fraction
 
 from ..aliases import Object, Options
 from ..cluster.members import unsettled
-from ..cluster.names import CLAIMS, profile_refusals
+from ..cluster.names import CLAIMS, bootstrap_target, claim_name, profile_refusals
 from ..errors import Refused
 from ..k8s import rest
 from ..k8s.limits import claims_need, exceeded_quotas
-from ..k8s.objects import quantity
+from ..k8s.objects import ordinals_of, quantity
 from ..nodes import spread
+from ..server import versions
 from ..server.profiles import container
 from ..volumes import data_note
 from ..volumes.data_note import DataNote
@@ -47,7 +48,12 @@ class Facts:
     api_servers: tuple[str, ...] = ()
     denied: tuple[str, ...] = ()  # "verb resource" that this user may not
     recreating: bool = False  # a set that was deleted to be made again, and is not yet
-    founding: bool = False  # a first deployment that never got on its feet
+    founding: bool = False  # the StatefulSet exists and has not finished its first start
+    never_ran: bool = False  # in addition, it is known that no server has run on its volumes
+    bootstrap: bool = False  # the members are to be started one by one, as raft confirms them
+    storage_classes: tuple[Object, ...] | None = (
+        None  # read if the class or its driver is missing; None: unknown
+    )
     # ordinal -> pod that a deleted set has left
     orphans: t.Mapping[int, Object] = field(default_factory=dict)
     scaled_in: bool = False  # members are away whose volumes are all there
@@ -110,16 +116,16 @@ def refusals(where: Cluster, facts: Facts, wanted: t.Sequence[Object], require_d
 
     if facts.stateful_set:
         noted = unsettled(facts.stateful_set.get("metadata", {}).get("annotations") or {})
-        found += [Refused(reason.code, reason.message) for reason in noted]
+        found += [Refused(each.code, each.message) for each in noted if each.code != "bootstrap_unfinished"]
 
     by_kind = {o["kind"]: o for o in wanted}
-    # a first deployment that never got on its feet may have had a wrong one; of a single member nobody can
-    # tell that it never served
-    if facts.stateful_set and not (facts.founding and where.replicas > 1):
-        found += profile_refusals(facts.stateful_set, where.profile.name)
+    if facts.stateful_set and not facts.never_ran:
+        found += _profile(where, facts.stateful_set, facts.founding)
     if "StorageClass" in by_kind:
         drivers = facts.drivers if require_driver else None
-        found += storage_class.refusals(by_kind["StorageClass"], facts.storage_class, drivers)
+        found += storage_class.refusals(
+            by_kind["StorageClass"], facts.storage_class, drivers, facts.storage_classes
+        )
     if "StatefulSet" in by_kind:
         found += _domain(where, facts)
         found += _set(where, by_kind["StatefulSet"], facts, "StorageClass" in by_kind)
@@ -161,13 +167,44 @@ def template_refusal(step: Step) -> Refused:
 
 
 def founding(where: Cluster, live: Object | None, claims: t.Container[str]) -> bool:
-    """Is there a set of which no member is ready, and none but the first ever had a claim? Once several have
-    proven themselves their claims are recorded, and were deleted since.
+    """Check whether a StatefulSet exists that has not finished its first start.
+
+    Without the annotation of a bootstrap, that means: no member is Ready, only the first has a PVC, and no
+    PVCs were ever recorded.
     """
+    if live is not None and bootstrap_target(live):
+        return True
     if live is None or live.get("status", {}).get("readyReplicas"):
         return False
     served = where.replicas > 1 and CLAIMS in (live.get("metadata", {}).get("annotations") or {})
-    return not served and not any(name in claims for name in where.claims[1:])
+    first = (live.get("spec", {}).get("ordinals") or {}).get("start", 0)
+    later = (claim_name(where.name, first + index) for index in range(1, where.replicas))
+    return not served and not any(name in claims for name in later)
+
+
+def needs_bootstrap(where: Cluster, facts: Facts, deploys_members: bool) -> bool:
+    """Check whether the members are to be started one by one: only a cluster that was never complete is."""
+    live = facts.stateful_set
+    if live is not None and bootstrap_target(live):
+        return True
+    was_complete = any(note and note.members for note in map(data_note.read, facts.met(where)))
+    if not deploys_members or facts.orphans or was_complete:
+        return False
+    if live is None:
+        return True
+    return facts.founding and not foreign(live) and (where.replicas > 1 or facts.never_ran)
+
+
+def leftover_warnings(where: Cluster, facts: Facts) -> list[str]:
+    """Name the PVCs that a corrected first deployment no longer uses, because its first ordinal changes."""
+    before = ordinals_of(facts.stateful_set) if facts.stateful_set and facts.never_ran else ()
+    unused = [claim_name(where.name, ordinal) for ordinal in before if ordinal not in where.ordinals]
+    return [
+        f"PVC {name} is no longer used, because the members of profile {where.profile.name} start at ordinal"
+        f" {where.ordinals[0]}. No server has run on it, so you can delete it."
+        for name in unused
+        if name in facts.claims
+    ]
 
 
 def denied(what: str) -> Refused:
@@ -183,6 +220,18 @@ def _namespace(facts: Facts) -> t.Iterator[Refused]:
             f"namespace {name} is being deleted",
             "wait until it is gone, or name another",
         )
+
+
+def _profile(where: Cluster, live: Object, unfinished: bool) -> t.Iterator[Refused]:
+    """Reject another profile than the StatefulSet's, because its volumes can hold that server's data."""
+    for each in profile_refusals(live, where.profile.name):
+        if each.reason == "profile_differs" and unfinished:
+            text = f"{each}; a member has run on its volumes, or that cannot be ruled out"
+            yield Refused(
+                each.reason, text, f"keep the profile and its image, or discard the volumes: {remains.ANEW}"
+            )
+        else:
+            yield each
 
 
 def _domain(where: Cluster, facts: Facts) -> t.Iterator[Refused]:
@@ -206,7 +255,7 @@ def _set(where: Cluster, wanted: Object, facts: Facts, makes_class: bool) -> t.I
         yield Refused(
             "class_missing",
             text,
-            "make it with the role storage, or name one that exists (``pc_storage_class``)",
+            f"{storage_class.alternatives(facts.storage_classes)}; or create it with the role storage",
         )
 
     if live is None and not facts.orphans:
@@ -222,10 +271,12 @@ def _set(where: Cluster, wanted: Object, facts: Facts, makes_class: bool) -> t.I
         yield from too_large(resources.get("requests", {}), facts.nodes or ())
         return
 
-    replicas = live["spec"].get("replicas")
+    replicas = bootstrap_target(live) or live["spec"].get("replicas")
     if replicas != where.replicas and not facts.scaled_in:
         yield from remains.scaled(where, replicas, facts.claims, facts.left)
     yield from existing.refusals(live, wanted, facts.own_claims(where))
+    if not facts.never_ran:
+        yield from existing.ordinal_refusals(live, wanted)
 
 
 def _data(where: Cluster, template: Object, facts: Facts) -> t.Iterator[Refused]:
@@ -233,6 +284,16 @@ def _data(where: Cluster, template: Object, facts: Facts) -> t.Iterator[Refused]
     on its feet has written nothing that counts.
     """
     wanted = DataNote(container(template["spec"], where.profile.container)["image"], where.replicas)
+    notes = filter(None, map(data_note.read, facts.met(where)))
+    accepted = ("", where.profile.name, versions.profile_name(wanted.image))
+    other = next((each.image for each in notes if versions.profile_name(each.image) not in accepted), "")
+    if other and versions.is_published(wanted.image):
+        text = (
+            f"Cannot start {wanted.image} on the existing PVCs: another server, {other}, has written to them"
+        )
+        hint = f"name the image that they had, pc_image={other}; or discard them: {remains.ANEW}"
+        yield Refused("profile_differs", text, hint)
+        return
     yield from data_note.refusals(
         where.profile, facts.met(where), wanted, facts.image_named or facts.founding
     )
@@ -327,6 +388,11 @@ def foreign(live: Object | None) -> bool:
         if made or entry.get("operation") == "Apply":
             return False
     return True
+
+
+def is_adopted(where: Cluster, facts: Facts) -> bool:
+    """Check whether the StatefulSet keeps its pod template and its configuration in this deployment."""
+    return foreign(facts.stateful_set) or existing.keeps_own_template(where.profile)
 
 
 def adopted_objects(objects: t.Sequence[Object], live: Object) -> list[Object]:

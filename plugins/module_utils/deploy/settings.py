@@ -21,6 +21,7 @@ LONGEST_NAME = 52  # the controller appends a dash and a revision hash of 10, an
 
 REPLICAS = 3  # of a new cluster for which no number is named
 IMAGE = "robustmq/placement-center:0.3.0"  # of a new cluster for which none is named
+PUBLISHED_IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
 
 STORAGE: dict[str, t.Any] = {
     "name": {"type": "str", "default": "ssd"},
@@ -146,6 +147,22 @@ def odd(replicas: int) -> int:
 def image(value: str) -> str:
     """The server's image, checked."""
     return pinned("image", value, IMAGE)
+
+
+def is_default_image(value: str) -> bool:
+    """Check whether this is the default image, with or without the name of Docker Hub."""
+    return value.removeprefix("docker.io/") == IMAGE
+
+
+def published_image_hint(namespace: str, name: str) -> str:
+    """Return the command that corrects a first deployment of the default image."""
+    where = "" if namespace == "robustmq" else f" -e pc_namespace={namespace}"
+    where += "" if name == "placement-center" else f" -e pc_name={name}"
+    return (
+        f"RobustMQ does not publish the default image {IMAGE}. Deploy its published image, with the other"
+        " variables that you used; no destroy is needed: ansible-playbook robustmq.placement_center.deploy -e"
+        f" pc_image={PUBLISHED_IMAGE}{where}"
+    )
 
 
 def settle_image(members: t.MutableMapping[str, t.Any] | None) -> bool:

@@ -13,6 +13,7 @@ from ..untrusted import natural
 from ..volumes.model import EBS
 from .config import near
 
+DEFAULT = "storageclass.kubernetes.io/is-default-class"
 EBS_PARAMETERS = {"type": "gp3", "iops": "3000", "throughput": "125"}
 EBS_TYPES = {"gp2", "gp3", "io1", "io2", "st1", "sc1", "standard"}
 SWITCHES = {"allowAutoIOPSPerGBIncrease", "encrypted", "blockExpress"}
@@ -79,16 +80,47 @@ def parameters(provisioner: str, given: Options | None) -> dict[str, str]:
     return found
 
 
-def refusals(wanted: Object, live: Object | None, drivers: t.Collection[str] | None) -> t.Iterator[Refused]:
-    """Why this class cannot be had. :param drivers: those that there are; None where it may lack its own."""
+def alternatives(classes: t.Sequence[Object] | None) -> str:
+    """Return the cluster's StorageClasses and the variables that select one; None means they are unknown."""
+    ordered = sorted(classes or (), key=lambda each: (not _is_default(each), each["metadata"]["name"]))
+    name = ordered[0]["metadata"]["name"] if ordered else "NAME"
+    variables = f"-e pc_storage_class={name} -e pc_storage_class_managed=false"
+    if classes is None:
+        return f"use one of the cluster's StorageClasses, which this account cannot list: {variables}"
+    if not ordered:
+        return f"the cluster has no StorageClass; after you create one, use it with {variables}"
+    listed = ", ".join(
+        f"{each['metadata']['name']} ({each['provisioner']}{', default' * _is_default(each)})"
+        for each in ordered
+    )
+    return f"the cluster's StorageClasses are {listed}; use one with {variables}"
+
+
+def _is_default(storage_class: Object) -> bool:
+    return (storage_class["metadata"].get("annotations") or {}).get(DEFAULT) == "true"
+
+
+def refusals(
+    wanted: Object,
+    live: Object | None,
+    drivers: t.Collection[str] | None,
+    classes: t.Sequence[Object] | None = None,
+) -> t.Iterator[Refused]:
+    """Return the reasons why this StorageClass cannot be created or used.
+
+    :param drivers: the installed CSI drivers; None if the class does not need one.
+    :param classes: the cluster's StorageClasses; None if they are unknown.
+    """
     name = wanted["metadata"]["name"]
     driver = EBS[0] if wanted["provisioner"] in EBS else wanted["provisioner"]
     anothers = live is not None and live["provisioner"] != wanted["provisioner"]  # which is told below
     if drivers is not None and driver not in drivers and not anothers:
+        usable = classes and [each for each in classes if each["provisioner"] != wanted["provisioner"]]
         there = ", ".join(sorted(drivers)) or "none"
         hint = (
-            f"install the driver, or name another (``pc_storage_provisioner``); there are: {there}. For one"
-            " that is no CSI driver say ``pc_storage_require_driver=false``"
+            f"{alternatives(usable)}. Or install the driver, or name another (``pc_storage_provisioner``);"
+            f" the installed drivers are: {there}. For a provisioner that is not a CSI driver, set"
+            " ``pc_storage_require_driver=false``"
         )
         yield Refused("driver_missing", f"class {name}: no CSI driver {driver} in this cluster", hint)
 

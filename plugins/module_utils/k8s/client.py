@@ -45,6 +45,8 @@ class Kube:
         self._ahead: float | None = None  # seconds, as the first answer tells its clock
         # What is made is given what its surroundings want of it; no caller could forget that.
         self.dress: t.Callable[[Object], Object] = lambda obj: obj
+        # Called with the kind and each object that ``get`` finds; it can raise.
+        self.check_read: t.Callable[[str, Object], None] = lambda kind, found: None
 
     @property
     def requests(self) -> int:
@@ -59,7 +61,10 @@ class Kube:
 
     def get(self, kind: str, name: str, namespace: str = "") -> dict[str, t.Any] | None:
         """One object, or None where there is none."""
-        return self._json("GET", rest.path(kind, namespace, name), f"get {kind} {name}", missing_ok=True)
+        found = self._json("GET", rest.path(kind, namespace, name), f"get {kind} {name}", missing_ok=True)
+        if found:
+            self.check_read(kind, found)
+        return found
 
     def exists(self, kind: str, name: str, namespace: str, surely: bool = False) -> bool:
         """Is it there? A Secret is not read for that: its name is taken, or is not. Who may not know takes it

@@ -107,6 +107,8 @@ class Profile:
     not_compared: str = ""  # what no call lists, in words
     # what a leader's turn costs clients beyond the time without writes, as far as known
     clients_feel: str = ""
+    # From this release on, a new member exits if the only peer it reaches has no data; None: never.
+    join_guard_since: Version | None = None
 
     @property
     def compared(self) -> str:
@@ -331,6 +333,7 @@ PROFILES: dict[str, Profile] = {
             "messages, transient sessions, offsets of groups other than 200 MQTT subscriptions and share"
             " groups, details of the other records (see the page on status)"
         ),
+        join_guard_since=(0, 4, 4),
         format_moves=((0, 4, 1),),  # the data directory and its key were renamed, without a migration
     ),
 }

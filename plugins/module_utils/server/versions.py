@@ -11,6 +11,9 @@ from ..errors import Refused
 from .profiles import Profile, Version
 
 _VERSION = re.compile(r"v?(\d+)\.(\d+)\.(\d+)(?:[-+].*)?")
+# Some registries flatten a mirrored path into one name.
+_PUBLISHED = re.compile(r"((.+[-_.])?robustmq[-_.]+)?robustmq")
+_PLACEMENT_CENTER = re.compile(r"(.+[-_.])?placement-center")
 
 
 def tag(image: str) -> str:
@@ -27,6 +30,28 @@ def parse(image: str) -> Version | None:
         return None
     major, minor, patch = map(int, match.groups())
     return major, minor, patch
+
+
+def profile_name(image: str) -> str:
+    """Return the profile that an image's name identifies; empty if the name leaves a doubt.
+
+    Only the last part of the repository counts, because a mirror has its own host and path.
+    """
+    name, version = _repository_name(image), parse(image)
+    if _PUBLISHED.fullmatch(name):
+        return "v0_4" if version is None or version[:2] == (0, 4) else ""
+    if _PLACEMENT_CENTER.fullmatch(name):  # RobustMQ 0.1 has another program of this name
+        return "" if version is not None and version[:2] == (0, 1) else "contract"
+    return ""
+
+
+def is_published(image: str) -> bool:
+    """Check whether the image is from RobustMQ's repository or a mirror of it, in any version."""
+    return bool(_PUBLISHED.fullmatch(_repository_name(image)))
+
+
+def _repository_name(image: str) -> str:
+    return image.partition("@")[0].rpartition("/")[2].partition(":")[0]
 
 
 def refusals(

@@ -16,6 +16,7 @@
         force: "{{ statefulset_force }}"
         adopt: "{{ statefulset_adopt }}"
         stage: true
+        wait_timeout: 0  # the members of a new cluster are started below, where a failure leaves evidence
         record_claims: true  # a claim in the place of a recorded one is accepted before health is asked for
       register: statefulset_applied
 
@@ -57,6 +58,16 @@
     - name: Wait, and keep what explains it where that fails
       when: not ansible_check_mode
       block:
+        - name: Start each member when the one before is a raft voter
+          robustmq.placement_center.pc_apply:
+            namespace: "{{ statefulset_namespace }}"
+            name: "{{ statefulset_name }}"
+            profile: "{{ statefulset_profile }}"
+            wait_timeout: "{{ statefulset_wait_timeout }}"
+            wait_patience: "{{ statefulset_wait_patience | default(omit) }}"
+          register: statefulset_health  # a failure has the same facts as one of the next task
+          when: statefulset_applied.bootstrapping
+
         - name: Wait for one member after the other, and for the proof of health
           robustmq.placement_center.pc_health:
             namespace: "{{ statefulset_namespace }}"
@@ -104,6 +115,10 @@
         users: "{{ statefulset_protect_users }}"
       register: statefulset_protected
       when: statefulset_protect | robustmq.placement_center.given(false)
+
+    - name: Show what a broker needs
+      ansible.builtin.debug:
+        msg: "{{ statefulset_applied.broker.summary }}"
   always:
     - name: Leave the outcome to the job
       ansible.builtin.set_stats:

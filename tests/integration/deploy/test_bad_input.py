@@ -32,6 +32,7 @@ REFUSED: list[tuple[str, Object, str, str]] = [
         "image_unpinned",
         "robustmq/placement-center",
     ),
+    ("an image of unknown origin", {"pc_image": "team/metadata:1.2.3"}, "profile_unknown", "pc_profile"),
     (
         "TOML with an unknown key",
         {"pc_config": {"raft": {"hartbeat_interval_ms": 1}}},
@@ -42,7 +43,7 @@ REFUSED: list[tuple[str, Object, str, str]] = [
         "a missing driver",
         {"pc_storage_class": "gone", "pc_storage_provisioner": "csi.example.com"},
         "driver_missing",
-        "csi.example.com",
+        "-e pc_storage_class_managed=false",
     ),
     (
         "an unknown class parameter",

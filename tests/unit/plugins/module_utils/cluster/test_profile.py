@@ -8,9 +8,12 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
+    ASLEEP,
     AUTO,
+    FIRST_ORDINAL,
     PROFILE,
     choose_profile,
+    controller_refusals,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import manifests
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
@@ -87,3 +90,46 @@ def test_a_refusal_says_what_each_says_and_repeats_no_more_than_that() -> None:
     with pytest.raises(Refused) as refused:
         choose_profile(made("x\n" * 9999), AUTO)
     assert len(str(refused.value)) < 250 and "\n" not in str(refused.value)
+
+
+POD_INDEX = {"fieldRef": {"fieldPath": "metadata.labels['apps.kubernetes.io/pod-index']"}}
+ID_IS_ORDINAL = {"env": [{"name": "ROBUST_MQ_SERVER_BROKER_ID", "valueFrom": POD_INDEX}]}
+
+
+@pytest.mark.parametrize(
+    "found, start, annotations, ordinal_of_id_1",
+    [
+        (made(None, NEW), 0, {}, 0),
+        (made(None, NEW), 5, {}, 5),
+        (made(None, image="ghcr.io/robustmq/robustmq:v0.4.11"), 0, {}, 0),
+        (made(None, NEW, **ID_IS_ORDINAL), 2, {}, 1),
+        (made(None, NEW), 2, {PROFILE: "v0_4"}, 1),
+        (made(None, NEW), 2, {PROFILE: "v0_4", FIRST_ORDINAL: "0"}, 0),
+        (made(None, NEW), 2, {ASLEEP: '{"first": 0}'}, 0),
+    ],
+    ids=[
+        "default",
+        "own start",
+        "entry point",
+        "id is ordinal",
+        "ours, moved",
+        "adopted, moved",
+        "hibernating",
+    ],
+)
+def test_raft_ids_count_from_the_first_ordinal(
+    found: Object, start: int, annotations: Object, ordinal_of_id_1: int
+) -> None:
+    spec = {**found["spec"], "ordinals": {"start": start}}
+    profile = choose_profile({"metadata": {"name": "pc", "annotations": annotations}, "spec": spec}, AUTO)
+    assert profile.name == "v0_4" and profile.member_id(ordinal_of_id_1) == 1
+
+
+def test_only_a_controlling_owner_is_rejected() -> None:
+    def reasons(**meta: t.Any) -> list[str]:
+        return [each.reason for each in controller_refusals({"metadata": {"name": "pc", **meta}})]
+
+    owner = {"kind": "RobustMQ", "name": "mq"}
+    assert reasons(ownerReferences=[{**owner, "controller": True}]) == ["set_controlled"]
+    assert reasons(ownerReferences=[owner, {**owner, "controller": False}]) == []
+    assert reasons(labels={"app.kubernetes.io/managed-by": "Helm", "argocd.argoproj.io/instance": "mq"}) == []

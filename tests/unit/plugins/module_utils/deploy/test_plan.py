@@ -154,7 +154,17 @@ CASES: list[tuple[str, dict[str, t.Any], list[str]]] = [
     ("it is of that profile", {"stateful_set": of_profile("contract")}, []),
     ("it is of another profile", {"stateful_set": of_profile("v0_4")}, ["profile_differs"]),
     ("it is of a profile that nobody knows", {"stateful_set": of_profile("x")}, ["profile_unknown"]),
-    ("its first deployment had a wrong one", {"stateful_set": of_profile("v0_4"), "founding": True}, []),
+    (
+        "its first deployment had a wrong one and never ran",
+        {"stateful_set": of_profile("v0_4"), "founding": True, "never_ran": True},
+        [],
+    ),
+    (
+        "that deployment may have run",
+        {"stateful_set": of_profile("v0_4"), "founding": True},
+        ["profile_differs"],
+    ),
+    ("it starts at another ordinal", {"stateful_set": set_with(ordinals={"start": 4})}, ["set_immutable"]),
     ("it is to be made again", {"recreating": True}, ["recreate_pending"]),
     ("pods look names up where its names end", {"domain": "cluster.local"}, []),
     ("pods look names up elsewhere", {"domain": "corp.internal"}, ["domain_differs"]),

@@ -1,0 +1,184 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The first start of a cluster: when the next member may start. Pure.
+
+A member that starts with an empty volume and reaches no peer bootstraps a cluster of its own. A readiness
+probe cannot prevent that, so a new StatefulSet starts with one replica and grows as raft confirms each
+member. An annotation holds the final number until the last member is a voter.
+
+An earlier member can still crash while the next one starts. Two things cover that case:
+
+- The StatefulSet shrinks again if the newest member has no data and no earlier member answers.
+- On RobustMQ 0.4, the list of peers temporarily includes the member's own loopback address (the join guard).
+  A new member then always reaches a peer. If that peer is the member itself, the join fails and the member
+  exits and tries again. This works even if no playbook is running.
+"""
+
+from __future__ import annotations
+
+import copy
+import typing as t
+
+from ..aliases import Object
+from ..cluster import members
+from ..cluster.model import GroupVerdict, Member, Observation, Reason, Verdict
+from ..cluster.names import BOOTSTRAP, bootstrap_target
+from ..cluster.raft import majorities
+from ..server import toml, versions
+from ..server.profiles import Profile
+from . import config
+from .kept_settings import Files, parse_config
+
+GUARD_ID = "999"  # the server tries its peers in the text order of their ids, so this one comes last
+UNFINISHED_JOIN = ("voter_missing", "not_voter", "membership_changing")
+
+
+class Scale(t.NamedTuple):
+    """Give the StatefulSet this number of replicas."""
+
+    replicas: int
+
+
+class FinishJoin(t.NamedTuple):
+    """Ask the leader to complete a join that a crash interrupted."""
+
+    leader_pod: str
+    member_id: int
+    address: str
+    reason: Reason
+
+
+class Finish(t.NamedTuple):
+    """Remove the join guard and the annotation."""
+
+
+class Wait(t.NamedTuple):
+    """Observe again; ``blocked`` means that waiting will not help."""
+
+    reason: Reason
+    blocked: bool = False
+
+
+Action = Scale | FinishJoin | Finish | Wait
+
+
+def decide(observation: Observation, verdict: Verdict, target: int) -> Action:
+    """Return the next step of a bootstrap to ``target`` members."""
+    statefulset, started = observation.set, observation.members
+    if statefulset is None or not statefulset.observed:
+        return Wait(Reason("set_not_observed", "the controller has not yet observed the StatefulSet"))
+    if not started:
+        return Scale(1)
+
+    *earlier, newest = started
+    if earlier and not _has_raft_data(newest) and not any(member.raft for member in earlier):
+        return Scale(len(earlier))
+
+    if against := _first_problem(observation, verdict):
+        return _unfinished_join(observation, verdict, against) or Wait(against)
+    if len(started) >= target:
+        return Finish()
+
+    leaders = {group.leader for group in verdict.groups}
+    if len(leaders) > 1 and any(newest.id + 1 not in group.voters for group in verdict.groups):
+        text = "different members lead the raft groups, so the server cannot add the next member"
+        return Wait(Reason("join_blocked", text), blocked=True)
+    return Scale(len(started) + 1)
+
+
+def _has_raft_data(member: Member) -> bool:
+    return any(view.voters for view in (member.raft or {}).values())
+
+
+def _first_problem(observation: Observation, verdict: Verdict) -> Reason | None:
+    """Return why the started members are not all working voters; None if they are."""
+    outdated = members.outdated(observation, observation.set) if observation.set else []
+    for member in observation.members:
+        if member.raft is None or not members.serves(member):
+            own = (each for each in verdict.reasons if each.member == member.ordinal)
+            return next(own, Reason("pod_not_ready", f"member {member.ordinal} is not Ready", member.ordinal))
+        if member in outdated:
+            text = f"member {member.ordinal} has an earlier pod template"
+            return Reason("revisions_differ", text, member.ordinal)
+
+    reasons = [each for each in verdict.reasons if each.code == "group_missing"]
+    for group in verdict.groups:
+        if not _needs_more_voters(observation.members, group):
+            reasons += [each for each in group.reasons if each.code != "voter_unexpected"]
+    return next(iter(reasons), None)
+
+
+def _needs_more_voters(started: t.Sequence[Member], group: GroupVerdict) -> bool:
+    """Check whether the started members are voters of one group that has no majority without later members.
+
+    RobustMQ 0.1 counts all configured members from the start, and so does a cluster on existing volumes.
+    """
+    ids = {member.id for member in started}
+    views = [(member.raft or {}).get(group.name) for member in started]
+    configurations = {view.voters if view else () for view in views}
+    if len(configurations) != 1:
+        return False
+    (voters,) = configurations
+    return ids <= frozenset().union(*voters) and not majorities(voters, ids)
+
+
+def _unfinished_join(observation: Observation, verdict: Verdict, against: Reason) -> FinishJoin | None:
+    """Detect a member that only some groups count as a voter: with data, it does not ask to join again."""
+    newest = observation.members[-1]
+    leaders = {group.leader for group in verdict.groups}
+    leader = next((member for member in observation.members if {member.id} == leaders), None)
+    incomplete = any(each.code in UNFINISHED_JOIN for group in verdict.groups for each in group.reasons)
+    if leader is None or leader.pod is None or not incomplete or not _has_raft_data(newest):
+        return None
+    if any(each.code == "split_brain" for each in verdict.reasons):
+        return None
+    addresses = [view.nodes[newest.id] for view in (leader.raft or {}).values() if newest.id in view.nodes]
+    return FinishJoin(leader.pod.name, newest.id, addresses[0], against) if addresses else None
+
+
+def starting(desired: Object, live: Object | None) -> Object:
+    """Return the StatefulSet as it is written during the bootstrap: with the members started so far."""
+    found = copy.deepcopy(desired)
+    found["metadata"]["annotations"][BOOTSTRAP] = str(desired["spec"]["replicas"])
+    found["spec"]["replicas"] = started_members(live)
+    return found
+
+
+def started_members(live: Object | None) -> int:
+    """Return the number of replicas with which a bootstrap begins or continues."""
+    return max(1, live["spec"].get("replicas", 1)) if live and bootstrap_target(live) else 1
+
+
+def finished(obj: Object) -> Object:
+    """Return a StatefulSet as it will be after its bootstrap; any other object is returned unchanged."""
+    target = bootstrap_target(obj) if obj.get("kind") == "StatefulSet" else 0
+    if not target:
+        return obj
+    found = copy.deepcopy(obj)
+    del found["metadata"]["annotations"][BOOTSTRAP]
+    found["spec"]["replicas"] = target
+    return found
+
+
+def supports_guard(profile: Profile, image: str) -> bool:
+    """Check whether the server exits, rather than bootstraps, if the only peer it reaches has no data."""
+    since, version = profile.join_guard_since, versions.parse(image)
+    return since is not None and (version is None or version >= since)
+
+
+def with_guard(profile: Profile, files: Files, on: bool) -> Files:
+    """Return the files with or without the join guard. Files that an administrator wrote are not changed."""
+    peers = {key: value for key, value in config.peers(profile, {"data": files}).items() if key != GUARD_ID}
+    if not peers or toml.render(parse_config(profile, files)) != files[profile.config_file]:
+        return files
+    guard = {GUARD_ID: f"127.0.0.1:{profile.grpc_port}"} if on else {}
+    return config.with_peers(profile, files, peers | guard)
+
+
+def is_unlocked(profile: Profile, live: Object, desired: Object) -> bool:
+    """Check whether a ConfigMap differs from the desired one only because of the join guard."""
+    files = live.get("data") or {}
+    if desired["kind"] != "ConfigMap" or live.get("immutable"):
+        return False
+    differs = desired.get("immutable") or files != desired["data"]
+    return bool(differs) and with_guard(profile, files, False) == desired["data"]

@@ -1,0 +1,79 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether a first deployment has never run a server, so that ``deploy`` may change its profile. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object
+from ..cluster import names
+from ..cluster.views import seconds
+from ..k8s import pod_trouble
+from ..k8s.objects import container_status
+from ..server.profiles import container
+from ..volumes import data_note
+
+# The controller creates a PVC immediately before its first pod; timestamps have whole seconds.
+CREATED_TOGETHER_SECONDS = 3
+
+
+def has_never_run(pvcs: t.Iterable[Object], pods: t.Sequence[Object]) -> bool:
+    """Check that no server has ever run on these PVCs; False also if that is unknown."""
+    return all(_is_unused(pvc, pod_of(pvc, pods)) for pvc in pvcs)
+
+
+def pod_of(pvc: Object, pods: t.Iterable[Object]) -> Object | None:
+    """Return the pod that mounts the PVC, if there is one."""
+    for pod in pods:
+        mounted = (each.get("persistentVolumeClaim", {}) for each in pod["spec"].get("volumes") or ())
+        if any(each.get("claimName") == pvc["metadata"]["name"] for each in mounted):
+            return pod
+    return None
+
+
+def first_pod_patch(pvc: Object, pod: Object) -> Object:
+    """Return the merge patch which records that no pod before this one has run a server on the PVC."""
+    annotations = {names.FIRST_POD: pod["metadata"]["uid"]}
+    return {"metadata": {"resourceVersion": pvc["metadata"]["resourceVersion"], "annotations": annotations}}
+
+
+def _is_unused(pvc: Object, pod: Object | None) -> bool:
+    spec, meta = pvc["spec"], pvc["metadata"]
+    if (
+        spec.get("dataSource")
+        or spec.get("dataSourceRef")
+        or data_note.DATA in (meta.get("annotations") or {})
+    ):
+        return False
+    if not spec.get("volumeName"):
+        return True
+    is_provisioned_for_it = spec["volumeName"].endswith(meta["uid"])  # an existing volume can have any data
+    return is_provisioned_for_it and pod is not None and _is_first_pod(pvc, pod) and never_started(pod)
+
+
+def _is_first_pod(pvc: Object, pod: Object) -> bool:
+    if (pvc["metadata"].get("annotations") or {}).get(names.FIRST_POD) == pod["metadata"]["uid"]:
+        return True
+    pvc_created, pod_created = (seconds(each["metadata"].get("creationTimestamp")) for each in (pvc, pod))
+    if pvc_created is None or pod_created is None:
+        return False
+    return abs(pod_created - pvc_created) <= CREATED_TOGETHER_SECONDS
+
+
+def never_started(pod: Object) -> bool:
+    """Check that the pod has no node, or that the kubelet reports that it could not start the server."""
+    if not pod["spec"].get("nodeName"):
+        return True
+    status = container_status(pod, container(pod["spec"], names.MEMBER)["name"])
+    state = status.get("state") or {}
+    endings = [each["terminated"] for each in (state, status.get("lastState") or {}) if "terminated" in each]
+    if "running" in state:
+        return False
+    if endings:
+        return all(each.get("reason") in pod_trouble.NEVER_RAN for each in endings)
+    cannot_start = pod_trouble.WAITING.get(state.get("waiting", {}).get("reason")) in (
+        "pod_image",
+        "pod_config",
+    )
+    return cannot_start and not status.get("restartCount")

@@ -1,0 +1,118 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A RobustMQ 0.4 cluster that others deployed: pods 0 to 2 with raft ids 1 to 3, and possibly an operator."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
+    config,
+    manifests,
+    network,
+    settings,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import toml
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+
+from tests.integration.support.cluster import NAME, QUICK, Cluster, Object, kubectl, wait_healthy
+
+IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
+ELECTIONS = {
+    "REFERENCE_HEARTBEAT_MS": "200",
+    "REFERENCE_ELECTION_MIN_MS": "1500",
+    "REFERENCE_ELECTION_MAX_MS": "3000",
+}
+GITOPS = {"app.kubernetes.io/managed-by": "Helm", "argocd.argoproj.io/instance": "mq"}
+
+
+def apply_by_hand(cluster: Cluster) -> None:
+    """Give each pod a file of its own, start the image's entry point, and leave ordinals at their default."""
+    profile = dataclasses.replace(PROFILES["v0_4"], first_ordinal=0)
+    where = settings.Cluster(cluster.namespace, NAME, 3, "cluster.local", profile)
+    files = config.config_data(where, {}, "", None)
+    shared = {key: value for key, value in toml.parse(files.pop("server.toml")).items() if key != "admin"}
+    files |= {f"{NAME}-{o}.toml": toml.render({**shared, "broker_id": o + 1}) for o in where.ordinals}
+
+    options = {name: spec.get("default") for name, spec in settings.STATEFULSET.items()}
+    options |= {"image": IMAGE, "resources": QUICK["pc_resources"], "storage_size": "1Gi", "env": ELECTIONS}
+    options["probes"] = {"preset": "tcp", "readiness": {"initialDelaySeconds": 8, "periodSeconds": 1}}
+    statefulset = manifests.stateful_set(where, options, where.config_map, {})
+    statefulset["metadata"] |= {"annotations": {}, "labels": {**where.labels, **GITOPS}}
+    (server,) = statefulset["spec"]["template"]["spec"]["containers"]
+    del server["command"]
+    server["args"] = ["--conf=/robustmq/config/$(POD).toml"]
+    server["env"][-1] = {"name": "POD", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}}
+
+    items = [*manifests.config_maps(where, files, False), *network.services(where), statefulset]
+    assert not cluster.module("pc_apply", storage={}).get("failed")
+    kubectl("apply", "-f", "-", text=json.dumps({"apiVersion": "v1", "kind": "List", "items": items}))
+
+
+def set_owners(cluster: Cluster, owners: list[Object] | None) -> None:
+    patch = json.dumps({"metadata": {"ownerReferences": owners}})
+    kubectl("patch", "statefulset", NAME, "-n", cluster.namespace, "--type=merge", "-p", patch)
+
+
+def ids(cluster: Cluster) -> list[int]:
+    return [cluster.raft(ordinal)["metadata_0"]["id"] for ordinal in range(3)]
+
+
+def test_raft_ids_stay_through_adoption_hibernation_and_an_update(cluster: Cluster, space: str) -> None:
+    apply_by_hand(cluster)
+    assert list(wait_healthy(cluster)["broker"]["meta_addrs"]) == ["1", "2", "3"]
+    for playbook in ("hibernate", "wake"):
+        run = cluster.play(playbook, quick=False, pc_stable_seconds=1, pc_backup_first=False)
+        assert run.code == 0, run.screen
+
+    pods = [each["metadata"]["uid"] for each in cluster.get("pod")["items"]]
+    adopted = cluster.play("deploy", pc_adopt=True)
+    assert adopted.code == 0, adopted.screen
+    assert cluster.play("deploy", pc_adopt=True).changed == 0
+    assert cluster.play("deploy", pc_config_versioned=False).failure()["reason"] == "set_immutable"
+    assert [each["metadata"]["uid"] for each in cluster.get("pod")["items"]] == pods
+
+    run = cluster.play("upgrade", quick=False, pc_env={"A": "b"}, pc_stable_seconds=1)
+    assert run.code == 0 and ids(cluster) == [1, 2, 3], run.screen
+
+
+WRITERS: dict[str, Object] = {
+    "pc_apply": {"statefulset": {}, "adopt": True},
+    "pc_backup": {"method": "restic", "source": "cold", "repository": "pvc:backups/pc", "secret": "restic"},
+    "pc_destroy": {"confirm": NAME},
+    "pc_fence": {"ordinal": 0},
+    "pc_gather": {},
+    "pc_hibernate": {},
+    "pc_partition_step": {},
+    "pc_pause": {},
+    "pc_protect": {},
+    "pc_pvc_grow": {"size": "2Gi"},
+    "pc_recover": {},
+    "pc_replace_member": {"ordinal": 0},
+    "pc_restart": {},
+    "pc_restore": {"backup_id": "latest"},
+    "pc_rollback": {},
+    "pc_scale": {"replicas": 3},
+    "pc_stage": {"env": {"A": "b"}},
+}
+
+
+@pytest.mark.usefixtures("stateful_set")
+def test_no_module_writes_to_a_statefulset_that_a_controller_owns(cluster: Cluster) -> None:
+    kubectl("create", "configmap", "operator", "-n", cluster.namespace)
+    uid = cluster.get("configmap", "operator")["metadata"]["uid"]
+    set_owners(
+        cluster,
+        [{"apiVersion": "v1", "kind": "ConfigMap", "name": "operator", "uid": uid, "controller": True}],
+    )
+    assert cluster.module("pc_health")["reasons"][0]["code"] == "no_members"
+
+    before = cluster.versions()
+    results = {name: cluster.module(name, **options) for name, options in WRITERS.items()}
+    assert {name: each for name, each in results.items() if each.get("reason") != "set_controlled"} == {}
+    assert cluster.versions() == before
+
+    set_owners(cluster, None)
+    assert cluster.module("pc_pause")["changed"]

@@ -1,0 +1,105 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The NetworkPolicy follows the engine port, and a cluster keeps its settings."""
+
+from __future__ import annotations
+
+import json
+import tomllib
+import typing as t
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
+    config,
+    manifests,
+    settings,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import FIELD_MANAGER
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+
+from tests.integration.support.cluster import NAME, QUICK, Cluster, Object, kubectl
+
+IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
+ELECTIONS = {
+    "REFERENCE_HEARTBEAT_MS": "200",
+    "REFERENCE_ELECTION_MIN_MS": "1500",
+    "REFERENCE_ELECTION_MAX_MS": "3000",
+}
+OPTIONS: Object = {"pc_image": IMAGE, "pc_env": ELECTIONS}
+
+
+def engine_ports(cluster: Cluster) -> list[int]:
+    return [each["port"] for each in cluster.get("networkpolicy", NAME)["spec"]["ingress"][-1]["ports"]]
+
+
+def server_config(cluster: Cluster) -> Object:
+    (volume,) = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]["volumes"]
+    return tomllib.loads(cluster.get("configmap", volume["configMap"]["name"])["data"]["server.toml"])
+
+
+def succeed(cluster: Cluster, playbook: str, **variables: t.Any) -> None:
+    run = cluster.play(playbook, quick=playbook == "deploy", **{"pc_stable_seconds": 1, **variables})
+    assert run.code == 0, run.screen
+
+
+def deploy_with_implicit_settings(cluster: Cluster) -> None:
+    """Create what earlier releases created: no explicit settings, and a policy for port 1778."""
+    where = settings.Cluster(cluster.namespace, NAME, 3, "cluster.local", PROFILES["v0_4"])
+    maps = manifests.config_maps(where, config.config_data(where, {}, "", None, settings={}), True)
+    text = json.dumps({"apiVersion": "v1", "kind": "List", "items": maps})
+    kubectl("apply", "--server-side", f"--field-manager={FIELD_MANAGER}", "-f", "-", text=text)
+    members = {
+        "image": IMAGE,
+        "env": ELECTIONS,
+        "probes": QUICK["pc_probes"],
+        "resources": QUICK["pc_resources"],
+        "storage_size": QUICK["pc_storage_size"],
+    }
+    result = cluster.module("pc_apply", storage={}, statefulset=members, record_claims=True)
+    assert not result.get("failed"), result
+    port = [{"op": "replace", "path": "/spec/ingress/2/ports/0/port", "value": 1778}]
+    patch = ("--type=json", f"--field-manager={FIELD_MANAGER}", "-p", json.dumps(port))
+    kubectl("patch", "networkpolicy", NAME, "-n", cluster.namespace, *patch)
+
+
+@pytest.mark.core
+def test_deploy_corrects_the_policy_of_an_existing_cluster_without_a_restart(
+    cluster: Cluster, space: str
+) -> None:
+    deploy_with_implicit_settings(cluster)
+
+    def untouched() -> list[t.Any]:
+        pods = [each["metadata"]["uid"] for each in cluster.get("pod")["items"]]
+        versions = {name: each for name, each in cluster.versions().items() if name.startswith("ConfigMap")}
+        return [pods, versions, cluster.get("statefulset", NAME)["spec"]]
+
+    before = untouched()
+    succeed(cluster, "deploy", **OPTIONS)
+    assert engine_ports(cluster) == [1779] and untouched() == before
+
+    groups = {"meta_runtime": {"data_raft_group_num": 2}}
+    for playbook in ("deploy", "upgrade"):
+        assert (
+            cluster.play(playbook, **OPTIONS, pc_config=groups).failure()["reason"] == "raft_groups_changed"
+        )
+    assert untouched() == before
+
+
+def test_the_policy_follows_a_changed_port_and_the_cluster_keeps_it(cluster: Cluster) -> None:
+    succeed(cluster, "deploy", **OPTIONS)
+    assert engine_ports(cluster) == [1779] and server_config(cluster)["storage_runtime"]["tcp_port"] == 1779
+
+    change = {"storage_runtime": {"tcp_port": 2000}, "runtime": {"default_topic_partition_num": 4}}
+    succeed(cluster, "upgrade", pc_config=change, pc_canary=True)
+    assert engine_ports(cluster) == [1779, 2000]
+    succeed(cluster, "rollback")
+    assert engine_ports(cluster) == [1779]
+
+    succeed(cluster, "deploy", **OPTIONS, pc_config=change)
+    assert engine_ports(cluster) == [2000]
+    changed = server_config(cluster)
+    assert cluster.play("deploy", **OPTIONS).changed == 0
+
+    assert cluster.play("destroy", pc_confirm=NAME).code == 0
+    succeed(cluster, "deploy", **OPTIONS)
+    assert engine_ports(cluster) == [2000] and server_config(cluster) == changed

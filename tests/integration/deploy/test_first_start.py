@@ -1,0 +1,226 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A first deployment: one cluster whatever crashes, and a correction by ``deploy`` alone."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import random
+import re
+import signal
+import time
+import typing as t
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+from tests.integration.support import member_processes
+from tests.integration.support.cluster import NAME, QUICK, Cluster, Object, kubectl
+from tests.integration.support.eventually import until
+from tests.integration.support.faults import stopped
+from tests.integration.support.operator_account import Operator
+
+PUBLISHED = "ghcr.io/robustmq/robustmq:v0.4.11"
+DEFAULT = "robustmq/placement-center:0.3.0"
+BOOTSTRAP = "placement-center.robustmq.io/bootstrap"
+ROUNDS = int(os.environ.get("ROUNDS", "20"))
+
+
+def replicas(cluster: Cluster) -> int:
+    return int(cluster.find("statefulset", NAME).get("spec", {}).get("replicas", 0))
+
+
+def voters(cluster: Cluster, ordinal: int) -> set[int]:
+    """Return the voters that a member knows in any group; empty if it does not answer."""
+    with contextlib.suppress(OSError, ValueError, KeyError, AssertionError):
+        configs = [
+            group["membership_config"]["membership"]["configs"] for group in cluster.raft(ordinal).values()
+        ]
+        return {voter for each in configs for config in each for voter in config}
+    return set()
+
+
+def assert_complete(cluster: Cluster, ordinals: t.Iterable[int]) -> None:
+    statefulset = cluster.get("statefulset", NAME)
+    assert BOOTSTRAP not in statefulset["metadata"]["annotations"] and statefulset["spec"]["replicas"] == 3
+    (volume,) = statefulset["spec"]["template"]["spec"]["volumes"]
+    mounted = cluster.get("configmap", volume["configMap"]["name"])
+    assert mounted["immutable"] and mounted["data"] == cluster.get("configmap", f"{NAME}-config")["data"]
+    assert all(voters(cluster, ordinal) == {1, 2, 3} for ordinal in ordinals)
+
+
+@contextlib.contextmanager
+def unavailable(cluster: Cluster, image: str) -> t.Iterator[None]:
+    """Give this namespace's pods of an image one that the node lacks and may not pull."""
+    name = f"unavailable-{cluster.namespace}"
+    changes = {"image": "unavailable:1", "imagePullPolicy": "Never"}
+    patches = ", ".join(
+        f'JSONPatch{{op: "add", path: "/spec/containers/0/{key}", value: "{value}"}}'
+        for key, value in changes.items()
+    )
+    pods = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods"]}
+    policy = {
+        "failurePolicy": "Fail",
+        "reinvocationPolicy": "Never",
+        "matchConstraints": {
+            "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": cluster.namespace}},
+            "resourceRules": [pods],
+        },
+        "matchConditions": [{"name": "image", "expression": f'object.spec.containers[0].image == "{image}"'}],
+        "mutations": [{"patchType": "JSONPatch", "jsonPatch": {"expression": f"[{patches}]"}}],
+    }
+    specs = {"MutatingAdmissionPolicy": policy, "MutatingAdmissionPolicyBinding": {"policyName": name}}
+    probe = ("run", "probe", f"--image={image}", "--dry-run=server", "-o", "yaml", "-n", cluster.namespace)
+    try:
+        for kind, spec in specs.items():
+            made = {"apiVersion": "admissionregistration.k8s.io/v1", "kind": kind, "metadata": {"name": name}}
+            kubectl("apply", "-f", "-", text=json.dumps({**made, "spec": spec}))
+        until(lambda: "unavailable:1" in kubectl(*probe, check=False), seconds=30)
+        yield
+    finally:
+        for kind in reversed(specs):
+            kubectl("delete", kind.lower(), name, "--ignore-not-found")
+
+
+@pytest.mark.core
+def test_the_command_printed_for_the_default_image_corrects_the_deployment(
+    cluster: Cluster, operator: t.Callable[..., Operator]
+) -> None:
+    space = cluster.namespace
+    cluster.env["K8S_AUTH_KUBECONFIG"] = operator(
+        "observe", "deploy", "api-server", "administrator"
+    ).kubeconfig
+    with unavailable(cluster, DEFAULT):
+        failure = cluster.play("deploy", pc_wait_patience=600, pc_evidence=False).failure()
+        assert failure["reason"] == "pod_image" and failure["waited_seconds"] < 60, failure
+        old_pvc = cluster.get("pvc", f"data-{NAME}-0")["metadata"]["uid"]
+
+        # A correction that does not help must not make the next one impossible.
+        time.sleep(4)
+        assert cluster.play("deploy", pc_env={"A": "b"}, pc_evidence=False).failure()["reason"] == "pod_image"
+
+        variables = dict(re.findall(r"-e (\w+)=(\S+)", failure["hint"]))
+        assert variables == {"pc_image": PUBLISHED, "pc_namespace": space}
+        before = Cluster(space).versions()
+        plan = cluster.play("deploy", "--check", **variables)
+        assert plan.code == 0 and Cluster(space).versions() == before, plan.screen
+        run = cluster.play("deploy", **variables)
+
+    assert run.code == 0, run.screen
+    assert [pod["metadata"]["name"] for pod in cluster.get("pod")["items"]] == [
+        f"{NAME}-{i}" for i in (1, 2, 3)
+    ]
+    assert cluster.get("pvc", f"data-{NAME}-0")["metadata"]["uid"] == old_pvc
+    assert_complete(cluster, (1, 2, 3))
+    assert cluster.play("deploy", **variables).changed == 0
+
+    health = cluster.module("pc_health")
+    assert health["healthy"] and health["broker"] == next(
+        each["broker"] for each in run.tasks if "broker" in each
+    )
+    assert health["broker"]["client_labels"] == {"app": "robustmq"}
+    assert list(health["broker"]["meta_addrs"]) == ["1", "2", "3"]
+    assert health["broker"]["summary"] in [line["text"] for line in health["screen"]]
+    assert health["broker"]["summary"] in run.screen
+
+
+def test_a_member_that_has_run_keeps_its_profile_but_its_template_can_be_corrected(cluster: Cluster) -> None:
+    crashing = {"REFERENCE_FAULT": "exit_at_start"}
+    failure = cluster.play("deploy", pc_env=crashing, pc_wait_patience=3, pc_evidence=False).failure()
+    assert failure["reason"] == "pod_crashing" and replicas(cluster) == 1
+
+    template = cluster.get("statefulset", NAME)["spec"]["template"]
+    assert cluster.play("deploy", pc_image=PUBLISHED).failure()["reason"] == "profile_differs"
+    assert cluster.get("statefulset", NAME)["spec"]["template"] == template
+
+    run = cluster.play("deploy")
+    assert run.code == 0, run.screen
+    assert_complete(cluster, (0, 1, 2))
+
+
+def apply_members(cluster: Cluster, env: Object, **options: t.Any) -> Object:
+    members = {
+        "image": PUBLISHED,
+        "env": env,
+        "probes": QUICK["pc_probes"],
+        "resources": QUICK["pc_resources"],
+        "storage_size": QUICK["pc_storage_size"],
+    }
+    return cluster.module("pc_apply", statefulset=members, **options)
+
+
+@pytest.mark.core
+def test_a_member_that_reaches_no_peer_does_not_bootstrap_although_no_playbook_runs(cluster: Cluster) -> None:
+    assert not cluster.module("pc_apply", profile="v0_4", storage={}, config={}).get("failed")
+    slow = {"REFERENCE_FAULT": "slow_start=6"}
+    assert apply_members(cluster, slow, wait_timeout=0)["bootstrapping"]
+    until(lambda: cluster.get("statefulset", NAME)["status"].get("readyReplicas"), seconds=90)
+    until(lambda: voters(cluster, 1), seconds=30)
+    assert replicas(cluster) == 1
+    assert "bootstrap_unfinished" in [each["code"] for each in cluster.module("pc_health")["reasons"]]
+
+    # A run that ends early leaves what a killed run leaves.
+    until(lambda: cluster.module("pc_apply", wait_timeout=1) and replicas(cluster) == 2, seconds=60)
+    with stopped(cluster, 1):
+        assert voters(cluster, 2) == set(), "member 2 has joined before member 1 was stopped"
+
+        def has_exited() -> bool:
+            assert voters(cluster, 2) == set()
+            statuses = cluster.find("pod", f"{NAME}-2").get("status", {}).get("containerStatuses", [])
+            return any(each["restartCount"] for each in statuses)
+
+        until(has_exited, seconds=90)
+
+    result = apply_members(cluster, slow, wait_timeout=180, wait_patience=60)
+    assert not result.get("failed") and not result["bootstrapping"], result
+    assert_complete(cluster, (1, 2, 3))
+
+
+def test_a_first_start_continues_on_the_volumes_that_destroy_kept(cluster: Cluster) -> None:
+    assert apply_members(cluster, {}, storage={}, config={}, wait_timeout=0)["bootstrapping"]
+    until(lambda: voters(cluster, 1), seconds=90)
+    assert cluster.play("destroy", pc_confirm=NAME).code == 0
+    run = cluster.play("deploy", pc_image=PUBLISHED)
+    assert run.code == 0, run.screen
+    assert_complete(cluster, (1, 2, 3))
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("seed", range(ROUNDS))
+def test_a_first_member_that_crashes_at_a_random_moment_never_leads_to_two_clusters(
+    cluster: Cluster, seed: int
+) -> None:
+    chance = random.Random(seed)
+    # The delay counts from the start of one of the members, so that every phase is hit on any machine.
+    phase, delay_seconds = 1 + seed % 3, chance.uniform(0, 5)
+
+    def crash() -> None:
+        until(lambda: replicas(cluster) >= phase and cluster.find("pod", f"{NAME}-{phase}"), seconds=180)
+        member_processes.served_by(cluster, 1, seconds=120)
+        time.sleep(delay_seconds)
+        pid = None
+        for _crash in range(chance.choice((1, 2))):  # after a second crash the kubelet waits ten seconds
+            pid = member_processes.served_by(cluster, 1, other_than=pid, seconds=60)
+            os.kill(pid, signal.SIGKILL)
+
+    options = {"pc_image": PUBLISHED, "pc_evidence": False, "pc_wait_patience": 45}
+    with ThreadPoolExecutor() as pool:
+        crashed = pool.submit(crash)
+        deployed = pool.submit(cluster.play, "deploy", **options)
+        while not deployed.done():
+            for ordinal in (2, 3):
+                known = voters(cluster, ordinal)
+                assert not known or 1 in known, f"member {ordinal} has bootstrapped a second cluster: {known}"
+            time.sleep(0.5)
+        crashed.result()
+
+    run = deployed.result()
+    if run.code:  # an election between two voters can leave the groups with different leaders
+        assert run.failure()["reason"] == "join_blocked", run.screen
+        assert voters(cluster, 1) >= voters(cluster, 2) >= {1}
+        print("one cluster, but the first start is blocked")
+    else:
+        until(lambda: voters(cluster, 1), seconds=60)
+        assert_complete(cluster, (1, 2, 3))

@@ -1,0 +1,139 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""When the next member of a new cluster may start, decided from answers of the real servers."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import verdict
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
+    Member,
+    Observation,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
+    BOOTSTRAP,
+    bootstrap_target,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
+    bootstrap,
+    config,
+    manifests,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.bootstrap import (
+    Finish,
+    FinishJoin,
+    Scale,
+    Wait,
+)
+
+from ..cluster import test_recorded_v0_1 as v0_1
+from ..cluster.test_verdict import LIMITS, member, observation, recorded
+from .test_manifests import DEFAULTS, cluster
+
+ALONE = recorded("1-first-alone").members[0]
+TWO = recorded("two-of-three-joined").members[:2]
+WHOLE = recorded("whole").members
+
+
+def decide(*members: Member, target: int = 3) -> bootstrap.Action:
+    seen: Observation = observation(members)
+    return bootstrap.decide(seen, verdict.judge(seen, LIMITS), target)
+
+
+def changed(original: Member, groups: t.Container[str] = (), **fields: t.Any) -> Member:
+    """Return the member with other values in these raft groups, or in all of them."""
+    views = {
+        name: dataclasses.replace(view, **fields) if not groups or name in groups else view
+        for name, view in (original.raft or {}).items()
+    }
+    return dataclasses.replace(original, raft=views)
+
+
+def test_members_start_one_at_a_time_as_raft_confirms_them() -> None:
+    assert decide(ALONE) == Scale(2)
+    assert decide(*TWO) == Scale(3)
+    assert decide(*WHOLE) == decide(ALONE, target=1) == Finish()
+    assert decide(*WHOLE, target=5) == Scale(4)
+
+
+NO_DATA: t.Any = {"state": "Learner", "voters": (), "leader": None, "applied": None, "last_log": None}
+
+
+@pytest.mark.parametrize(
+    "members",
+    [
+        [member(1, None)],
+        [changed(ALONE, **NO_DATA)],
+        [changed(ALONE, ["data_0"], **NO_DATA)],
+        [member(1, ALONE.raft, ready=False)],
+        [ALONE, member(2, None)],
+        [member(1, None, ready=False), TWO[1]],
+        [ALONE, changed(member(2, ALONE.raft), id=2, leader=2, voters=(frozenset({2}),))],
+    ],
+    ids=[
+        "Ready, but raft does not answer",
+        "the port is open before raft starts",
+        "one group has not started",
+        "leader, but not Ready",
+        "the second has not joined",
+        "the first has crashed after the second joined",
+        "the second is a cluster of its own",
+    ],
+)
+def test_the_next_member_waits(members: list[Member]) -> None:
+    assert isinstance(decide(*members), Wait)
+
+
+def test_a_member_without_data_stops_while_no_earlier_member_answers() -> None:
+    assert decide(member(1, None), member(2, None)) == Scale(1)
+    assert decide(member(1, None), changed(TWO[1], **NO_DATA)) == Scale(1)
+    assert isinstance(decide(member(1, None), TWO[1], member(3, None)), Wait)
+
+
+def test_voters_that_cannot_elect_without_the_next_member_do_not_wait_for_a_leader() -> None:
+    assert decide(v0_1.recorded("one-alone").members[0]) == Scale(2)
+    assert decide(*v0_1.recorded("whole").members[:2]) == Scale(3)
+    assert decide(changed(WHOLE[0], state="Candidate", leader=None)) == Scale(2)
+
+
+def test_an_interrupted_join_is_repeated() -> None:
+    first = changed(TWO[0], ["data_0"], voters=(frozenset({1}),))
+    action = decide(first, changed(TWO[1], ["data_0"], **NO_DATA))
+    assert isinstance(action, FinishJoin) and action.member_id == 2 and first.pod
+    assert action.leader_pod == first.pod.name
+
+
+def test_no_member_starts_that_could_not_join() -> None:
+    first = changed(TWO[0], ["data_0"], state="Follower", leader=2)
+    action = decide(first, changed(TWO[1], ["data_0"], state="Leader", leader=2, quorum_ack_ms=1))
+    assert isinstance(action, Wait) and action.blocked and action.reason.code == "join_blocked"
+
+
+def test_the_final_statefulset_is_the_one_without_a_bootstrap() -> None:
+    final = manifests.stateful_set(cluster("v0_4"), DEFAULTS, "c", {})
+    first = bootstrap.starting(final, None)
+    assert (first["spec"]["replicas"], bootstrap_target(first)) == (1, 3)
+    assert bootstrap.finished(first) == final and BOOTSTRAP not in final["metadata"]["annotations"]
+
+    assert bootstrap.starting(final, final)["spec"]["replicas"] == 1
+    first["spec"]["replicas"] = 2
+    assert bootstrap.starting(final, first)["spec"]["replicas"] == 2
+
+
+def test_the_join_guard_is_the_last_peer_and_leaves_no_trace() -> None:
+    where = cluster("v0_4")
+    files = config.config_data(where, {}, "", None)
+    guarded = bootstrap.with_guard(where.profile, files, True)
+    assert max(config.peers(where.profile, {"data": guarded}).items()) == ("999", "127.0.0.1:1228")
+    assert bootstrap.with_guard(where.profile, guarded, False) == files
+
+    plain, copy = manifests.config_maps(where, files, True)
+    assert bootstrap.is_unlocked(where.profile, {"data": guarded}, copy)
+    assert not bootstrap.is_unlocked(where.profile, {"data": files}, plain)
+    assert not bootstrap.is_unlocked(where.profile, copy, copy)
+
+    commented = {"server.toml": "# ours\n" + files["server.toml"]}
+    assert bootstrap.with_guard(where.profile, commented, True) == commented
