@@ -64,6 +64,8 @@ action_groups:
 # one module to every other.
 plugin_routing:
   modules:
+    pc_apply:
+      action_plugin: robustmq.placement_center.pc_partition_step
     pc_backup:
       action_plugin: robustmq.placement_center.pc_partition_step
     pc_drill:

@@ -29,6 +29,6 @@ items:
       name: placement-center-deploy
     rules:
       - {apiGroups: [""], resources: [namespaces], verbs: [get]}
-      - {apiGroups: [storage.k8s.io], resources: [storageclasses], verbs: [get, create, patch]}
+      - {apiGroups: [storage.k8s.io], resources: [storageclasses], verbs: [get, list, create, patch]}
       - {apiGroups: [storage.k8s.io], resources: [csidrivers], verbs: [list]}
       - {apiGroups: [""], resources: [nodes], verbs: [list]}

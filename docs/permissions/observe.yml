@@ -18,6 +18,7 @@ items:
       - {apiGroups: [""], resources: [configmaps], verbs: [get]} # are those there that members mount?
       - {apiGroups: [""], resources: [persistentvolumeclaims, events], verbs: [list]}
       - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list]}
+      - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [get]} # which labels a broker needs; can go
       - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list]}
   - apiVersion: rbac.authorization.k8s.io/v1
     kind: ClusterRole

@@ -21,8 +21,9 @@ options:
   profile:
     description:
       - Generation of the server. V(auto) is what the cluster itself says, by an annotation of its
-        StatefulSet, by its members' command, or by the manifest of a backup; for a first deployment it is
-        V(contract). Another than the cluster's is refused.
+        StatefulSet, by its members' command, or by the manifest of a backup; a first deployment takes it
+        from the name of the image, and is refused if that leaves a doubt. Another profile than the
+        cluster's is refused.
       - V(contract) is the service with C(/health/ready) and C(/health/alive) on port 1227 that this
         collection's documentation describes; V(v0_1) is RobustMQ v0.1.x's placement-center; V(v0_4)
         is the C(meta) role of RobustMQ v0.4.x.

@@ -74,6 +74,11 @@ RULES: t.Mapping[str, Rule] = {
         "Say ``adopt: true`` (``pc_adopt=true``) to take it over as it runs; nothing is restarted. All but"
         " ``deploy`` works without that."
     ),
+    "set_controlled": Rule(
+        "Change the owning resource instead. To use this collection, stop that controller and remove the"
+        " StatefulSet's ownerReference."
+    ),
+    "bootstrap_unfinished": Rule("Run ``deploy`` again; it starts the remaining members."),
     "profile_differs": Rule("Leave ``profile`` (``pc_profile``) away, or take a wrong annotation away."),
     "profile_unknown": Rule("Use the release of this collection that wrote it, or take the annotation away."),
     "set_not_observed": Rule("Wait; if it lasts, the controllers are down.", bars_backup=True, passes=True),

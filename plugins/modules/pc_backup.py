@@ -267,7 +267,7 @@ def work(job: Job) -> dict[str, t.Any]:
 
 def main() -> None:
     """Entry point."""
-    module_run(work, SPEC)
+    module_run(work, SPEC, read_only=lambda options: options["source"] != "cold")
 
 
 if __name__ == "__main__":

@@ -119,7 +119,7 @@ def _reader(job: Job) -> Runner:
 
 def main() -> None:
     """Entry point."""
-    run(work, SPEC)
+    run(work, SPEC, read_only=True)
 
 
 if __name__ == "__main__":

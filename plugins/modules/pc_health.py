@@ -221,6 +221,13 @@ restart:
   elements: dict
   returned: always
   sample: [{"ordinal": 2, "safe": true, "reason": "every group keeps a majority of caught-up voters"}]
+broker:
+  description:
+    - What a broker needs to connect, as M(robustmq.placement_center.pc_apply) returns it; null if the
+      StatefulSet does not exist.
+    - C(client_labels) is null if this account may not read the NetworkPolicy.
+  type: dict
+  returned: always
 screen:
   description: The screen of C(status), line by line, each with a state (V(good), V(bad) or V(note)) that
     gives its colour.
@@ -277,8 +284,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.shard_survey import (
     survey_shards,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.in_use import (
+    read_broker_access,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, Progress, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import readable
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import (
     Clock,
@@ -359,17 +370,19 @@ def work(job: Job) -> dict[str, t.Any]:
         clock=Clock(pause=lambda seconds: job.kube.wait_for_change("Pod", job.namespace, version, seconds)),
     )
     seen, verdict = waited.last
+    live = job.kube.get("StatefulSet", job.name, job.namespace) if seen.set else None
+    observer = replace(observer, profile=job.profile_of(live))
     single_copies, warnings = (None, []) if want["wait_timeout"] else _find_single_copies(observer, seen)
     for warning in warnings:
         verdict = cluster_verdict.with_concern(verdict, warning)
-    return _told(waited, verdict, single_copies, want)
+    broker = read_broker_access(job.kube, observer.profile, live) if live else None
+    return _told(waited, verdict, single_copies, broker, want)
 
 
 def _find_single_copies(
     observer: Observer, seen: Observation
 ) -> tuple[list[dict[str, t.Any]] | None, list[Reason]]:
     """Return the members that have the only copy of a shard (None if unknown), and the warnings."""
-    observer = replace(observer, profile=PROFILES[seen.profile])
     placement = survey_shards(observer, seen, {m.id for m in seen.members}, limit=MAX_SHARDS_MEASURED)
     if placement is None:
         text = "no member lists the message shards, so it is unknown which topics have only one copy"
@@ -405,15 +418,18 @@ def _told(
     waited: Waited[Look],
     verdict: Verdict,
     single_copies: list[dict[str, t.Any]] | None,
+    broker: dict[str, t.Any] | None,
     want: dict[str, t.Any],
 ) -> dict[str, t.Any]:
     """The result, or the refusal that carries it."""
     seen, _verdict = waited.last
+    broker_line = [{"text": readable(broker["summary"]), "state": "note"}] if broker else []
     facts = {
+        "broker": broker,
         "single_copy_topics": single_copies,
         "changed": False,
         "summary": report.summary(seen, verdict),
-        "screen": report.screen(seen, verdict),
+        "screen": [*report.screen(seen, verdict), *broker_line],
         "waited_seconds": round(waited.seconds, 1),
         **report.result(seen, verdict),
     }
@@ -431,7 +447,7 @@ def _told(
 
 def main() -> None:
     """Entry point."""
-    run(work, SPEC)
+    run(work, SPEC, read_only=True)
 
 
 if __name__ == "__main__":

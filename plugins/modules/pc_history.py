@@ -152,7 +152,7 @@ def work(job: Job) -> dict[str, t.Any]:
 
 def main() -> None:
     """Entry point."""
-    run(work, SPEC)
+    run(work, SPEC, read_only=True)
 
 
 if __name__ == "__main__":

@@ -139,7 +139,7 @@ def _outages(job: Job, live: Object) -> tuple[list[outage.Outage], int]:
 
 def main() -> None:
     """Entry point."""
-    run(work, SPEC)
+    run(work, SPEC, read_only=True)
 
 
 if __name__ == "__main__":

@@ -188,7 +188,7 @@ def _operations(job: Job) -> list[Operation]:
 
 def main() -> None:
     """Entry point."""
-    run(work, SPEC)
+    run(work, SPEC, read_only=True)
 
 
 if __name__ == "__main__":

@@ -51,7 +51,7 @@ KUBECTL = {
 OTHERS = {
     "ansible_python_interpreter": "Ansible's own variable",
     "api_key ca_cert client_cert client_key": "options of kubernetes.core",
-    "default_user default_password": "keys of the server's configuration",
+    "default_user default_password broker_id cluster_name meta_addrs": "keys of the server's configuration",
     "jwt_secret": "a key of the administrator's Secret",
     "exec tokenFile": "ways to log in, in a kubeconfig",
     "FileSystemResizePending": "a condition of a claim",

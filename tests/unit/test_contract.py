@@ -268,5 +268,6 @@ def test_the_documented_roles_grant_what_looking_needs_and_nothing_else() -> Non
         Right("get", "storageclasses", "storage.k8s.io", True),
         Right("list", "volumesnapshotclasses", "snapshot.storage.k8s.io", True),
     }
-    assert granted("observe") == {*HEALTH, *HISTORY} | for_claims
+    for_brokers = Right("get", "networkpolicies", "networking.k8s.io")
+    assert granted("observe") == {*HEALTH, *HISTORY, for_brokers} | for_claims
     assert granted("evidence") == set(EVIDENCE)

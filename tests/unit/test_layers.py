@@ -57,6 +57,7 @@ EDGES = {
     "copies.runner",
     "deploy.admin_secret",
     "deploy.apply",
+    "deploy.bootstrap_run",
     "deploy.destroy",
     "deploy.founding",
     "deploy.fresh",

@@ -9,7 +9,7 @@ import typing as t
 
 from ..aliases import Object
 from .model import Member, Observation, Pod, Reason, SetView
-from .names import ASLEEP, FENCED, SCALING
+from .names import ASLEEP, BOOTSTRAP, FENCED, SCALING
 
 
 def index(m: Member, sts: SetView) -> int:
@@ -120,6 +120,8 @@ def runs(seen: Observation, ordinal: int) -> bool:
 
 def unsettled(annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
     """Why the set has other members than usual by our own doing; nothing else changes it meanwhile."""
+    if BOOTSTRAP in annotations:
+        yield Reason("bootstrap_unfinished", "the first deployment has not started all members yet")
     if ASLEEP in annotations:
         yield Reason("asleep", "the cluster hibernates, or has not ended to wake")
     if SCALING in annotations:

@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from ..aliases import Object
 from ..cluster import members
 from ..cluster.model import Observation, Reason, SetView, Verdict
-from ..cluster.names import going, let_go
+from ..cluster.names import going, let_go, with_own_ordinals
 from ..cluster.raft import Limits
 from ..cluster.verdict import behind
 from ..k8s.objects import owners
@@ -122,7 +122,7 @@ class Look:
     @property
     def profile(self) -> Profile:
         """The server's generation."""
-        return PROFILES[self.seen.profile]
+        return with_own_ordinals(PROFILES[self.seen.profile], self.live)
 
     @property
     def takes_writes(self) -> bool:

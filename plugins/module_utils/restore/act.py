@@ -203,6 +203,9 @@ class Executor:
         first = _journal(look).first if action.first is None else action.first
         if first != look.set.first_ordinal:
             patch["spec"]["ordinals"] = {"start": first}
+            if names.PROFILE not in look.set.annotations:  # its raft ids would move with the ordinals
+                own_first = self.eye.observer.profile.first_ordinal
+                patch["metadata"]["annotations"][names.FIRST_ORDINAL] = str(own_first)
         if action.replicas:
             patch["metadata"]["annotations"] |= model.recorded_claims(look, _journal(look))
         self.kube.merge("StatefulSet", self.wanted.namespace, self.wanted.name, patch)

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from ..aliases import Object
 from ..backup import manifest
 from ..backup.gaps import name_members
-from ..cluster.names import AUTO, FIRST, data_template, note, profile_refusals
+from ..cluster.names import AUTO, FIRST, data_template, note, profile_refusals, with_own_ordinals
 from ..cluster.views import container
 from ..errors import Refused
 from ..k8s.limits import claims_need, exceeded_quotas
@@ -68,7 +68,12 @@ def profile(paper: t.Mapping[str, t.Any], asked: str) -> Profile:
     cluster = paper.get("cluster")
     own = str(cluster["profile"]) if fits(cluster, {"profile": str}) else ""
     named = own if asked == AUTO else asked
-    return PROFILES.get(named, PROFILES[FIRST])
+    found = PROFILES.get(named, PROFILES[FIRST])
+    try:
+        statefulset = belongings.set_of(paper)
+        return with_own_ordinals(found, statefulset) if statefulset else found
+    except (AttributeError, KeyError, TypeError, ValueError):  # a damaged manifest is rejected later
+        return found
 
 
 def other_profile(paper: t.Mapping[str, t.Any], wanted: Profile) -> list[Refused]:

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One action plugin reads the progress of nine modules, and each of them remains itself.
+"""One action plugin reads the progress of many modules, and each of them remains itself.
 
 ansible-core is asked in a process of its own: its loader of collections has to come before any import.
 """
@@ -19,11 +19,11 @@ import pytest
 COLLECTION = "robustmq.placement_center"
 SHARED = f"{COLLECTION}.pc_partition_step"
 ROUTED = [
-    *("backup", "drill", "partition_step", "pvc_grow", "replace_member"),
+    *("apply", "backup", "drill", "partition_step", "pvc_grow", "replace_member"),
     *("restart", "restore", "rollback", "stage"),
 ]
 OWN = ["health", "history", "variables"]
-OTHERS = ["apply", "backup_info", "destroy", "evidence", "pause", "protect", "pvc_check", "report"]
+OTHERS = ["backup_info", "destroy", "evidence", "pause", "protect", "pvc_check", "report"]
 
 ASKING = """
 import json, sys
@@ -71,7 +71,7 @@ def test_every_module_is_found_under_its_own_name_and_so_are_its_defaults(
     assert [(said["module"], said["defaults"]) for said in found.values()] == [(name, name) for name in found]
 
 
-def test_nine_modules_are_run_by_the_one_that_reads_progress_aloud(
+def test_modules_with_progress_are_run_by_the_one_that_reads_progress_aloud(
     found: dict[str, dict[str, t.Any]],
 ) -> None:
     for short in ROUTED:

@@ -105,6 +105,7 @@ def look(
     named = {(o["kind"], o["metadata"]["name"]): o for o in there if o["metadata"]["name"] not in gone}
     template = {"spec": {"containers": [{"name": names.MEMBER}]}}
     spec = {"replicas": count, "template": template, "volumeClaimTemplates": [{"metadata": {"name": "data"}}]}
+    spec["ordinals"] = {"start": PROFILE.first_ordinal}
 
     ill = {reason.member for reason in verdict.reasons}
     roll = Stability(
