@@ -1,0 +1,135 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""No operation discards a message shard without naming its topic and being told to."""
+
+from __future__ import annotations
+
+import typing as t
+
+import pytest
+
+from tests.integration.support.cluster import NAME, Cluster
+from tests.integration.support.killed_runs import once, to_the_end
+from tests.integration.support.messages import RETAINED, Messages
+from tests.real.support.members import STEPS, Real
+
+from .support import KILLED, REAL, aged, deployed, lose, passes, processes, refused, sized, stopped, volume
+
+pytestmark = pytest.mark.skipif(bool(REAL), reason="these messages use the reference member's own protocol")
+
+
+def deploy(cluster: Cluster, **variables: t.Any) -> tuple[Real, Messages]:
+    """Deploy members whose system topics have one copy, as in a cluster with the server's defaults."""
+    config = {"runtime": {"default_topic_replica_num": 1, "default_topic_partition_num": 1}}
+    members = deployed(cluster, "v0_4", pc_config=config, **variables)
+    return members, Messages(members)
+
+
+def topics_only_on(messages: Messages, *nodes: int) -> set[str]:
+    """Return the topics with messages whose replicas are all on these nodes."""
+    written = {topic for topic, _shard in messages.acknowledged}
+    return {shard.topic for shard in messages.shards() if set(shard.replicas) <= set(nodes)} & written
+
+
+def assert_refused(members: Real, topics: set[str], playbook: str, *flags: str, **variables: t.Any) -> None:
+    before = processes(members), members.get("statefulset", NAME)["metadata"]["annotations"]
+    failure = members.play(playbook, *flags, quick=False, **{**STEPS, **variables}).failure()
+    assert (failure["reason"], failure["changed"]) == ("messages_at_risk", False), failure
+    assert topics and all(topic in failure["msg"] for topic in topics), failure
+    assert (processes(members), members.get("statefulset", NAME)["metadata"]["annotations"]) == before
+
+
+@pytest.mark.core
+def test_a_replacement_loses_only_the_topics_that_it_named(cluster: Cluster) -> None:
+    members, messages = deploy(cluster)
+    assert members.look()["single_copy_topics"] == [], "the system shards are empty"
+    messages.publish(topics=2, replicas=1)
+    messages.publish(topics=4, replicas=2)
+    doomed = topics_only_on(messages, 2)
+    assert any(shard.leader == 2 and len(shard.in_sync) == 2 for shard in messages.shards())
+
+    health = members.whole()
+    at_risk = {row["member"]: set(row["topics"]) for row in health["single_copy_topics"]}
+    assert at_risk == {node: topics_only_on(messages, node) for node in (1, 2, 3)} and RETAINED in at_risk[1]
+    assert {each["member"] for each in health["concerns"] if each["code"] == "single_copy_topics"} == {
+        1,
+        2,
+        3,
+    }
+
+    asked = {"pc_ordinal": 2, "pc_discard": f"{NAME}-2"}
+    assert_refused(members, doomed, "replace_member", **asked, pc_discard_messages=f"{NAME}-3")
+    run = passes(members, "replace_member", **asked, pc_discard_messages=f"{NAME}-2")
+    step = run.last("pc_replace_member")["plan"][0]
+    assert (step["step"], set(step["topics"])) == ("discard_messages", doomed)
+    assert set(messages.missing()) == doomed, "followers did not truncate the replicated shards"
+
+
+def test_a_seeded_replacement_resumes_without_a_new_confirmation(cluster: Cluster) -> None:
+    members, messages = deploy(cluster)
+    messages.publish(topics=2, replicas=1)
+    messages.publish(topics=4, replicas=2)
+    doomed, pod = topics_only_on(messages, 2), f"{NAME}-2"
+    asked = {"pc_ordinal": 2, "pc_discard": pod, "pc_fill": "seed"}
+    assert_refused(members, doomed, "replace_member", "--check", **asked)
+    assert refused(members, "replace_member", **asked, pc_discard_messages="true") == "not_confirmed"
+    planned = passes(members, "replace_member", "--check", **asked, pc_discard_messages=pod)
+    assert set(planned.last("pc_replace_member")["plan"][0]["topics"]) == doomed
+
+    options = {"ordinal": 2, "discard": pod, "fill": "seed", **KILLED}
+    died = [once(members, "pc_replace_member", [], discard_messages=[pod], **options)]
+    while not died[-1].startswith("Stop"):
+        died.append(once(members, "pc_replace_member", died, **options))
+    passes(members, "replace_member", **asked)
+    assert set(messages.missing()) == doomed
+
+
+def test_scaling_in_moves_replicated_shards_and_names_the_others(cluster: Cluster) -> None:
+    members, messages = deploy(cluster, pc_replicas=5)
+    messages.publish(topics=4, replicas=2)
+    assert topics_only_on(messages, 4, 5), "a shard has both copies on the members that leave"
+    to_the_end(members, "pc_scale", replicas=3, gather=True, **KILLED)
+    sized(members, 3)
+    assert messages.missing() == {}
+    assert not [shard for shard in messages.shards() if {4, 5} & set(shard.replicas)]
+
+    passes(members, "scale", pc_replicas=5, pc_gather=True)
+    messages.publish(topics=2, replicas=1)
+    doomed, both = topics_only_on(messages, 4, 5), f"{NAME}-4,{NAME}-5"
+    assert_refused(members, doomed, "scale", pc_replicas=3, pc_discard_messages=f"{NAME}-5")
+    plan = passes(members, "scale", pc_replicas=3, pc_discard_messages=both).last("pc_scale")["plan"]
+    assert all(topic in plan[-1] for topic in doomed)
+    assert set(messages.missing()) == doomed
+    assert_refused(members, doomed, "scale", pc_replicas=5)
+
+
+def test_a_fence_keeps_the_shards_unless_the_member_needs_a_copy(cluster: Cluster) -> None:
+    members, messages = deploy(cluster)
+    messages.publish(topics=2, replicas=1)
+    doomed, confirmed = topics_only_on(messages, 3), {"pc_discard_messages": f"{NAME}-3"}
+    assert_refused(members, doomed, "fence", pc_ordinal=3)
+    passes(members, "fence", pc_ordinal=3, **confirmed)
+    passes(members, "fence", pc_ordinal=3, pc_fence=False)
+    assert messages.missing() == {}
+
+    passes(members, "fence", pc_ordinal=3, **confirmed)
+    aged(members)
+    assert refused(members, "fence", pc_ordinal=3, pc_fence=False) == "messages_at_risk"
+    passes(members, "fence", pc_ordinal=3, pc_fence=False, **confirmed)
+    assert set(messages.missing()) == doomed
+
+
+def test_a_dead_cluster_is_recovered_and_the_survivors_keep_their_shards(cluster: Cluster) -> None:
+    members, messages = deploy(cluster)
+    messages.publish(topics=2, replicas=1)
+    messages.publish(topics=4, replicas=2)
+    doomed, own = topics_only_on(messages, 3), [volume(members, ordinal) for ordinal in (1, 2)]
+    stopped(members)
+    lose(members, 3)
+
+    plan = passes(members, "recover").last("pc_recover")["plan"]
+    assert "unknown" in plan[-1] and f"{NAME}-3" in plan[-1]
+    result = passes(members, "recover", pc_confirm=NAME).last("pc_recover")
+    assert doomed and all(topic in " ".join(result["concerns"]) for topic in doomed)
+    assert [volume(members, ordinal) for ordinal in (1, 2)] == own
+    assert set(messages.missing()) == doomed
