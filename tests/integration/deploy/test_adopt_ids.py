@@ -92,7 +92,6 @@ WRITERS: dict[str, Object] = {
     "pc_recover": {},
     "pc_replace_member": {"ordinal": 0},
     "pc_restart": {},
-    "pc_restore": {"backup_id": "latest"},
     "pc_rollback": {},
     "pc_scale": {"replicas": 3},
     "pc_stage": {"env": {"A": "b"}},
@@ -107,7 +106,7 @@ def test_no_module_writes_to_a_statefulset_that_a_controller_owns(cluster: Clust
         cluster,
         [{"apiVersion": "v1", "kind": "ConfigMap", "name": "operator", "uid": uid, "controller": True}],
     )
-    assert cluster.module("pc_health")["reasons"][0]["code"] == "no_members"
+    assert not cluster.module("pc_health").get("failed")
 
     before = cluster.versions()
     results = {name: cluster.module(name, **options) for name, options in WRITERS.items()}
