@@ -15,6 +15,7 @@ from tests.integration.support.background import Background
 from tests.integration.support.client_writer import Writer
 from tests.integration.support.cluster import NAME, Cluster, Run, kubectl, wait_healthy
 from tests.integration.support.eventually import until
+from tests.integration.support.member_processes import of_pod
 from tests.integration.support.upgrade_runs import STEPS, down, serving
 
 NODES, SPARE = 4, "node-4"
@@ -52,6 +53,13 @@ def places(cluster: Cluster) -> dict[int, str]:
     """Ordinal -> node of its pod; empty where that has none."""
     nodes = {pod["metadata"]["name"]: pod["spec"].get("nodeName") for pod in cluster.get("pods")["items"]}
     return {ordinal: nodes.get(f"{NAME}-{ordinal}") or "" for ordinal in cluster.ordinals}
+
+
+def can_connect(cluster: Cluster, pod: str, address: str, port: int) -> bool:
+    """Return whether a TCP connection from the pod's network namespace succeeds."""
+    inside = ["nsenter", f"--target={of_pod(cluster, pod)[0]}", "--net", "timeout", "2", "bash", "-c"]
+    done = subprocess.run([*inside, f": </dev/tcp/{address}/{port}"], capture_output=True, check=False)
+    return done.returncode == 0
 
 
 def taints(node: str) -> set[str]:

@@ -4,15 +4,12 @@
 
 from __future__ import annotations
 
-import subprocess
-
 import pytest
 
 from testbed.settings import PAUSE_IMAGE
 from tests.integration.support import backup_runs, restore_runs
 from tests.integration.support.cluster import NAME, Cluster, kubectl
 from tests.integration.support.eventually import until
-from tests.integration.support.member_processes import of_pod
 from tests.integration.support.upgrade_runs import (
     deployed,
     down,
@@ -20,9 +17,7 @@ from tests.integration.support.upgrade_runs import (
     start,
 )
 
-from .support import (
-    places,
-)
+from .support import can_connect, places
 
 PORTS = {"grpc": 1228, "http": 1227}
 NEIGHBOURS = {"broker": "app=robustmq", "scraper": "app=prometheus", "stranger": "app=other"}
@@ -45,15 +40,7 @@ def address(cluster: Cluster, pod: str) -> str:
 
 def reached(cluster: Cluster, pod: str, target: str) -> set[str]:
     """The ports of an address that take a connection from this pod's network."""
-    inside = ["nsenter", f"--target={of_pod(cluster, pod)[0]}", "--net", "timeout", "2", "bash", "-c"]
-    return {
-        name
-        for name, port in PORTS.items()
-        if subprocess.run(
-            [*inside, f": </dev/tcp/{target}/{port}"], capture_output=True, check=False
-        ).returncode
-        == 0
-    }
+    return {name for name, port in PORTS.items() if can_connect(cluster, pod, target, port)}
 
 
 def table(cluster: Cluster) -> dict[str, set[str]]:

@@ -12,7 +12,7 @@ import time
 
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.member_processes import born, served_by
-from tests.real.support import broker
+from tests.real.support.broker import Broker
 from tests.real.support.clients import Clients
 from tests.real.support.members import Real
 
@@ -51,11 +51,11 @@ def restarted(cluster: Real, ordinal: int) -> float:
 
 def test_what_clients_of_a_broker_feel(cluster: Real, row: Row, tmp_path: pathlib.Path) -> None:
     cluster.server.only("v0_4", "its broker is another program")
-    address = broker.start(cluster, tmp_path)
+    broker = Broker.install(cluster, tmp_path)
     (leader,) = set(cluster.leaders().values())
     follower = max(o for o in cluster.ordinals if o != leader)
     spans = []
-    with Clients(address) as clients:
+    with Clients(broker.address, broker.superuser) as clients:
         time.sleep(5)
         spans.append(("at rest", time.monotonic(), QUIET))
         time.sleep(QUIET)

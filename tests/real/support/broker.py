@@ -1,144 +1,129 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One broker beside the members, from the same image: what MQTT clients of such a cluster talk to."""
+"""A real broker alongside the members, installed with the commands and the manifest of ``broker.rst``."""
 
 from __future__ import annotations
 
+import contextlib
 import json
 import pathlib
-import socket
+import re
 import subprocess
+import textwrap
+import typing as t
+import urllib.request
+from dataclasses import dataclass
 
+from tests.documented import RST
+from tests.integration.support import login
 from tests.integration.support.cluster import NAME, Object, kubectl
 from tests.integration.support.eventually import until
 
 from .members import Real
+from .mqtt import Connection, Credentials
 
-POD = "broker"
-USER, PASSWORD = "mqtt", "kept-for-this-test"  # not the template's own, which opens every such broker
-MQTT = 1883
-ID = 101  # not a member's
-DATA, CONFIG = "/robustmq/data", "/robustmq/config"
-
-
-def start(cluster: Real, folder: pathlib.Path) -> str:
-    """Make it and wait until it takes clients; ``folder`` is for its certificate. Returns its address."""
-    for made in (_files("configmap", _texts(cluster)), _files("secret", _certificate(folder)), _pod(cluster)):
-        kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(made))
-    address = until(
-        lambda: cluster.get("pod", POD)["status"].get("podIP"), what="the broker's pod has no address"
-    )
-    until(
-        lambda: _listens(address),
-        seconds=60,
-        what=(
-            "the broker does not listen:"
-            f" {kubectl('logs', POD, '-n', cluster.namespace, check=False)[-2000:]}"
-        ),
-    )
-    return str(address)
+POD = "broker-101"
+SUPERUSER = "mqtt-admin"
+PUBLISHED_IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
+HTTP_PORT = 58080
 
 
-def _listens(address: str) -> bool:
-    with socket.socket() as each:
-        each.settimeout(1)
-        return each.connect_ex((address, MQTT)) == 0
+def read_block(name: str) -> str:
+    """Return the named code block of the page."""
+    (found,) = re.findall(rf"    :name: {name}\n\n((?:    .*\n|\n)+)", (RST / "broker.rst").read_text())
+    return textwrap.dedent(found)
 
 
-def _files(kind: str, texts: dict[str, str]) -> Object:
-    if kind == "secret":
-        return {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": POD}, "stringData": texts}
-    return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": POD}, "data": texts}
+def _run_block(name: str, replacements: dict[str, str], folder: pathlib.Path) -> str:
+    script = re.sub(r"^[$>] ", "", read_block(name), flags=re.MULTILINE)
+    for old, new in replacements.items():
+        script = script.replace(old, new)
+    done = subprocess.run(["bash", "-ec", script], cwd=folder, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stderr
+    return done.stdout
 
 
-def _texts(cluster: Real) -> dict[str, str]:
-    peers = "\n".join(
-        f'{o} = "{NAME}-{o}.{NAME}-headless.{cluster.namespace}.svc.cluster.local:1228"'
-        for o in cluster.ordinals
-    )
-    server = f"""
-cluster_name = "{NAME}"
-broker_id = {ID}
-roles = ["broker", "engine"]
-grpc_port = 1228
-http_port = 58080
-data_path = "{DATA}"
-
-[meta_addrs]
-{peers}
-
-[log]
-log_config = "{CONFIG}/logger.toml"
-log_path = "{DATA}/logs"
-
-[runtime]
-server_worker_threads = 16
-
-[storage_runtime]
-data_path = ["{DATA}/engine"]
-
-[broker_network]
-tls_cert = "/robustmq/certificate/cert.pem"
-tls_key = "/robustmq/certificate/key.pem"
-
-[mqtt_runtime.auth]
-default_user = "{USER}"
-default_password = "{PASSWORD}"
-"""
-    logger = '[stdout]\nkind = "console"\ntargets = [{ path = "", level = "info" }]\n'
-    return {"server.toml": server, "logger.toml": logger}
+@contextlib.contextmanager
+def _forward_http(namespace: str, pod: str) -> t.Iterator[str]:
+    """Forward the pod's HTTP port, and yield the local ``host:port``."""
+    command = ["kubectl", "port-forward", "-n", namespace, f"pod/{pod}", f":{HTTP_PORT}"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
+        try:
+            assert process.stdout
+            found = re.search(r"127\.0\.0\.1:\d+", process.stdout.readline())
+            assert found, f"kubectl cannot forward a port of {pod}"
+            yield found[0]
+        finally:
+            process.terminate()
 
 
-def _certificate(folder: pathlib.Path) -> dict[str, str]:
-    """Self-signed: it has to exist, and no client here looks at it."""
-    words = [
-        "openssl",
-        "req",
-        "-x509",
-        "-newkey",
-        "rsa:2048",
-        "-nodes",
-        "-days",
-        "2",
-        "-subj",
-        f"/CN={POD}",
-        "-keyout",
-        "key.pem",
-        "-out",
-        "cert.pem",
-    ]
-    subprocess.run(words, cwd=folder, check=True, capture_output=True)
-    return {name: (folder / name).read_text() for name in ("cert.pem", "key.pem")}
+@dataclass
+class Broker:
+    """A broker that runs in the namespace of ``cluster``."""
 
+    cluster: Real
 
-def _pod(cluster: Real) -> Object:
-    container = {
-        "name": POD,
-        "image": cluster.server.image,
-        "command": ["/robustmq/libs/broker-server", f"--conf={CONFIG}/server.toml"],
-        "resources": {"requests": {"cpu": "20m", "memory": "64Mi"}, "limits": {"memory": "1Gi"}},
-        "volumeMounts": [
-            {"name": "config", "mountPath": CONFIG},
-            {"name": "certificate", "mountPath": "/robustmq/certificate"},
-            {"name": "data", "mountPath": DATA},
-        ],
-    }
-    volumes = [
-        {"name": "config", "configMap": {"name": POD}},
-        {"name": "certificate", "secret": {"secretName": POD}},
-        {"name": "data", "emptyDir": {}},
-    ]
-    security = {"runAsUser": 1000, "runAsGroup": 1000, "fsGroup": 1000}
-    spec = {
-        "containers": [container],
-        "volumes": volumes,
-        "securityContext": security,
-        "terminationGracePeriodSeconds": 1,
-    }
-    # By this label the members' network policy knows their clients.
-    return {
-        "apiVersion": "v1",
-        "kind": "Pod",
-        "metadata": {"name": POD, "labels": {"app": "robustmq", "component": POD}},
-        "spec": spec,
-    }
+    @classmethod
+    def install(cls, cluster: Real, folder: pathlib.Path, storage_class: str = "ssd") -> Broker:
+        """Follow the steps of the page, and wait until the broker is Ready.
+
+        :param folder: receives the certificate files.
+        """
+        with _forward_http(cluster.namespace, f"{NAME}-1") as address:
+            answers = _run_block("broker-default-user", {f"127.0.0.1:{HTTP_PORT}": address}, folder)
+        assert answers.count('"code":0') == 2, answers
+        _run_block("broker-secrets", {"-n robustmq": f"-n {cluster.namespace}"}, folder)
+        manifest = (
+            read_block("broker-manifest")
+            .replace(PUBLISHED_IMAGE, cluster.server.image)
+            .replace("storageClassName: ssd", f"storageClassName: {storage_class}")
+        )
+        kubectl("apply", "-n", cluster.namespace, "-f", "-", text=manifest)
+        broker = cls(cluster)
+        broker.wait_until_ready()
+        return broker
+
+    @property
+    def address(self) -> str:
+        """The pod's current IP address."""
+        return str(self.cluster.get("pod", POD)["status"]["podIP"])
+
+    @property
+    def secrets(self) -> dict[str, str]:
+        """The values that the page's commands generated."""
+        return login.values(self.cluster, "broker-credentials")
+
+    @property
+    def superuser(self) -> Credentials:
+        """The MQTT superuser of the manifest."""
+        return Credentials(SUPERUSER, self.secrets["mqtt-password"])
+
+    def connect(self, client_id: str = "", *, resume: bool = False, keep_session: bool = False) -> Connection:
+        """Connect as the superuser. See ``Connection`` for the options."""
+        return Connection(self.address, self.superuser, client_id, resume=resume, keep_session=keep_session)
+
+    def create(self, kind: str, records: t.Iterable[Object]) -> None:
+        """Create records of the kind ``user`` or ``acl`` through the admin API."""
+        with _forward_http(self.cluster.namespace, POD) as address:
+            for record in records:
+                request = urllib.request.Request(
+                    f"http://{address}/api/cluster/{kind}/create",
+                    json.dumps({"tenant": "default", **record}).encode(),
+                    {"Content-Type": "application/json"},
+                )
+                with urllib.request.urlopen(request, timeout=60) as response:
+                    answer = json.load(response)
+                assert answer["code"] == 0, answer
+
+    def restart(self) -> None:
+        """Delete the pod, and wait until its successor is Ready."""
+        kubectl("delete", "pod", POD, "-n", self.cluster.namespace)
+        self.wait_until_ready()
+
+    def wait_until_ready(self) -> None:
+        """Block until the MQTT port listens."""
+
+        def read_status() -> Object:
+            return t.cast(Object, self.cluster.find("pod", POD).get("status", {}))
+
+        until(read_status, lambda s: any(c["ready"] for c in s.get("containerStatuses", ())), 240, pause=1)

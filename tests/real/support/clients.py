@@ -15,7 +15,7 @@ import paho.mqtt.client as mqtt
 
 from tests.integration.support.background import Background
 
-from .broker import MQTT, PASSWORD, USER
+from .mqtt import PORT, Credentials
 
 STEADY = "steady"
 PERIOD = 1 / 28  # seconds between two messages of the steady one
@@ -33,9 +33,10 @@ class Newcomer(t.NamedTuple):
 class Clients(Background):
     """All of them, as a context. Times are those of ``time.monotonic``."""
 
-    def __init__(self, address: str) -> None:
+    def __init__(self, address: str, credentials: Credentials) -> None:
         super().__init__()
         self.address = address
+        self.credentials = credentials
         self.sent: dict[int, float] = {}
         self.arrived: dict[int, float] = {}
         self.newcomers: list[Newcomer] = []
@@ -74,12 +75,12 @@ class Clients(Background):
 
     def _connected(self, name: str) -> mqtt.Client:
         client = mqtt.Client(mqtt.CallbackAPIVersion.VERSION2, name, protocol=mqtt.MQTTv5)
-        client.username_pw_set(USER, PASSWORD)
+        client.username_pw_set(*self.credentials)
         there = threading.Event()
         client.on_connect = lambda _client, _data, _flags, reason, _properties: (
             None if reason.is_failure else there.set()
         )
-        client.connect(self.address, MQTT, keepalive=60)
+        client.connect(self.address, PORT, keepalive=60)
         client.loop_start()
         if not there.wait(PATIENCE):
             raise OSError(f"the broker does not let {name} in")

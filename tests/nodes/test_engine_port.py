@@ -1,0 +1,48 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""An enforced NetworkPolicy opens the storage engine port on which the members really listen."""
+
+from __future__ import annotations
+
+import pathlib
+
+import pytest
+
+from testbed.settings import PAUSE_IMAGE
+from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, kubectl
+from tests.integration.support.eventually import until
+from tests.integration.support.member_processes import served_by
+from tests.integration.support.upgrade_runs import deployed
+
+from .support import can_connect
+
+IMAGE = next(image for profile, image, _groups in GENERATIONS if profile == "v0_4")
+GRPC_AND_HTTP = {1228, 58080}
+NEIGHBOURS = {"broker": "app=robustmq", "stranger": "app=other"}
+LISTEN = "0A"  # the state of a listening socket in /proc/net/tcp
+
+
+def list_listening_ports(pid: int) -> set[int]:
+    """Return the TCP ports that are open in the network namespace of a process."""
+    tables = [path.read_text() for path in pathlib.Path(f"/proc/{pid}/net").glob("tcp*")]
+    sockets = [line.split() for table in tables for line in table.splitlines()[1:]]
+    return {int(fields[1].rpartition(":")[2], 16) for fields in sockets if fields[3] == LISTEN}
+
+
+@pytest.mark.parametrize(
+    "variables", [{}, {"pc_config": {"storage_runtime": {"tcp_port": 2778}}}], ids=["default", "pc_config"]
+)
+def test_members_and_labelled_clients_reach_the_engine_port_and_strangers_do_not(
+    cluster: Cluster, variables: Object
+) -> None:
+    cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
+    deployed(cluster, pc_profile="v0_4", pc_image=IMAGE, **variables)
+    for name, label in NEIGHBOURS.items():
+        kubectl("run", name, f"--image={PAUSE_IMAGE}", f"--labels={label}", "-n", cluster.namespace)
+    kubectl("wait", "pod", *NEIGHBOURS, "--for=condition=Ready", "--timeout=90s", "-n", cluster.namespace)
+
+    (port,) = list_listening_ports(served_by(cluster, 1)) - GRPC_AND_HTTP
+    assert (port == 2778) == bool(variables)
+    member = cluster.get("pod", f"{NAME}-1")["status"]["podIP"]
+    expected = {f"{NAME}-2": True, "broker": True, "stranger": False}
+    until(lambda: {pod: can_connect(cluster, pod, member, port) for pod in expected}, expected.__eq__)

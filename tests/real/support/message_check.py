@@ -1,0 +1,61 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Compare a sample of MQTT data before and after an operation, and with a control run without it."""
+
+from __future__ import annotations
+
+import contextlib
+import time
+import typing as t
+from concurrent.futures import ThreadPoolExecutor
+
+from .broker import Broker
+from .messages import Counts, Publisher, Sample
+
+# The server loses these kinds by itself, so an operation only has to do as well as the control.
+UNRELIABLE = ("queued", "live")
+
+
+class Comparison(t.NamedTuple):
+    """One row of the table. ``before`` is what the broker acknowledged."""
+
+    before: Counts
+    after: Counts
+    control_before: Counts
+    control: Counts
+    outcome: str  # how the operation ended
+    seconds: float
+
+    def format(self) -> list[str]:
+        """Return a line for each kind of data."""
+        return [
+            f"{kind:8} before {before:3}  after {after:3}  control {control:3} of {control_before}"
+            for kind, before, after, control_before, control in zip(Counts._fields, *self[:4], strict=True)
+        ]
+
+    def list_losses(self) -> list[str]:
+        """Return the kinds of data that the operation lost."""
+        expected = self.before._asdict() | {kind: getattr(self.control, kind) for kind in UNRELIABLE}
+        return [kind for kind, count in self.after._asdict().items() if count < expected[kind]]
+
+
+def compare(broker: Broker, operation: t.Callable[[Sample], str], *, publishes: bool = True) -> Comparison:
+    """Write two samples. Read one back at once as the control, and the other after the operation.
+
+    :param operation: returns how it ended.
+    :param publishes: keep publishing during the operation. A restore goes back in time, so it needs False.
+    """
+    samples = control_sample, sample = Sample(broker), Sample(broker)
+    with ThreadPoolExecutor() as pool:
+        control_before, before = pool.map(Sample.write, samples)
+    assert control_before == before == sample.expected, (
+        f"lost without an operation: {control_before}, {before}"
+    )
+    control = control_sample.read()
+
+    started = time.monotonic()
+    with Publisher(sample) if publishes else contextlib.nullcontext():
+        outcome = operation(sample)
+    seconds = time.monotonic() - started
+    before = before._replace(stored=len(sample.acknowledged))
+    return Comparison(before, sample.read(), control_before, control, outcome, seconds)
