@@ -83,13 +83,9 @@ def verify_volumes(run: BackupRun, captured: Captured, statefulset: Object) -> N
     """Store and verify all copies in parallel. Copies that a ResourceQuota blocks are verified one by one."""
     blocked: list[VolumeCopy] = []
 
-    def verify(volume: VolumeCopy) -> None:
-        copied = replace(captured.main, member=volume.member, is_caught_up=volume.is_caught_up)
-        volume.verify(copied, statefulset)
-
     def verify_or_postpone(volume: VolumeCopy) -> None:
         try:
-            verify(volume)
+            volume.verify(captured.main, statefulset)
         except PcError as error:
             if len(volumes) == 1 or not is_quota_error(error):
                 raise
@@ -105,7 +101,7 @@ def verify_volumes(run: BackupRun, captured: Captured, statefulset: Object) -> N
             "the ResourceQuota does not allow verifying all copies at once; verifying this one now"
         )
         volume.run.suffix += "q"  # the objects of the first try may still be terminating
-        _run_in_parallel(verify, [volume])
+        _run_in_parallel(lambda volume: volume.verify(captured.main, statefulset), [volume])
 
 
 def _capture_once(run: BackupRun, previous_bytes: t.Mapping[int, int], attempt: int) -> Captured:
@@ -158,10 +154,14 @@ def _capture_in_order(run: BackupRun, captured: Captured, attempt: int) -> None:
         ends = _highest(indexes, committed)
         writes = {group: ends[group] - committed[group] for group in committed}
         stage = layout.plan_copy_order(waiting, captured.leaders, writes)[0]
+        # A restarted member writes to raft, which would disturb the live reads of a cold backup.
+        stage = [ordinal for ordinal in stage if captured.volumes[ordinal].source != "cold"] or stage
         waiting = [ordinal for ordinal in waiting if ordinal not in stage]
         captured.before |= {ordinal: indexes.get(ordinal, {}) for ordinal in stage}
 
         _run_in_parallel(lambda volume: volume.capture(attempt), [captured.volumes[o] for o in stage])
+        if waiting and captured.volumes[stage[0]].source == "cold":
+            run.raft.settle()
 
         # The copied members are asked first, so that under writes a leader reports the higher index.
         indexes = _read_log_indexes(run, sorted(answering, key=waiting.__contains__))

@@ -13,6 +13,7 @@ from ..cluster.raft import Limits, caught_up, heads
 from ..reasons import rule_of
 from ..server.content import Lists, digest
 from ..server.metrics import GroupView
+from ..server.profiles import EMPTY, Snapshots
 
 Marks = t.Mapping[str, int]  # group -> log index
 
@@ -220,6 +221,18 @@ def doubts(
         found += [Reason("copy_short", f"{name}: {text}", group=name) for text in texts]
 
     return tuple(found)
+
+
+def find_torn_logs(opened: t.Mapping[str, GroupView], snapshots: Snapshots) -> tuple[Reason, ...]:
+    """Return the groups whose log was read before their records were.
+
+    Raft discards such a log, and the restored member could not be told from one that lost records.
+    """
+    return tuple(
+        Reason("copy_short", f"{name}: the copy's log is older than its records", group=name)
+        for name, view in sorted(opened.items())
+        if snapshots.carry == EMPTY and content.was_filled(view, snapshots)
+    )
 
 
 def _lacks(view: GroupView, end: int, mark: int, wanted: t.Mapping[str, t.Any]) -> list[str]:

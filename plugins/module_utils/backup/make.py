@@ -55,6 +55,7 @@ class Copy:
     after: Look
     taken: Taken | None = None
     is_caught_up: bool = True  # False: the member was lagging or down, so its log may end before the fence
+    was_read_live: bool = False  # its files are from different moments
 
 
 def new_id(now: float) -> str:
@@ -227,6 +228,8 @@ class BackupRun:
 
         required = copied.fence if copied.is_caught_up else dict.fromkeys(copied.fence, 0)
         doubts = backup_fence.doubts(said, required, groups)
+        if copied.was_read_live:
+            doubts += backup_fence.find_torn_logs(said, observer.profile.snapshots)
         if doubts:
             raise Refused(doubts[0].code, doubts[0].message)
 

@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import time
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
 from ..cluster.model import Claim, Member
@@ -59,7 +59,7 @@ class VolumeCopy:
         else:
             self._store_running()
 
-    def verify(self, copied: Copy, statefulset: Object) -> None:
+    def verify(self, main: Copy, statefulset: Object) -> None:
         """Store a snapshot if the method needs that, read the copy back, and let the server open it."""
         run = self.run
         try:
@@ -69,7 +69,7 @@ class VolumeCopy:
                 run.drop(run.ref.named("source"))
                 self._read_back()
             if run.verify or self.source == "live":
-                self._open(run.ref.named("proof" if run.method.APART else "source"), copied, statefulset)
+                self._open(run.ref.named("proof" if run.method.APART else "source"), main, statefulset)
         finally:
             for part in ("source", "proof"):
                 run.drop(run.ref.named(part))
@@ -149,7 +149,9 @@ class VolumeCopy:
                 raise Refused("data_damaged", text)
             self.run.say("the repository gives back every file as it was")
 
-    def _open(self, pvc: str, copied: Copy, statefulset: Object) -> None:
+    def _open(self, pvc: str, main: Copy, statefulset: Object) -> None:
+        is_live = self.source == "live"
+        copied = replace(main, member=self.member, is_caught_up=self.is_caught_up, was_read_live=is_live)
         try:
             self.opened = self.run.opened(pvc, copied, statefulset)
         except Refused as refused:

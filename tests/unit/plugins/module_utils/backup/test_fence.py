@@ -352,3 +352,11 @@ def test_the_facts_of_every_group_can_be_written_down() -> None:
         group["members"]["2"] == {"applied": 90, "last_log": 100, "state": "Follower"}
         and "3" not in group["members"]
     )
+
+
+@pytest.mark.parametrize("purged, groups", [(None, []), (1000, []), (2000, ["g"])])
+def test_a_live_copy_whose_log_was_discarded_on_opening_is_torn(
+    purged: int | None, groups: list[str]
+) -> None:
+    opened = {"g": replace(view(1, 1), snapshot=2000, purged=purged)}
+    assert [reason.group for reason in fence.find_torn_logs(opened, Snapshots(EMPTY, 1000))] == groups
