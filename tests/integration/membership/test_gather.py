@@ -47,6 +47,7 @@ def test_a_volume_is_lost_while_leaders_are_apart_and_is_replaced_after_gatherin
     lost = (followers(three) or three.ordinals)[0]
     asked = {"pc_ordinal": lost, "pc_fill": "join", "pc_discard": f"{NAME}-{lost}"}
     asked["pc_stable_seconds"] = 10  # v0.4.11 may exit once, five seconds after it has joined empty
+    asked["pc_discard_messages"] = f"{NAME}-{lost}"  # a member that is down cannot report empty shards
     faults.restart_with(three, lost, faults.scribble)
     until(
         three.look,

@@ -48,6 +48,12 @@ def test_who_is_held(seen: Look, goal: gather.Goal, words: str) -> None:
     assert words in told(gather.decide(seen, goal))
 
 
+def test_shards_are_checked_only_for_a_round_that_replaces_a_volume() -> None:
+    reseeded = gather.find_member_to_reseed(look(leaders="112", rate=30), GOAL)
+    assert reseeded and reseeded.ordinal == 2
+    assert gather.find_member_to_reseed(look(leaders="112"), GOAL) is None
+
+
 @given(st.floats(0.1, 500))
 def test_a_hold_that_nobody_ends_ends_within_the_log(rate: float) -> None:
     action = gather.decide(look(leaders="112", rate=rate), GOAL)

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import Limits
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.shard_loss import Placement
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import (
@@ -14,6 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes im
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.drain import Surroundings
 
 from ..cluster.test_places import pod
+from ..cluster.test_shard_loss import shard
 from ..cluster.test_verdict import recorded
 from .test_spread import nodes, wanted
 
@@ -56,6 +58,14 @@ def test_a_loss_is_weighed_by_who_leads_and_who_is_well(state: str, place: str, 
     seen = recorded(state)
     found = outage.what_if(place, around("abbc", "012"), seen, judge(seen, Limits()))
     assert outage.lines("pc", found, 30_000)[0].startswith(f"without {place}: {cost}")
+
+
+@pytest.mark.parametrize("place, topics", [("n0", ("first",)), ("n1", ()), ("b", ("pair",)), ("n3", ())])
+def test_an_outage_names_the_topics_whose_copies_are_all_there(place: str, topics: tuple[str, ...]) -> None:
+    seen, placement = recorded("whole"), Placement([shard("first", 1), shard("pair", 2, 3)])
+    found = outage.what_if(place, around("abbc", "012"), seen, judge(seen, Limits()), placement)
+    assert found.topics == topics
+    assert all(topic in outage.lines("pc", found, 30_000)[-1] for topic in topics)
 
 
 def test_a_place_that_does_not_exist_is_not_called_harmless() -> None:
