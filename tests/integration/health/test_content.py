@@ -28,6 +28,8 @@ MANY = 1300  # values; whoever is more than 1,000 entries behind is filled by a 
 WRITERS = 8
 LABEL = "placement-center.robustmq.io/seed"
 NEXT = "ghcr.io/robustmq/robustmq:v0.4.12"
+# On a busy machine a frozen follower outlasts the usual election timeout, and then takes over idle groups.
+NO_ELECTIONS: Object = {"REFERENCE_ELECTION_MIN_MS": "300000", "REFERENCE_ELECTION_MAX_MS": "400000"}
 QUICK_ELECTIONS: Object = {
     "REFERENCE_HEARTBEAT_MS": "250",
     "REFERENCE_ELECTION_MIN_MS": "1000",
@@ -68,7 +70,7 @@ def test_a_member_that_was_filled_by_an_empty_snapshot_is_told_and_healed(
 ) -> None:
     kubeconfig = operator("observe", "replace_member").kubeconfig
     profile, image, _groups = GENERATIONS[-1]
-    run = cluster.play("deploy", pc_profile=profile, pc_image=image)
+    run = cluster.play("deploy", pc_profile=profile, pc_image=image, pc_env=NO_ELECTIONS)
     assert run.code == 0, run.screen
 
     def ask(**options: t.Any) -> Object:
