@@ -22,12 +22,14 @@ from tests.integration.support.replace_runs import claim, replace
 
 LEADER, FOLLOWER = 1, 3
 MANY = 1300  # raft entries; a member that is more than 1,000 behind installs a snapshot
+# On a busy machine a frozen follower outlasts the usual election timeout, and then takes over idle groups.
+NO_ELECTIONS: Object = {"REFERENCE_ELECTION_MIN_MS": "300000", "REFERENCE_ELECTION_MAX_MS": "400000"}
 
 
-def deploy(cluster: Cluster) -> None:
+def deploy(cluster: Cluster, **variables: t.Any) -> None:
     cluster.profile, image, _groups = GENERATIONS[-1]
     cluster.ordinals = (1, 2, 3)
-    run = cluster.play("deploy", pc_profile=cluster.profile, pc_image=image)
+    run = cluster.play("deploy", pc_profile=cluster.profile, pc_image=image, **variables)
     assert run.code == 0, run.screen
 
 
@@ -56,7 +58,7 @@ def test_missing_sessions_and_offsets_are_found_and_the_install_is_remembered(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     observer = str(operator("observe").kubeconfig)
-    deploy(cluster)
+    deploy(cluster, pc_env=NO_ELECTIONS)
     leader = host(cluster, LEADER)
     broker_records.create_one_of_each(leader, "existing")
     until(lambda: health(cluster, content="full"), lambda found: bool(found["healthy"]))
@@ -70,15 +72,11 @@ def test_missing_sessions_and_offsets_are_found_and_the_install_is_remembered(
         broker_records.commit_offset(leader, group, 5)
         write_many_entries(leader)
 
-    def misses_both(found: Object) -> bool:
-        return {m["ordinal"]: (m["content"] or {}).get("missing") for m in found["members"]} == {
-            1: 0,
-            2: 0,
-            FOLLOWER: 2,
-        }
+    def is_missing_both(found: Object) -> bool:
+        missing = [(m["content"] or {}).get("missing") for m in found["members"]]
+        return missing == [0, 0, 2] and findings(found) == {("content_missing", FOLLOWER)}
 
-    found = until(lambda: health(cluster, kubeconfig=observer), misses_both)
-    assert findings(found) == {("content_missing", FOLLOWER)}
+    until(lambda: health(cluster, kubeconfig=observer), is_missing_both)
     backup(cluster, "--check", pc_ordinal=FOLLOWER)
     assert recorded_installs(cluster) == {}, "neither status nor check mode writes"
 
