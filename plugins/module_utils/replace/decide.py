@@ -298,7 +298,10 @@ def _coming(look: State, goal: Goal, membership: Membership, note: ReplacementNo
 
     next_in_line = interlock.others_incomplete(m.ordinal, look.seen)
     next_in_line += interlock.others_aside(look.seen, look.verdict)
-    if against := [reason for reason in look.verdict.reasons if reason not in next_in_line]:
+    against = [reason for reason in look.verdict.reasons if reason not in next_in_line]
+    if note.seed:  # a member that starts on a copy keeps its vote, so it does not join
+        against = [reason for reason in against if reason.code != "join_blocked"]
+    if against:
         own_first = sorted(against, key=lambda r: r.member != goal.ordinal)
         return patiently(look, goal, *own_first)
     if claim is None or is_behind:

@@ -534,3 +534,10 @@ def test_a_line_for_each_step_and_for_nothing_else() -> None:
         {"group": "g0", "leader": 1, "voters": [1, 2, 3], "member": "voter"},
         {"group": "g1", "leader": 1, "voters": [1, 3], "member": "none"},
     ]
+
+
+@pytest.mark.parametrize("seed, action", [("", Hold), ("copy", Wait)])
+def test_leaders_on_different_members_stop_a_slow_start_only_if_the_member_has_to_join(seed, action) -> None:
+    coming = note(RELEASED)._replace(seed=seed)
+    starting = seen(claim=replace(OLD, uid="new", volume=seed), note=coming, leaders=(1, 3))
+    assert isinstance(decide(look(starting, memory=waited(6)), GOAL), action)
