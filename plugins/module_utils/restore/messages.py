@@ -35,6 +35,7 @@ def describe(paper: Object, warnings: t.Iterable[Reason]) -> list[str]:
         covered = sum(row["shards"] for row in (paper["shards"] or {}).get("covered", ()))
         shards = f"{covered} shards" if paper["shards"] else "the shards"
         lines.append(f"messages: {shards} return to their state at the backup; later messages are lost")
+        lines.append("afterwards, restart every broker: brokers load topics and offsets only when they start")
     if first := manifest.read_layout(paper).start_first:
         lines.append(f"{gaps.name_members(first)} start first, because the longest raft log is among them")
     return lines + [f"warning: {warning.code}: {warning.message}" for warning in warnings]
