@@ -16,7 +16,7 @@ argument_specs:
         type: str
         default: placement-center
       config_profile:
-        description: Generation of the server; C(auto) is what the cluster itself says, C(contract) for a first deployment.
+        description: Generation of the server. C(auto) is what the cluster itself says. For a first deployment it is C(contract), because this role does not know the image.
         type: str
         default: auto
       config_replicas:

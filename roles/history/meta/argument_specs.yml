@@ -17,7 +17,7 @@ argument_specs:
         type: str
         default: placement-center
       history_profile:
-        description: Generation of the server; C(auto) is what the cluster itself says, C(contract) for a first deployment.
+        description: Generation of the server. With C(auto), the cluster decides, or the image for a first deployment.
         type: str
         default: auto
       history_format:
