@@ -146,7 +146,7 @@ def test_replace_member(cluster: Real, check: Check) -> None:
 
 
 @pytest.mark.parametrize("method", [pytest.param("snapshot", marks=pytest.mark.core), "restic"])
-def test_backup_and_restore(cluster: Real, broker: Broker, check: Check, method: str) -> None:
+def test_backup_and_restore(cluster: Real, check: Check, method: str) -> None:
     options = backup_runs.RESTIC if method == "restic" else {}
     if options:
         backup_runs.repository(cluster)
@@ -156,10 +156,9 @@ def test_backup_and_restore(cluster: Real, broker: Broker, check: Check, method:
         destroyed(cluster)
         run = restore(cluster, backup["id"], pc_step_timeout=300, **options)
         assert run.code == 0, run.screen
-        broker.restart()  # its cache is newer than the restored metadata
         return "done"
 
-    check(back_up_and_restore, publishes=False)
+    check(back_up_and_restore, restores=True)
 
 
 def test_recover_from_released_volumes(cluster: Real, check: Check) -> None:

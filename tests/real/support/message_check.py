@@ -39,11 +39,12 @@ class Comparison(t.NamedTuple):
         return [kind for kind, count in self.after._asdict().items() if count < expected[kind]]
 
 
-def compare(broker: Broker, operation: t.Callable[[Sample], str], *, publishes: bool = True) -> Comparison:
+def compare(broker: Broker, operation: t.Callable[[Sample], str], *, restores: bool = False) -> Comparison:
     """Write two samples. Read one back at once as the control, and the other after the operation.
 
     :param operation: returns how it ended.
-    :param publishes: keep publishing during the operation. A restore goes back in time, so it needs False.
+    :param restores: the operation goes back in time. Nothing is published during it, and the broker restarts
+        before each sample is read. The broker then has no subscriptions, so the session subscribes again.
     """
     samples = control_sample, sample = Sample(broker), Sample(broker)
     with ThreadPoolExecutor() as pool:
@@ -51,11 +52,17 @@ def compare(broker: Broker, operation: t.Callable[[Sample], str], *, publishes: 
     assert control_before == before == sample.expected, (
         f"lost without an operation: {control_before}, {before}"
     )
-    control = control_sample.read()
+
+    def read(each: Sample) -> Counts:
+        if restores:
+            broker.restart()
+        return each.read(subscribes_again=restores)
+
+    control = read(control_sample)
 
     started = time.monotonic()
-    with Publisher(sample) if publishes else contextlib.nullcontext():
+    with contextlib.nullcontext() if restores else Publisher(sample):
         outcome = operation(sample)
     seconds = time.monotonic() - started
     before = before._replace(stored=len(sample.acknowledged))
-    return Comparison(before, sample.read(), control_before, control, outcome, seconds)
+    return Comparison(before, read(sample), control_before, control, outcome, seconds)

@@ -78,33 +78,33 @@ class Sample:
         queued = self._publish_to_all("queued")
         with self.broker.connect() as reader:
             reader.subscribe(self._filter)
-            stored = self._count_stored(reader, RECOVERY_SECONDS)
+            stored = self._count_stored(reader)
         users, acls = self._count_users_and_acls()
-        retained = self._count_retained(RECOVERY_SECONDS)
+        retained = self._count_retained()
         return Counts(retained, stored, len(queued), live, users, acls, self._count_offsets())
 
-    def read(self, timeout_seconds: float = RECOVERY_SECONDS) -> Counts:
+    def read(self, subscribes_again: bool = False) -> Counts:
         """Return what is left of the sample, and end its session.
 
-        :param timeout_seconds: how long to wait for each kind of message that is missing.
+        :param subscribes_again: the resumed session repeats its subscription.
         """
         offsets = self._count_offsets()  # first, because the resumed session commits offsets again
-        retained = self._count_retained(timeout_seconds)
+        retained = self._count_retained()
         with self.broker.connect(self.name, resume=True) as session, self.broker.connect() as reader:
+            if subscribes_again:
+                session.subscribe(self._filter)
             reader.subscribe(self._filter)
-            stored = self._count_stored(reader, timeout_seconds)
-            sent = self._publish_to_all("live", timeout_seconds=timeout_seconds)
-            wait_for(lambda: sent <= set(reader.received), min(timeout_seconds, 60))
+            stored = self._count_stored(reader)
+            sent = self._publish_to_all("live")
+            wait_for(lambda: sent <= set(reader.received), RECOVERY_SECONDS)
             live = len(sent & set(reader.received))
             # One loop in the broker serves both subscribers, so the session has had its turn by now.
             queued = len({message for message in session.received if message.payload == "queued"})
         return Counts(retained, stored, queued, live, *self._count_users_and_acls(), offsets)
 
-    def _publish_to_all(
-        self, payload: str, retain: bool = False, timeout_seconds: float = RECOVERY_SECONDS
-    ) -> set[Message]:
+    def _publish_to_all(self, payload: str, retain: bool = False) -> set[Message]:
         """Publish to every topic, with retries. Return the messages that were acknowledged."""
-        deadline = time.monotonic() + timeout_seconds
+        deadline = time.monotonic() + RECOVERY_SECONDS
 
         def publish(topic: str) -> bool:
             try:
@@ -123,11 +123,11 @@ class Sample:
         self.acknowledged |= done
         return done
 
-    def _count_stored(self, reader: Connection, timeout_seconds: float) -> int:
-        wait_for(lambda: self.acknowledged <= set(reader.received), timeout_seconds)
+    def _count_stored(self, reader: Connection) -> int:
+        wait_for(lambda: self.acknowledged <= set(reader.received), RECOVERY_SECONDS)
         return len(self.acknowledged & set(reader.received))
 
-    def _count_retained(self, timeout_seconds: float) -> int:
+    def _count_retained(self) -> int:
         wanted = {Message(topic, "first", is_retained=True) for topic in self.topics}
         found: set[Message] = set()
 
@@ -140,7 +140,7 @@ class Sample:
                 found.update(message for reader in readers for message in reader.received)
             return wanted <= found
 
-        wait_for(subscribe_again, timeout_seconds)
+        wait_for(subscribe_again, RECOVERY_SECONDS)
         return len(wanted & found)
 
     def _create_users(self) -> None:
