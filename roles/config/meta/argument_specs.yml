@@ -16,7 +16,7 @@ argument_specs:
         type: str
         default: placement-center
       config_profile:
-        description: Generation of the server. C(auto) is what the cluster itself says. For a first deployment it is C(contract), because this role does not know the image.
+        description: Generation of the server. With C(auto), the cluster decides; for a first deployment this role alone takes C(contract).
         type: str
         default: auto
       config_replicas:

@@ -196,6 +196,6 @@ def test_a_copy_that_lacks_anything_is_never_without_doubt(last_log: int, term: 
 def test_the_facts_of_a_copy_can_be_written_down() -> None:
     told = backup_fence.copy_facts({"g": ALONE})
     assert (
-        told == {"g": {"last_log": 100, "applied": 95, "voters": [[1, 2, 3]]}}
+        told == {"g": {"last_log": 100, "applied": 95, "applied_term": None, "voters": [[1, 2, 3]]}}
         and json.loads(json.dumps(told)) == told
     )
