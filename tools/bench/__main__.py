@@ -20,9 +20,9 @@ import typing as t
 from tests.integration.support.client_writer import Writer
 from tests.integration.support.cluster import GENERATIONS, Cluster
 from tests.integration.support.eventually import until
-from tools.bench import backup, baseline, upgrade
+from tools.bench import all_volumes, backup, baseline, upgrade
 
-OTHERS = ("bench-update", "bench-gaps", "bench-backup")
+OTHERS = ("bench-update", "bench-gaps", "bench-backup", "bench-volumes")
 NAMES = ("bench-ours", "bench-kubectl", "bench-seven")
 RECORDS = "bench-records"
 WRITES = 1200  # more than the log keeps: from then on members are compared by what they hold
@@ -193,7 +193,7 @@ def main() -> None:
     for namespace in (*NAMES, *OTHERS, RECORDS):
         remove(namespace)
     good = [tell("deploy", *deploys(rounds), "kubectl apply and rollout status"), *looks(rounds)]
-    parts = (upgrade.cost, upgrade.gaps, backup.measure)
+    parts = (upgrade.cost, upgrade.gaps, backup.measure, all_volumes.measure)
     good += [line for part, namespace in zip(parts, OTHERS, strict=True) for line in part(namespace, rounds)]
     good += compares(RECORDS)
     for namespace in (*NAMES, *OTHERS, RECORDS):

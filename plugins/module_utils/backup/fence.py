@@ -226,7 +226,7 @@ def doubts(
 def find_torn_logs(opened: t.Mapping[str, GroupView], snapshots: Snapshots) -> tuple[Reason, ...]:
     """Return the groups whose log was read before their records were.
 
-    Raft discards such a log, and the restored member could not be told from one that lost records.
+    Raft discards such a log, and the restored member would look like one that lost records.
     """
     return tuple(
         Reason("copy_short", f"{name}: the copy's log is older than its records", group=name)

@@ -17,14 +17,14 @@ def name_members(ordinals: t.Collection[int]) -> str:
     return f"member{'s' if len(ordinals) > 1 else ''} {', '.join(map(str, sorted(ordinals)))}"
 
 
-def list_warnings(paper: Object) -> list[Reason]:
+def list_warnings(backup: Object) -> list[Reason]:
     """Return a warning for each part of the message data that a restore of this backup would lack."""
-    if manifest.has_all_volumes(paper):
-        return [*_warn_about_layout(paper), *warn_about_shards(paper["shards"])]
-    if manifest.restores_every_member(paper):
+    if manifest.has_all_volumes(backup):
+        return [*_warn_about_layout(backup), *warn_about_shards(backup["shards"])]
+    if manifest.restores_every_member(backup):
         return []
     text = (
-        f"Backup {paper['id']} contains only the volume of member {paper['source']['ordinal']}. Messages"
+        f"Backup {backup['id']} contains only the volume of member {backup['source']['ordinal']}. Messages"
         " stored on the other members (retained messages, last wills, queued messages) are not in it."
     )
     return [Reason("messages_not_covered", text)]
@@ -38,11 +38,11 @@ def warn_about_shards(summary: Object | None) -> list[Reason]:
     ]
 
 
-def _warn_about_layout(paper: Object) -> list[Reason]:
-    layout = manifest.read_layout(paper)
+def _warn_about_layout(backup: Object) -> list[Reason]:
+    layout = manifest.read_layout(backup)
     if not layout.borrowers:
         return []
-    problems = "; ".join(readable(problem) for problem in paper["layout"]["problems"])
+    problems = "; ".join(readable(problem) for problem in backup["layout"]["problems"])
     donor = layout.copy_of[layout.borrowers[0]]
     text = (
         f"Cannot verify that all copies form one raft cluster ({problems}). A restore is safe, but gives the"

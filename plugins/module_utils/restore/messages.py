@@ -13,29 +13,29 @@ from ..server.shards import Shard
 from . import verify
 
 
-def list_warnings(paper: Object, current_shards: t.Sequence[Shard] | None) -> list[Reason]:
+def list_warnings(backup: Object, current_shards: t.Sequence[Shard] | None) -> list[Reason]:
     """Return a warning for each part of the message data that the backup does not restore.
 
     :param current_shards: as the cluster lists them now; None if it cannot. Only a backup of one volume
         needs them, because its manifest lists no shards.
     """
-    warnings = gaps.list_warnings(paper)
-    if manifest.has_all_volumes(paper) or not warnings:
+    warnings = gaps.list_warnings(backup)
+    if manifest.has_all_volumes(backup) or not warnings:
         return warnings
     summary = None
     if current_shards is not None:
-        summary = coverage.summarize(current_shards, verify.members(paper), {paper["source"]["id"]})
+        summary = coverage.summarize(current_shards, verify.members(backup), {backup["source"]["id"]})
     return warnings + gaps.warn_about_shards(summary)
 
 
-def describe(paper: Object, warnings: t.Iterable[Reason]) -> list[str]:
+def describe(backup: Object, warnings: t.Iterable[Reason]) -> list[str]:
     """Return the lines of the restore plan about messages and the start order."""
     lines = []
-    if manifest.has_all_volumes(paper):
-        covered = sum(row["shards"] for row in (paper["shards"] or {}).get("covered", ()))
-        shards = f"{covered} shards" if paper["shards"] else "the shards"
+    if manifest.has_all_volumes(backup):
+        covered = sum(row["shards"] for row in (backup["shards"] or {}).get("covered", ()))
+        shards = f"{covered} shards" if backup["shards"] else "the shards"
         lines.append(f"messages: {shards} return to their state at the backup; later messages are lost")
         lines.append("afterwards, restart every broker: brokers load topics and offsets only when they start")
-    if first := manifest.read_layout(paper).start_first:
+    if first := manifest.read_layout(backup).start_first:
         lines.append(f"{gaps.name_members(first)} start first, because the longest raft log is among them")
     return lines + [f"warning: {warning.code}: {warning.message}" for warning in warnings]

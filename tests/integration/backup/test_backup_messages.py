@@ -5,12 +5,10 @@
 from __future__ import annotations
 
 import json
-import pathlib
-import subprocess
 
 import pytest
 
-from tests.integration.support import faults, restore_runs
+from tests.integration.support import faults, releases, restore_runs
 from tests.integration.support.backup_runs import (
     RESTIC,
     UNFROZEN,
@@ -29,8 +27,6 @@ from tests.integration.support.upgrade_runs import deployed, serving, until
 
 PROFILE, IMAGE, _GROUPS = GENERATIONS[2]
 QUICK_ELECTIONS = {"REFERENCE_ELECTION_MIN_MS": "3000", "REFERENCE_ELECTION_MAX_MS": "5000"}
-RELEASE_WITH_ONE_VOLUME = "eb03803c"
-ROOT = pathlib.Path(__file__).parents[3]
 
 
 def deploy_with_messages(cluster: Cluster, **variables) -> Messages:
@@ -179,13 +175,7 @@ def test_a_missing_volume_and_another_number_of_members_are_refused_and_change_n
 
 
 def test_a_backup_of_one_volume_from_an_earlier_release_restores_and_names_what_it_lacks(cluster, tmp_path):
-    collection = tmp_path / "ansible_collections/robustmq/placement_center"
-    collection.mkdir(parents=True)
-    archive = subprocess.run(
-        ["git", "archive", RELEASE_WITH_ONE_VOLUME], cwd=ROOT, capture_output=True, check=True
-    )
-    subprocess.run(["tar", "-x", "-C", collection], input=archive.stdout, check=True)
-    cluster.env = {"ANSIBLE_COLLECTIONS_PATH": str(tmp_path)}
+    cluster.env = releases.install_release(releases.BACKS_UP_ONE_VOLUME, tmp_path)
     messages = deploy_with_messages(cluster)
     old = made(cluster)
     assert manifest(cluster, old["id"])["schema"] == 1

@@ -1,0 +1,20 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The collection as an earlier release had it, taken from this repository's history."""
+
+from __future__ import annotations
+
+import pathlib
+import subprocess
+
+ROOT = pathlib.Path(__file__).parents[3]
+BACKS_UP_ONE_VOLUME = "eb03803c"
+
+
+def install_release(commit: str, folder: pathlib.Path) -> dict[str, str]:
+    """Unpack a commit into the folder, and return the environment in which playbooks use it."""
+    collection = folder / "ansible_collections/robustmq/placement_center"
+    collection.mkdir(parents=True)
+    archive = subprocess.run(["git", "archive", commit], cwd=ROOT, capture_output=True, check=True)
+    subprocess.run(["tar", "-x", "-C", collection], input=archive.stdout, check=True)
+    return {"ANSIBLE_COLLECTIONS_PATH": str(folder)}
