@@ -59,7 +59,7 @@ class Wait(t.NamedTuple):
     blocked: bool = False
 
 
-Action = Scale | FinishJoin | Finish | Wait
+Action: t.TypeAlias = Scale | FinishJoin | Finish | Wait
 
 
 def decide(observation: Observation, verdict: Verdict, target: int) -> Action:

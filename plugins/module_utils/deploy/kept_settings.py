@@ -13,7 +13,7 @@ from ..errors import Refused
 from ..server import defaults, toml, versions
 from ..server.defaults import ENGINE_PORT, RAFT_GROUPS, REPLICAS, Settings
 from ..server.profiles import Profile, container
-from ..untrusted import parse_object
+from ..untrusted import fits, parse_object
 
 Files = t.Mapping[str, str]  # the data of a ConfigMap
 
@@ -76,7 +76,7 @@ def settings_on_volumes(profile: Profile, pvcs: t.Iterable[Object], image: str) 
             recorded = parse_object((pvc["metadata"].get("annotations") or {}).get(SETTINGS, ""))
         except ValueError:
             continue
-        if recorded.keys() == known.keys() and all(type(each) is int for each in recorded.values()):
+        if recorded.keys() == known.keys() and fits(recorded, dict.fromkeys(known, int)):
             return {path: recorded[path] for path in known}
     implied = defaults.effective(profile, {"runtime": {}}, versions.parse(image))
     return {REPLICAS: implied[REPLICAS]} if implied else {}

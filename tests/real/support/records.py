@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import itertools
 import typing as t
 
 from tests.integration.support.raw_grpc import _call, _field, values
@@ -34,7 +35,7 @@ def _decode(message: bytes) -> t.Iterator[tuple[int, t.Any]]:
     stream = iter(message)
     while key := _read_varint(stream):
         value = _read_varint(stream)
-        yield key >> 3, bytes(next(stream) for _ in range(value)) if key & 7 == 2 else value
+        yield key >> 3, bytes(itertools.islice(stream, value)) if key & 7 == 2 else value
 
 
 def _read_varint(stream: t.Iterator[int]) -> int:

@@ -49,7 +49,7 @@ def test_the_action_before_a_member_leaves(case: str) -> None:
     state = ShardState(Placement([one]) if one else None, frozenset([5] * confirmed))
     observed = replace(look(5, noted=LEAVES, waited=waited), written=CALLED if called else ())
     action = scale.decide(observed, joins.Goal(3), state)
-    assert type(action) is expected
+    assert action.__class__ is expected
     if isinstance(action, (Wait, Hold)):
         assert action.reasons[0].code == "messages_at_risk"
 

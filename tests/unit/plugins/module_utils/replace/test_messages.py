@@ -49,7 +49,7 @@ def test_handover(placement: Placement | None, seconds: int, confirmed: bool, ex
     stopped = seen(pod=None, claim=GOING, note=note(HELD), voters=TWO)
     state = look(stopped, memory=waited(seconds), placement=placement)
     action = decide(state, replace(GOAL, discard_messages=confirmed))
-    assert type(action) is expected
+    assert action.__class__ is expected
     assert code(action) == ("" if expected is WriteNote else "messages_at_risk")
 
 
