@@ -24,7 +24,7 @@ MQTT_PUBLISHED = "robustmq"  # the password of the first user, in the server's t
 
 # Generations of what this collection renders. A cluster keeps the generation that it has until a change of it
 # is asked for.
-FIRST, SECOND, NEWEST = 1, 2, 3
+FIRST, NEWEST = 1, 2
 
 COPIED = ("ConfigMap", "Secret")  # kinds of the immutable copies that a pod template names
 
@@ -50,8 +50,6 @@ def config_data(
     if generation > FIRST:
         base |= {**profile.log_tables(), **profile.admin_tables()}
         base = with_settings(base, defaults.for_new_cluster(profile) if settings is None else settings)
-    if generation > SECOND and profile.address_key:
-        base[profile.address_key] = False  # replaced per pod, see address_env
     if level and "level" in KEYS[profile.name]["log"]:
         base = _over(base, {"log": {"level": level}})
 
@@ -59,24 +57,6 @@ def config_data(
     if generation > FIRST:
         files |= logger_data(profile, level)
     return files
-
-
-def address_env(where: Cluster, files: t.Mapping[str, str]) -> dict[str, str]:
-    """Return the variable with which each member registers its DNS name; empty if the files do not need it.
-
-    By default a member registers its pod's IP address. Other members send cache updates to the first address
-    that they know for a node, so a member with a new IP address would never learn of new topics.
-    """
-    profile = where.profile
-    try:
-        config = toml.parse(files.get(profile.config_file, ""))
-    except ValueError:
-        return {}
-    if config.get(profile.address_key) is not False:
-        return {}
-    # Kubernetes expands the id, which is the pod's ordinal. The server needs a TOML string.
-    host = f"{where.name}-$({profile.id_env}).{where.headless}.{where.namespace}.svc.{where.domain}"
-    return {profile.address_variable: f'"{host}"'}
 
 
 def with_settings(config: dict[str, t.Any], settings: Settings) -> dict[str, t.Any]:

@@ -51,12 +51,8 @@ def config_maps(where: Cluster, params: Options, facts: Facts) -> list[Object]:
 
     new = defaults.for_new_cluster(profile)
     kept = next(iter(_current_settings(where, facts)), {})
-    # A pod that mounts a mutable ConfigMap would not start on a file that needs a variable it does not have.
-    is_exposed = any(c.mutable and profile.address_variable not in c.env for c in facts.in_use.configs)
-    acceptable = [render(new | kept, deploy_config.SECOND if is_exposed else deploy_config.NEWEST)]
+    acceptable = [render(new | kept)]
     runs = (facts.stateful_set or facts.orphans) and not facts.founding
-    if runs:
-        acceptable.append(render(new | kept, deploy_config.SECOND))
     # A login that is named is a change that is asked for, also of a set that had none of its own.
     if runs and not config["admin_secret"]:
         acceptable.append(render({}, deploy_config.FIRST))
@@ -64,7 +60,7 @@ def config_maps(where: Cluster, params: Options, facts: Facts) -> list[Object]:
     mounted = facts.in_use.configs[:1]
     there = [*(each.files for each in mounted), (facts.config_map or {}).get("data", {})]
     if mounted and not any(there):  # both ConfigMaps were deleted; the copy's name is a hash of its content
-        guesses = (render({}, deploy_config.SECOND), render(new))
+        guesses = (render({}), render(new))
         there = [each for each in guesses if manifests.config_copy(where, each) == mounted[0].config_map]
         acceptable = there + acceptable
 

@@ -202,12 +202,7 @@ def _pod_spec(
     more: list[Object],
 ) -> Object:
     profile = where.profile
-    address = [
-        {"name": name, "value": value}
-        for name, value in deploy_config.address_env(where, data).items()
-        if name not in options["env"]
-    ]
-    env = [*_env(profile, options["env"], generation), *address, *more]
+    env = [*_env(profile, options["env"], generation), *more]
     container = {
         "name": profile.container,
         "image": options["image"],

@@ -50,7 +50,7 @@ def triple(found: t.Mapping[str, int]) -> tuple[int, int, int]:
 
 def implicit_files(values: t.Any = None) -> dict[str, str]:
     """Render the files of a release of this collection that left the settings to the server."""
-    return config.config_data(WHERE, values or {}, "", None, config.SECOND, settings={})
+    return config.config_data(WHERE, values or {}, "", None, settings={})
 
 
 def running(files: dict[str, str], patch: int = 11) -> Facts:
@@ -120,30 +120,6 @@ def test_another_change_writes_the_current_values() -> None:
     before = implicit_files({"storage_runtime": {"tcp_port": 2000}})
     after = deployed(running(before, 6), {"runtime": {"pprof_enable": True}})
     assert triple(defaults.explicit(PROFILE, toml.parse(after["server.toml"]))) == (2000, 2, 1)
-
-
-def address_of(files: dict[str, str]) -> str | None:
-    """Return the address variable of the StatefulSet that mounts these files."""
-    made = manifests.stateful_set(WHERE, options()["statefulset"], "pc-config", files)
-    env = made["spec"]["template"]["spec"]["containers"][0]["env"]
-    names = [each["name"] for each in env]
-    if PROFILE.address_variable not in names:
-        return None
-    assert names.index(PROFILE.id_env) < names.index(PROFILE.address_variable), "it refers to the id"
-    return str(env[names.index(PROFILE.address_variable)]["value"])
-
-
-def test_members_of_a_new_cluster_register_the_names_by_which_raft_knows_them() -> None:
-    address = address_of(deployed(NOTHING))
-    assert address and address.replace(f"$({PROFILE.id_env})", "2") == f'"{WHERE.peers()[2][:-5]}"'
-
-
-def test_an_existing_cluster_gets_the_names_with_its_next_change_unless_its_config_map_is_mutable() -> None:
-    facts, change = running(implicit_files()), {"runtime": {"pprof_enable": True}}
-    assert address_of(deployed(facts)) is None
-    assert address_of(deployed(facts, change))
-    mutable = InUse((facts.in_use.configs[0]._replace(mutable=True),))
-    assert address_of(deployed(dataclasses.replace(facts, in_use=mutable), change)) is None
 
 
 def kept_pvcs(recorded: t.Mapping[str, int]) -> Facts:
