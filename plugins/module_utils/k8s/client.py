@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import email.utils
 import json
+import re
 import time
 import typing as t
 
@@ -24,6 +25,13 @@ TOO_OLD = b'{"type":"ERROR"'  # how a watch begins that ends at once, as from a 
 REHEARSAL = 35.0  # seconds: a webhook may take thirty to say what is wrong, and nothing is written late
 SKEW = 30.0  # seconds between two clocks that count as the same
 UNWATCHED = 1.0  # seconds between two looks where nobody says that something has changed
+
+# The API server reuses its connections to a pod, and does not repeat a POST if the pod has just closed one.
+# A gRPC server closes the connection after a method that it does not implement.
+STALE_CONNECTION = re.compile(
+    r"closed idle connection|closed network connection|broken pipe|reset by peer|EOF"
+)
+STREAM_ATTEMPTS = 4  # the transport repeats other requests, but none whose answer is streamed
 
 
 class Found(t.NamedTuple):
@@ -284,8 +292,8 @@ class Kube:
         answer.
 
         :param repeat: send it again where that may help; without, it is sent exactly once. :param seconds:
-            instead of the deadline. :param sink: gets a good answer piece by piece, from a request that is
-            sent exactly once.
+            instead of the deadline. :param sink: gets a good answer piece by piece, and never a part
+            of one twice.
         :raises Unreachable: the pod gave no answer; ``partial["status"]`` has the API server's own number, if
             it answered.
         :raises Forbidden: ``pods/proxy`` is not allowed. :raises Unauthorized: nor is the login.
@@ -293,17 +301,23 @@ class Kube:
         url = f"/api/v1/namespaces/{namespace}/pods/{pod}:{port}/proxy{path}"
         doing = f"reach {pod}:{port}{path}"
         method = "GET" if body is None else "POST"
-        try:
-            if repeat and sink is None:
-                reply = self._wire.send(
-                    method, url, body, headers or {}, safe=True, member=True, limit=limit, seconds=seconds
-                )
-            else:
-                seconds = seconds or self._wire.deadline
-                reply = self._wire.once(method, url, body, headers or {}, seconds, limit, sink, safe=repeat)
-        except ConnectionLost as exc:
-            raise Unreachable(f"could not {doing}: {exc}") from exc
-        status = rest.status_object(reply.body)
+        for _attempt in range(STREAM_ATTEMPTS if repeat and sink else 1):
+            try:
+                if repeat and sink is None:
+                    reply = self._wire.send(
+                        method, url, body, headers or {}, safe=True, member=True, limit=limit, seconds=seconds
+                    )
+                else:
+                    seconds = seconds or self._wire.deadline
+                    reply = self._wire.once(
+                        method, url, body, headers or {}, seconds, limit, sink, safe=repeat
+                    )
+            except ConnectionLost as exc:
+                raise Unreachable(f"could not {doing}: {exc}") from exc
+            status = rest.status_object(reply.body)
+            if status is None or not STALE_CONNECTION.search(str(status.get("message"))):
+                break
+
         if status is None:  # the member's own words
             return reply
         if reply.status == 401:

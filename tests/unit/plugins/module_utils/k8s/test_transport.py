@@ -112,6 +112,15 @@ def ask(kube: Kube) -> object:
     return json.loads(kube.proxy("n", "p", 1, "/x").body)
 
 
+def stream(kube: Kube) -> object:
+    pieces: list[bytes] = []
+    kube.proxy("n", "p", 1, "/x", b"request", sink=pieces.append)
+    return json.loads(b"".join(pieces))
+
+
+STALE = fails(503, "error trying to reach service: http: server closed idle connection")
+
+
 def write(kube: Kube) -> object:
     return kube.apply({"kind": "ConfigMap", "metadata": {"name": "x", "namespace": "n"}})
 
@@ -127,6 +136,8 @@ CASES: list[tuple[str, t.Callable[[Kube], object], list[Answer], int, str]] = [
     ("one that may have been heard is not", write, [BROKEN], 1, "etcdserver"),
     ("nor one that was cut", write, [cuts], 1, "at http"),
     ("a closed port is asked once more", ask, [REFUSED], 2, "refused"),
+    ("a list is asked for again on a new connection", stream, [STALE, STALE, GOOD], 3, ""),
+    ("but only a few times", stream, [STALE], 4, "idle connection"),
     ("a missing pod is not", ask, [fails(404, "pods not found")], 1, "not found"),
     ("a member's own failure is its answer", ask, [says(503, good=True)], 1, ""),
     ("an expired token ends a read at once", read, [fails(401, "Unauthorized")], 1, "Unauthorized"),
