@@ -90,10 +90,9 @@ def gather(kube: Kube, where: Cluster, params: Options) -> Facts:
         anew = plan.founding(where, live, claims)
         first = members and (live is None or anew)
         never_ran = anew and _has_never_run(kube, where, live, claims)
+        live_class = _result(storage_class)
         driver_names = frozenset(driver["metadata"]["name"] for driver in _items(drivers))
-        lacks_storage = class_name and (
-            _result(storage_class) is None or (storage and not driver_names >= {EBS[0]})
-        )
+        lacks_storage = class_name and (live_class is None or (storage and not driver_names >= {EBS[0]}))
         facts = Facts(
             namespace=_result(namespace),
             stateful_set=live,
@@ -105,7 +104,7 @@ def gather(kube: Kube, where: Cluster, params: Options) -> Facts:
             left=left,
             revisions=revisions,
             domain=cluster_domain(kube, _result(nodes) or ()) if first else "",
-            storage_class=_result(storage_class),
+            storage_class=live_class,
             config_map=_result(config_map),
             recreating=_result(recreate) is not None,
             restoring=names.unfinished_restore(_result(restore)),

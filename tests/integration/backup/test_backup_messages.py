@@ -81,7 +81,8 @@ def test_every_message_survives_a_backup_under_writes_with_the_leader_on_the_las
         before_backup = list(writer.acknowledged)
         result = made(cluster)
 
-    assert (result["members"], result["complete"], result["level"], codes(result)) == ([1, 2, 3], True, 2, [])
+    assert (result["members"], result["complete"], result["level"]) == ([1, 2, 3], True, 2)
+    assert result["concerns"] == []
     assert topics(result["shards"]["covered"]) >= {topic for topic, _shard in messages.acknowledged}
     assert manifest(cluster, result["id"])["layout"]["start_first"] == [2, 3]
     assert len(contents(cluster)) == 3 and tools(cluster) == []

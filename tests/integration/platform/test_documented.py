@@ -17,13 +17,14 @@ from tests.documented import PAGES, commands
 from tests.integration.support.cluster import XFS, Cluster, kubectl
 
 IMAGE = "pc_image=robustmq/placement-center"
+PUBLISHED = "pc_image=ghcr.io/robustmq/robustmq:v0.4.11"  # another server, so it gets its own namespace
 EXAMPLE = "20261125-080910-405c"  # a backup that is not here
 # Each with the reason code of its refusal, or nothing where it does what the page says.
 ORDER: list[tuple[str, str]] = [
     # Nobody has made the Secret here, so nothing is changed.
     ("deploy -e pc_profile=v0_4 -e pc_admin_secret=my-login", "admin_secret_missing"),
-    ("deploy --check --diff", ""),
-    (f"deploy -e {IMAGE}:0.3.0", ""),
+    (f"deploy -e {PUBLISHED} --check --diff", ""),
+    (f"deploy -e {PUBLISHED}", ""),
     ("deploy", ""),
     ("deploy -e @cluster.yml", ""),
     ("deploy -e pc_namespace=a", ""),
@@ -118,9 +119,16 @@ def prepared(cluster: Cluster) -> t.Iterator[str]:
     kubectl("delete", "namespace", name, "--wait=false")
 
 
+@pytest.fixture
+def published(cluster: Cluster) -> t.Iterator[Cluster]:
+    other = Cluster(f"{cluster.namespace}-published")
+    yield other
+    other.remove()
+
+
 @pytest.mark.long
 def test_every_command_of_the_documentation_does_what_its_page_says(
-    cluster: Cluster, prepared: str, tmp_path: pathlib.Path
+    cluster: Cluster, published: Cluster, prepared: str, tmp_path: pathlib.Path
 ) -> None:
     mine = tmp_path / "mine.yml"
     mine.write_text(json.dumps({"pc_namespace": cluster.namespace}))
@@ -138,7 +146,7 @@ def test_every_command_of_the_documentation_does_what_its_page_says(
         typed = [
             word.replace("/var/tmp", str(tmp_path)).replace("robustmq-drill", prepared) for word in typed
         ]
-        run = cluster.play(playbook, *typed, **{**XFS, **size})
+        run = (published if PUBLISHED in line else cluster).play(playbook, *typed, **{**XFS, **size})
         print(f"{line}: {run.code}")
         assert (run.failure()["reason"] if run.code else "") == code, f"{line}\n{run.screen}"
         if playbook == "expand" and "--check" not in words:
