@@ -21,7 +21,6 @@ from ..copies.output import File
 from ..copies.runner import Runner
 from ..errors import PcError, Refused
 from ..k8s.client import Kube
-from ..k8s.limits import is_quota_error
 from ..k8s.objects import Taken, container_status, quantity, references, volume_claim
 from ..k8s.snapshots import Snapshots
 from ..server.calls import KeyValueClient, contents
@@ -30,7 +29,7 @@ from ..server.metrics import GroupView
 from ..server.profiles import container
 from ..volumes import model
 from ..volumes.observe import Storage
-from ..wait import attempts, retry_while_unreachable
+from ..wait import retry_while_unreachable
 from . import fence as backup_fence
 from . import manifest, plan
 from .cold import Absence, Cold
@@ -42,7 +41,7 @@ from .store import Store
 
 T = t.TypeVar("T")
 
-QUOTA_SECONDS = 20.0  # a deleted PVC counts against a ResourceQuota until it is gone
+QUOTA_SECONDS = 20.0  # a ResourceQuota counts a deleted PVC or a finished pod a little longer
 
 
 @dataclass
@@ -190,16 +189,9 @@ class BackupRun:
         """Make one for a moment. :param least: bytes that the snapshot needs."""
         name = self.ref.named(part)
         wanted = {**like, "size": max(like["size"], str(least), key=quantity)}
-        for _attempt in attempts(QUOTA_SECONDS, 1.0, self.check_lease):
-            try:
-                self.kube.create(volume_claim(self.ref.namespace, name, self.ref.labels, wanted, snapshot))
-            except PcError as error:
-                if not is_quota_error(error):
-                    raise
-                rejected = error
-            else:
-                return name
-        raise rejected
+        pvc = volume_claim(self.ref.namespace, name, self.ref.labels, wanted, snapshot)
+        copy.create_within_quota(self.kube, pvc, QUOTA_SECONDS, self.check_lease)
+        return name
 
     def drop(self, claim: str) -> None:
         """Remove one that was made for a moment, with its volume."""
@@ -213,7 +205,9 @@ class BackupRun:
         :raises Refused: the copy lacks what was committed, or does not open.
         """
         observer = self.raft.observer
-        opener = Opener(observer, self.ref.labels, self.check_lease, self.patience)
+        opener = Opener(
+            observer, self.ref.labels, self.check_lease, self.patience, quota_seconds=QUOTA_SECONDS
+        )
         listed: list[Lists | str] = []
 
         def ask(pod: str) -> None:

@@ -18,6 +18,7 @@ from ..cluster.observe import Observer
 from ..errors import Forbidden, Invalid, PcError, Refused
 from ..k8s.client import Kube, missing_names
 from ..k8s.facts import events_about, known_servers
+from ..k8s.limits import is_quota_error
 from ..k8s.objects import NOWHERE, exit_code, references
 from ..k8s.pod_trouble import taken_away
 from ..k8s.ways_in import api_sources
@@ -137,6 +138,19 @@ LOOK_SECONDS = 0.5
 ROOM_SECONDS = 120.0  # for one more member: a copy that nobody can open is a concern, and no failure
 
 
+def create_within_quota(kube: Kube, obj: Object, seconds: float, check_lease: t.Callable[[], None]) -> Object:
+    """Create an object and return it. While a ResourceQuota rejects it, try again for this long."""
+    deadline = time.monotonic() + seconds
+    while True:
+        check_lease()
+        try:
+            return kube.create(obj)
+        except PcError as error:
+            if not is_quota_error(error) or time.monotonic() >= deadline:
+                raise
+        time.sleep(LOOK_SECONDS)
+
+
 def asking(kube: Kube, namespace: str, name: str) -> list[Object]:
     """Where the API server comes from when it asks the members, as their network policy says."""
     own = kube.get("NetworkPolicy", name, namespace)
@@ -152,6 +166,7 @@ class Opener:
     check_lease: t.Callable[[], None]
     patience: float  # seconds for the whole of it
     frees_claim: bool = True  # wait until the pod is gone: somebody else needs its claim
+    quota_seconds: float = 0.0  # how long to wait for a ResourceQuota to allow the pod
 
     def open(
         self,
@@ -180,7 +195,7 @@ class Opener:
             self.isolate()
         except (Forbidden, Invalid) as exc:  # an account's rights, or a policy of the cluster
             return f"it may not be kept apart from others: {exc}"
-        made = kube.create(wanted)
+        made = create_within_quota(kube, wanted, self.quota_seconds, self.check_lease)
         try:
             said = self._asked(name)
             if not isinstance(said, str):
