@@ -17,7 +17,7 @@ from tests.integration.support.upgrade_runs import deployed
 from .support import can_connect
 
 IMAGE = next(image for profile, image, _groups in GENERATIONS if profile == "v0_4")
-GRPC_AND_HTTP = {1228, 58080}
+OTHER_PORTS = {1228, 58080, 1299}  # gRPC, HTTP, and the reference member's port for faults
 NEIGHBOURS = {"broker": "app=robustmq", "stranger": "app=other"}
 LISTEN = "0A"  # the state of a listening socket in /proc/net/tcp
 
@@ -41,7 +41,7 @@ def test_members_and_labelled_clients_reach_the_engine_port_and_strangers_do_not
         kubectl("run", name, f"--image={PAUSE_IMAGE}", f"--labels={label}", "-n", cluster.namespace)
     kubectl("wait", "pod", *NEIGHBOURS, "--for=condition=Ready", "--timeout=90s", "-n", cluster.namespace)
 
-    (port,) = list_listening_ports(served_by(cluster, 1)) - GRPC_AND_HTTP
+    (port,) = list_listening_ports(served_by(cluster, 1)) - OTHER_PORTS
     assert (port == 2778) == bool(variables)
     member = cluster.get("pod", f"{NAME}-1")["status"]["podIP"]
     expected = {f"{NAME}-2": True, "broker": True, "stranger": False}
