@@ -95,6 +95,10 @@ RULES: t.Mapping[str, Rule] = {
         "Run ``backup`` regularly. Have the brokers create new topics with two or more"
         " replicas; existing topics keep their number of replicas."
     ),
+    "restart_unsafe": Rule(
+        "Run ``deploy`` with ``meta_runtime.heartbeat_timeout_ms: 1000000000000`` in ``pc_config``, then run"
+        ' ``restart``. This turns off the failover of shards; see "Node addresses" in the manual.'
+    ),
     "ordinal_unknown": Rule("Set ``pc_ordinal`` to one that the message names."),
     "log_window": Rule("Allow the pause, where one is named; else slow the writers, or take a quieter hour."),
     "member_held": Rule("If no replacement runs, run ``replace_member`` for the other member now.", rank=5),

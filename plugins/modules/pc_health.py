@@ -284,8 +284,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.shard_survey import (
     survey_shards,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import node_address
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.in_use import (
     read_broker_access,
+    read_template_config,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, Progress, run
@@ -373,9 +375,13 @@ def work(job: Job) -> dict[str, t.Any]:
     live = job.kube.get("StatefulSet", job.name, job.namespace) if seen.set else None
     observer = replace(observer, profile=job.profile_of(live))
     single_copies, warnings = (None, []) if want["wait_timeout"] else _find_single_copies(observer, seen)
+    broker = None
+    if live:
+        config = read_template_config(job.kube, observer.profile, live)
+        broker = read_broker_access(job.kube, observer.profile, live["metadata"], config)
+        warnings += node_address.list_warnings(observer.profile, config, bool(single_copies))
     for warning in warnings:
         verdict = cluster_verdict.with_concern(verdict, warning)
-    broker = read_broker_access(job.kube, observer.profile, live) if live else None
     return _told(waited, verdict, single_copies, broker, want)
 
 

@@ -16,7 +16,7 @@ from ..server import keys as server_keys
 from ..server.defaults import Settings
 from ..server.keys import ANY, KEYS, WORDS
 from ..server.profiles import LOG_LEVELS, Profile, Version
-from . import admin
+from . import admin, node_address
 from .settings import Cluster
 
 MQTT_PUBLISHED = "robustmq"  # the password of the first user, in the server's template and by default
@@ -36,6 +36,7 @@ def config_data(
     version: Version | None,
     generation: int = NEWEST,
     settings: Settings | None = None,
+    uses_names: bool | None = None,
 ) -> dict[str, str]:
     """The files of the configuration by name: the server's TOML, and where it needs one its logger's.
 
@@ -43,13 +44,21 @@ def config_data(
         usual one.
     :param version: of the server, whose keys are known; None where nobody knows.
     :param settings: written explicitly unless ``own`` has them; None means those of a new cluster.
+    :param uses_names: members register their DNS names; None means wherever the settings make that safe.
     :raises BadInput: a key is unknown to the profile or the version, or is the collection's own.
     """
     profile = where.profile
     base = profile.base_config(where.name, where.peers())
     if generation > FIRST:
         base |= {**profile.log_tables(), **profile.admin_tables()}
-        base = with_settings(base, defaults.for_new_cluster(profile) if settings is None else settings)
+        settings = defaults.for_new_cluster(profile, own) if settings is None else settings
+        base = with_settings(base, settings)
+        if uses_names is None:
+            uses_names = bool(settings) and node_address.is_name_safe(
+                settings | defaults.explicit(profile, own)
+            )
+        if uses_names:
+            base[profile.address_key] = node_address.PLACEHOLDER
     if level and "level" in KEYS[profile.name]["log"]:
         base = _over(base, {"log": {"level": level}})
 
@@ -98,6 +107,7 @@ def config_over(where: Cluster, base: dict[str, t.Any], own: Options, version: V
 
     merged = _over(base, own)
     _no_open_broker(merged, where.profile)
+    _check_node_timeout(merged, where.profile)
 
     text = toml.render(merged)
     if toml.parse(text) != merged:
@@ -123,6 +133,19 @@ def _check_settings(profile: Profile, own: Options) -> None:
         else:
             continue
         raise BadInput(f"config.values.{path}", value, problem, hint, "config_invalid")
+
+
+def _check_node_timeout(merged: Options, profile: Profile) -> None:
+    """:raises BadInput: members would keep their DNS names with settings under which they reset shards."""
+    settings = defaults.explicit(profile, merged)
+    if node_address.has_placeholder(profile, merged) and not node_address.is_name_safe(settings):
+        raise BadInput(
+            f"config.values.{defaults.NODE_TIMEOUT}",
+            settings.get(defaults.NODE_TIMEOUT),
+            "would let a member with one replica per topic lose its messages after a restart",
+            "make this change with the playbook ``deploy``, which also changes the members' addresses",
+            "config_invalid",
+        )
 
 
 def _no_login(path: str, own: Options, profile: Profile) -> None:

@@ -12,10 +12,10 @@ from ..errors import Refused
 from ..k8s.objects import texts
 from ..server import defaults
 from ..server.defaults import Settings
-from ..server.profiles import PROFILES
+from ..server.profiles import PROFILES, Profile
 from ..volumes import data_note
 from . import config as deploy_config
-from . import kept_settings, manifests, network, plan
+from . import kept_settings, manifests, network, node_address, plan
 from .kept_settings import MemberConfig
 from .plan import Facts
 from .settings import Cluster
@@ -47,9 +47,10 @@ def config_maps(where: Cluster, params: Options, facts: Facts) -> list[Object]:
 
     def render(settings: Settings, generation: int = deploy_config.NEWEST) -> dict[str, str]:
         values, level = config["values"], config["log_level"]
-        return deploy_config.config_data(where, values, level, version, generation, settings)
+        uses_names = _can_use_names(profile, facts, settings | defaults.explicit(profile, values))
+        return deploy_config.config_data(where, values, level, version, generation, settings, uses_names)
 
-    new = defaults.for_new_cluster(profile)
+    new = defaults.for_new_cluster(profile, config["values"])
     kept = next(iter(_current_settings(where, facts)), {})
     acceptable = [render(new | kept)]
     runs = (facts.stateful_set or facts.orphans) and not facts.founding
@@ -70,6 +71,16 @@ def config_maps(where: Cluster, params: Options, facts: Facts) -> list[Object]:
         if same_settings and any(kept_settings.has_same_content(profile, files, each) for each in acceptable):
             return manifests.config_maps(where, files, config["versioned"])
     return manifests.config_maps(where, acceptable[0], config["versioned"])
+
+
+def _can_use_names(profile: Profile, facts: Facts, settings: Settings) -> bool:
+    """Return whether the members are to register their DNS names."""
+    configs = () if facts.never_ran else facts.in_use.configs
+    unnamed = [each for each in configs if profile.address_variable not in each.env]
+    # A pod that mounts a mutable ConfigMap would not start on a file that needs a variable it does not have.
+    if not settings or any(each.mutable for each in unnamed):
+        return False
+    return node_address.is_name_safe(settings, is_replicated=not unnamed)
 
 
 def _desired_config(params: Options, facts: Facts, files: t.Mapping[str, str]) -> MemberConfig:

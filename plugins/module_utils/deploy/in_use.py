@@ -12,6 +12,7 @@ from ..aliases import Object
 from ..cluster import views
 from ..errors import Forbidden, Refused, retry_conflicts
 from ..k8s.client import Kube
+from ..server import defaults
 from ..server.defaults import ENGINE_PORT
 from ..server.profiles import Profile
 from . import broker_access, kept_settings, network
@@ -47,12 +48,30 @@ def read_in_use(kube: Kube, profile: Profile, statefulset: Object) -> InUse:
     return InUse(configs, len(pods) >= spec.get("replicas", 1))
 
 
-def read_broker_access(kube: Kube, profile: Profile, statefulset: Object) -> Object:
-    """Return what a broker needs to connect; a part that this account may not read is unknown."""
-    meta, template = statefulset["metadata"], statefulset["spec"]["template"]
-    config = kept_settings.member_config(profile, template["spec"], "", None)
-    with contextlib.suppress(Forbidden):
-        (config,) = read_configs(kube, profile, meta["namespace"], [template])
+def read_template_config(kube: Kube, profile: Profile, statefulset: Object) -> MemberConfig:
+    """Return the configuration of the pod template; its files are empty if this account may not read them."""
+    template = statefulset["spec"]["template"]
+    try:
+        return read_configs(kube, profile, statefulset["metadata"]["namespace"], [template])[0]
+    except Forbidden:
+        return kept_settings.member_config(profile, template["spec"], "", None)
+
+
+def has_shard_failover(kube: Kube, profile: Profile, namespace: str, name: str) -> bool:
+    """Return whether the server gives the shards of a stopped member to other replicas; True if unknown."""
+    live = kube.get("StatefulSet", name, namespace) if profile.engine_port else None
+    if live is None:
+        return True
+    return defaults.has_failover(
+        kept_settings.settings_of(profile, read_template_config(kube, profile, live))
+    )
+
+
+def read_broker_access(kube: Kube, profile: Profile, meta: Object, config: MemberConfig) -> Object:
+    """Return what a broker needs to connect; a part that this account may not read is unknown.
+
+    :param meta: of the StatefulSet.
+    """
     try:
         policy = kube.get("NetworkPolicy", meta["name"], meta["namespace"])
     except Forbidden:

@@ -11,7 +11,7 @@ from ..aliases import Object
 from ..cluster.names import SETTINGS
 from ..errors import Refused
 from ..server import defaults, toml, versions
-from ..server.defaults import ENGINE_PORT, RAFT_GROUPS, REPLICAS, Settings
+from ..server.defaults import ENGINE_PORT, NODE_TIMEOUT, RAFT_GROUPS, REPLICAS, Settings
 from ..server.profiles import Profile, container
 from ..untrusted import fits, parse_object
 
@@ -76,10 +76,14 @@ def settings_on_volumes(profile: Profile, pvcs: t.Iterable[Object], image: str) 
             recorded = parse_object((pvc["metadata"].get("annotations") or {}).get(SETTINGS, ""))
         except ValueError:
             continue
-        if recorded.keys() == known.keys() and fits(recorded, dict.fromkeys(known, int)):
-            return {path: recorded[path] for path in known}
+        if (
+            REPLICAS in recorded
+            and recorded.keys() <= known.keys()
+            and fits(recorded, dict.fromkeys(recorded, int))
+        ):
+            return {NODE_TIMEOUT: defaults.DEFAULT_NODE_TIMEOUT_MS, **recorded}
     implied = defaults.effective(profile, {"runtime": {}}, versions.parse(image))
-    return {REPLICAS: implied[REPLICAS]} if implied else {}
+    return {path: implied[path] for path in (REPLICAS, NODE_TIMEOUT) if implied}
 
 
 def record_patch(pvc: Object, settings: Settings) -> Object | None:

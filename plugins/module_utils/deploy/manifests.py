@@ -22,7 +22,7 @@ from ..server.profiles import PROFILES, Profile, Version
 from ..volumes import model
 from . import admin as deploy_admin
 from . import config as deploy_config
-from . import network, settings
+from . import network, node_address, settings
 from . import storage_class as deploy_storage_class
 from .config import FIRST, NEWEST
 from .settings import Cluster
@@ -202,7 +202,12 @@ def _pod_spec(
     more: list[Object],
 ) -> Object:
     profile = where.profile
-    env = [*_env(profile, options["env"], generation), *more]
+    address = [
+        {"name": name, "value": value}
+        for name, value in node_address.build_env(where, data).items()
+        if name not in options["env"]
+    ]
+    env = [*_env(profile, options["env"], generation), *address, *more]
     container = {
         "name": profile.container,
         "image": options["image"],

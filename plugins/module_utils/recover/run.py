@@ -21,6 +21,7 @@ from ..cluster import names, shard_loss
 from ..cluster.model import Reason
 from ..cluster.shard_survey import survey_shards
 from ..deploy import remains, settings
+from ..deploy.in_use import has_shard_failover
 from ..errors import Refused, after, raise_first
 from ..k8s import asked
 from ..k8s.objects import freeing, quantity, reserve
@@ -183,7 +184,8 @@ class Recovery(Stepper):
         placement = survey_shards(self.observer, look.seen, nodes, distrusted=self.found.lost)
         # A member that already runs on an empty volume may have made its followers truncate.
         stopped = not any(m.raft for m in look.seen.members if m.ordinal in ordinals)
-        loss = shard_loss.find_replacement_loss(placement, nodes, hands_over and stopped)
+        has_failover = has_shard_failover(self.job.kube, look.profile, self.job.namespace, self.job.name)
+        loss = shard_loss.find_replacement_loss(placement, nodes, hands_over and stopped and has_failover)
         return shard_loss.format_plan_lines(loss, self.job.name)
 
     def _with_all_volumes(self, look: Look) -> Object | None:

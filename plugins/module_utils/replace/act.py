@@ -18,6 +18,7 @@ from ..cluster.observe import Observer
 from ..cluster.shard_loss import Loss
 from ..cluster.shard_survey import survey_shards
 from ..copies.copy import UNWRITTEN
+from ..deploy.in_use import has_shard_failover
 from ..errors import Conflict, PcError, Refused, Unreachable, attempt, raise_first
 from ..k8s.client import Kube, live_set
 from ..k8s.objects import reclaim
@@ -368,7 +369,9 @@ class Replacement(Operation[State]):
 def find_message_loss(observer: Observer, seen: Observation, m: Member) -> Loss:
     """Return which messages are lost if this member gets a new volume."""
     placement = survey_shards(observer, seen, [m.id])
-    return shard_loss.find_replacement_loss(placement, {m.id: m.ordinal}, messages.can_stay_stopped(m))
+    has_failover = has_shard_failover(observer.kube, observer.profile, observer.namespace, observer.name)
+    hands_over = has_failover and messages.can_stay_stopped(m)
+    return shard_loss.find_replacement_loss(placement, {m.id: m.ordinal}, hands_over)
 
 
 def _begins_round(note: ReplacementNote | None, state: State) -> bool:

@@ -21,18 +21,38 @@ Config = t.Mapping[str, t.Any]
 ENGINE_PORT = "storage_runtime.tcp_port"
 REPLICAS = "runtime.default_topic_replica_num"
 PARTITIONS = "runtime.default_topic_partition_num"
+NODE_TIMEOUT = "meta_runtime.heartbeat_timeout_ms"
 RAFT_GROUPS = ("meta_runtime.offset_raft_group_num", "meta_runtime.data_raft_group_num")
 
 ENGINE_PORT_WITHOUT_TABLE = 1778
 TOPIC_KEYS_SINCE = (0, 4, 5)  # earlier releases use one replica and one partition
 ONE_REPLICA_SINCE = (0, 4, 8)
+DEFAULT_NODE_TIMEOUT_MS = 30_000
+NO_NODE_TIMEOUT_MS = 10**12  # 31 years; the server has no value that turns the timeout off
 
 
-def for_new_cluster(profile: Profile) -> Settings:
-    """Return the values that a new cluster gets; empty for a server without a storage engine."""
+def for_new_cluster(profile: Profile, own: Config | None = None) -> Settings:
+    """Return the values that a new cluster gets; empty for a server without a storage engine.
+
+    With one replica, no other node can take over a shard, so nodes do not time out (``deploy/node_address``).
+
+    :param own: the user's configuration.
+    """
     if profile.engine_port is None:
         return {}
-    return {ENGINE_PORT: profile.engine_port, PARTITIONS: 1, REPLICAS: 1, **dict.fromkeys(RAFT_GROUPS, 1)}
+    is_replicated = own is not None and explicit(profile, own).get(REPLICAS, 1) > 1
+    return {
+        ENGINE_PORT: profile.engine_port,
+        PARTITIONS: 1,
+        REPLICAS: 1,
+        NODE_TIMEOUT: DEFAULT_NODE_TIMEOUT_MS if is_replicated else NO_NODE_TIMEOUT_MS,
+        **dict.fromkeys(RAFT_GROUPS, 1),
+    }
+
+
+def has_failover(settings: Settings) -> bool:
+    """Return whether the server removes a node that is down, and gives its shards to other replicas."""
+    return settings.get(NODE_TIMEOUT, DEFAULT_NODE_TIMEOUT_MS) < NO_NODE_TIMEOUT_MS
 
 
 def effective(
@@ -47,6 +67,7 @@ def effective(
     if not found:
         return found
 
+    found[NODE_TIMEOUT] = DEFAULT_NODE_TIMEOUT_MS
     if "storage_runtime" not in config:
         found[ENGINE_PORT] = ENGINE_PORT_WITHOUT_TABLE
     if version is None or version >= TOPIC_KEYS_SINCE:

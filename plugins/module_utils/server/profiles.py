@@ -73,6 +73,7 @@ class Profile:
     learner_path: str
     env_prefix: str  # of variables that override a key of the server's file; empty where none is known
     id_env: str | None  # set per pod from its index, where the server cannot tell its id itself
+    address_key: str  # the key of the address that a node registers for other nodes; empty if there is none
     quorum_ack_stale_ms: int
     election_ms: tuple[int, int]  # shortest and longest election timeout, where the configuration names none
     # how long a restarted member is away, its image on the node, as measured where its pod came up within a
@@ -146,6 +147,11 @@ class Profile:
         if not self.logger_file:
             return {}
         return {"log": {"log_config": f"{self.config_dir}/{self.logger_file}", "log_path": self.log_dir}}
+
+    @property
+    def address_variable(self) -> str:
+        """The environment variable that overrides ``address_key``."""
+        return self.env_prefix + self.address_key.upper()
 
     def admin_tables(self) -> dict[str, t.Any]:
         """The keys that the administrator's variables replace. No text, so that a server without them does
@@ -231,6 +237,7 @@ _CONTRACT = Profile(
     learner_path="",
     env_prefix="",
     id_env=None,
+    address_key="",
     quorum_ack_stale_ms=2000,
     election_ms=(1000, 2000),
     away_ms=1900,
@@ -312,6 +319,7 @@ PROFILES: dict[str, Profile] = {
         ready_since=((0, 4, 12), "/health/ready"),  # before it, /api/health/ready answers kubelet 401
         env_prefix="ROBUST_MQ_SERVER_",
         id_env="ROBUST_MQ_SERVER_BROKER_ID",
+        address_key="broker_ip",
         groups=("metadata_0", "offset_0", "data_0"),
         admin_env={
             key: f"ROBUST_MQ_SERVER_ADMIN_{key.upper()}" for key in ("username", "password", "jwt_secret")

@@ -15,7 +15,7 @@ use super::placement;
 use crate::app::App;
 use crate::calls::failed;
 use crate::peer::Peer;
-use crate::records::{self, decode, now, unique_id};
+use crate::records::{self, decode, encode, now, unique_id};
 use crate::wire::{BytesReply, CreateShardReply, CreateShardRequest, Empty, LeoReply, LeoRequest, UnregisterRequest};
 
 const TICK: Duration = Duration::from_secs(1);
@@ -66,16 +66,21 @@ async fn edit_segments(app: &App, edit: impl Fn(&mut Segment, &[EngineNode], &[S
 }
 
 /// Registers the sender if it is new or was removed, and accepts its proposals unless they are outdated.
-pub async fn heartbeat(app: Arc<App>, request: BytesReply) -> Result<Empty, Status> {
+///
+/// Returns the names of the unavailable shards that the sender now leads again.
+pub async fn heartbeat(app: Arc<App>, request: BytesReply) -> Result<BytesReply, Status> {
     check_leader(&app)?;
     let Heartbeat { mut node, is_first, proposals } = decode(&request.value)?;
     let mut heartbeats = app.engine.heartbeats.lock().await;
     heartbeats.insert(node.id, Instant::now());
     let known = records::find::<EngineNode>(&app, &node.id.to_string())?;
+    let mut revived = Vec::new();
     if known.is_none_or(|known| (known.started_at, &known.ip) != (node.started_at, &node.ip)) {
         node.registered_at = now();
         records::save(&app, std::slice::from_ref(&node)).await?;
-        recover_shards(&app).await?;
+        revived.extend(
+            recover_shards(&app).await?.into_iter().filter(|each| each.leader == node.id).map(|each| each.shard),
+        );
     }
     if is_first {
         create_system_topics(&app).await?;
@@ -86,11 +91,11 @@ pub async fn heartbeat(app: Arc<App>, request: BytesReply) -> Result<Empty, Stat
         }
     })
     .await?;
-    Ok(Empty {})
+    Ok(BytesReply { value: encode(&revived)? })
 }
 
-/// Gives each unavailable shard to the registered node, of those last in sync, that has the most messages.
-async fn recover_shards(app: &App) -> Result<(), Status> {
+/// Gives each unavailable shard to the registered node, of those last in sync, that has the most messages. Returns those shards.
+async fn recover_shards(app: &App) -> Result<Vec<Segment>, Status> {
     let nodes = records::all::<EngineNode>(app)?;
     let mut recovered = Vec::new();
     for mut segment in records::all::<Segment>(app)? {
@@ -113,7 +118,8 @@ async fn recover_shards(app: &App) -> Result<(), Status> {
         segment.epoch += 1;
         recovered.push(segment);
     }
-    records::save(app, &recovered).await
+    records::save(app, &recovered).await?;
+    Ok(recovered)
 }
 
 async fn create_system_topics(app: &App) -> Result<(), Status> {

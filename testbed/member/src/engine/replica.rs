@@ -13,7 +13,7 @@ use super::model::{EngineNode, Segment, SegmentStatus};
 use crate::app::App;
 use crate::calls::failed;
 use crate::peer::Peer;
-use crate::records::{self, encode, now};
+use crate::records::{self, decode, encode, now};
 use crate::resolve::own_ip;
 use crate::wire::{BytesReply, Empty, FetchRequest, FetchedShards, ShardMessages};
 
@@ -31,7 +31,10 @@ const MAX_LAG: Duration = Duration::from_secs(10);
 
 async fn describe_self(app: &App) -> EngineNode {
     let settings = &app.settings;
-    let ip = own_ip(settings.own_address()).await;
+    let ip = match &settings.engine.host {
+        Some(host) => host.clone(),
+        None => own_ip(settings.own_address()).await,
+    };
     EngineNode {
         roles: vec!["meta".into(), "engine".into()],
         id: settings.id,
@@ -48,8 +51,14 @@ async fn describe_self(app: &App) -> EngineNode {
 /// Registers this member and then keeps it registered. Fetching starts after the registration.
 pub async fn run(app: Arc<App>) {
     let node = describe_self(&app).await;
-    while send_heartbeat(&app, &node, true).await.is_err() {
-        tokio::time::sleep(RETRY).await;
+    let registration = loop {
+        match send_heartbeat(&app, &node, true).await {
+            Ok(reply) => break reply,
+            Err(_) => tokio::time::sleep(RETRY).await,
+        }
+    };
+    if app.settings.engine.host.is_some() {
+        reset_shards(&app, decode(&registration.value).unwrap_or_default()).await;
     }
     tracing::info!(address = node.engine_address, "registered as an engine node");
     tokio::spawn(follow(app.clone()));
@@ -61,11 +70,20 @@ pub async fn run(app: Arc<App>) {
     }
 }
 
+/// A fault of RobustMQ: the update about a revived shard reaches a node with a fixed address before the node has loaded its offsets.
+async fn reset_shards(app: &App, revived: Vec<String>) {
+    for shard in revived {
+        if let Err(error) = app.engine.messages.update(&shard, |_| Vec::new()).await {
+            tracing::warn!(shard, %error, "shard not reset");
+        }
+    }
+}
+
 fn check_connected(app: &App) -> Result<(), Status> {
     if app.faults.on("peers_lost") { Err(Status::unavailable("peers_lost")) } else { Ok(()) }
 }
 
-async fn send_heartbeat(app: &Arc<App>, node: &EngineNode, is_first: bool) -> Result<Empty, Status> {
+async fn send_heartbeat(app: &Arc<App>, node: &EngineNode, is_first: bool) -> Result<BytesReply, Status> {
     check_connected(app)?;
     let metrics = app.main_group().raft.metrics().borrow().clone();
     let leader = metrics.current_leader.and_then(|id| metrics.membership_config.membership().get_node(&id));

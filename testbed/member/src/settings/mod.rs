@@ -60,6 +60,8 @@ impl Default for Admin {
 /// The storage engine of shape `v0_4`.
 #[derive(Clone, Debug, Default)]
 pub struct EngineSettings {
+    /// The host that the node registers; the pod's IP address if there is none.
+    pub host: Option<String>,
     pub port: u16,
     pub folders: Vec<String>,
     /// Replicas and partitions of the system topics.

@@ -19,6 +19,7 @@ const RAFT_DEFAULTS: [u64; 3] = [500, 10_000, 20_000];
 struct File {
     cluster_name: Option<String>,
     broker_id: u64,
+    broker_ip: Option<String>,
     meta_addrs: BTreeMap<String, String>,
     roles: Vec<String>,
     grpc_port: Option<u16>,
@@ -59,6 +60,7 @@ impl File {
         let (storage, runtime) = (self.storage_runtime.as_ref(), self.runtime.as_ref());
         let meta = &self.meta_runtime;
         EngineSettings {
+            host: self.broker_ip.clone(),
             port: storage.map_or(1778, |table| table.tcp_port.unwrap_or(1779)),
             folders: storage.map(|table| table.data_path.clone()).unwrap_or_default(),
             replicas: runtime.map_or(2, |table| table.default_topic_replica_num.unwrap_or(1)),

@@ -1,0 +1,69 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether members register their DNS name or their pod's IP address with the server. Pure.
+
+RobustMQ 0.4 sends cache updates to the first address that it knows for a node, so a member with a new IP
+address never learns of new topics. A DNS name avoids that, but exposes a second fault: a node that returns
+after its heartbeat timeout resets the shards that only it stores. Names are therefore used only if nodes do
+not time out, or if topics have several replicas.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..cluster.model import Reason
+from ..server import defaults
+from ..server.defaults import NODE_TIMEOUT, REPLICAS, Settings
+from ..server.profiles import Profile
+from . import kept_settings
+from .kept_settings import Files, MemberConfig
+from .settings import Cluster
+
+# The server lets a variable override only a key that is in its file. Without the variable it does not start.
+PLACEHOLDER = False
+
+Config = t.Mapping[str, t.Any]
+
+
+def has_placeholder(profile: Profile, config: Config) -> bool:
+    """Return whether this configuration makes each member register its DNS name."""
+    return bool(profile.address_key) and config.get(profile.address_key) is PLACEHOLDER
+
+
+def is_name_safe(settings: Settings, is_replicated: bool = True) -> bool:
+    """Return whether members with these settings can register names without resetting shards.
+
+    :param is_replicated: False if existing topics may have fewer replicas than the settings say.
+    """
+    return not defaults.has_failover(settings) or (is_replicated and settings.get(REPLICAS, 1) > 1)
+
+
+def build_env(where: Cluster, files: Files) -> dict[str, str]:
+    """Return the variable with each member's DNS name; empty if the files do not need it."""
+    profile = where.profile
+    if not has_placeholder(profile, kept_settings.parse_config(profile, files)):
+        return {}
+    # Kubernetes expands the id, which is the pod's ordinal. The server needs a TOML string.
+    host = f"{where.name}-$({profile.id_env}).{where.headless}.{where.namespace}.svc.{where.domain}"
+    return {profile.address_variable: f'"{host}"'}
+
+
+def list_warnings(profile: Profile, member: MemberConfig, has_single_copies: bool) -> list[Reason]:
+    """Return the warning if a restart of a member can break delivery or reset shards."""
+    settings = kept_settings.settings_of(profile, member)
+    if not settings:
+        return []
+    if profile.address_key not in kept_settings.parse_config(profile, member.files):
+        text = (
+            "members register their pod's IP address, so brokers may stop delivering messages after a"
+            " member's pod is replaced"
+        )
+    elif has_single_copies and defaults.has_failover(settings):
+        text = (
+            f"a member that is down for more than {settings[NODE_TIMEOUT] // 1000} s can lose the messages of"
+            " the shards that only it stores"
+        )
+    else:
+        return []
+    return [Reason("restart_unsafe", text)]
