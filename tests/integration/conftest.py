@@ -17,8 +17,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.clie
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Right
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
+from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
-from tests.integration.support.operator_account import Operator
 
 ROOT = pathlib.Path(__file__).parents[2]
 

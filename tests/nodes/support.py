@@ -12,11 +12,11 @@ import typing as t
 from testbed import cluster as testbed
 from testbed import topology
 from tests.integration.support.background import Background
-from tests.integration.support.client_writer import Writer
 from tests.integration.support.cluster import NAME, Cluster, Run, kubectl, wait_healthy
 from tests.integration.support.eventually import until
-from tests.integration.support.member_processes import of_pod
-from tests.integration.support.upgrade_runs import STEPS, down, serving
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.member_processes import of_pod
+from tests.integration.support.playbooks.upgrade_runs import STEPS, down, serving
 
 NODES, SPARE = 4, "node-4"
 # Beside the usual one, whose volumes stay in their zone.

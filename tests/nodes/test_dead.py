@@ -9,11 +9,11 @@ import typing as t
 import pytest
 
 from testbed import cluster as testbed
-from tests.integration.support import restore_runs
+from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import until
-from tests.integration.support.operator_account import Operator
-from tests.integration.support.upgrade_runs import (
+from tests.integration.support.playbooks import restore_runs
+from tests.integration.support.playbooks.upgrade_runs import (
     deployed,
     down,
     start,

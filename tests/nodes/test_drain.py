@@ -8,10 +8,10 @@ import time
 
 import pytest
 
-from tests.integration.support import backup_runs
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import until
-from tests.integration.support.upgrade_runs import (
+from tests.integration.support.playbooks import backup_runs
+from tests.integration.support.playbooks.upgrade_runs import (
     IMAGE,
     deployed,
     down,

@@ -11,8 +11,8 @@ import pytest
 from testbed.settings import PAUSE_IMAGE
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import until
-from tests.integration.support.member_processes import served_by
-from tests.integration.support.upgrade_runs import deployed
+from tests.integration.support.members.member_processes import served_by
+from tests.integration.support.playbooks.upgrade_runs import deployed
 
 from .support import can_connect
 

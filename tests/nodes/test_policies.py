@@ -7,10 +7,10 @@ from __future__ import annotations
 import pytest
 
 from testbed.settings import PAUSE_IMAGE
-from tests.integration.support import backup_runs, restore_runs
 from tests.integration.support.cluster import NAME, Cluster, kubectl
 from tests.integration.support.eventually import until
-from tests.integration.support.upgrade_runs import (
+from tests.integration.support.playbooks import backup_runs, restore_runs
+from tests.integration.support.playbooks.upgrade_runs import (
     deployed,
     down,
     identity,

@@ -8,13 +8,13 @@ import pathlib
 
 from testbed import registry
 from testbed.settings import RCLONE_VERSION, REGISTRY, RESTIC_VERSION
-from tests.integration.support import backup_runs
 from tests.integration.support.cluster import Cluster, kubectl
-from tests.integration.support.s3 import certified
-from tests.integration.support.upgrade_runs import (
+from tests.integration.support.playbooks import backup_runs
+from tests.integration.support.playbooks.upgrade_runs import (
     IMAGE,
     deployed,
 )
+from tests.integration.support.services.s3 import certified
 
 from .support import (
     passes,

@@ -4,9 +4,9 @@
 
 from __future__ import annotations
 
-from tests.integration.support import backup_runs, restore_runs
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, kubectl
-from tests.integration.support.upgrade_runs import (
+from tests.integration.support.playbooks import backup_runs, restore_runs
+from tests.integration.support.playbooks.upgrade_runs import (
     deployed,
 )
 

@@ -11,9 +11,9 @@ import time
 
 import pytest
 
-from tests.integration.support import faults
-from tests.integration.support.health_rows import host
-from tests.integration.support.raw_grpc import delete
+from tests.integration.support.members import faults
+from tests.integration.support.members.raw_grpc import delete
+from tests.integration.support.playbooks.health_rows import host
 from tests.real.support.flood import Flood
 from tests.real.support.hollow import caught_up, followers, lacks, says
 from tests.real.support.members import STEPS, Real

@@ -16,7 +16,7 @@ import urllib.error
 import urllib.request
 
 from tests.integration.support.cluster import NAME, kubectl
-from tests.integration.support.login import logs_in, secret, values
+from tests.integration.support.members.login import logs_in, secret, values
 from tests.real.support.members import Real
 
 from .conftest import Row

@@ -10,12 +10,12 @@ import contextlib
 import time
 
 from tests.integration.membership.support import apart
-from tests.integration.support import faults
-from tests.integration.support.call_health import codes, findings
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import until
-from tests.integration.support.health_rows import host
-from tests.integration.support.raw_grpc import join, leave, put
+from tests.integration.support.members import faults
+from tests.integration.support.members.raw_grpc import join, leave, put
+from tests.integration.support.playbooks.call_health import codes, findings
+from tests.integration.support.playbooks.health_rows import host
 from tests.real.support.members import Real
 
 from .conftest import Row

@@ -11,7 +11,7 @@ import statistics
 import time
 
 from tests.integration.support.cluster import NAME, kubectl
-from tests.integration.support.member_processes import born, served_by
+from tests.integration.support.members.member_processes import born, served_by
 from tests.real.support.broker import Broker
 from tests.real.support.clients import Clients
 from tests.real.support.members import Real

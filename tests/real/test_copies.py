@@ -8,10 +8,17 @@ import time
 
 import pytest
 
-from tests.integration.support.backup_runs import RESTIC, UNFROZEN, made, manifest, repository, tools
 from tests.integration.support.eventually import until
-from tests.integration.support.restore_runs import bound, destroyed, left_by_drills, restore
-from tests.integration.support.upgrade_runs import serving
+from tests.integration.support.playbooks.backup_runs import (
+    RESTIC,
+    UNFROZEN,
+    made,
+    manifest,
+    repository,
+    tools,
+)
+from tests.integration.support.playbooks.restore_runs import bound, destroyed, left_by_drills, restore
+from tests.integration.support.playbooks.upgrade_runs import serving
 from tests.real.support.members import Real, RealWriter
 
 from .conftest import Row

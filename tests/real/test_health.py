@@ -12,15 +12,15 @@ import typing as t
 
 import pytest
 
-from tests.integration.support import faults, member_processes
 from tests.integration.support.background import Background
-from tests.integration.support.call_health import codes, findings, look
 from tests.integration.support.cluster import Cluster
 from tests.integration.support.eventually import until
-from tests.integration.support.faults import cut_off, filled, stopped
-from tests.integration.support.health_rows import ELECTION, Roles, Row, differs, host
-from tests.integration.support.member_processes import node_address
-from tests.integration.support.raw_grpc import leave, set_voters
+from tests.integration.support.members import faults, member_processes
+from tests.integration.support.members.faults import cut_off, filled, stopped
+from tests.integration.support.members.member_processes import node_address
+from tests.integration.support.members.raw_grpc import leave, set_voters
+from tests.integration.support.playbooks.call_health import codes, findings, look
+from tests.integration.support.playbooks.health_rows import ELECTION, Roles, Row, differs, host
 from tests.real.support.members import Real
 
 from . import conftest

@@ -14,13 +14,13 @@ import typing as t
 
 import pytest
 
-from tests.integration.support import restore_runs
 from tests.integration.support.background import Background
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import until
-from tests.integration.support.member_processes import served_by
-from tests.integration.support.typed_advice import named_pause
-from tests.integration.support.upgrade_runs import identity
+from tests.integration.support.members.member_processes import served_by
+from tests.integration.support.playbooks import restore_runs
+from tests.integration.support.playbooks.typed_advice import named_pause
+from tests.integration.support.playbooks.upgrade_runs import identity
 from tests.real.support.flood import Flood
 from tests.real.support.hollow import MANY, Hollow, caught_up, followers, frozen, lacks, says
 from tests.real.support.members import STEPS, Real

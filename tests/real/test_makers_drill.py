@@ -11,9 +11,9 @@ from __future__ import annotations
 
 import time
 
-from tests.integration.support import faults, member_processes
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import until
+from tests.integration.support.members import faults, member_processes
 from tests.real.support.hardship import delayed, loaded
 from tests.real.support.members import Real, RealWriter
 

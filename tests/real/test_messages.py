@@ -14,9 +14,10 @@ import typing as t
 import pytest
 
 from tests.integration.membership.support import apart, passes, sized, stopped
-from tests.integration.support import backup_runs, login
 from tests.integration.support.cluster import NAME, kubectl
-from tests.integration.support.restore_runs import destroyed, restore
+from tests.integration.support.members import login
+from tests.integration.support.playbooks import backup_runs
+from tests.integration.support.playbooks.restore_runs import destroyed, restore
 from tests.real.support.broker import POD, Broker
 from tests.real.support.members import STEPS, Real
 from tests.real.support.message_check import compare

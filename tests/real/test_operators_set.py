@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import json
 
-from tests.integration.support.call_health import codes
 from tests.integration.support.cluster import Object, kubectl
 from tests.integration.support.eventually import until
+from tests.integration.support.playbooks.call_health import codes
 from tests.real.support.members import QUICK, STEPS, Real
 
 from .conftest import Row

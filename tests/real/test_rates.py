@@ -8,8 +8,8 @@ import os
 
 import pytest
 
-from tests.integration.support.typed_advice import named_pause
-from tests.integration.support.upgrade_runs import images
+from tests.integration.support.playbooks.typed_advice import named_pause
+from tests.integration.support.playbooks.upgrade_runs import images
 from tests.real.support.flood import Flood
 from tests.real.support.hollow import lacks, mended
 from tests.real.support.members import Real

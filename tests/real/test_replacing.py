@@ -13,7 +13,7 @@ import pytest
 
 from tests.integration.support.cluster import NAME
 from tests.integration.support.eventually import until
-from tests.integration.support.restore_runs import volumes
+from tests.integration.support.playbooks.restore_runs import volumes
 from tests.real.support.members import Real
 
 from .conftest import Row

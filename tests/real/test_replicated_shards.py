@@ -14,7 +14,7 @@ import urllib.request
 from tests.integration.membership.support import passes, sized
 from tests.integration.support.cluster import NAME, Object
 from tests.integration.support.eventually import until
-from tests.integration.support.messages import Messages, Shard
+from tests.integration.support.members.messages import Messages, Shard
 from tests.real.support.broker import _forward_http
 from tests.real.support.members import Real
 

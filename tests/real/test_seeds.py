@@ -10,10 +10,10 @@ import typing as t
 
 import pytest
 
-from tests.integration.support.backup_runs import UNFROZEN
-from tests.integration.support.replace_runs import NO_SNAPSHOTS
-from tests.integration.support.typed_advice import named_pause
-from tests.integration.support.upgrade_runs import serving
+from tests.integration.support.playbooks.backup_runs import UNFROZEN
+from tests.integration.support.playbooks.replace_runs import NO_SNAPSHOTS
+from tests.integration.support.playbooks.typed_advice import named_pause
+from tests.integration.support.playbooks.upgrade_runs import serving
 from tests.real.support.flood import Flood
 from tests.real.support.hollow import followers, frozen, lacks
 from tests.real.support.members import STEPS, Real, RealWriter

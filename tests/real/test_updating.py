@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from tests.integration.support.cluster import NAME, Object, kubectl
-from tests.integration.support.upgrade_runs import images, serving
+from tests.integration.support.playbooks.upgrade_runs import images, serving
 from tests.real.support.absence import Absence
 from tests.real.support.hardship import Load
 from tests.real.support.hollow import mended

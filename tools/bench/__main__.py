@@ -17,9 +17,9 @@ import tempfile
 import time
 import typing as t
 
-from tests.integration.support.client_writer import Writer
 from tests.integration.support.cluster import GENERATIONS, Cluster
 from tests.integration.support.eventually import until
+from tests.integration.support.members.client_writer import Writer
 from tools.bench import all_volumes, backup, baseline, upgrade
 
 OTHERS = ("bench-update", "bench-gaps", "bench-backup", "bench-volumes")

@@ -9,9 +9,9 @@ import tempfile
 import time
 import typing as t
 
-from tests.integration.support import backup_runs, releases
 from tests.integration.support.cluster import GENERATIONS, Cluster
-from tests.integration.support.restore_runs import restore
+from tests.integration.support.playbooks import backup_runs, releases
+from tests.integration.support.playbooks.restore_runs import restore
 from tools.bench.upgrade import say
 
 LIMITS = {"backup": 1.5, "restore": 1.2}

@@ -13,9 +13,9 @@ import time
 import typing as t
 
 from testbed import topology
-from tests.integration.support import backup_runs
 from tests.integration.support.background import Peak
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
+from tests.integration.support.playbooks import backup_runs
 from tools.bench.upgrade import say
 
 MEMBER = 2  # whom a backup copies while it leads nothing

@@ -13,9 +13,9 @@ import random
 import sys
 import time
 
-from tests.integration.support.client_writer import Writer
 from tests.integration.support.cluster import NAME, Cluster, kubectl
-from tests.integration.support.upgrade_runs import Running, down, images, start, upgrade
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.playbooks.upgrade_runs import Running, down, images, start, upgrade
 
 ROUNDS = int(os.environ.get("ROUNDS", "15"))
 KILLS = int(os.environ.get("KILLS", "30"))

@@ -13,9 +13,9 @@ import threading
 import time
 import typing as t
 
-from tests.integration.support.client_writer import Writer
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
-from tests.integration.support.faults import set_fault
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.faults import set_fault
 
 IMAGES = ("robustmq/placement-center:0.4.0", "robustmq/placement-center:0.4.1")
 REAL = {"heartbeat_interval_ms": 500, "election_timeout_min_ms": 10000, "election_timeout_max_ms": 20000}

@@ -8,7 +8,9 @@ from __future__ import annotations
 
 import pytest
 
-from tests.integration.support.backup_runs import (
+from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, wait_healthy
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.playbooks.backup_runs import (
     RESTIC,
     UNFROZEN,
     backup,
@@ -21,9 +23,7 @@ from tests.integration.support.backup_runs import (
     tools,
     volumes,
 )
-from tests.integration.support.client_writer import Writer
-from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, wait_healthy
-from tests.integration.support.upgrade_runs import deployed, until
+from tests.integration.support.playbooks.upgrade_runs import deployed, until
 
 DATA = [f"data-{NAME}-{ordinal}" for ordinal in range(3)]
 

@@ -8,10 +8,10 @@ import json
 
 import pytest
 
-from tests.integration.support import another_team, attacks
-from tests.integration.support.backup_runs import PREFIX, contents, made
+from tests.integration.support.access import another_team, attacks
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
-from tests.integration.support.upgrade_runs import deployed
+from tests.integration.support.playbooks.backup_runs import PREFIX, contents, made
+from tests.integration.support.playbooks.upgrade_runs import deployed
 
 VOLUME = "pc-volume-of-team-b"
 

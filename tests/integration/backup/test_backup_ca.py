@@ -9,10 +9,10 @@ import time
 
 import pytest
 
-from tests.integration.support.backup_runs import made, refused
 from tests.integration.support.cluster import Cluster, wait_healthy
-from tests.integration.support.s3 import certified
-from tests.integration.support.upgrade_runs import deployed
+from tests.integration.support.playbooks.backup_runs import made, refused
+from tests.integration.support.playbooks.upgrade_runs import deployed
+from tests.integration.support.services.s3 import certified
 
 
 @pytest.mark.long

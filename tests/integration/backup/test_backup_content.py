@@ -11,14 +11,14 @@ import typing as t
 
 import pytest
 
-from tests.integration.support.backup_runs import made, manifest, refused, seal
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
 from tests.integration.support.eventually import until
-from tests.integration.support.faults import stopped
-from tests.integration.support.health_rows import host, roles
-from tests.integration.support.raw_grpc import Line, get, values
-from tests.integration.support.restore_runs import bound, journal, restore
-from tests.integration.support.upgrade_runs import deployed
+from tests.integration.support.members.faults import stopped
+from tests.integration.support.members.raw_grpc import Line, get, values
+from tests.integration.support.playbooks.backup_runs import made, manifest, refused, seal
+from tests.integration.support.playbooks.health_rows import host, roles
+from tests.integration.support.playbooks.restore_runs import bound, journal, restore
+from tests.integration.support.playbooks.upgrade_runs import deployed
 
 # Its snapshots bring nothing, which the profile does not know: so nobody compares the members.
 UNKNOWN: Object = {

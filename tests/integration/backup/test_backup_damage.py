@@ -14,8 +14,12 @@ import typing as t
 import pytest
 
 from tests.integration.support import eventually
-from tests.integration.support.api_proxy import api_server
-from tests.integration.support.backup_runs import (
+from tests.integration.support.access.api_proxy import api_server
+from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.faults import faulty, filled, hidden, snapshot_fails, stopped
+from tests.integration.support.members.member_processes import data, volume
+from tests.integration.support.playbooks.backup_runs import (
     LATE,
     backup,
     bulk,
@@ -27,12 +31,8 @@ from tests.integration.support.backup_runs import (
     tools,
     volumes,
 )
-from tests.integration.support.client_writer import Writer
-from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
-from tests.integration.support.faults import faulty, filled, hidden, snapshot_fails, stopped
-from tests.integration.support.member_processes import data, volume
-from tests.integration.support.s3 import S3, SECRET
-from tests.integration.support.upgrade_runs import Running, deployed, leading, start, until
+from tests.integration.support.playbooks.upgrade_runs import Running, deployed, leading, start, until
+from tests.integration.support.services.s3 import S3, SECRET
 
 DATA = [f"data-{NAME}-{ordinal}" for ordinal in range(3)]
 

@@ -12,7 +12,9 @@ import typing as t
 
 import pytest
 
-from tests.integration.support.backup_runs import (
+from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.playbooks.backup_runs import (
     LATE,
     RESTIC,
     bulk,
@@ -24,9 +26,7 @@ from tests.integration.support.backup_runs import (
     tools,
     volumes,
 )
-from tests.integration.support.client_writer import Writer
-from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
-from tests.integration.support.upgrade_runs import Running, deployed, down, start, until
+from tests.integration.support.playbooks.upgrade_runs import Running, deployed, down, start, until
 
 KILLS = int(os.environ.get("KILLS", "10"))
 COLD: Object = {**RESTIC, "pc_backup_source": "cold"}

@@ -8,8 +8,12 @@ import json
 
 import pytest
 
-from tests.integration.support import faults, releases, restore_runs
-from tests.integration.support.backup_runs import (
+from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, kubectl, wait_healthy
+from tests.integration.support.members import faults
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.messages import RETAINED, Messages
+from tests.integration.support.playbooks import releases, restore_runs
+from tests.integration.support.playbooks.backup_runs import (
     RESTIC,
     UNFROZEN,
     backup,
@@ -19,11 +23,8 @@ from tests.integration.support.backup_runs import (
     repository,
     tools,
 )
-from tests.integration.support.client_writer import Writer
-from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, kubectl, wait_healthy
-from tests.integration.support.messages import RETAINED, Messages
-from tests.integration.support.restore_runs import restore
-from tests.integration.support.upgrade_runs import deployed, serving, until
+from tests.integration.support.playbooks.restore_runs import restore
+from tests.integration.support.playbooks.upgrade_runs import deployed, serving, until
 
 PROFILE, IMAGE, _GROUPS = GENERATIONS[2]
 QUICK_ELECTIONS = {"REFERENCE_ELECTION_MIN_MS": "3000", "REFERENCE_ELECTION_MAX_MS": "5000"}

@@ -15,11 +15,11 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Right
 
-from tests.integration.support.backup_runs import made
+from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, Object, Run, kubectl
-from tests.integration.support.login import ADMIN, logs_in, secret, values
-from tests.integration.support.operator_account import Operator
-from tests.integration.support.restore_runs import destroyed, restore
+from tests.integration.support.members.login import ADMIN, logs_in, secret, values
+from tests.integration.support.playbooks.backup_runs import made
+from tests.integration.support.playbooks.restore_runs import destroyed, restore
 
 V0_4: Object = {"pc_profile": "v0_4", "pc_image": "ghcr.io/robustmq/robustmq:v0.4.11"}
 HIDDEN = ("password", "jwt_secret")

@@ -10,12 +10,12 @@ import json
 
 import pytest
 
-from tests.integration.support.backup_runs import made
 from tests.integration.support.cluster import NAME, XFS, Cluster, Object, kubectl, wait_healthy
-from tests.integration.support.health_rows import hosts, write
-from tests.integration.support.raw_grpc import get
-from tests.integration.support.restore_runs import destroyed, restore
-from tests.integration.support.upgrade_runs import identity, images, until, upgrade
+from tests.integration.support.members.raw_grpc import get
+from tests.integration.support.playbooks.backup_runs import made
+from tests.integration.support.playbooks.health_rows import hosts, write
+from tests.integration.support.playbooks.restore_runs import destroyed, restore
+from tests.integration.support.playbooks.upgrade_runs import identity, images, until, upgrade
 
 VALUE = "written before the backup"
 PAIR = {"app": "robustmq", "component": NAME}

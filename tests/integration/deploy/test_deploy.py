@@ -14,7 +14,7 @@ from itertools import pairwise
 import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl, ready_since, wait_healthy
-from tests.integration.support.raw_grpc import get, metrics, put
+from tests.integration.support.members.raw_grpc import get, metrics, put
 
 PODS = [f"{NAME}-{i}" for i in range(3)]
 

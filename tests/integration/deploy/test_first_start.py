@@ -16,11 +16,11 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from tests.integration.support import member_processes
+from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, QUICK, Cluster, Object, kubectl
 from tests.integration.support.eventually import until
-from tests.integration.support.faults import stopped
-from tests.integration.support.operator_account import Operator
+from tests.integration.support.members import member_processes
+from tests.integration.support.members.faults import stopped
 
 PUBLISHED = "ghcr.io/robustmq/robustmq:v0.4.11"
 DEFAULT = "robustmq/placement-center:0.3.0"

@@ -8,8 +8,8 @@ import typing as t
 
 import pytest
 
+from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster
-from tests.integration.support.operator_account import Operator
 
 
 @pytest.mark.long

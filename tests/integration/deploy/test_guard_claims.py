@@ -12,14 +12,14 @@ import typing as t
 
 import pytest
 
-from tests.integration.support.backup_runs import made
-from tests.integration.support.call_health import look
-from tests.integration.support.client_writer import Writer
+from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
-from tests.integration.support.operator_account import Operator
-from tests.integration.support.replace_runs import claim, replace
-from tests.integration.support.restore_runs import restore
-from tests.integration.support.upgrade_runs import down, identity, until
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.playbooks.backup_runs import made
+from tests.integration.support.playbooks.call_health import look
+from tests.integration.support.playbooks.replace_runs import claim, replace
+from tests.integration.support.playbooks.restore_runs import restore
+from tests.integration.support.playbooks.upgrade_runs import down, identity, until
 
 GUARD = "placement-center.robustmq.io/guard"
 ON = {"pc_guard_claims": True}

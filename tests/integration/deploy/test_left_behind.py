@@ -9,9 +9,9 @@ import time
 
 import pytest
 
-from tests.integration.support.call_health import look
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
-from tests.integration.support.upgrade_runs import until
+from tests.integration.support.playbooks.call_health import look
+from tests.integration.support.playbooks.upgrade_runs import until
 
 
 def patch_set(cluster: Cluster, spec: Object) -> None:

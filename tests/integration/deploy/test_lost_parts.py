@@ -8,12 +8,12 @@ import json
 
 import pytest
 
-from tests.integration.support.call_health import look
-from tests.integration.support.client_writer import Writer
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
-from tests.integration.support.restore_runs import bound
-from tests.integration.support.typed_advice import follow
-from tests.integration.support.upgrade_runs import until
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.playbooks.call_health import look
+from tests.integration.support.playbooks.restore_runs import bound
+from tests.integration.support.playbooks.typed_advice import follow
+from tests.integration.support.playbooks.upgrade_runs import until
 
 pytestmark = pytest.mark.long
 IMAGE = "robustmq/placement-center:0.4.0"

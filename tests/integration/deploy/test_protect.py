@@ -7,12 +7,12 @@ from __future__ import annotations
 import subprocess
 import typing as t
 
-from tests.integration.support import restore_runs
-from tests.integration.support.backup_runs import made
+from tests.integration.support.access.operator_account import Operator, documented
 from tests.integration.support.cluster import NAME, Cluster, kubectl
 from tests.integration.support.eventually import until
-from tests.integration.support.operator_account import Operator, documented
-from tests.integration.support.upgrade_runs import deployed, down
+from tests.integration.support.playbooks import restore_runs
+from tests.integration.support.playbooks.backup_runs import made
+from tests.integration.support.playbooks.upgrade_runs import deployed, down
 
 
 def may_delete(cluster: Cluster, *what: str) -> bool:

@@ -10,8 +10,8 @@ import time
 
 import pytest
 
-from tests.integration.support import shell_image
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
+from tests.integration.support.members import shell_image
 
 SOON: Object = {"pc_stable_seconds": 1, "pc_step_timeout": 120}
 

@@ -23,10 +23,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.module i
 )
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_evidence
 
+from tests.integration.support.access.operator_account import Operator, less
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
-from tests.integration.support.evidence_archive import unpacked
-from tests.integration.support.member_processes import served_by
-from tests.integration.support.operator_account import Operator, less
+from tests.integration.support.members.member_processes import served_by
+from tests.integration.support.playbooks.evidence_archive import unpacked
 
 PASSWORD, LINE, NOTE, WORDS = "planted-swordfish-1", "planted-herring-2", "planted-pike-3", "planted-carp-4"
 PLANTED = (PASSWORD, LINE, NOTE, WORDS)

@@ -13,7 +13,7 @@ import typing as t
 import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
-from tests.integration.support.evidence_archive import unpacked
+from tests.integration.support.playbooks.evidence_archive import unpacked
 
 IMAGE = "robustmq/placement-center:"
 BROKEN = IMAGE + "0.4.2-exit-at-start"

@@ -12,11 +12,11 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Right
 
-from tests.integration.support.backup_runs import made
-from tests.integration.support.browser import Browser, Tab
+from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, Object, wait_healthy
-from tests.integration.support.operator_account import Operator
-from tests.integration.support.upgrade_runs import deployed, upgrade
+from tests.integration.support.playbooks.backup_runs import made
+from tests.integration.support.playbooks.upgrade_runs import deployed, upgrade
+from tests.integration.support.services.browser import Browser, Tab
 
 OUTPUT = pathlib.Path(__file__).parents[3] / "tests/output/report"
 

@@ -14,7 +14,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report import files as report_files
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.facts import backup, operation
 
-from tests.integration.support.browser import Browser, Tab
+from tests.integration.support.services.browser import Browser, Tab
 from tests.reports import ALL, content, contrast, drawn, poisoned, said
 
 OUTPUT = pathlib.Path(__file__).parents[3] / "tests/output/report"

@@ -15,12 +15,12 @@ import typing as t
 
 import pytest
 
-from tests.integration.support.client_writer import Writer
 from tests.integration.support.cluster import NAME, XFS, Cluster, kubectl, wait_healthy
 from tests.integration.support.eventually import until
-from tests.integration.support.expand_runs import expand, start
-from tests.integration.support.faults import growth_fails
-from tests.integration.support.member_processes import data
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.faults import growth_fails
+from tests.integration.support.members.member_processes import data
+from tests.integration.support.playbooks.expand_runs import expand, start
 
 CLAIMS = [f"data-{NAME}-{o}" for o in range(3)]
 GIB = 1 << 30

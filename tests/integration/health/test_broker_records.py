@@ -10,15 +10,15 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from tests.integration.support import broker_records
-from tests.integration.support.backup_runs import PREFIX, UNFROZEN, backup, made, manifest
-from tests.integration.support.call_health import findings, look
+from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object
 from tests.integration.support.eventually import until
-from tests.integration.support.faults import stopped
-from tests.integration.support.health_rows import host
-from tests.integration.support.operator_account import Operator
-from tests.integration.support.replace_runs import claim, replace
+from tests.integration.support.members import broker_records
+from tests.integration.support.members.faults import stopped
+from tests.integration.support.playbooks.backup_runs import PREFIX, UNFROZEN, backup, made, manifest
+from tests.integration.support.playbooks.call_health import findings, look
+from tests.integration.support.playbooks.health_rows import host
+from tests.integration.support.playbooks.replace_runs import claim, replace
 
 LEADER, FOLLOWER = 1, 3
 MANY = 1300  # raft entries; a member that is more than 1,000 behind installs a snapshot

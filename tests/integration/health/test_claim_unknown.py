@@ -13,13 +13,13 @@ import typing as t
 import pytest
 
 from tests.documented import RST
-from tests.integration.support.call_health import findings, look
-from tests.integration.support.client_writer import Writer
+from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
 from tests.integration.support.eventually import until
-from tests.integration.support.operator_account import Operator
-from tests.integration.support.replace_runs import claim
-from tests.integration.support.upgrade_runs import identity, note
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.playbooks.call_health import findings, look
+from tests.integration.support.playbooks.replace_runs import claim
+from tests.integration.support.playbooks.upgrade_runs import identity, note
 
 
 def recorded(cluster: Cluster) -> dict[str, list[str]]:

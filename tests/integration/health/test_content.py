@@ -12,17 +12,17 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from tests.integration.support.backup_runs import UNFROZEN, refused
-from tests.integration.support.call_health import findings, look
-from tests.integration.support.client_writer import Writer
+from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import until
-from tests.integration.support.faults import cut_off, stopped
-from tests.integration.support.health_rows import host
-from tests.integration.support.operator_account import Operator
-from tests.integration.support.raw_grpc import Line, get, put
-from tests.integration.support.replace_runs import claim, replace
-from tests.integration.support.upgrade_runs import identity, upgrade
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.faults import cut_off, stopped
+from tests.integration.support.members.raw_grpc import Line, get, put
+from tests.integration.support.playbooks.backup_runs import UNFROZEN, refused
+from tests.integration.support.playbooks.call_health import findings, look
+from tests.integration.support.playbooks.health_rows import host
+from tests.integration.support.playbooks.replace_runs import claim, replace
+from tests.integration.support.playbooks.upgrade_runs import identity, upgrade
 
 MANY = 1300  # values; whoever is more than 1,000 entries behind is filled by a snapshot
 WRITERS = 8

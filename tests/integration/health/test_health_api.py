@@ -17,11 +17,11 @@ import typing as t
 
 import pytest
 
-from tests.integration.support.api_proxy import api_server, through
-from tests.integration.support.call_health import again, codes, findings, job, look
+from tests.integration.support.access.api_proxy import api_server, through
 from tests.integration.support.cluster import Cluster, Object, kubectl
-from tests.integration.support.faults import faulty
-from tests.integration.support.health_rows import whole
+from tests.integration.support.members.faults import faulty
+from tests.integration.support.playbooks.call_health import again, codes, findings, job, look
+from tests.integration.support.playbooks.health_rows import whole
 
 MOODS: tuple[Object, ...] = (
     {"delay": 2.0},

@@ -12,12 +12,12 @@ import signal
 import time
 import typing as t
 
-from tests.integration.support import faults, member_processes
 from tests.integration.support.cluster import NAME, Cluster, kubectl
-from tests.integration.support.faults import cut_off, faulty, restart_with
-from tests.integration.support.health_rows import ELECTION, PATIENT, Roles, Row, host, table
-from tests.integration.support.member_processes import node_address
-from tests.integration.support.raw_grpc import put, set_voters
+from tests.integration.support.members import faults, member_processes
+from tests.integration.support.members.faults import cut_off, faulty, restart_with
+from tests.integration.support.members.member_processes import node_address
+from tests.integration.support.members.raw_grpc import put, set_voters
+from tests.integration.support.playbooks.health_rows import ELECTION, PATIENT, Roles, Row, host, table
 
 # What a member without data says on top of being empty.
 BLANK = frozenset(

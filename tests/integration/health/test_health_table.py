@@ -9,14 +9,14 @@ import json
 import time
 import typing as t
 
-from tests.integration.support import faults, member_processes
 from tests.integration.support.background import Background
-from tests.integration.support.call_health import codes, look
 from tests.integration.support.cluster import NAME, Cluster, kubectl
-from tests.integration.support.faults import cut_off, faulty, filled, frozen, refusing, stopped
-from tests.integration.support.health_rows import ELECTION, PATIENT, Roles, Row, host, table, whole
-from tests.integration.support.member_processes import node_address
-from tests.integration.support.raw_grpc import put
+from tests.integration.support.members import faults, member_processes
+from tests.integration.support.members.faults import cut_off, faulty, filled, frozen, refusing, stopped
+from tests.integration.support.members.member_processes import node_address
+from tests.integration.support.members.raw_grpc import put
+from tests.integration.support.playbooks.call_health import codes, look
+from tests.integration.support.playbooks.health_rows import ELECTION, PATIENT, Roles, Row, host, table, whole
 
 Says = t.Callable[[Roles], set[tuple[str, int | None]]]
 

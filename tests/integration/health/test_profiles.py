@@ -10,11 +10,11 @@ import typing as t
 
 import pytest
 
-from tests.integration.support.call_health import codes, findings, look
 from tests.integration.support.cluster import GENERATIONS, Cluster, Object
 from tests.integration.support.eventually import until
-from tests.integration.support.faults import cut_off, filled, stopped
-from tests.integration.support.member_processes import data, node_address
+from tests.integration.support.members.faults import cut_off, filled, stopped
+from tests.integration.support.members.member_processes import data, node_address
+from tests.integration.support.playbooks.call_health import codes, findings, look
 
 
 @pytest.mark.parametrize(

@@ -15,12 +15,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_pvc_check
 
-from tests.integration.support.call_health import DEFAULTS
+from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import until
-from tests.integration.support.faults import filled
-from tests.integration.support.member_processes import data
-from tests.integration.support.operator_account import Operator
+from tests.integration.support.members.faults import filled
+from tests.integration.support.members.member_processes import data
+from tests.integration.support.playbooks.call_health import DEFAULTS
 
 CLAIMS = [f"data-{NAME}-{i}" for i in range(3)]
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 import json
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl
-from tests.integration.support.faults import stopped
+from tests.integration.support.members.faults import stopped
 
 
 def test_one_screen_says_how_a_cluster_is_and_what_to_do(cluster: Cluster) -> None:

@@ -7,10 +7,10 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from tests.integration.support import faults
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, Run, kubectl
 from tests.integration.support.eventually import until
-from tests.integration.support.upgrade_runs import serving
+from tests.integration.support.members import faults
+from tests.integration.support.playbooks.upgrade_runs import serving
 from tests.real.support.flood import Flood
 from tests.real.support.members import STEPS, Real, RealWriter
 from tests.real.support.servers import Server, given

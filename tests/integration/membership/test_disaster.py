@@ -12,12 +12,12 @@ import typing as t
 import pytest
 
 from tests.documented import RST, commands
-from tests.integration.support import faults, member_processes
-from tests.integration.support.call_health import codes, findings
 from tests.integration.support.cluster import NAME, XFS, Cluster, Run, kubectl
 from tests.integration.support.eventually import until
-from tests.integration.support.killed_runs import to_the_end
-from tests.integration.support.upgrade_runs import IMAGE, images
+from tests.integration.support.members import faults, member_processes
+from tests.integration.support.playbooks.call_health import codes, findings
+from tests.integration.support.playbooks.killed_runs import to_the_end
+from tests.integration.support.playbooks.upgrade_runs import IMAGE, images
 from tests.real.support.hollow import followers, lacks
 from tests.real.support.members import QUICK, Real
 

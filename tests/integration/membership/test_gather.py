@@ -6,11 +6,11 @@ from __future__ import annotations
 
 import pytest
 
-from tests.integration.support import faults
-from tests.integration.support.call_health import codes, findings
 from tests.integration.support.cluster import NAME, Cluster
 from tests.integration.support.eventually import until
-from tests.integration.support.killed_runs import to_the_end
+from tests.integration.support.members import faults
+from tests.integration.support.playbooks.call_health import codes, findings
+from tests.integration.support.playbooks.killed_runs import to_the_end
 from tests.real.support.hollow import followers
 from tests.real.support.members import Real
 

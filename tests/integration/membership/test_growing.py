@@ -5,8 +5,8 @@
 from __future__ import annotations
 
 from tests.integration.support.cluster import Cluster, Object
-from tests.integration.support.killed_runs import to_the_end
-from tests.integration.support.upgrade_runs import note, partition
+from tests.integration.support.playbooks.killed_runs import to_the_end
+from tests.integration.support.playbooks.upgrade_runs import note, partition
 from tests.real.support.members import STEPS, Real
 
 from .support import (

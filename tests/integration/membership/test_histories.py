@@ -11,10 +11,10 @@ import time
 
 import pytest
 
-from tests.integration.support import faults, member_processes
 from tests.integration.support.cluster import Cluster
-from tests.integration.support.health_rows import host
-from tests.integration.support.raw_grpc import put
+from tests.integration.support.members import faults, member_processes
+from tests.integration.support.members.raw_grpc import put
+from tests.integration.support.playbooks.health_rows import host
 from tests.real.support.hollow import caught_up
 from tests.real.support.members import QUICK, Real
 

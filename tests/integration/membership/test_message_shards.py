@@ -9,8 +9,8 @@ import typing as t
 import pytest
 
 from tests.integration.support.cluster import NAME, Cluster
-from tests.integration.support.killed_runs import once, to_the_end
-from tests.integration.support.messages import RETAINED, Messages
+from tests.integration.support.members.messages import RETAINED, Messages
+from tests.integration.support.playbooks.killed_runs import once, to_the_end
 from tests.real.support.members import STEPS, Real
 
 from .support import KILLED, REAL, aged, deployed, lose, passes, processes, refused, sized, stopped, volume

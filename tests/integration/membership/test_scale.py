@@ -10,8 +10,8 @@ import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl
 from tests.integration.support.eventually import until
-from tests.integration.support.killed_runs import once, to_the_end
-from tests.integration.support.upgrade_runs import partition
+from tests.integration.support.playbooks.killed_runs import once, to_the_end
+from tests.integration.support.playbooks.upgrade_runs import partition
 from tests.real.support.hollow import lacks
 from tests.real.support.members import Real
 

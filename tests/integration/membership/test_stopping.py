@@ -8,10 +8,10 @@ import typing as t
 
 import pytest
 
-from tests.integration.support.call_health import codes
+from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, kubectl
-from tests.integration.support.killed_runs import to_the_end
-from tests.integration.support.operator_account import Operator
+from tests.integration.support.playbooks.call_health import codes
+from tests.integration.support.playbooks.killed_runs import to_the_end
 from tests.real.support.hollow import followers, lacks
 from tests.real.support.members import Real
 

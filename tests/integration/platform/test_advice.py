@@ -9,10 +9,10 @@ import typing as t
 
 import pytest
 
-from tests.integration.support.call_health import look
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import until
-from tests.integration.support.typed_advice import follow
+from tests.integration.support.playbooks.call_health import look
+from tests.integration.support.playbooks.typed_advice import follow
 
 IMAGE = "robustmq/placement-center:"
 

@@ -16,14 +16,14 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import Lease
 
-from tests.integration.support import another_team, attacks
-from tests.integration.support.attacks import Attacker
-from tests.integration.support.backup_runs import PREFIX, contents, made
+from tests.integration.support.access import another_team, attacks
+from tests.integration.support.access.attacks import Attacker
+from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
-from tests.integration.support.expand_runs import expand
-from tests.integration.support.operator_account import Operator
-from tests.integration.support.restore_runs import left_by_drills, undo
-from tests.integration.support.upgrade_runs import deployed, until
+from tests.integration.support.playbooks.backup_runs import PREFIX, contents, made
+from tests.integration.support.playbooks.expand_runs import expand
+from tests.integration.support.playbooks.restore_runs import left_by_drills, undo
+from tests.integration.support.playbooks.upgrade_runs import deployed, until
 
 POD: Object = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "pc-planted", "namespace": "default"}}
 POD["spec"] = {"containers": [{"name": "x", "image": "x", "securityContext": {"privileged": True}}]}

@@ -9,9 +9,9 @@ import typing as t
 
 import pytest
 
-from tests.integration.support import another_team
+from tests.integration.support.access import another_team
+from tests.integration.support.access.operator_account import FENCED, Operator, said_to
 from tests.integration.support.cluster import Cluster, Object, kubectl
-from tests.integration.support.operator_account import FENCED, Operator, said_to
 
 TRIAL = "--dry-run=server"
 DELETE = {"spec": {"persistentVolumeReclaimPolicy": "Delete"}}

@@ -18,7 +18,7 @@ import pytest
 
 from tests.integration.support.background import Peak
 from tests.integration.support.cluster import QUICK, Cluster, Object
-from tests.integration.support.upgrade_runs import IMAGE
+from tests.integration.support.playbooks.upgrade_runs import IMAGE
 
 COUNT = int(os.environ.get("FLEET", "25"))
 FORKS = 8

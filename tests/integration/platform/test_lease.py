@@ -18,7 +18,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import Lease
 
-from tests.integration.support.api_proxy import api_server
+from tests.integration.support.access.api_proxy import api_server
 from tests.integration.support.cluster import NAME, Object, kubectl
 from tests.integration.support.eventually import until
 

@@ -9,11 +9,11 @@ import typing as t
 
 import pytest
 
-from tests.integration.support import restore_runs, upgrade_runs
-from tests.integration.support.backup_runs import LATE, RESTIC, bulk, manifest, repository
+from tests.integration.support.access.short_logins import ShortLogins, short_logins
 from tests.integration.support.cluster import NAME, Cluster, Object, wait_healthy
-from tests.integration.support.short_logins import ShortLogins, short_logins
-from tests.integration.support.upgrade_runs import Running
+from tests.integration.support.playbooks import restore_runs, upgrade_runs
+from tests.integration.support.playbooks.backup_runs import LATE, RESTIC, bulk, manifest, repository
+from tests.integration.support.playbooks.upgrade_runs import Running
 
 ENDS = 3
 MIB = 48  # in each volume, so that a copy outlives three logins

@@ -7,8 +7,8 @@ from __future__ import annotations
 import shutil
 
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, kubectl, wait_healthy
-from tests.integration.support.member_processes import data
-from tests.integration.support.messages import Messages
+from tests.integration.support.members.member_processes import data
+from tests.integration.support.members.messages import Messages
 
 
 def test_messages_survive_a_restart_but_not_the_loss_of_their_leaders_copy(cluster: Cluster) -> None:

@@ -24,7 +24,7 @@ import pytest
 
 from testbed import artifacts
 from tests.integration.support.eventually import until
-from tests.integration.support.raw_grpc import get, metrics, put
+from tests.integration.support.members.raw_grpc import get, metrics, put
 
 ROOT = pathlib.Path(__file__).parents[3]
 RECORDED = ROOT / "tests/unit/plugins/module_utils/recorded"

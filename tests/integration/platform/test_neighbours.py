@@ -12,10 +12,10 @@ import typing as t
 
 import pytest
 
-from tests.integration.support.backup_runs import made
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
 from tests.integration.support.eventually import until
-from tests.integration.support.upgrade_runs import identity, images, upgrade
+from tests.integration.support.playbooks.backup_runs import made
+from tests.integration.support.playbooks.upgrade_runs import identity, images, upgrade
 
 PAUSE = "docker.io/robustmq-testbed/pause:1"
 SIDECAR = (

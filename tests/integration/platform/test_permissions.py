@@ -10,12 +10,12 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import HEALTH, Right
 
-from tests.integration.support.backup_runs import RESTIC, made, repository, tools
-from tests.integration.support.call_health import codes, look
+from tests.integration.support.access.operator_account import Operator, less
 from tests.integration.support.cluster import NAME, XFS, Cluster, kubectl, wait_healthy
-from tests.integration.support.expand_runs import expand
-from tests.integration.support.operator_account import Operator, less
-from tests.integration.support.restore_runs import journal, leftovers, restore, start, undo
+from tests.integration.support.playbooks.backup_runs import RESTIC, made, repository, tools
+from tests.integration.support.playbooks.call_health import codes, look
+from tests.integration.support.playbooks.expand_runs import expand
+from tests.integration.support.playbooks.restore_runs import journal, leftovers, restore, start, undo
 
 SPACE_OFF = {"min_free_percent": 0}
 

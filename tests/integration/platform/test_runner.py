@@ -11,11 +11,11 @@ import typing as t
 
 import pytest
 
-from tests.integration.support.awx_jobs import Awx
-from tests.integration.support.client_writer import Writer
+from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import Cluster, wait_healthy
-from tests.integration.support.operator_account import Operator
-from tests.integration.support.upgrade_runs import (
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.playbooks.awx_jobs import Awx
+from tests.integration.support.playbooks.upgrade_runs import (
     IMAGE,
     deployed,
     down,

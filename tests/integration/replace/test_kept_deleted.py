@@ -12,14 +12,14 @@ import typing as t
 
 import pytest
 
-from tests.integration.support.backup_runs import UNFROZEN
-from tests.integration.support.call_health import findings, look
 from tests.integration.support.cluster import GENERATIONS, Cluster, Object
 from tests.integration.support.eventually import until
-from tests.integration.support.faults import stopped
-from tests.integration.support.health_rows import host, roles, whole
-from tests.integration.support.raw_grpc import OLD_KV, Line, delete, get
-from tests.integration.support.replace_runs import replace
+from tests.integration.support.members.faults import stopped
+from tests.integration.support.members.raw_grpc import OLD_KV, Line, delete, get
+from tests.integration.support.playbooks.backup_runs import UNFROZEN
+from tests.integration.support.playbooks.call_health import findings, look
+from tests.integration.support.playbooks.health_rows import host, roles, whole
+from tests.integration.support.playbooks.replace_runs import replace
 
 SOON: Object = {"REFERENCE_SNAPSHOT_EVERY": "50", "REFERENCE_LOG_KEPT": "50"}
 MANY = 100  # values; whoever is more than 50 entries behind is filled by a snapshot

@@ -12,14 +12,14 @@ import typing as t
 
 import pytest
 
-from tests.integration.support import faults, member_processes
-from tests.integration.support.call_health import codes, look
-from tests.integration.support.client_writer import Writer
+from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
-from tests.integration.support.operator_account import Operator
-from tests.integration.support.raw_grpc import set_voters
-from tests.integration.support.replace_runs import claim, phase, replace, start
-from tests.integration.support.upgrade_runs import down, identity, note, until
+from tests.integration.support.members import faults, member_processes
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.raw_grpc import set_voters
+from tests.integration.support.playbooks.call_health import codes, look
+from tests.integration.support.playbooks.replace_runs import claim, phase, replace, start
+from tests.integration.support.playbooks.upgrade_runs import down, identity, note, until
 
 HOLD = "placement-center.robustmq.io/replacing"
 THREE: Object = {"pc_env": {"REFERENCE_GROUPS": "3"}}

@@ -10,16 +10,16 @@ import typing as t
 
 import pytest
 
-from tests.integration.support.backup_runs import UNFROZEN
-from tests.integration.support.call_health import look
-from tests.integration.support.client_writer import Writer
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import until
-from tests.integration.support.faults import cut_off
-from tests.integration.support.health_rows import roles, whole
-from tests.integration.support.killed_runs import begin
-from tests.integration.support.replace_runs import claim, phase, replace
-from tests.integration.support.upgrade_runs import down, identity
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.faults import cut_off
+from tests.integration.support.playbooks.backup_runs import UNFROZEN
+from tests.integration.support.playbooks.call_health import look
+from tests.integration.support.playbooks.health_rows import roles, whole
+from tests.integration.support.playbooks.killed_runs import begin
+from tests.integration.support.playbooks.replace_runs import claim, phase, replace
+from tests.integration.support.playbooks.upgrade_runs import down, identity
 
 HOLD = "placement-center.robustmq.io/replacing"
 LABEL = f"placement-center.robustmq.io/seed={NAME}"

@@ -10,16 +10,16 @@ import typing as t
 
 import pytest
 
-from tests.integration.support.call_health import look
-from tests.integration.support.client_writer import Writer
+from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import until
-from tests.integration.support.health_rows import whole
-from tests.integration.support.killed_runs import begin
-from tests.integration.support.operator_account import Operator
-from tests.integration.support.replace_runs import NO_SNAPSHOTS, claim, phase, replace
-from tests.integration.support.typed_advice import named_pause
-from tests.integration.support.upgrade_runs import identity
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.playbooks.call_health import look
+from tests.integration.support.playbooks.health_rows import whole
+from tests.integration.support.playbooks.killed_runs import begin
+from tests.integration.support.playbooks.replace_runs import NO_SNAPSHOTS, claim, phase, replace
+from tests.integration.support.playbooks.typed_advice import named_pause
+from tests.integration.support.playbooks.upgrade_runs import identity
 
 LABEL = f"placement-center.robustmq.io/seed={NAME}"
 COPY: Object = {"fill": "seed", "stable_seconds": 1, "step_timeout": 120}

@@ -12,12 +12,12 @@ import typing as t
 
 import pytest
 
-from tests.integration.support.backup_runs import RESTIC, made, repository
-from tests.integration.support.client_writer import Writer
+from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
-from tests.integration.support.operator_account import Operator
-from tests.integration.support.restore_runs import left_by_drills
-from tests.integration.support.upgrade_runs import deployed, start, until, upgrade
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.playbooks.backup_runs import RESTIC, made, repository
+from tests.integration.support.playbooks.restore_runs import left_by_drills
+from tests.integration.support.playbooks.upgrade_runs import deployed, start, until, upgrade
 
 KINDS = "statefulsets,configmaps,secrets,services,persistentvolumeclaims,networkpolicies"
 

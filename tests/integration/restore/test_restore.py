@@ -11,11 +11,11 @@ import pathlib
 
 import pytest
 
-from tests.integration.support.backup_runs import UNFROZEN, made, manifest
-from tests.integration.support.client_writer import Writer
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
-from tests.integration.support.raw_grpc import put
-from tests.integration.support.restore_runs import (
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.raw_grpc import put
+from tests.integration.support.playbooks.backup_runs import UNFROZEN, made, manifest
+from tests.integration.support.playbooks.restore_runs import (
     KEPT,
     accounted,
     bound,
@@ -28,7 +28,7 @@ from tests.integration.support.restore_runs import (
     undo,
     volumes,
 )
-from tests.integration.support.upgrade_runs import until
+from tests.integration.support.playbooks.upgrade_runs import until
 
 RETAIN = "Retain"
 

@@ -10,13 +10,13 @@ import json
 
 import pytest
 
-from tests.integration.support import another_team
-from tests.integration.support.attacks import ID, config_map, journal
-from tests.integration.support.backup_runs import made
+from tests.integration.support.access import another_team
+from tests.integration.support.access.attacks import ID, config_map, journal
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
-from tests.integration.support.expand_runs import expand
-from tests.integration.support.restore_runs import undo
-from tests.integration.support.upgrade_runs import deployed, until
+from tests.integration.support.playbooks.backup_runs import made
+from tests.integration.support.playbooks.expand_runs import expand
+from tests.integration.support.playbooks.restore_runs import undo
+from tests.integration.support.playbooks.upgrade_runs import deployed, until
 
 VOLUME = "pc-restore-volume-of-team-b"
 

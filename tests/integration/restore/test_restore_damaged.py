@@ -17,10 +17,17 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifest import BESIDE
 
-from tests.integration.support.backup_runs import RESTIC, made, repository, secret
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
-from tests.integration.support.restore_runs import bound, journal, leftovers, ready, restore, volumes
-from tests.integration.support.upgrade_runs import until
+from tests.integration.support.playbooks.backup_runs import RESTIC, made, repository, secret
+from tests.integration.support.playbooks.restore_runs import (
+    bound,
+    journal,
+    leftovers,
+    ready,
+    restore,
+    volumes,
+)
+from tests.integration.support.playbooks.upgrade_runs import until
 
 STATE = pathlib.Path(os.environ.get("PC_TESTBED_STATE", "/var/lib/robustmq-testbed")) / "csi"
 

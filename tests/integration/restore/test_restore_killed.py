@@ -13,10 +13,10 @@ import typing as t
 
 import pytest
 
-from tests.integration.support.backup_runs import RESTIC, made, manifest, repository
-from tests.integration.support.client_writer import Writer
 from tests.integration.support.cluster import NAME, Cluster, wait_healthy
-from tests.integration.support.restore_runs import (
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.playbooks.backup_runs import RESTIC, made, manifest, repository
+from tests.integration.support.playbooks.restore_runs import (
     accounted,
     bound,
     destroyed,

@@ -13,15 +13,16 @@ import typing as t
 
 import pytest
 
-from tests.integration.support import faults, member_processes, replace_runs
-from tests.integration.support.backup_runs import made, manifest, seal
-from tests.integration.support.call_health import codes, look
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, kubectl, wait_healthy
-from tests.integration.support.health_rows import hosts, write
-from tests.integration.support.raw_grpc import get
-from tests.integration.support.restore_runs import bound, destroyed, ready, restore, start
-from tests.integration.support.s3 import S3
-from tests.integration.support.upgrade_runs import deployed
+from tests.integration.support.members import faults, member_processes
+from tests.integration.support.members.raw_grpc import get
+from tests.integration.support.playbooks import replace_runs
+from tests.integration.support.playbooks.backup_runs import made, manifest, seal
+from tests.integration.support.playbooks.call_health import codes, look
+from tests.integration.support.playbooks.health_rows import hosts, write
+from tests.integration.support.playbooks.restore_runs import bound, destroyed, ready, restore, start
+from tests.integration.support.playbooks.upgrade_runs import deployed
+from tests.integration.support.services.s3 import S3
 
 VALUE = "written before the backup"
 

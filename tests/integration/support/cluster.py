@@ -18,8 +18,8 @@ from datetime import datetime
 
 import urllib3
 
-from . import playbook_runs
-from .raw_grpc import SERVICE, metrics
+from tests.integration.support.members.raw_grpc import SERVICE, metrics
+from tests.integration.support.playbooks import playbook_runs
 
 Object = dict[str, t.Any]
 NAME = "placement-center"

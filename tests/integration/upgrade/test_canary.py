@@ -15,12 +15,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.clie
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.canary import CanaryWriter
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from tests.integration.support import raw_grpc
-from tests.integration.support.api_proxy import api_server
-from tests.integration.support.call_health import look
+from tests.integration.support.access.api_proxy import api_server
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, wait_healthy
 from tests.integration.support.eventually import until
-from tests.integration.support.faults import kill, stopped
+from tests.integration.support.members import raw_grpc
+from tests.integration.support.members.faults import kill, stopped
+from tests.integration.support.playbooks.call_health import look
 
 CONTRACT = PROFILES["contract"]
 

@@ -10,9 +10,17 @@ import json
 
 import pytest
 
-from tests.integration.support.client_writer import Writer
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
-from tests.integration.support.upgrade_runs import STEPS, deployed, down, identity, note, start, until
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.playbooks.upgrade_runs import (
+    STEPS,
+    deployed,
+    down,
+    identity,
+    note,
+    start,
+    until,
+)
 
 
 def pods(cluster: Cluster) -> list[str]:

@@ -13,10 +13,10 @@ import time
 
 import pytest
 
-from tests.integration.support.client_writer import Writer
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
-from tests.integration.support.faults import stopped
-from tests.integration.support.upgrade_runs import (
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.faults import stopped
+from tests.integration.support.playbooks.upgrade_runs import (
     deployed,
     down,
     images,

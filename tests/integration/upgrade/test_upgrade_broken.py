@@ -13,10 +13,10 @@ from dataclasses import dataclass, field
 import pytest
 
 from tests.integration.support.background import Background
-from tests.integration.support.client_writer import Writer
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
-from tests.integration.support.faults import faulty, set_fault
-from tests.integration.support.upgrade_runs import (
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.faults import faulty, set_fault
+from tests.integration.support.playbooks.upgrade_runs import (
     deployed,
     images,
     note,

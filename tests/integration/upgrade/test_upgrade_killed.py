@@ -11,9 +11,9 @@ import typing as t
 
 import pytest
 
-from tests.integration.support.client_writer import Writer
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
-from tests.integration.support.upgrade_runs import (
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.playbooks.upgrade_runs import (
     Running,
     deployed,
     down,

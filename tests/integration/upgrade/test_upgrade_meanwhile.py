@@ -13,11 +13,11 @@ import time
 import pytest
 
 from testbed import node, paths, processes, topology
-from tests.integration.support.api_proxy import api_server
-from tests.integration.support.client_writer import Writer
+from tests.integration.support.access.api_proxy import api_server
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
-from tests.integration.support.faults import kill
-from tests.integration.support.upgrade_runs import (
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.faults import kill
+from tests.integration.support.playbooks.upgrade_runs import (
     deployed,
     identity,
     images,

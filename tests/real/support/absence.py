@@ -11,7 +11,7 @@ import time
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from tests.integration.support.background import Background
-from tests.integration.support.health_rows import host
+from tests.integration.support.playbooks.health_rows import host
 
 from .members import Real
 

@@ -15,9 +15,9 @@ import urllib.request
 from dataclasses import dataclass
 
 from tests.documented import RST
-from tests.integration.support import login
 from tests.integration.support.cluster import NAME, Object, kubectl
 from tests.integration.support.eventually import until
+from tests.integration.support.members import login
 
 from .members import Real
 from .mqtt import Connection, Credentials

@@ -9,8 +9,8 @@ import time
 import typing as t
 
 from tests.integration.support.eventually import until
-from tests.integration.support.health_rows import host
-from tests.integration.support.raw_grpc import Line
+from tests.integration.support.members.raw_grpc import Line
+from tests.integration.support.playbooks.health_rows import host
 
 from .members import Real
 

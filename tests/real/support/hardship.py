@@ -13,7 +13,7 @@ import sys
 import typing as t
 
 from tests.integration.support.cluster import NAME, Cluster
-from tests.integration.support.member_processes import of_pod, served_by
+from tests.integration.support.members.member_processes import of_pod, served_by
 
 PORT = 15128  # inside the pod's network, where nobody else listens
 TABLE = "ip pc_delay"

@@ -6,9 +6,9 @@ from __future__ import annotations
 
 import typing as t
 
-from tests.integration.support import faults
-from tests.integration.support.call_health import codes
 from tests.integration.support.eventually import until
+from tests.integration.support.members import faults
+from tests.integration.support.playbooks.call_health import codes
 
 from .flood import Flood
 from .members import STEPS, Real

@@ -10,14 +10,14 @@ import itertools
 import typing as t
 from dataclasses import dataclass
 
-from tests.integration.support import faults, member_processes
-from tests.integration.support.call_health import look
-from tests.integration.support.client_writer import Writer
 from tests.integration.support.cluster import NAME, Cluster, Object, Run, kubectl
 from tests.integration.support.eventually import until
-from tests.integration.support.health_rows import accepts_writes, host, whole
-from tests.integration.support.raw_grpc import OLD_KV, SERVICE, metrics, old_metrics, values
-from tests.integration.support.upgrade_runs import Running
+from tests.integration.support.members import faults, member_processes
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.raw_grpc import OLD_KV, SERVICE, metrics, old_metrics, values
+from tests.integration.support.playbooks.call_health import look
+from tests.integration.support.playbooks.health_rows import accepts_writes, host, whole
+from tests.integration.support.playbooks.upgrade_runs import Running
 
 from .servers import Server
 

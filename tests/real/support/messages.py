@@ -12,7 +12,7 @@ import uuid
 from concurrent.futures import ThreadPoolExecutor
 
 from tests.integration.support.background import Background
-from tests.integration.support.health_rows import host
+from tests.integration.support.playbooks.health_rows import host
 
 from . import records
 from .broker import Broker

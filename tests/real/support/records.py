@@ -7,7 +7,7 @@ from __future__ import annotations
 import itertools
 import typing as t
 
-from tests.integration.support.raw_grpc import _call, _field, values
+from tests.integration.support.members.raw_grpc import _call, _field, values
 
 TENANT = "default"
 GRPC_PORT = 1228

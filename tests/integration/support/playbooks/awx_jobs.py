@@ -17,10 +17,10 @@ import uuid
 
 import yaml
 
-from .cluster import Cluster, Object
-from .upgrade_runs import MARK, kill_marked, marked
+from tests.integration.support.cluster import Cluster, Object
+from tests.integration.support.playbooks.upgrade_runs import MARK, kill_marked, marked
 
-ROOT = pathlib.Path(__file__).parents[3]
+ROOT = pathlib.Path(__file__).parents[4]
 ASSETS: Object = yaml.safe_load((ROOT / "docs/awx/assets.yml").read_text())
 TEMPLATES: dict[str, Object] = {made["name"]: made for made in ASSETS["job_templates"]}
 (WORKFLOW,) = ASSETS["workflow_job_templates"]

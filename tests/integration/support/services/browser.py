@@ -21,7 +21,7 @@ from testbed import paths
 from tools import apt
 
 Object = dict[str, t.Any]
-PACKAGES = pathlib.Path(__file__).parents[3] / "requirements/browser-packages.txt"
+PACKAGES = pathlib.Path(__file__).parents[4] / "requirements/browser-packages.txt"
 # No sandbox: tests run as root. The rest keeps the browser from talking to anybody by itself.
 FLAGS = (
     "--headless=new",

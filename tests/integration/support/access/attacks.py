@@ -13,8 +13,8 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 
-from .cluster import NAME, Cluster, Object, kubectl
-from .operator_account import kubeconfig
+from tests.integration.support.access.operator_account import kubeconfig
+from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 
 ID = "20261125-070501-4f3a"  # of a backup that there is not
 JOB = "batch.kubernetes.io/job-name"

@@ -11,11 +11,11 @@ import subprocess
 import yaml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Right
 
-from .cluster import Cluster, Object, kubectl
-from .eventually import until
+from tests.integration.support.cluster import Cluster, Object, kubectl
+from tests.integration.support.eventually import until
 
 FENCED = "writes to its own namespaces alone"  # by the policy of fence.yml
-ROLES = pathlib.Path(__file__).parents[3] / "docs/permissions"
+ROLES = pathlib.Path(__file__).parents[4] / "docs/permissions"
 
 
 class Operator:

@@ -15,9 +15,9 @@ import time
 import typing as t
 import uuid
 
-from . import eventually
-from .client_writer import Writer
-from .cluster import COLLECTION, NAME, Cluster, Object, Run
+from tests.integration.support import eventually
+from tests.integration.support.cluster import COLLECTION, NAME, Cluster, Object, Run
+from tests.integration.support.members.client_writer import Writer
 
 IMAGE = "robustmq/placement-center:"
 STEPS: Object = {"pc_stable_seconds": 1, "pc_wait_patience": 5, "pc_step_timeout": 90}

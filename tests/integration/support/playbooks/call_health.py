@@ -17,7 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.module i
 )
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_health
 
-from .cluster import Object
+from tests.integration.support.cluster import Object
 
 DEFAULTS: Object = {
     name: option.get("default")

@@ -8,7 +8,7 @@ import contextlib
 import json
 import typing as t
 
-from .cluster import Object, kubectl
+from tests.integration.support.cluster import Object, kubectl
 
 TEAM = "team-b"  # no namespace that there is
 

@@ -15,9 +15,9 @@ import signal
 import subprocess
 import typing as t
 
-from . import eventually
-from .cluster import NAME, Cluster, kubectl
-from .member_processes import data, node_address, of_pod, served_by
+from tests.integration.support import eventually
+from tests.integration.support.cluster import NAME, Cluster, kubectl
+from tests.integration.support.members.member_processes import data, node_address, of_pod, served_by
 
 PROGRAM = "/robustmq/libs/placement-center"
 TABLE = "inet pc_fault"

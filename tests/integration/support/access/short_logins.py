@@ -13,9 +13,9 @@ import json
 import pathlib
 import typing as t
 
-from .cluster import Cluster, kubectl
-from .eventually import until
-from .upgrade_runs import Running
+from tests.integration.support.cluster import Cluster, kubectl
+from tests.integration.support.eventually import until
+from tests.integration.support.playbooks.upgrade_runs import Running
 
 ACCOUNT = "short"
 BELIEVED_SECONDS = 30  # what the API server's cache takes, on a busy machine

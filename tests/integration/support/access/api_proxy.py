@@ -18,7 +18,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import kubernetes
 
-from .cluster import Object
+from tests.integration.support.cluster import Object
 
 HOP = {"connection", "transfer-encoding", "content-length", "host", "accept-encoding"}
 EDIT = t.Callable[[str, Object], None]

@@ -17,8 +17,8 @@ import uuid
 from dataclasses import dataclass
 from functools import partial
 
-from .cluster import NAME, Cluster
-from .raw_grpc import KIND, SERVICE, metrics
+from tests.integration.support.cluster import NAME, Cluster
+from tests.integration.support.members.raw_grpc import KIND, SERVICE, metrics
 
 RETAINED = "$retain-message"
 GRPC_PORT = 1228

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import typing as t
 
-from .cluster import Cluster, Object, Run
-from .upgrade_runs import Running
+from tests.integration.support.cluster import Cluster, Object, Run
+from tests.integration.support.playbooks.upgrade_runs import Running
 
 
 def given(size: str, **variables: t.Any) -> Object:

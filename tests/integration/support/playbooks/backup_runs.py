@@ -12,8 +12,8 @@ import os
 import shutil
 import typing as t
 
-from .cluster import NAME, Cluster, Object, Run, kubectl
-from .member_processes import data
+from tests.integration.support.cluster import NAME, Cluster, Object, Run, kubectl
+from tests.integration.support.members.member_processes import data
 
 PREFIX = "placement-center.robustmq.io"
 RESTIC: Object = {"pc_backup_method": "restic", "pc_backup_repository": "pvc:repository/pc"}

@@ -13,11 +13,11 @@ import threading
 import typing as t
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-from .backup_runs import PASSWORD, secret
-from .cluster import Cluster, Object, kubectl
-from .eventually import until
-from .faults import gone_away
-from .member_processes import node_address
+from tests.integration.support.cluster import Cluster, Object, kubectl
+from tests.integration.support.eventually import until
+from tests.integration.support.members.faults import gone_away
+from tests.integration.support.members.member_processes import node_address
+from tests.integration.support.playbooks.backup_runs import PASSWORD, secret
 
 NAME = "s3"
 PORT = 9000

@@ -7,8 +7,8 @@ from __future__ import annotations
 import json
 import typing as t
 
-from .cluster import NAME, Cluster, Object, Run
-from .upgrade_runs import Running, note
+from tests.integration.support.cluster import NAME, Cluster, Object, Run
+from tests.integration.support.playbooks.upgrade_runs import Running, note
 
 NO_SNAPSHOTS: Object = {"pc_storage_class": "no-snapshots", "pc_storage_provisioner": "loop.csi.testbed"}
 GIVEN: Object = {"pc_stable_seconds": 1, "pc_step_timeout": 90, "pc_wait_patience": 3}

@@ -12,7 +12,7 @@ import os
 import pathlib
 import time
 
-from .cluster import NAME, Cluster, kubectl
+from tests.integration.support.cluster import NAME, Cluster, kubectl
 
 
 def of_pod(cluster: Cluster, pod: str) -> list[int]:

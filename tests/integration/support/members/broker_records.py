@@ -9,8 +9,8 @@ from __future__ import annotations
 
 import time
 
-from .messages import call, field
-from .raw_grpc import SERVICE
+from tests.integration.support.members.messages import call, field
+from tests.integration.support.members.raw_grpc import SERVICE
 
 MQTT = "/meta.service.mqtt.MqttService"
 MQ9 = "/meta.service.mq9.Mq9Service"

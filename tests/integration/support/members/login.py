@@ -11,7 +11,7 @@ import typing as t
 import urllib.error
 import urllib.request
 
-from .cluster import NAME, Cluster, kubectl
+from tests.integration.support.cluster import NAME, Cluster, kubectl
 
 ADMIN = f"{NAME}-admin"
 LISTENS_SECONDS = 60.0  # a member is Ready by its gRPC port, and its HTTP port follows

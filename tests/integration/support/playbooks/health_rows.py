@@ -11,11 +11,11 @@ import time
 import typing as t
 from dataclasses import dataclass
 
-from . import eventually
-from .call_health import findings, look
-from .cluster import NAME, QUICK, Cluster, Object
-from .raw_grpc import put
-from .upgrade_runs import until
+from tests.integration.support import eventually
+from tests.integration.support.cluster import NAME, QUICK, Cluster, Object
+from tests.integration.support.members.raw_grpc import put
+from tests.integration.support.playbooks.call_health import findings, look
+from tests.integration.support.playbooks.upgrade_runs import until
 
 Finding = tuple[str, int | None]
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 import pathlib
 import subprocess
 
-ROOT = pathlib.Path(__file__).parents[3]
+ROOT = pathlib.Path(__file__).parents[4]
 BACKS_UP_ONE_VOLUME = "eb03803c"
 
 

@@ -31,9 +31,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.act import Replacement
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import WriteNote
 
-from .cluster import COLLECTION, NAME, Cluster, Object, kubectl
+from tests.integration.support.cluster import COLLECTION, NAME, Cluster, Object, kubectl
 
-ROOT = pathlib.Path(__file__).parents[3]
+ROOT = pathlib.Path(__file__).parents[4]
 QUIETLY: Object = {"receipt_dest": "", "progress_file": "/dev/stderr"}  # which is told where it fails
 WRITES = ("apply", "create", "patch", "delete")
 

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import time
 
-from .background import Background
-from .cluster import NAME, Cluster
-from .raw_grpc import get, put
+from tests.integration.support.background import Background
+from tests.integration.support.cluster import NAME, Cluster
+from tests.integration.support.members.raw_grpc import get, put
 
 PATIENCE = 0.5  # seconds; the address of a pod that is gone may swallow a connection for longer
 STOP = 0.25

@@ -8,9 +8,9 @@ import pathlib
 import re
 import subprocess
 
-from .cluster import Cluster, Object, Run
+from tests.integration.support.cluster import Cluster, Object, Run
 
-PLAYBOOKS = {path.stem for path in (pathlib.Path(__file__).parents[3] / "playbooks").glob("*.yml")}
+PLAYBOOKS = {path.stem for path in (pathlib.Path(__file__).parents[4] / "playbooks").glob("*.yml")}
 QUOTED = re.compile(r"``([^`]+)``")
 SETTING = re.compile(r"\b(pc_\w+)=([^\s`);,]+)")
 

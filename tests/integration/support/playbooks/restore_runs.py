@@ -7,11 +7,11 @@ from __future__ import annotations
 import json
 import typing as t
 
-from .backup_runs import PREFIX
-from .client_writer import Writer
-from .cluster import NAME, Cluster, Object, Run, kubectl, wait_healthy
-from .raw_grpc import get
-from .upgrade_runs import Running, deployed
+from tests.integration.support.cluster import NAME, Cluster, Object, Run, kubectl, wait_healthy
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.raw_grpc import get
+from tests.integration.support.playbooks.backup_runs import PREFIX
+from tests.integration.support.playbooks.upgrade_runs import Running, deployed
 
 QUICK: Object = {"pc_stable_seconds": 1, "pc_step_timeout": 120}
 CLAIM = f"data-{NAME}-"
