@@ -15,7 +15,7 @@ from tests.integration.membership.support import passes, sized
 from tests.integration.support.cluster import NAME, Object
 from tests.integration.support.eventually import until
 from tests.integration.support.members.messages import Messages, Shard
-from tests.real.support.broker import _forward_http
+from tests.real.support.broker import forward_port
 from tests.real.support.members import Real
 
 from .conftest import Row
@@ -25,7 +25,7 @@ TOPICS = [f"orders{number}" for number in range(5)]
 
 def call_for_each_topic(cluster: Real, method: str, **fields: t.Any) -> list[Object]:
     """Call the message API of member 2 for each topic, until it succeeds. Return the answers."""
-    with _forward_http(cluster.namespace, f"{NAME}-2") as address:
+    with forward_port(cluster.namespace, f"{NAME}-2") as address:
 
         def call(topic: str) -> Object:
             body = json.dumps({"tenant": "default", "topic": topic, **fields}).encode()

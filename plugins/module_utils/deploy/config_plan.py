@@ -52,8 +52,10 @@ def config_maps(where: Cluster, params: Options, facts: Facts) -> list[Object]:
 
     new = defaults.for_new_cluster(profile, config["values"])
     kept = next(iter(_current_settings(where, facts)), {})
-    acceptable = [render(new | kept)]
     runs = (facts.stateful_set or facts.orphans) and not facts.founding
+    if runs and new:  # members whose configuration is unknown may rely on failover
+        kept = {defaults.NODE_TIMEOUT: defaults.DEFAULT_NODE_TIMEOUT_MS} | kept
+    acceptable = [render(new | kept)]
     # A login that is named is a change that is asked for, also of a set that had none of its own.
     if runs and not config["admin_secret"]:
         acceptable.append(render({}, deploy_config.FIRST))

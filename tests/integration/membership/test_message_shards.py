@@ -20,7 +20,10 @@ pytestmark = pytest.mark.skipif(bool(REAL), reason="these messages use the refer
 
 def deploy(cluster: Cluster, **variables: t.Any) -> tuple[Real, Messages]:
     """Deploy members whose system topics have one copy, as in a cluster with the server's defaults."""
-    config = {"runtime": {"default_topic_replica_num": 1, "default_topic_partition_num": 1}}
+    config = {
+        "runtime": {"default_topic_replica_num": 1, "default_topic_partition_num": 1},
+        "meta_runtime": {"heartbeat_timeout_ms": 30000},
+    }
     members = deployed(cluster, "v0_4", pc_config=config, **variables)
     return members, Messages(members)
 

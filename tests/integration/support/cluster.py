@@ -192,6 +192,10 @@ class Cluster:
         """
         return metrics(self.get("pod", f"{NAME}-{ordinal}")["status"]["podIP"])
 
+    def scale(self, replicas: int) -> None:
+        """Change the number of pods with kubectl, without the collection."""
+        kubectl("scale", "statefulset", NAME, "-n", self.namespace, f"--replicas={replicas}")
+
     def remove(self) -> None:
         """The namespace and its volumes, which ``Retain`` would leave."""
         volumes = json.loads(kubectl("get", "pv", "-o", "json"))["items"]

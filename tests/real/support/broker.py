@@ -26,11 +26,13 @@ POD = "broker-101"
 SUPERUSER = "mqtt-admin"
 PUBLISHED_IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
 HTTP_PORT = 58080
+GRPC_PORT = 1228
 
 
 def read_block(name: str) -> str:
-    """Return the named code block of the page."""
-    (found,) = re.findall(rf"    :name: {name}\n\n((?:    .*\n|\n)+)", (RST / "broker.rst").read_text())
+    """Return the named code block of the documentation."""
+    text = "".join((RST / page).read_text() for page in ("broker.rst", "node_addresses.rst"))
+    (found,) = re.findall(rf"    :name: {name}\n\n((?:    .*\n|\n)+)", text)
     return textwrap.dedent(found)
 
 
@@ -44,9 +46,9 @@ def _run_block(name: str, replacements: dict[str, str], folder: pathlib.Path) ->
 
 
 @contextlib.contextmanager
-def _forward_http(namespace: str, pod: str) -> t.Iterator[str]:
-    """Forward the pod's HTTP port, and yield the local ``host:port``."""
-    command = ["kubectl", "port-forward", "-n", namespace, f"pod/{pod}", f":{HTTP_PORT}"]
+def forward_port(namespace: str, pod: str, port: int = HTTP_PORT) -> t.Iterator[str]:
+    """Forward a port of the pod, and yield the local ``host:port``."""
+    command = ["kubectl", "port-forward", "-n", namespace, f"pod/{pod}", f":{port}"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
         try:
             assert process.stdout
@@ -69,7 +71,7 @@ class Broker:
 
         :param folder: receives the certificate files.
         """
-        with _forward_http(cluster.namespace, f"{NAME}-1") as address:
+        with forward_port(cluster.namespace, f"{NAME}-1") as address:
             answers = _run_block("broker-default-user", {f"127.0.0.1:{HTTP_PORT}": address}, folder)
         assert answers.count('"code":0') == 2, answers
         _run_block("broker-secrets", {"-n robustmq": f"-n {cluster.namespace}"}, folder)
@@ -104,7 +106,7 @@ class Broker:
 
     def create(self, kind: str, records: t.Iterable[Object]) -> None:
         """Create records of the kind ``user`` or ``acl`` through the admin API."""
-        with _forward_http(self.cluster.namespace, POD) as address:
+        with forward_port(self.cluster.namespace, POD) as address:
             for record in records:
                 request = urllib.request.Request(
                     f"http://{address}/api/cluster/{kind}/create",
@@ -119,6 +121,22 @@ class Broker:
         """Delete the pod, and wait until its successor is Ready."""
         kubectl("delete", "pod", POD, "-n", self.cluster.namespace)
         self.wait_until_ready()
+
+    def stop(self) -> None:
+        """Scale the StatefulSet to 0, and wait until the pod is gone."""
+        kubectl("scale", "statefulset/broker", "--replicas=0", "-n", self.cluster.namespace)
+        until(lambda: not self.cluster.find("pod", POD), seconds=90)
+
+    def start(self) -> None:
+        """Undo ``stop``."""
+        kubectl("scale", "statefulset/broker", "--replicas=1", "-n", self.cluster.namespace)
+        self.wait_until_ready()
+
+    def unregister(self, folder: pathlib.Path) -> str:
+        """Run the documented commands against the raft leader, and return their output."""
+        leader = self.cluster.raft(1)["metadata_0"]["current_leader"]
+        with forward_port(self.cluster.namespace, f"{NAME}-{leader}", GRPC_PORT) as address:
+            return _run_block("broker-unregister", {f"127.0.0.1:{GRPC_PORT}": address}, folder)
 
     def wait_until_ready(self) -> None:
         """Block until the MQTT port listens."""

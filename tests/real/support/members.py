@@ -10,7 +10,7 @@ import itertools
 import typing as t
 from dataclasses import dataclass
 
-from tests.integration.support.cluster import NAME, Cluster, Object, Run, kubectl
+from tests.integration.support.cluster import NAME, Cluster, Object, Run
 from tests.integration.support.eventually import until
 from tests.integration.support.members import faults, member_processes
 from tests.integration.support.members.client_writer import Writer
@@ -133,10 +133,6 @@ class Real(Cluster):
     def pods(self) -> list[Object]:
         """The members' pods, by ordinal."""
         return [self.get("pod", f"{NAME}-{o}") for o in self.ordinals]
-
-    def scale(self, replicas: int) -> None:
-        """Past the collection, as somebody with kubectl does."""
-        kubectl("scale", "statefulset", NAME, "-n", self.namespace, f"--replicas={replicas}")
 
 
 class RealWriter(Writer):

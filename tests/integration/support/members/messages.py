@@ -181,6 +181,10 @@ class Messages:
         segments = call(host, f"{SHARDS}/ListSegment", field(4, -1)).get(1, [])
         return [_parse_segment(record, topics) for record in segments]
 
+    def registered_hosts(self) -> dict[int, str]:
+        """Return the host that each node has registered, by node id."""
+        return {node: each.rpartition(":")[0] for node, each in _retry(self._engine_addresses).items()}
+
     def _hosts(self) -> dict[int, str]:
         """Return the members' addresses by ordinal, which is also the node id in this profile."""
         found = {}
@@ -200,25 +204,24 @@ class Messages:
                 continue
         raise OSError("no member leads metadata_0")
 
-    def _engine_ports(self) -> dict[int, int]:
-        """Return the engine port of each registered node."""
+    def _engine_addresses(self) -> dict[int, str]:
+        """Return the ``host:port`` that each node has registered."""
         found = {}
         for record in call(self._raft_leader(), f"{SERVICE}/NodeList").get(1, []):
             fields = _Bincode(record)
             _roles, _listeners = fields.many(fields.text), [fields.text() for _each in range(11)]
             node = fields.number()
-            _ip, _grpc, _http, engine = (fields.text() for _each in range(4))
-            found[node] = int(engine.rpartition(":")[2])
+            _ip, _grpc, _http, found[node] = (fields.text() for _each in range(4))
         return found
 
     def _call_engine(self, node: int, method: str, message: bytes) -> Fields:
-        host, port = self._hosts().get(node), self._engine_ports().get(node)
-        if host is None or port is None:
+        host, address = self._hosts().get(node), self._engine_addresses().get(node)
+        if host is None or address is None:
             raise OSError(f"node {node} has no pod or is not registered")
-        return call(host, f"{ENGINE}/{method}", message, port)
+        return call(host, f"{ENGINE}/{method}", message, int(address.rpartition(":")[2]))
 
     def _create(self, topics: list[str], replicas: int) -> None:
-        if unregistered := self._hosts().keys() - self._engine_ports().keys():
+        if unregistered := self._hosts().keys() - self._engine_addresses().keys():
             raise OSError(f"nodes {sorted(unregistered)} are not registered")
         config = struct.pack("<II??QI?", replicas, ROCKSDB, False, False, 86400, 1, False)
         host = self._raft_leader()

@@ -14,6 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy i
     config_plan,
     kept_settings,
     manifests,
+    node_address,
     settings,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.kept_settings import (
@@ -112,7 +113,8 @@ def test_deploy_leaves_the_files_of_an_existing_cluster(patch: int, values: t.An
 def test_deleted_config_maps_are_created_as_they_were(explicit: bool) -> None:
     files = deployed(NOTHING) if explicit else implicit_files()
     facts = running(files, 6)
-    missing = InUse((facts.in_use.configs[0]._replace(files={}),))
+    env = node_address.build_env(WHERE, files)
+    missing = InUse((facts.in_use.configs[0]._replace(files={}, env=env),))
     assert deployed(dataclasses.replace(facts, config_map=None, in_use=missing)) == files
 
 
@@ -120,6 +122,85 @@ def test_another_change_writes_the_current_values() -> None:
     before = implicit_files({"storage_runtime": {"tcp_port": 2000}})
     after = deployed(running(before, 6), {"runtime": {"pprof_enable": True}})
     assert triple(defaults.explicit(PROFILE, toml.parse(after["server.toml"]))) == (2000, 2, 1)
+
+
+def address_of(files):
+    """Return the address variable of the StatefulSet that mounts these files."""
+    made = manifests.stateful_set(WHERE, options()["statefulset"], "pc-config", files)
+    env = {
+        each["name"]: each.get("value") for each in made["spec"]["template"]["spec"]["containers"][0]["env"]
+    }
+    if PROFILE.address_variable in env:
+        assert list(env).index(PROFILE.id_env) < list(env).index(PROFILE.address_variable), (
+            "it refers to the id"
+        )
+    return env.get(PROFILE.address_variable)
+
+
+def test_members_register_the_names_by_which_raft_knows_them():
+    address = address_of(deployed(NOTHING))
+    assert address.replace(f"$({PROFILE.id_env})", "2") == f'"{WHERE.peers()[2].removesuffix(":1228")}"'
+
+
+NEVER = defaults.NO_NODE_TIMEOUT_MS
+NO_TIMEOUT = {"meta_runtime": {"heartbeat_timeout_ms": NEVER}}
+TIMEOUT = {"meta_runtime": {"heartbeat_timeout_ms": 60_000}}
+REPLICATED = {"runtime": {"default_topic_replica_num": 2}}
+OTHER = {"runtime": {"pprof_enable": True}}
+
+
+def with_mounted(files, **changes):
+    facts = running(files)
+    return dataclasses.replace(facts, in_use=InUse((facts.in_use.configs[0]._replace(**changes),)))
+
+
+def named(values=None):
+    return with_mounted(deployed(NOTHING, values), env={PROFILE.address_variable: "x"})
+
+
+@pytest.mark.parametrize(
+    "facts, values, has_name, timeout_ms",
+    [
+        (NOTHING, {}, True, NEVER),
+        (NOTHING, REPLICATED, True, 30_000),
+        (NOTHING, TIMEOUT, False, 60_000),
+        (NOTHING, {"broker_ip": "own"}, False, NEVER),
+        (running(implicit_files()), {}, False, 30_000),
+        (running(implicit_files()), OTHER, False, 30_000),
+        (running(implicit_files()), REPLICATED, False, 30_000),
+        (running(implicit_files()), NO_TIMEOUT, True, NEVER),
+        (with_mounted(implicit_files(), mutable=True), NO_TIMEOUT, False, NEVER),
+        (named(), OTHER, True, NEVER),
+        (named(), REPLICATED, True, NEVER),
+        (named(), TIMEOUT, False, 60_000),
+        (named(REPLICATED), OTHER, True, 30_000),
+    ],
+)
+def test_address_and_node_timeout(facts, values, has_name, timeout_ms):
+    files = deployed(facts, values)
+    assert (bool(address_of(files)), uses(files)[defaults.NODE_TIMEOUT]) == (has_name, timeout_ms)
+
+
+def test_an_upgrade_rejects_a_timeout_under_which_named_members_reset_shards():
+    with pytest.raises(BadInput) as caught:
+        template.config_objects(WHERE, deployed(NOTHING), TIMEOUT, "", (0, 4, 11))
+    assert caught.value.reason == "config_invalid"
+    assert template.config_objects(WHERE, deployed(NOTHING, REPLICATED), TIMEOUT, "", (0, 4, 11))
+
+
+@pytest.mark.parametrize(
+    "files, has_single_copies, is_warned",
+    [
+        (deployed(NOTHING), True, False),
+        (deployed(NOTHING, REPLICATED), False, False),
+        (deployed(NOTHING, REPLICATED), True, True),
+        (implicit_files(), False, True),
+        ({}, True, False),
+    ],
+)
+def test_the_warning_about_restarts(files, has_single_copies, is_warned):
+    warnings = node_address.list_warnings(PROFILE, MemberConfig("", files, image(11)), has_single_copies)
+    assert [each.code for each in warnings] == ["restart_unsafe"] * is_warned
 
 
 def kept_pvcs(recorded: t.Mapping[str, int]) -> Facts:

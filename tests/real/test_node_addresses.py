@@ -1,0 +1,38 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The procedures of ``node_addresses.rst``, on the real server with a real broker."""
+
+from __future__ import annotations
+
+import time
+
+from tests.integration.membership.support import passes
+from tests.integration.support.eventually import until
+from tests.integration.support.members.messages import Messages
+from tests.real.support.broker import Broker
+from tests.real.support.messages import Sample
+
+
+def test_a_cluster_with_ip_addresses_gets_names_and_a_broker_can_be_down_or_removed(fresh, row, tmp_path):
+    fresh.server.only("v0_4", "its members store no messages")
+    fresh.passes("deploy", pc_config={"meta_runtime": {"heartbeat_timeout_ms": 30000}})
+    broker = Broker.install(fresh, tmp_path)
+    old = Sample(broker)
+    written = old.write()
+
+    fresh.passes("deploy", pc_config={"meta_runtime": {"heartbeat_timeout_ms": 1000000000000}})
+    passes(fresh, "restart")
+    row("after the change", kept := old.read())
+    assert kept == written == old.expected
+
+    new = Sample(broker)
+    assert new.write() == new.expected, "new topics reach every member"
+    broker.stop()
+    time.sleep(40)  # longer than the server's default timeout
+    broker.start()
+    row("after the broker was down", kept := new.read(subscribes_again=True))
+    assert kept._replace(queued=0) == new.expected._replace(queued=0)
+
+    broker.stop()
+    assert "grpc-status:0" in broker.unregister(tmp_path)
+    until(Messages(fresh).registered_hosts, lambda hosts: hosts.keys() == {1, 2, 3})
