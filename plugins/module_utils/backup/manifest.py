@@ -55,30 +55,33 @@ LEVELS = (
 # before the old.
 Keys = tuple[bytes, ...]
 SHORTEST = 16  # bytes
-# Lines that stand in everybody's files: as a key each would let anybody sign.
-FRAMES = {
-    b"$ANSIBLE_VAULT": "is encrypted by ansible-vault; ``ansible-vault view`` shows the key that is meant",
-    b"-----BEGIN": "is a PEM file, part of which is the same for everybody",
-}
+VAULT_HEADER, PEM_HEADER = b"$ANSIBLE_VAULT", b"-----BEGIN"
 
 
 def parse_keys(content: bytes) -> Keys:
-    """The keys of a file or an entry: one in each line, or one that is no text.
+    """Return the keys in a file or a Secret's entry, the signing key first.
 
-    :raises ValueError: there is none, one is too short, or it is a file of another kind.
+    Each line is a key. Earlier releases signed with the entire file, and a new first line may have been added
+    since, so the text from each line to the end of the file is accepted too. A file with a line that is too
+    short for a key signs as a whole. Binary data and a PEM file, whose header is public, are one key.
+
+    :raises ValueError: the content is too short, or is encrypted by ansible-vault.
     """
-    whole = content.strip()
-    for frame, problem in FRAMES.items():
-        if frame in whole:
-            raise ValueError(problem)
-    is_text = all(32 <= byte < 127 or byte in b"\t\r\n" for byte in whole)
-    found = [whole]
-    if is_text:
-        lines = [line.strip() for line in whole.splitlines()]
-        found = [line for line in lines if line]
-    if not found or min(map(len, found)) < SHORTEST:
+    entire = content.strip()
+    if VAULT_HEADER in entire:
+        raise ValueError("is encrypted by ansible-vault; ``ansible-vault view`` shows the key that is meant")
+    if len(entire) < SHORTEST:
         raise ValueError("is too short for a key")
-    return tuple(found)
+    if PEM_HEADER in entire or not all(32 <= byte < 127 or byte in b"\t\r\n" for byte in entire):
+        return (entire,)
+
+    lines = [(found[0].rstrip(), entire[found.start() :]) for found in re.finditer(rb"\S[^\r\n]*", entire)]
+    keys = []
+    if any(len(line) < SHORTEST for line, _rest in lines):
+        keys = [entire]
+        lines = [(line, rest) for line, rest in lines if len(line) >= SHORTEST and not line.startswith(b"#")]
+    keys += [line for line, _rest in lines] + [rest for _line, rest in lines]
+    return tuple(dict.fromkeys(keys))
 
 
 class Signature(t.NamedTuple):
