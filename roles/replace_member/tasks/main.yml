@@ -27,6 +27,10 @@
         receipt_dest: "{{ replace_member_receipt_dest | default(omit) }}"
       register: replace_member_result
   always:
+    - name: Provide the result under its earlier name too
+      ansible.builtin.set_fact:
+        replace_member_replaced: "{{ replace_member_result | default({}) }}"
+
     - name: Leave the outcome to the job
       ansible.builtin.set_stats:
         aggregate: false

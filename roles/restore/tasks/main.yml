@@ -32,6 +32,10 @@
             receipt_dest: "{{ restore_receipt_dest | default(omit) }}"
           register: restore_result
       always:
+        - name: Provide the result under its earlier name too
+          ansible.builtin.set_fact:
+            restore_restored: "{{ restore_result | default({}) }}"
+
         - name: Wait for the members on the volumes of before
           when: restore_result.members | default(0) > 0
           robustmq.placement_center.pc_health:
