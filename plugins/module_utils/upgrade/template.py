@@ -21,6 +21,16 @@ from ..server.defaults import Settings
 from ..server.keys import KEYS
 from ..server.profiles import Version
 
+PROBES = ("readinessProbe", "livenessProbe", "startupProbe")
+# What the API server fills in, or omits, when it stores a probe.
+PROBE_DEFAULTS = {
+    "initialDelaySeconds": 0,
+    "timeoutSeconds": 1,
+    "periodSeconds": 10,
+    "successThreshold": 1,
+    "failureThreshold": 3,
+}
+
 
 def changed(where: Cluster, template: Object, want: Options, config_map: str) -> Object:
     """The template with what was asked for, and nothing else: whoever made it, all other fields stay.
@@ -40,9 +50,9 @@ def changed(where: Cluster, template: Object, want: Options, config_map: str) ->
     if want.get("resources") is not None:
         container["resources"] = resources("resources", want["resources"])
 
-    if want.get("probes") is not None:
+    if want.get("probes") is not None and not _has_probes_of_first_release(where, template, want["probes"]):
         made = manifests.probes(where.profile, want["probes"], versions.parse(container["image"]))
-        for kind in ("readinessProbe", "livenessProbe", "startupProbe"):
+        for kind in PROBES:
             container.pop(kind, None)
         container.update(made)
 
@@ -66,6 +76,26 @@ def changed(where: Cluster, template: Object, want: Options, config_map: str) ->
     if config_map:
         views.config_volume(new)["configMap"]["name"] = config_map
     return new
+
+
+def _has_probes_of_first_release(where: Cluster, template: Object, option: str | Options) -> bool:
+    """Return whether the template has the probes that the collection's first release created for this option.
+
+    Those probes are kept: adding the startup probe would restart every member although no variable changed.
+    """
+    if not isinstance(option, str) and "startup" in option:
+        return False
+    container = views.container(template["spec"], where.profile.container)
+    first = manifests.probes(where.profile, option, versions.parse(container["image"]), config.FIRST)
+    return _probes_with_defaults(container) == _probes_with_defaults(first)
+
+
+def _probes_with_defaults(container: Object) -> Object:
+    probes = {kind: {**PROBE_DEFAULTS, **container[kind]} for kind in PROBES if kind in container}
+    for probe in probes.values():
+        if "httpGet" in probe:
+            probe["httpGet"] = {"scheme": "HTTP", **probe["httpGet"]}
+    return probes
 
 
 def config_objects(
