@@ -14,7 +14,8 @@ description:
   - Deletes the StatefulSet, services, disruption budget, network policy and ConfigMaps of one cluster, each
     under its UID, and waits until its pods are gone; the network policy goes after them.
   - The policy of M(robustmq.placement_center.pc_protect) goes last, where the account may read it.
-  - Refuses while another operation is at work on the cluster, or a restore is not finished.
+  - Refuses while another operation is at work on the cluster, or a restore is not finished. An account
+    without permission on Leases cannot see another operation, and gets a warning.
   - Pods that a deleted StatefulSet has left behind (C(--cascade=orphan)) go too.
   - Claims and volumes stay, also where the set says that they are deleted with it
     (C(persistentVolumeClaimRetentionPolicy)), which is set to C(Retain) first. Each claim says which image
@@ -98,7 +99,11 @@ import contextlib
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import destroy
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, raise_first
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import (
+    BadInput,
+    Forbidden,
+    raise_first,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import (
     Lease,
@@ -110,6 +115,10 @@ SPEC: dict[str, t.Any] = {
     "delete_claims": {"type": "bool", "default": False},
     "wait_timeout": {"type": "int", "default": 180},
 }
+NO_LEASE_WARNING = (
+    "This account may not take the cluster's Lease, so destroy did not check whether another operation was"
+    " running. The Role in docs/permissions/deploy.yml has the missing permission."
+)
 
 
 def work(job: Job) -> dict[str, t.Any]:
@@ -125,10 +134,14 @@ def work(job: Job) -> dict[str, t.Any]:
     raise_first(unfinished_restore(job.kube, job.namespace, job.name))
     with contextlib.ExitStack() as stack:
         found = destroy.find(job.kube, job.namespace, job.name)
+        warnings = []
         if not job.check_mode and (found.objects or found.copies):
-            stack.enter_context(Lease(job.kube, job.namespace, job.name, "destroy"))
+            try:
+                stack.enter_context(Lease(job.kube, job.namespace, job.name, "destroy"))
+            except Forbidden:  # an earlier release's Role has no right on Leases
+                warnings.append(NO_LEASE_WARNING)
             found = destroy.find(job.kube, job.namespace, job.name)  # who had it may have changed much
-        return destroy.taken_down(job, found)
+        return {**destroy.taken_down(job, found), "warnings": warnings}
 
 
 def main() -> None:

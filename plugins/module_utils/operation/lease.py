@@ -18,7 +18,7 @@ import typing as t
 
 from ..aliases import Object, Say
 from ..cluster import names
-from ..errors import Conflict, PcError, Refused, Unreachable, raise_first
+from ..errors import Conflict, Forbidden, PcError, Refused, Unreachable, raise_first
 from ..k8s.client import Kube
 from ..module import Job, Progress
 from . import budget
@@ -56,8 +56,14 @@ def guard(lease: LeaseOwner, progress: Progress) -> t.Callable[[], None]:
 def unfinished_restore(kube: Kube, namespace: str, name: str) -> list[Refused]:
     """Why nothing else may change the cluster now: a restore is under way, and stands on what is there. It
     keeps no Lease while nobody runs it.
+
+    The check is skipped for an account that may not read ConfigMaps, as with an earlier release's Role for
+    ``replace_member``.
     """
-    backup = names.unfinished_restore(kube.get("ConfigMap", names.restore_note(name), namespace))
+    try:
+        backup = names.unfinished_restore(kube.get("ConfigMap", names.restore_note(name), namespace))
+    except Forbidden:
+        return []
     return [Refused("restore_unfinished", f"a restore from backup {backup} is under way")] if backup else []
 
 

@@ -13,7 +13,7 @@ import typing as t
 
 from ..aliases import Object
 from ..backup import manifest
-from ..errors import Conflict, Refused, TimedOut
+from ..errors import Conflict, Forbidden, Refused, TimedOut
 from ..k8s.client import Kube
 from ..k8s.objects import discard
 from ..k8s.volumes import ClaimRef, claim_ref, patch_volume
@@ -93,10 +93,19 @@ def _may_be_for(drills: Drills, ref: ClaimRef) -> bool:
     return manifest.part_of(drills.name, ref.namespace) == objects.SCRATCH
 
 
+def _find_statefulset_names(kube: Kube, namespace: str) -> set[str]:
+    """Return the names of the StatefulSets. An earlier release's Role can only find those that have a pod."""
+    try:
+        return {each["metadata"]["name"] for each in kube.find("StatefulSet", namespace).items}
+    except Forbidden:
+        pods = kube.find("Pod", namespace).items
+        owners = [owner for pod in pods for owner in pod["metadata"].get("ownerReferences") or ()]
+        return {owner["name"] for owner in owners if owner["kind"] == "StatefulSet"}
+
+
 def _check_alone(kube: Kube, scratch: str, name: str) -> None:
     """:raises Refused: a StatefulSet is there that is no copy."""
-    sets = [each["metadata"]["name"] for each in kube.find("StatefulSet", scratch).items]
-    others = sorted(set(sets) - {name})
+    others = sorted(_find_statefulset_names(kube, scratch) - {name})
     if others:
         text = f"namespace {scratch} is a drill's by name and labels, and has StatefulSet {', '.join(others)}"
         hint = "take the labels off that namespace, or move what lives there; then run again"

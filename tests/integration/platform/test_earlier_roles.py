@@ -1,0 +1,111 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Today's playbooks work for an account that still has the Roles of the first release."""
+
+from __future__ import annotations
+
+import collections
+import json
+
+import pytest
+
+from tests.integration.support.cluster import NAME, XFS, wait_healthy
+from tests.integration.support.playbooks import backup_runs, replace_runs, restore_runs, upgrade_runs
+from tests.integration.support.playbooks.expand_runs import expand
+from tools.interface import RELEASES
+
+pytestmark = pytest.mark.long
+
+RIGHTS = json.loads((RELEASES / "a44cf7e2/interface.json").read_text())["rights"]
+
+
+def build_roles(file):
+    """Return the Roles and ClusterRoles that a file of docs/permissions had in that release."""
+    rules = collections.defaultdict(list)
+    for right in RIGHTS:
+        in_file, scope, verb, target = right.split()
+        resource_and_group, _bracket, name = target.rstrip("]").partition("[")
+        resource, _dot, group = resource_and_group.partition(".")
+        rule = {"apiGroups": [group], "resources": [resource], "verbs": [verb]}
+        if in_file == f"{file}:":
+            rules[scope].append({**rule, "resourceNames": [name]} if name else rule)
+    return [
+        {
+            "apiVersion": "rbac.authorization.k8s.io/v1",
+            "kind": "ClusterRole" if scope == "cluster" else "Role",
+            "metadata": {
+                "name": f"earlier-{file}".replace("_", "-"),
+                **({} if scope in ("cluster", "namespace") else {"namespace": scope}),
+            },
+            "rules": scope_rules,
+        }
+        for scope, scope_rules in rules.items()
+    ]
+
+
+@pytest.fixture
+def use_only(cluster, operator):
+    """Return a function that gives the playbooks' account observe.yml and these files, and nothing else."""
+    account = operator()
+    cluster.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
+
+    def replace_roles(*files):
+        account.remove()
+        account.made.clear()
+        for file in ("observe", *files):
+            for role in build_roles(file):
+                account.grant(role)
+
+    return replace_roles
+
+
+def succeeded(run):
+    assert run.code == 0, run.screen
+    return run
+
+
+def test_replace_member_and_destroy(cluster, use_only):
+    use_only("deploy", "api-server")
+    succeeded(cluster.play("deploy"))
+
+    use_only("replace_member")
+    old_volume = restore_runs.bound(cluster)[2]
+    run = succeeded(replace_runs.replace(cluster, 2, pc_discard=f"{NAME}-2"))
+    assert restore_runs.bound(cluster)[2] != old_volume
+    assert run.last("set_fact")["ansible_facts"]["replace_member_replaced"]["state"] == "done"
+    wait_healthy(cluster)
+
+    use_only("deploy")
+    run = succeeded(cluster.play("destroy", pc_confirm=NAME))
+    assert cluster.find("statefulset", NAME) == {}
+    assert "docs/permissions/deploy.yml" in run.screen
+
+
+def test_backup_drill_and_restore(cluster, use_only):
+    use_only("deploy", "api-server")
+    succeeded(cluster.play("deploy"))
+
+    use_only("backup")
+    backup_id = backup_runs.made(cluster)["id"]
+
+    use_only("backup", "drill")
+    succeeded(cluster.play("drill", pc_backup_id=backup_id))
+    assert restore_runs.left_by_drills(cluster) == []
+
+    use_only("restore")
+    run = succeeded(restore_runs.restore(cluster, backup_id))
+    assert restore_runs.journal(cluster)["ended"] == "done"
+    assert run.last("set_fact")["ansible_facts"]["restore_restored"]["state"] == "done"
+
+
+def test_upgrade_and_expand(cluster, use_only):
+    use_only("deploy", "api-server")
+    succeeded(cluster.play("deploy", **XFS))
+
+    use_only("upgrade")
+    succeeded(upgrade_runs.upgrade(cluster, "0.4.0"))
+    assert upgrade_runs.images(cluster) == ["0.4.0"] * 3
+
+    use_only("expand", "node-statistics")
+    succeeded(expand(cluster, "2Gi"))
+    assert {pvc["status"]["capacity"]["storage"] for pvc in cluster.get("pvc")["items"]} == {"2Gi"}
