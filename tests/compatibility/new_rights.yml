@@ -1,0 +1,120 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+#
+# Rights in docs/permissions that the Roles of an earlier release do not grant, and what happens without each.
+# A right is "FILE: SCOPE VERB RESOURCE". "FILE: *" is a new file.
+
+# By release: the file of that release, and the file that describes the same account today.
+renamed_files:
+  a44cf7e2: {drill: drill-anywhere}
+
+# The code works without these rights.
+optional:
+  - rights: ["observe: namespace get configmaps"]
+    without: >-
+      Health checks do not report a missing ConfigMap (cluster/observe.py), and settings count as unknown (deploy/in_use.py).
+      replace_member does not check for an unfinished restore (operation/lease.py).
+  - rights: ["observe: namespace get networkpolicies.networking.k8s.io"]
+    without: status reports the labels that a broker needs as unknown (deploy/in_use.py).
+  - rights:
+      - "backup: namespace list limitranges"
+      - "restore: namespace list limitranges"
+      - "upgrade: namespace list limitranges"
+    without: Temporary pods are created without regard to LimitRanges, as before (module.py).
+  - rights:
+      - "backup: namespace patch poddisruptionbudgets.policy"
+      - "expand: namespace get poddisruptionbudgets.policy"
+      - "expand: namespace patch poddisruptionbudgets.policy"
+      - "replace_member: namespace get poddisruptionbudgets.policy"
+      - "replace_member: namespace patch poddisruptionbudgets.policy"
+      - "restore: namespace patch poddisruptionbudgets.policy"
+      - "upgrade: namespace get poddisruptionbudgets.policy"
+      - "upgrade: namespace patch poddisruptionbudgets.policy"
+    without: Evictions are not blocked while a member is down, as before. The run reports that and continues (operation/budget.py).
+  - rights: ["backup: cluster list nodes"]
+    without: A cold copy does not check whether a node would take the stopped member again (cluster/observe.py).
+  - rights:
+      - "backup: namespace create networkpolicies.networking.k8s.io"
+      - "backup: namespace patch networkpolicies.networking.k8s.io[placement-center-copies]"
+    without: >-
+      The server is not started on the copy, because the copy cannot be isolated (copies/copy.py). The backup succeeds and counts, at
+      level 1 instead of 2, with the warning not_opened.
+  - rights: ["deploy: cluster list storageclasses.storage.k8s.io"]
+    without: deploy treats the list of StorageClasses as unknown, and still reads the named one (deploy/apply.py).
+  - rights: ["deploy: namespace list networkpolicies.networking.k8s.io"]
+    without: deploy does not check whether other NetworkPolicies separate the members (deploy/apply.py).
+  - rights: ["deploy: namespace list volumesnapshots.snapshot.storage.k8s.io"]
+    without: destroy does not look for VolumeSnapshots that an interrupted replacement has left (deploy/destroy.py).
+  - rights:
+      - "deploy: namespace create leases.coordination.k8s.io"
+      - "deploy: namespace get leases.coordination.k8s.io"
+      - "deploy: namespace patch leases.coordination.k8s.io"
+    without: >-
+      destroy warns that it did not check for another operation (pc_destroy.py). deploy does not allow evictions again after an
+      interrupted operation (operation/lease.py).
+  - rights: ["deploy: namespace delete pods"]
+    without: >-
+      Only two cases fail, and release a44cf7e2 left the pods in place in both: correcting a first deployment whose pod never started,
+      and destroying the pods of a StatefulSet that was deleted with --cascade=orphan.
+  - rights: ["restore: namespace delete pods"]
+    without: >-
+      Only a restore of several members that are not Ready fails. Kubernetes does not stop such members, so release a44cf7e2 could not
+      finish that restore either (restore/model.py).
+  - rights: ["restore: namespace list networkpolicies.networking.k8s.io"]
+    without: restore reports that other NetworkPolicies may still admit clients (restore/act.py).
+  - rights: ["drill-anywhere: cluster list statefulsets.apps"]
+    without: Before it deletes its namespace, drill looks for other StatefulSets through the owners of the pods (restore/sweep.py).
+  - rights: ["drill-anywhere: cluster get configmaps"]
+    without: The health check of the restored members does not report a missing ConfigMap (cluster/observe.py).
+  - rights: ["drill-anywhere: cluster create secrets"]
+    without: >-
+      drill creates a Secret only for a pod template that names one. A pull Secret that the account may not read is skipped, and release
+      a44cf7e2 copied no Secret at all (restore/drill.py).
+  - rights: ["upgrade: namespace create secrets"]
+    without: upgrade assumes that a Secret named in the pod template exists (k8s/client.py).
+  - rights:
+      - "upgrade: namespace get networkpolicies.networking.k8s.io"
+      - "upgrade: namespace patch networkpolicies.networking.k8s.io"
+    without: If the engine port changes, upgrade warns that deploy must open the new port (deploy/in_use.py).
+  - rights: ["upgrade: namespace patch persistentvolumeclaims"]
+    without: upgrade does not record the new image on the PVCs, and reports that (volumes/data_note_act.py).
+  - rights:
+      - "replace_member: namespace create configmaps"
+      - "replace_member: namespace get configmaps"
+      - "replace_member: namespace patch configmaps"
+    without: The receipt is only written to a file, with the warning receipt_not_stored (operation/records.py).
+  - rights:
+      - "replace_member: cluster delete volumesnapshotcontents.snapshot.storage.k8s.io"
+      - "replace_member: cluster get volumesnapshotcontents.snapshot.storage.k8s.io"
+      - "replace_member: cluster list nodes"
+      - "replace_member: cluster patch volumesnapshotcontents.snapshot.storage.k8s.io"
+      - "replace_member: namespace create jobs.batch"
+      - "replace_member: namespace create networkpolicies.networking.k8s.io"
+      - "replace_member: namespace create persistentvolumeclaims"
+      - "replace_member: namespace create pods"
+      - "replace_member: namespace create volumesnapshots.snapshot.storage.k8s.io"
+      - "replace_member: namespace delete jobs.batch"
+      - "replace_member: namespace delete volumesnapshots.snapshot.storage.k8s.io"
+      - "replace_member: namespace get jobs.batch"
+      - "replace_member: namespace get networkpolicies.networking.k8s.io"
+      - "replace_member: namespace get persistentvolumeclaims"
+      - "replace_member: namespace get pods"
+      - "replace_member: namespace get pods/log"
+      - "replace_member: namespace get volumesnapshots.snapshot.storage.k8s.io"
+      - "replace_member: namespace list volumesnapshots.snapshot.storage.k8s.io"
+      - "replace_member: namespace patch networkpolicies.networking.k8s.io[placement-center-copies]"
+      - "replace_member: namespace watch persistentvolumeclaims"
+      - "replace_member: namespace watch volumesnapshots.snapshot.storage.k8s.io"
+    without: >-
+      These rights clone a healthy member's volume. Without them the member joins with an empty volume, as before (replace/act.py).
+      Where an empty member would never get all records, replace_member fails before it changes anything.
+  - rights: ["drain: *", "drill: *", "membership: *", "placement: *", "protect: *"]
+    without: These files belong to playbooks, modules and options that release a44cf7e2 does not have.
+  - rights: ["restore-lost: *"]
+    without: Release a44cf7e2 has these rights in restore.yml, or asks for them in that file's comment.
+
+# Known breaks. Add nothing here: make the code work without the right instead.
+required:
+  - rights: ["administrator: *"]
+    without: With the profile v0_4, deploy fails with the reason forbidden, because it reads the administrator's Secret.

@@ -1,0 +1,196 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Today's code loads what earlier releases stored in a cluster.
+
+Each file ``releases/COMMIT/STEP.json`` lists the objects that the step wrote, in the order of writing.
+"""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, manifest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
+    claim_findings,
+    history,
+    names,
+    views,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import Cluster
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import budget
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report import facts
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import belongings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import template
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import data_note
+
+from tools.interface import RELEASES
+
+FIRST, SECOND = "a44cf7e2", "eb03803c"
+NAME = "placement-center"
+OLD_IMAGE, NEW_IMAGE = "robustmq/placement-center:0.3.0", "robustmq/placement-center:0.4.0"
+BACKUP_IDS = {FIRST: "20261226-011339-8985", SECOND: "20261226-011604-eef3"}
+PVC_NAMES = [f"data-{NAME}-{ordinal}" for ordinal in range(3)]
+NEW_KEY = b"a-key-that-was-added-later"
+
+each_release = pytest.mark.parametrize("release", [FIRST, SECOND])
+
+
+def load(release, step, kind, name_suffix=""):
+    """Return the versions of matching objects that a step wrote; there must be at least one."""
+    objects = json.loads((RELEASES / release / f"{step}.json").read_text())
+    found = [obj for obj in objects if obj["kind"] == kind and obj["metadata"]["name"].endswith(name_suffix)]
+    assert found
+    return found
+
+
+def annotations_of(obj):
+    return obj["metadata"]["annotations"]
+
+
+def read_keys(release, new_first_line=b""):
+    return manifest.parse_keys(new_first_line + (RELEASES / release / "signing-key.txt").read_bytes())
+
+
+def load_backup(release, step="backup"):
+    config_map = load(release, step, "ConfigMap", BACKUP_IDS[release])[-1]
+    return manifest.stored(config_map["data"], BACKUP_IDS[release], "cluster")
+
+
+# Backups
+
+
+@each_release
+def test_a_backup_counts_with_the_key_file_of_two_lines_that_signed_it(release):
+    row = catalog.row(load_backup(release), read_keys(release), now=0)
+    expected = {"id": BACKUP_IDS[release], "reason": "", "counts": True, "complete": True, "proven": ""}
+    expected |= {"level": 2, "grade": "B", "method": "snapshot", "bytes": 148204, "fence": {"metadata_0": 8}}
+    assert {key: row[key] for key in expected} == expected
+
+
+@each_release
+def test_a_backup_counts_after_a_new_key_became_the_first_line(release):
+    keys = read_keys(release, NEW_KEY + b"\n")
+    assert catalog.reason(load_backup(release), keys) == ""
+    assert catalog.reason(load_backup(release), (NEW_KEY,)) == "signature_bad"
+
+
+@each_release
+def test_a_manifest_has_what_a_restore_needs(release):
+    stored = load_backup(release).paper
+    assert manifest.complete(stored)
+    method, location = manifest.location(stored)
+    assert (method, location["name"]) == ("snapshot", f"{NAME}-b-{BACKUP_IDS[release]}-s1")
+    assert [manifest.volume_for(stored, ordinal)["source"]["ordinal"] for ordinal in range(3)] == [2, 2, 2]
+    assert manifest.count_files(stored) == 6
+    assert belongings.set_of(stored)["spec"]["template"]["spec"]["containers"][0]["image"] == OLD_IMAGE
+
+
+@each_release
+def test_the_manifest_on_a_volume_snapshot_content_equals_the_one_in_the_config_map(release):
+    (content,) = load(release, "backup", "VolumeSnapshotContent")
+    texts = manifest.unpacked(annotations_of(content)[manifest.BESIDE])
+    stored = manifest.stored(texts, content["metadata"]["labels"][manifest.BACKUP], "storage")
+    assert stored.paper == load_backup(release).paper
+    assert catalog.reason(stored, read_keys(release)) == ""
+
+
+def test_a_restore_test_still_counts():
+    row = catalog.row(load_backup(FIRST, "drill"), read_keys(FIRST), now=0)
+    assert (row["proven"], row["level"]) == ("2026-12-26T01:19:39Z", 3)
+
+
+# Upgrades
+
+
+@each_release
+@pytest.mark.parametrize(
+    "step, state, is_unfinished",
+    [("canary", "canary", True), ("rollback", "done", False), ("pause", "paused", False)],
+)
+def test_the_state_of_an_upgrade(release, step, state, is_unfinished):
+    statefulset = load(release, step, "StatefulSet")[-1]
+    profile = names.choose_profile(statefulset, names.AUTO)
+    view = views.set_view(statefulset, profile)
+    assert profile.name == "contract"
+    assert view.annotations[names.STATE] == state
+    assert view.annotations[names.STAGED] == view.template  # or the template counts as another tool's
+    assert view.annotations[names.PREVIOUS] == view.current_revision
+    assert view.annotations.get(names.PAUSED) == ("true" if step == "pause" else None)
+    assert history.unfinished(statefulset) is is_unfinished
+
+
+@each_release
+def test_an_interrupted_rollback_names_its_target(release):
+    statefulset = load(release, "rollback", "StatefulSet")[0]
+    assert history.unfinished(statefulset)
+    assert annotations_of(statefulset)[names.RETURNING] == statefulset["status"]["currentRevision"]
+
+
+@each_release
+def test_upgrade_changes_the_probes_only_if_the_variable_changed(release):
+    deployed = load(release, "pause", "StatefulSet")[-1]["spec"]["template"]
+    cluster = Cluster(f"stored-{release}", NAME, 3, "cluster.local", PROFILES["contract"])
+    probes = {"preset": "basic", "readiness": {"initialDelaySeconds": 1, "periodSeconds": 1}}
+
+    def container_with(option):
+        return template.changed(cluster, deployed, {"probes": option}, "")["spec"]["containers"][0]
+
+    assert ("startupProbe" in container_with(probes)) is (release != FIRST)
+    if release == FIRST:
+        assert template.changed(cluster, deployed, {"probes": probes}, "") == deployed
+    slower = container_with({**probes, "readiness": {"initialDelaySeconds": 1, "periodSeconds": 7}})
+    assert slower["readinessProbe"]["periodSeconds"] == 7 and "startupProbe" in slower
+    assert container_with({**probes, "startup": {"periodSeconds": 2}})["startupProbe"]["periodSeconds"] == 2
+
+
+def test_a_pod_disruption_budget_that_blocks_evictions_has_its_earlier_limit():
+    (blocking,) = load(SECOND, "canary", "PodDisruptionBudget")
+    assert views.is_closed(blocking)
+    assert budget._allowed(annotations_of(blocking)[names.CLOSED]) == {"maxUnavailable": 1}
+
+
+# Receipts
+
+
+def load_newest_receipt(release, step):
+    receipts = load(release, step, "ConfigMap", "-receipts")[-1]["data"]
+    return facts.operation(json.loads(receipts[max(receipts)]))
+
+
+@pytest.mark.parametrize(
+    "release, operation_id, away_ms, gap_ms, acknowledged",
+    [(FIRST, "update-1573f0", 5206, 427, 58), (SECOND, "update-dc7cb3", 6136, 408, 42)],
+)
+def test_the_receipt_of_an_upgrade(release, operation_id, away_ms, gap_ms, acknowledged):
+    receipt = load_newest_receipt(release, "canary")
+    assert (receipt.id, receipt.state, receipt.members) == (operation_id, "canary", (0, 1, 2))
+    assert (receipt.writer["acknowledged"], receipt.writer["lost"]) == (acknowledged, 0)
+    (step,) = receipt.steps
+    assert (step.ordinal, step.before, step.after, step.done) == (2, "0.3.0", "0.4.0", True)
+    assert (step.away_ms, step.gap_ms) == (away_ms, gap_ms)
+
+
+@each_release
+def test_the_receipt_of_a_rollback(release):
+    receipt = load_newest_receipt(release, "rollback")
+    assert (receipt.kind, receipt.state) == ("rollback", "done")
+    assert [(step.ordinal, step.before, step.after) for step in receipt.steps] == [(2, "0.4.0", "0.3.0")]
+
+
+# Volumes
+
+
+def test_the_statefulset_records_the_pvc_of_each_member():
+    recorded = claim_findings.read_claims(annotations_of(load(SECOND, "deploy", "StatefulSet")[-1]))
+    pvcs = load(SECOND, "deploy", "PersistentVolumeClaim")
+    assert sorted(recorded) == PVC_NAMES
+    assert recorded == {p["metadata"]["name"]: (p["metadata"]["uid"], p["spec"]["volumeName"]) for p in pvcs}
+
+
+@pytest.mark.parametrize("step, image", [("deploy", OLD_IMAGE), ("canary", NEW_IMAGE)])
+def test_a_pvc_records_the_image_that_wrote_its_data(step, image):
+    (pvc,) = load(SECOND, step, "PersistentVolumeClaim", "-2")
+    assert data_note.read(pvc) == (image, 3)
+    assert names.guarded(pvc)

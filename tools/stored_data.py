@@ -1,0 +1,162 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Run the playbooks of a release on the test cluster, and save what they store as test fixtures.
+
+``python -m tools.stored_data COMMIT STEP...`` runs steps in the namespace ``stored-COMMIT``, which stays
+between calls. The last step, ``remove``, deletes that namespace.
+"""
+
+import argparse
+import contextlib
+import json
+import pathlib
+import re
+import subprocess
+import tempfile
+import time
+from collections.abc import Iterator
+from typing import Any
+
+from tests.integration.support.cluster import NAME, XFS, Cluster, Object
+from tests.integration.support.playbooks import backup_runs
+from tests.integration.support.playbooks.releases import install_release
+from tools.interface import KEY_PREFIX, RELEASES
+
+KINDS = ("statefulset", "configmap", "pvc", "pdb", "pv", "volumesnapshotcontent")
+STATE_CONFIG_MAP = re.compile(r"-(receipts|restore|recreate|b-\d{8}-\d{6}-[0-9a-f]{4})$")
+UPGRADE = {"pc_image": "robustmq/placement-center:0.4.0", "pc_order": "ordinal"}
+# Step -> playbook and variables, in the order in which the steps can run.
+STEPS: dict[str, tuple[str, Object]] = {
+    "deploy": ("deploy", {**XFS, "pc_guard_claims": True}),
+    "backup": ("backup", {"pc_allow_small": True}),
+    "canary": ("upgrade", {**UPGRADE, "pc_canary": True}),
+    "rollback": ("rollback", {}),
+    "pause": ("pause", {}),
+    "unpause": ("pause", {"pc_paused": False}),
+    "drill": ("drill", {}),
+    "restore": ("restore", {"pc_confirm": NAME}),
+    "upgrade": ("upgrade", UPGRADE),
+    "replace": ("replace_member", {"pc_ordinal": 2, "pc_discard": f"{NAME}-2"}),
+    "expand": ("expand", {"pc_storage_size": "2Gi", "pc_measure": False}),
+    "restic": ("backup", {"pc_allow_small": True, **backup_runs.RESTIC}),
+    "restart": ("restart", {}),
+    "fence": ("fence", {"pc_ordinal": 2}),
+    "unfence": ("fence", {"pc_ordinal": 2, "pc_fence": False}),
+    "hibernate": ("hibernate", {"pc_backup_first": False}),
+    "wake": ("wake", {}),
+    "scale": ("scale", {"pc_replicas": 5}),
+    "destroy": ("destroy", {"pc_confirm": NAME}),
+}
+
+
+def parse_watch(text: str) -> Iterator[Object]:
+    """Yield the objects that ``kubectl get --watch -o json`` printed; a cut last one is dropped."""
+    for document in re.findall(r"(?ms)^\{$.*?^\}$", text):
+        yield json.loads(document)
+
+
+def is_in_namespace(obj: Object, namespace: str) -> bool:
+    """Return whether the object is in the namespace, or is a volume or snapshot of it."""
+    spec = obj.get("spec", {})
+    owner = spec.get("claimRef") or spec.get("volumeSnapshotRef") or obj["metadata"]
+    return bool(owner.get("namespace") == namespace)
+
+
+def extract_stored_data(obj: Object) -> Object:
+    """Return the collection's own annotations and the data; empty if the object has neither."""
+    annotations = obj["metadata"].get("annotations", {})
+    stored = {key: value for key, value in annotations.items() if key.startswith(KEY_PREFIX)}
+    is_state = obj["kind"] == "ConfigMap" and STATE_CONFIG_MAP.search(obj["metadata"]["name"])
+    return {**stored, **(obj.get("data", {}) if is_state else {})}
+
+
+def select_versions(watch_output: str, namespace: str) -> Iterator[Object]:
+    """Yield the first version of each object with stored data, and each version that changes that data."""
+    previous: dict[str, Object] = {}
+    for obj in parse_watch(watch_output):
+        name, stored = obj["metadata"]["name"], extract_stored_data(obj)
+        if is_in_namespace(obj, namespace) and stored and stored != previous.get(name):
+            previous[name] = stored
+            yield obj
+
+
+def save_step(folder: pathlib.Path, step: str, objects: list[Object]) -> None:
+    """Write one object per line, without the versions that an earlier step has saved."""
+
+    def identify(obj: Object) -> Any:
+        return obj["kind"], obj["metadata"]["name"], extract_stored_data(obj)
+
+    earlier = [folder / f"{name}.json" for name in list(STEPS)[: list(STEPS).index(step)]]
+    known = [identify(obj) for path in earlier if path.exists() for obj in json.loads(path.read_text())]
+    lines = ",\n".join(
+        json.dumps(obj, separators=(",", ":")) for obj in objects if identify(obj) not in known
+    )
+    if lines:
+        (folder / f"{step}.json").write_text(f"[\n{lines}\n]\n")
+
+
+@contextlib.contextmanager
+def watch(namespace: str, objects: list[Object]) -> Iterator[None]:
+    """Add to ``objects`` what is stored in the namespace while the block runs."""
+    with contextlib.ExitStack() as stack:
+        outputs = [stack.enter_context(tempfile.TemporaryFile("w+")) for _kind in KINDS]
+        watchers = [
+            subprocess.Popen(
+                ["kubectl", "get", kind, "-n", namespace, "--watch", "-o", "json"], stdout=output
+            )
+            for kind, output in zip(KINDS, outputs)
+        ]
+        try:
+            yield
+            time.sleep(1)  # for the last events
+        finally:
+            for watcher in watchers:
+                watcher.terminate()
+                watcher.wait()
+        for output in outputs:
+            output.seek(0)
+            objects += select_versions(output.read(), namespace)
+
+
+def record_step(cluster: Cluster, folder: pathlib.Path, step: str) -> None:
+    """Run one playbook, and save what it stores."""
+    playbook, variables = STEPS[step]
+    variables = {"pc_stable_seconds": 1, "pc_step_timeout": 120, **variables}
+    if playbook in ("backup", "drill", "restore"):
+        variables["pc_backup_signing_key_file"] = str(folder / "signing-key.txt")
+    if playbook in ("drill", "restore"):
+        labels = json.loads((folder / "backup.json").read_text())[-1]["metadata"]["labels"]
+        variables["pc_backup_id"] = variables["pc_confirm_backup"] = labels[f"{KEY_PREFIX}backup"]
+    if step == "restic":
+        backup_runs.repository(cluster)
+
+    objects: list[Object] = []
+    with watch(cluster.namespace, objects):
+        run = cluster.play(playbook, quick=step == "deploy", **variables)
+    if run.code:
+        raise SystemExit(f"{run.screen}\nStep {step} failed.")
+    save_step(folder, step, objects)
+
+
+def main() -> None:
+    """Run the steps that the command line names."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("commit", help="the released commit; also the name of its folder")
+    parser.add_argument("steps", nargs="+", choices=[*STEPS, "remove"])
+    arguments = parser.parse_args()
+    folder = RELEASES / arguments.commit
+    if not (folder / "signing-key.txt").exists():
+        parser.error(f"copy signing-key.txt from another release's folder to {folder}")
+    with tempfile.TemporaryDirectory() as installation:
+        environment = install_release(arguments.commit, pathlib.Path(installation))
+        cluster = Cluster(f"stored-{arguments.commit}", environment)
+        for step in arguments.steps:
+            if step == "remove":
+                cluster.remove()
+            else:
+                record_step(cluster, folder, step)
+
+
+if __name__ == "__main__":
+    main()
