@@ -8,11 +8,10 @@ INSIDE := $(PYTHON) -m tools.environment run
 # The newest runs molecule, so that both ends of what is supported meet a cluster.
 OLDEST := $(PYTHON) -m tools.environment oldest
 TESTBED := $(PYTHON) -m testbed
-# Roles whose playbooks the tests marked core run already.
-IN_CORE := backup expand fence hibernate recover replace_member restart restore scale upgrade
+ONLY_CORE := $(if $(CORE),-m core)
 
 .DEFAULT_GOAL := help
-.PHONY: help demo test lint unit sanity package docs reference matrix testbed-checks up down integration molecule nodes bench chaos real env pins clean
+.PHONY: help demo test test-all lint unit sanity package docs reference matrix testbed-checks up down integration molecule nodes kubernetes bench chaos real env pins clean
 
 help:  ## Show this list
 	@$(PYTHON) -m tools.make_help $(firstword $(MAKEFILE_LIST))
@@ -20,14 +19,17 @@ help:  ## Show this list
 demo:  ## Deploy three members on a real cluster and prove that they are healthy
 	@$(INSIDE) python -m tools.demo
 
-test:  ## Every check, in order, up to the first failure; what is left of one is in tests/output
-	@$(PYTHON) -m tools.test_all
+test:  ## The gate: what every change must pass; logs are in tests/output
+	@$(PYTHON) -m tools.gate
+
+test-all:  ## Every check, for hours; repeat the command to resume, or choose with PARTS="NAME ..."
+	@$(PYTHON) -m tools.test_all $(PARTS)
 
 lint:  ## ruff, mypy, yamllint, ansible-lint, reuse, antsibull-changelog
 	@$(INSIDE) python -m tools.lint
 
 unit:  ## Unit tests of the collection, the testbed and the tools
-	@$(INSIDE) pytest -n auto -q tests/unit tests/field
+	@$(INSIDE) pytest -n auto -q tests/unit tests/field tests/compatibility
 
 sanity:  ## ansible-test sanity, on what the collection ships
 	@$(INSIDE) python -m tools.sanity
@@ -53,22 +55,24 @@ up:  ## Bring the cluster up, or repair it
 down:  ## Remove the cluster; the built programs stay cached
 	@$(TESTBED) down
 
-integration: up  ## Each module against the cluster; what fails beside others is run once more alone; CORE=1 as make test does
-	@$(OLDEST) python -m tools.integration $(if $(CORE),--core)
+integration: up  ## Each module against the cluster; TESTS=PATH for some, CORE=1 for those of the gate
+	@$(OLDEST) pytest -q -n 4 --dist worksteal $(ONLY_CORE) $(or $(TESTS),tests/integration)
 
-molecule: up  ## Each role and playbook against the cluster; CORE=1 leaves out what the core of integration runs too
-	@$(INSIDE) molecule test --all --workers 4 $(if $(CORE),$(addprefix --exclude ,$(IN_CORE)))
+molecule: up  ## Each role alone against the cluster; CORE=1 for the scenario of the gate
+	@$(INSIDE) molecule test $(if $(CORE),--scenario-name default,--all --workers 4)
 
-nodes:  ## Drains, dead nodes and enforced policies, on a cluster of four nodes in place of the usual one
+nodes:  ## Drains, dead nodes and enforced policies on four nodes; SERVER=PATH adds a real broker, CORE=1 as in the gate
 	@$(TESTBED) up --nodes 4
-	@$(INSIDE) pytest -v -rP tests/nodes
+	@$(INSIDE) pytest -v -rP $(ONLY_CORE) $(if $(SERVER),,--ignore tests/nodes/test_broker.py) tests/nodes
+
+kubernetes:  ## The main operations on older Kubernetes versions; needs micromamba
+	@$(INSIDE) python -m tools.kubernetes_versions
 
 bench: up  ## Measure what the collection's operations cost
 	@$(INSIDE) python -m tools.bench
 
-chaos: up  ## The long proofs, then the cluster broken at random while the gates hold
+chaos: up  ## Damaged input, then the cluster broken at random while the gates hold
 	@INPUTS=100000 $(INSIDE) pytest -n 2 -q -k damaged_documents tests/unit/plugins/module_utils/test_untrusted.py
-	@KILLS=$(or $(KILLS),10) $(INSIDE) pytest -n 2 -q -m long tests/integration
 	@$(INSIDE) python -m tools.bench.chaos
 
 real:  ## The tests on a real server: SERVER=PATH [NEXT=PATH], programs or archives of images; CORE=1 for the core of them

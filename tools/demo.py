@@ -13,7 +13,7 @@ import sys
 import time
 
 from tools.progress import clock
-from tools.test_all import cluster_runs
+from tools.stages import is_cluster_running
 
 STARTED = time.monotonic()
 # As the contract says, but for waiting: the probes ask sooner, and the members ask for less of a small
@@ -41,7 +41,7 @@ def show(title: str, command: str, quiet: bool = False) -> None:
 
 def main() -> None:
     """Up, deploy, look, deploy again, lose a pod, look, down; a cluster that ran before stays up."""
-    keep = cluster_runs() or os.environ.get("KEEP") == "1"
+    keep = is_cluster_running() or os.environ.get("KEEP") == "1"
     given = f"-e '{json.dumps(VARIABLES)}'"
     show("A real Kubernetes on this machine", f"{sys.executable} -m testbed up")
     try:

@@ -5,8 +5,8 @@
 
 python3 -m tools.real_core SECONDS      SECONDS: how long the build has run so far
 
-The servers are not part of the project. A server that is missing, or a lack of time, is reported and is not a
-failure.
+The servers are not part of the project. A server that is missing, or that there is no time to start, is
+reported and is not a failure.
 """
 
 import sys
@@ -16,9 +16,8 @@ from pathlib import Path
 from testbed import cleanup, cluster, paths
 from testbed.progress import Failure
 from tools import real
-from tools.integration import FAILED
 from tools.progress import clock
-from tools.test_all import cluster_runs
+from tools.stages import is_cluster_running
 
 FOLDER = paths.CACHE / "servers"
 # Each server, and the optional release that the tests upgrade it to.
@@ -62,7 +61,7 @@ def main() -> int:
         print(f"\n=== real servers: {line}", flush=True)
     if not pairs:
         return 0
-    was_up = cluster_runs()
+    was_up = is_cluster_running()
     try:
         chosen = [real.choose(server, following) for server, following in pairs]
         cluster.up()
@@ -71,7 +70,7 @@ def main() -> int:
         print(f"\n=== real servers: FAILED: {error}", flush=True)
         return 1
     finally:
-        if not was_up and cluster_runs():
+        if not was_up and is_cluster_running():
             _down()
     for line in [*report, *(line for line, _code in told)]:
         print(f"=== real servers: {line}", flush=True)
@@ -83,17 +82,9 @@ def _run(chosen: real.Chosen, seconds: float) -> tuple[str, int]:
     began = time.monotonic()
     print(f"\n=== real servers: {chosen.release}", flush=True)
     server = real.load(chosen)
-    code = real.run(server, ["--cache-clear"], True, seconds)
-    if code == real.OUT_OF_TIME:
-        return f"{chosen.release} NOT FINISHED: the time is used up", 0
-    alone = code == FAILED
-    # two clusters share two cores: what failed beside another has to pass by itself, and is told either way
-    if alone:
-        print("\nfailed beside others, run once more alone", flush=True)
-        code = real.run(server, ["--last-failed", "-n", "0"], True, seconds - (time.monotonic() - began))
-    took = clock(time.monotonic() - began)
-    ended = f"FAILED ({code})" if code else "UNSTEADY: passed, partly alone" if alone else "passed"
-    return f"{chosen.release} {ended} in {took}", code
+    code = real.run(server, [], True, seconds)
+    ended = {0: "passed", real.OUT_OF_TIME: "FAILED: the time is used up"}.get(code, f"FAILED ({code})")
+    return f"{chosen.release} {ended} in {clock(time.monotonic() - began)}", code
 
 
 def _down() -> None:

@@ -1,91 +1,109 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""`make test`: every check in order, up to the first failure, with what is needed to understand it kept.
+"""`make test-all [PARTS="NAME ..."]`: every check, in parts.
 
-The cluster is left as it was found: running if it ran before, gone if it did not.
+A part that has passed on the same files is not run again, so repeating the command resumes it. The exit code
+is 1 if a requested part failed, and 2 if one of them, or a test in it, did not run.
 """
 
+import dataclasses
+import hashlib
+import json
 import os
 import shutil
 import subprocess
 import sys
-import time
+from collections.abc import Sequence
 from pathlib import Path
 
-from tools.environment import ROOT, inherited
-from tools.progress import clock
+from tools import stages
+from tools.environment import ROOT
+from tools.stages import FAILED, OUTPUT, PASSED, Result, Stage
 
-# Cheap checks first: a wrong comma must not cost a cluster.
-STEPS = ("lint", "unit", "sanity", "package", "testbed-checks", "up", "integration", "molecule")
-OUTPUT = ROOT / "tests" / "output"
-STARTED = time.monotonic()
-
-
-def main() -> int:
-    """Run the steps; return the exit code of the whole."""
-    # Evidence of an earlier run would be mistaken for this one's.
-    shutil.rmtree(OUTPUT, ignore_errors=True)
-    OUTPUT.mkdir(parents=True)
-    was_up = cluster_runs()
-    failed = next((step for step in STEPS if not passes(step)), None)
-    if failed:
-        collect_evidence()
-    if not was_up and cluster_runs():
-        announce("down: the cluster did not run before")
-        make("down", OUTPUT / "down.log")
-    announce(f"FAILED at {failed}; see {OUTPUT.relative_to(ROOT)}" if failed else "all checks passed")
-    return 1 if failed else 0
+RESULTS = OUTPUT / "all"
+BEYOND_THE_GATE = (
+    "property tests with more examples and new seeds, the ansible-core matrix, the cluster tests without the"
+    " mark `core`, each role alone, older Kubernetes versions, random faults, and real servers"
+)
 
 
-def passes(step: str) -> bool:
-    """Run one step; tell how long it took and whether it passed."""
-    announce(step)
-    started = time.monotonic()
-    code = make(step, OUTPUT / f"{step}.log")
-    announce(f"{step}: {'passed' if code == 0 else 'FAILED'} in {clock(time.monotonic() - started)}")
-    return code == 0
+def list_parts() -> list[Stage]:
+    """Return all parts in the order in which they run."""
+    folders = sorted({path.parent for path in (ROOT / "tests/integration").glob("*/test_*.py")})
+    return [
+        *map(Stage, ("lint", "unit", "sanity", "package", "docs", "testbed-checks", "matrix")),
+        *(Stage(each.name, f"integration TESTS={each.relative_to(ROOT)}") for each in folders),
+        *map(Stage, ("molecule", "chaos", "nodes", "kubernetes", "real")),
+    ]
 
 
-def make(target: str, log: Path) -> int:
-    """Run a target as a person would, shown and logged at once."""
-    environment = {**inherited(), "CORE": "1"}  # every test on the cluster takes hours on a slow machine
-    command = ["make", "--no-print-directory", target]
-    with (
-        subprocess.Popen(
-            command, cwd=ROOT, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
-        ) as process,
-        open(log, "wb") as kept,
-    ):
-        assert process.stdout is not None
-        while chunk := os.read(process.stdout.fileno(), 65536):
-            sys.stdout.buffer.write(chunk)
-            sys.stdout.buffer.flush()
-            kept.write(chunk)
-    return process.returncode
+def find_missing_input(name: str) -> str:
+    """Return why a part cannot run on this machine; empty if it can."""
+    if name == "real" and not os.environ.get("SERVER"):
+        return "it needs SERVER=PATH"
+    if name == "kubernetes" and not shutil.which("micromamba"):
+        return "it needs micromamba"
+    return ""
 
 
-def collect_evidence() -> None:
-    """Keep what the cluster shows, before it goes."""
-    if cluster_runs():
-        announce("collecting evidence")
-        subprocess.run(
-            [sys.executable, "-m", "tools.environment", "run", "python", "-m", "tools.evidence"],
-            cwd=ROOT,
-            check=False,
+def hash_checkout() -> str:
+    """Return a digest of every file that git tracks or would track."""
+    command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
+    names = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout.split("\0")
+    digest = hashlib.sha256()
+    for name in sorted(names):
+        if (ROOT / name).is_file():
+            digest.update(f"{name}\0".encode() + (ROOT / name).read_bytes())
+    return digest.hexdigest()
+
+
+def run_parts(parts: Sequence[Stage], requested: Sequence[str], folder: Path, digest: str) -> list[Result]:
+    """Run the requested parts that have not passed yet. Return the newest result of every part."""
+    results = []
+    for part in parts:
+        path = folder / f"{part.name}.json"
+        stored = json.loads(path.read_text()) if path.exists() else {}
+        result = Result(part.name, why_not_run="it was not requested")
+        if stored.get("digest") == digest:
+            result = Result(**stored["result"])
+        if part.name in requested and result.status != PASSED:
+            if missing := find_missing_input(part.name):
+                result = Result(part.name, why_not_run=missing)
+            else:
+                result = stages.run(part, folder, {"THOROUGH": "1", "KILLS": "10"})
+                unfinished = path.with_suffix(".tmp")
+                unfinished.write_text(json.dumps({"digest": digest, "result": dataclasses.asdict(result)}))
+                unfinished.replace(path)
+        results.append(result)
+    return results
+
+
+def choose_exit_code(results: Sequence[Result], requested: Sequence[str]) -> int:
+    """Return 0 only if every requested part has passed."""
+    statuses = {each.status for each in results if each.name in requested}
+    if FAILED in statuses:
+        return 1
+    return 0 if statuses == {PASSED} else 2
+
+
+def main(arguments: list[str]) -> int:
+    """Run the named parts, or all of them; return the exit code."""
+    parts = list_parts()
+    names = [part.name for part in parts]
+    if unknown := sorted(set(arguments) - set(names)):
+        print(
+            f"test-all: unknown part {', '.join(unknown)}. The parts are: {' '.join(names)}", file=sys.stderr
         )
-
-
-def cluster_runs() -> bool:
-    """Tell whether the testbed's cluster runs now."""
-    status = [sys.executable, "-m", "testbed", "status", "--seconds", "0.1"]
-    return subprocess.run(status, cwd=ROOT, capture_output=True, check=False).returncode == 0
-
-
-def announce(text: str) -> None:
-    """Print a line that stands out, with the time since the start."""
-    print(f"\n=== {clock(time.monotonic() - STARTED)}  {text}", flush=True)
+        return 2
+    requested = arguments or names
+    was_running = stages.is_cluster_running()
+    results = run_parts(parts, requested, RESULTS, hash_checkout())
+    if not was_running and stages.is_cluster_running():
+        stages.run(Stage("down"), RESULTS, {})
+    print("", *stages.format_table(results), sep="\n")
+    return choose_exit_code(results, requested)
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(main(sys.argv[1:]))

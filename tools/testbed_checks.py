@@ -1,8 +1,12 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The testbed's Go and Rust parts: format, lints, tests. Cargo builds in the cache, never in the checkout."""
+"""The testbed's Go and Rust parts: format, lints, tests. Cargo builds in the cache, never in the checkout.
 
+Checks that have passed are not repeated until a source file or a toolchain changes, or THOROUGH is set.
+"""
+
+import hashlib
 import os
 import shutil
 import subprocess
@@ -15,6 +19,7 @@ from tools.progress import Problem, say
 CSI = ROOT / "testbed" / "csi"
 MEMBER = ROOT / "testbed" / "member"
 GO_FOLDERS = ("csi", "builds")
+PASSED = paths.CACHE / "testbed-checks.passed"  # the digest of the inputs that passed last
 
 CHECKS: list[tuple[str, list[str], str]] = [
     ("gofmt", ["gofmt", "-l", *GO_FOLDERS], str(ROOT / "testbed")),
@@ -35,6 +40,10 @@ def main() -> None:
     missing = [program for program in ("go", "gofmt", "cargo") if shutil.which(program) is None]
     if missing:
         raise Problem(f"please install Go and Rust; missing: {', '.join(missing)}")
+    digest = hash_inputs()
+    if not os.environ.get("THOROUGH") and PASSED.exists() and PASSED.read_text() == digest:
+        say("the Go and Rust sources and toolchains are unchanged since these checks passed")
+        return
     environment = os.environ | {"CARGO_TARGET_DIR": str(paths.CACHE / "cargo-target")}
     for name, command, folder in CHECKS:
         say(name)
@@ -50,6 +59,21 @@ def main() -> None:
         )
         if done.returncode or (lists and done.stdout):
             raise Problem(f"{name} failed{': ' + done.stdout if lists else ''}")
+    PASSED.parent.mkdir(parents=True, exist_ok=True)
+    PASSED.write_text(digest)
+
+
+def hash_inputs() -> str:
+    """Return a digest of the checks, the toolchains' versions and every file that they read."""
+    digest = hashlib.sha256(repr([command for _name, command, _folder in CHECKS]).encode())
+    for command in (["go", "version"], ["cargo", "--version"]):
+        digest.update(subprocess.run(command, cwd=MEMBER, capture_output=True, check=True).stdout)
+    for folder in (*GO_FOLDERS, "member"):
+        for path in sorted((ROOT / "testbed" / folder).rglob("*")):
+            name = path.relative_to(ROOT)
+            if path.is_file() and "target" not in name.parts:
+                digest.update(f"{name}\0".encode() + path.read_bytes())
+    return digest.hexdigest()
 
 
 if __name__ == "__main__":

@@ -28,8 +28,8 @@ MQTT, GRPC, ENGINE, HTTP, KAFKA, NATS = PORTS = (1883, 1228, 1778, 58080, 9092, 
 @pytest.fixture
 def members(nodes: None, cluster: Cluster) -> Real:
     """Three members of the real server, on volumes that can move between nodes."""
-    if not (path := os.environ.get("SERVER")):
-        pytest.skip("no real server is given: make nodes SERVER=PATH")
+    path = os.environ.get("SERVER")
+    assert path, "no real server is given: make nodes SERVER=PATH"
     server = real.load(real.choose(pathlib.Path(path), None))
     server.only("v0_4", "its broker is another program")
     made = Real.of(server, cluster.namespace)

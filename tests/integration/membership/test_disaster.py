@@ -69,6 +69,7 @@ def test_the_first_volume_is_lost_while_all_are_down(three: Real) -> None:
     assert lacks(three, old) == {} and passes(three, "recover", pc_confirm=NAME).changed == 0
 
 
+@pytest.mark.core
 def test_two_volumes_are_lost_and_the_survivor_has_more_than_the_backup(three: Real) -> None:
     three.passes("backup")
     old = aged(three)

@@ -8,6 +8,7 @@ import base64
 import contextlib
 import functools
 import json
+import os
 import pathlib
 import ssl
 import subprocess
@@ -139,9 +140,12 @@ class Cluster:
     def play(self, playbook: str, *flags: str, quick: bool = True, **variables: t.Any) -> Run:
         """``ansible-playbook robustmq.placement_center.PLAYBOOK`` with these variables."""
         given = {"pc_namespace": self.namespace, **(QUICK if quick else {}), **variables}
-        return self._ansible(
-            ["ansible-playbook", f"{COLLECTION}.{playbook}", "-e", json.dumps(given), *flags]
-        )
+        run = self._ansible(["ansible-playbook", f"{COLLECTION}.{playbook}", "-e", json.dumps(given), *flags])
+        # `make test` reads this file to check that every playbook was tested.
+        if run.code == 0 and "--check" not in flags and (path := os.environ.get("PLAYBOOK_LOG")):
+            with open(path, "a", encoding="utf-8") as log:
+                log.write(f"{playbook}\n")
+        return run
 
     def module(self, name: str, *flags: str, **options: t.Any) -> Object:
         """One module's result, called by itself."""

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tools import interpreters, matrix, test_all
+from tools import gate, interpreters, matrix
 
 ROOT = Path(__file__).resolve().parents[3]
 REQUIREMENTS = ROOT / "requirements"
@@ -81,7 +81,8 @@ def test_the_newest_are_those_of_the_other_checks() -> None:
 
 def test_the_matrix_is_too_heavy_for_every_test() -> None:
     """It makes an environment for each row."""
-    assert "matrix" not in test_all.STEPS and "package" in test_all.STEPS
+    names = {stage.name for lanes in gate.PHASES for lane in lanes for stage in lane}
+    assert "matrix" not in names and "package" in names
 
 
 def test_a_collection_is_taken_out_of_a_release_alone(tmp_path: Path) -> None:

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from tools import environment, interpreters, lint, make_help, matrix, test_all
+from tools import environment, gate, interpreters, lint, make_help, matrix, test_all
 
 ROOT = Path(__file__).resolve().parents[3]
 MAKEFILE = (ROOT / "Makefile").read_text()
@@ -36,7 +36,9 @@ def test_help_names_every_target() -> None:
 
 def test_every_step_of_make_test_is_a_target() -> None:
     """What fails in `make test` can be run alone."""
-    assert set(test_all.STEPS) <= {name for name, _text in make_help.targets(MAKEFILE)}
+    in_gate = {stage.command[1] for lanes in gate.PHASES for lane in lanes for stage in lane}
+    in_all = {part.command[1] for part in test_all.list_parts()}
+    assert in_gate - {"up"} < in_all <= {name for name, _text in make_help.targets(MAKEFILE)}
 
 
 def test_hooks_before_a_commit_are_linters_of_make_lint() -> None:

@@ -1,0 +1,41 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The gate's test on several nodes: an enforced NetworkPolicy and a drain, on one deployment."""
+
+from __future__ import annotations
+
+import pytest
+
+from testbed.settings import PAUSE_IMAGE
+from tests.integration.support.cluster import NAME, kubectl
+from tests.integration.support.eventually import until
+from tests.integration.support.members.messages import GRPC_PORT, Messages
+from tests.integration.support.playbooks.upgrade_runs import deployed
+
+from .support import MOVING, SPARE, can_connect, passes, places
+
+ENGINE_PORT = 1779
+
+
+@pytest.mark.core
+def test_messages_cross_an_enforced_policy_and_survive_a_drain(cluster):
+    cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
+    deployed(cluster, pc_image="ghcr.io/robustmq/robustmq:v0.4.11", **MOVING)
+    for name, label in {"broker": "app=robustmq", "stranger": "app=other"}.items():
+        kubectl("run", name, f"--image={PAUSE_IMAGE}", f"--labels={label}", "-n", cluster.namespace)
+    kubectl("wait", "pod", "--all", "--for=condition=Ready", "--timeout=90s", "-n", cluster.namespace)
+
+    def list_open_ports(pod):
+        address = cluster.get("pod", f"{NAME}-1")["status"]["podIP"]
+        return [port for port in (GRPC_PORT, ENGINE_PORT) if can_connect(cluster, pod, address, port)]
+
+    until(lambda: list_open_ports("broker") == [GRPC_PORT, ENGINE_PORT], what="the broker is locked out")
+    until(lambda: list_open_ports("stranger") == [], what="the policy is not enforced")
+    messages = Messages(cluster)
+    messages.publish(topics=3)
+
+    kubectl("uncordon", SPARE)
+    node = places(cluster)[3]
+    run = passes(cluster, "drain", pc_node=node, pc_cordon=True)
+    assert run.last("pc_restart")["free"] == [node] and node not in places(cluster).values()
+    assert messages.missing() == {}

@@ -1,0 +1,86 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""`make test` and `make test-all` cannot pass by skipping or retrying. The stages here run a real pytest."""
+
+from __future__ import annotations
+
+import re
+import sys
+
+import pytest
+
+from tools import gate, stages, test_all
+from tools.environment import ROOT
+from tools.stages import FAILED, NOT_RUN, PASSED, Stage
+
+BODIES = {"good": "pass", "bad": "assert False", "skipping": "pytest.skip('no reason')"}
+
+
+@pytest.fixture
+def folder(tmp_path, monkeypatch):
+    """A project whose Makefile has a target for each of ``BODIES``. Each run appends to the file ``ran``."""
+    for name, body in BODIES.items():
+        (tmp_path / f"test_{name}.py").write_text(f"import pytest\ndef test_it():\n    {body}\n")
+    pytest_command = f"PYTEST_DISABLE_PLUGIN_AUTOLOAD=1 {sys.executable} -m pytest"
+    (tmp_path / "Makefile").write_text(
+        f"{' '.join(BODIES)}:\n\techo $@ >> ran\n\t{pytest_command} test_$@.py\n"
+    )
+    monkeypatch.setattr(stages, "ROOT", tmp_path)
+    return tmp_path
+
+
+def test_a_failed_or_skipped_test_fails_the_gate_without_a_retry(folder):
+    first = (tuple(map(Stage, BODIES)),)
+    results = gate.run_phases([first, ((Stage("later", "good"),),)], folder)
+    assert [(each.name, each.status) for each in results] == [
+        ("good", PASSED),
+        ("bad", FAILED),
+        ("skipping", NOT_RUN),
+        ("later", NOT_RUN),
+    ]
+    assert (folder / "ran").read_text().split() == list(BODIES)
+    assert [gate.have_passed([each]) for each in results] == [True, False, False, False]
+    details = "\n".join(stages.format_table(results)[1 + len(results) :])
+    assert all(name in details for name in ("test_bad::test_it", "test_skipping::test_it", "later"))
+
+
+def test_all_parts_are_resumed_until_the_files_change(folder):
+    parts = [Stage("good"), Stage("bad")]
+
+    def run(requested, digest):
+        results = test_all.run_parts(parts, requested, folder, digest)
+        return [each.status for each in results], test_all.choose_exit_code(results, requested)
+
+    assert run(["good"], "a") == ([PASSED, NOT_RUN], 0)
+    assert run(["good", "bad"], "a") == ([PASSED, FAILED], 1)
+    assert run(["good"], "a") == ([PASSED, FAILED], 0)
+    assert run(["good"], "b") == ([PASSED, NOT_RUN], 0)
+    assert (folder / "ran").read_text().split() == ["good", "bad", "good"]
+
+
+def test_a_part_without_its_input_does_not_pass(folder, monkeypatch):
+    monkeypatch.delenv("SERVER", raising=False)
+    results = test_all.run_parts([Stage("real", "good")], ["real"], folder, "a")
+    assert test_all.choose_exit_code(results, ["real"]) == 2 and not (folder / "ran").exists()
+
+
+def test_the_gate_names_a_playbook_that_no_test_completed(tmp_path):
+    names = {path.stem for path in (ROOT / "playbooks").glob("*.yml")}
+    (log := tmp_path / "log").write_text("\n".join(names - {"wake"}))
+    result = gate.check_playbooks(log)
+    assert result.status == FAILED and [line.split()[-1] for line in result.failed] == ["wake"]
+
+
+def test_the_parts_have_unique_names_and_cover_every_cluster_test():
+    parts = test_all.list_parts()
+    assert len({part.name for part in parts}) == len(parts)
+    folders = {ROOT / part.arguments.partition("TESTS=")[2] for part in parts}
+    assert {path.parent for path in (ROOT / "tests/integration").rglob("test_*.py")} <= folders - {ROOT}
+
+
+def test_a_test_on_the_cluster_imports_no_other_test() -> None:
+    folders = (ROOT / "tests/integration", ROOT / "tests/real")
+    tests = [path for folder in folders for path in folder.rglob("*.py")]
+    imports = re.compile(r"^(?:from|import) .*\btest_\w+", re.MULTILINE)
+    guilty = [f"{path.name}: {line}" for path in tests for line in imports.findall(path.read_text())]
+    assert len(tests) > 60 and guilty == []

@@ -1,0 +1,108 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""`make test`: the checks that every change must pass. No test is retried, and a skipped test fails the gate.
+
+If no cluster ran before, none runs afterwards.
+"""
+
+import shutil
+import subprocess
+import sys
+import time
+from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from tools import stages, test_all
+from tools.environment import ROOT
+from tools.progress import clock
+from tools.stages import OUTPUT, PASSED, Result, Stage
+
+Lane = tuple[Stage, ...]
+
+# The lanes of a phase run at the same time. A phase starts only if the one before has passed.
+PHASES: tuple[tuple[Lane, ...], ...] = (
+    (
+        # docs rewrites the generated pages, so the unit tests must have compared them first.
+        (Stage("unit"), Stage("docs")),
+        (Stage("lint"), Stage("sanity"), Stage("package"), Stage("testbed-checks")),
+    ),
+    ((Stage("up"),),),
+    ((Stage("integration", "integration CORE=1"),),),
+    ((Stage("molecule", "molecule CORE=1"),),),
+    ((Stage("nodes", "nodes CORE=1"),),),
+)
+PLAYBOOK_LOG = OUTPUT / "playbooks.txt"  # the tests append the name of each playbook that they completed
+VARIABLES = {"PLAYBOOK_LOG": str(PLAYBOOK_LOG), "THOROUGH": ""}
+
+
+def main() -> int:
+    """Run the gate; return its exit code."""
+    started = time.monotonic()
+    _clear_output()
+    was_running = stages.is_cluster_running()
+    results = run_phases(PHASES)
+    if have_passed(results):
+        results.append(check_playbooks(PLAYBOOK_LOG))
+    if stages.is_cluster_running():
+        if not have_passed(results):
+            _collect_evidence()
+        if not was_running:
+            results.append(stages.run(Stage("down"), OUTPUT, {}))
+
+    print("", *stages.format_table(results), "", sep="\n")
+    print(f"Not in this gate, but in `make test-all`: {test_all.BEYOND_THE_GATE}.")
+    verdict = "passed" if have_passed(results) else f"FAILED; see {OUTPUT.relative_to(ROOT)}"
+    print(f"make test {verdict} ({clock(time.monotonic() - started)})")
+    return 0 if have_passed(results) else 1
+
+
+def have_passed(results: Sequence[Result]) -> bool:
+    """Return whether every stage ran completely and without a failure."""
+    return all(each.status == PASSED for each in results)
+
+
+def run_phases(phases: Sequence[Sequence[Lane]], folder: Path = OUTPUT) -> list[Result]:
+    """Return a result for every stage, including those that an earlier failure kept from running."""
+
+    def run_lane(lane: Lane) -> list[Result]:
+        return [stages.run(stage, folder, VARIABLES) for stage in lane]
+
+    results: list[Result] = []
+    for lanes in phases:
+        if not have_passed(results):
+            why = "an earlier stage did not pass"
+            results += [Result(stage.name, why_not_run=why) for lane in lanes for stage in lane]
+            continue
+        with ThreadPoolExecutor() as pool:
+            results += [result for lane in pool.map(run_lane, lanes) for result in lane]
+    return results
+
+
+def check_playbooks(log: Path) -> Result:
+    """Fail for each playbook that no test has run to its end against the cluster."""
+    completed = set(log.read_text().split()) if log.exists() else set()
+    playbooks = {path.stem for path in (ROOT / "playbooks").glob("*.yml")}
+    missing = [f"no test completed the playbook {name}" for name in sorted(playbooks - completed)]
+    return Result("every playbook", 0, passed=len(playbooks & completed), failed=missing)
+
+
+def _clear_output() -> None:
+    """Remove the logs of an earlier run, but not the results that `make test-all` resumes from."""
+    OUTPUT.mkdir(parents=True, exist_ok=True)
+    for path in set(OUTPUT.iterdir()) - {test_all.RESULTS}:
+        if path.is_dir():
+            shutil.rmtree(path)
+        else:
+            path.unlink()
+
+
+def _collect_evidence() -> None:
+    stages.announce("collecting evidence")
+    command = [sys.executable, "-m", "tools.environment", "run", "python", "-m", "tools.evidence"]
+    subprocess.run(command, cwd=ROOT, check=False)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,139 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Run one stage of `make test` or `make test-all`, and report what passed, failed and did not run."""
+
+import os
+import shlex
+import subprocess
+import sys
+import time
+import typing as t
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+from xml.etree import ElementTree
+
+from tools.environment import ROOT, inherited
+from tools.progress import clock
+
+OUTPUT = ROOT / "tests" / "output"
+PASSED, FAILED, NOT_RUN = "passed", "FAILED", "NOT RUN"
+REPORT_SECONDS = 120  # between two lines that show that a stage is still running
+LOG_LINES_SHOWN = 80
+STARTED = time.monotonic()
+
+
+class Stage(t.NamedTuple):
+    """A `make` command, so that every stage can also be run alone."""
+
+    name: str
+    arguments: str = ""  # of make; empty means the name is the target
+
+    @property
+    def command(self) -> list[str]:
+        """The command as a user would type it."""
+        return ["make", *shlex.split(self.arguments or self.name)]
+
+
+@dataclass
+class Result:
+    """How a stage ended. The lists and the count are empty for a stage that does not use pytest."""
+
+    name: str
+    exit_code: int | None = None  # None: the stage did not run
+    seconds: float = 0.0
+    machine_cpu_seconds: float = 0.0  # includes the cluster's pods, and stages that ran at the same time
+    passed: int = 0
+    failed: list[str] = field(default_factory=list)
+    skipped: list[str] = field(default_factory=list)
+    why_not_run: str = ""
+
+    @property
+    def status(self) -> str:
+        """A skipped test keeps its stage from passing."""
+        if self.exit_code or self.failed:
+            return FAILED
+        return NOT_RUN if self.exit_code is None or self.skipped else PASSED
+
+
+def run(stage: Stage, folder: Path, variables: Mapping[str, str]) -> Result:
+    """Run a stage with its output in a log in this folder. Show the end of the log if the stage fails."""
+    folder.mkdir(parents=True, exist_ok=True)
+    log, report = folder / f"{stage.name}.log", folder / f"{stage.name}.xml"
+    report.unlink(missing_ok=True)
+    options = shlex.join([f"--junitxml={report}", "--durations=20"])
+    environment = {**inherited(), **variables, "PYTEST_ADDOPTS": options}
+
+    announce(f"{stage.name}: {shlex.join(stage.command)}")
+    started, cpu_before = time.monotonic(), read_machine_cpu_seconds()
+    with (
+        log.open("wb") as output,
+        subprocess.Popen(
+            stage.command, cwd=ROOT, env=environment, stdin=subprocess.DEVNULL, stdout=output, stderr=output
+        ) as process,
+    ):
+        while process.poll() is None:
+            try:
+                process.wait(REPORT_SECONDS)
+            except subprocess.TimeoutExpired:
+                announce(f"{stage.name}: running; {''.join(_read_last_lines(log, 1))[-100:]}")
+
+    seconds, cpu_seconds = time.monotonic() - started, read_machine_cpu_seconds() - cpu_before
+    result = Result(stage.name, process.returncode, seconds, cpu_seconds)
+    if report.exists():
+        result.passed, result.failed, result.skipped = parse_junit(report.read_text())
+    if result.status != PASSED:
+        print("\n".join(_read_last_lines(log, LOG_LINES_SHOWN)), flush=True)
+    announce(f"{stage.name}: {result.status} in {clock(seconds)}; the log is {log.relative_to(ROOT)}")
+    return result
+
+
+def _read_last_lines(log: Path, count: int) -> list[str]:
+    return log.read_text(errors="replace").splitlines()[-count:]
+
+
+def read_machine_cpu_seconds() -> float:
+    """Return for how long the machine's processors have been busy, together."""
+    user, nice, system = Path("/proc/stat").read_text().split()[1:4]
+    return (int(user) + int(nice) + int(system)) / os.sysconf("SC_CLK_TCK")
+
+
+def parse_junit(text: str) -> tuple[int, list[str], list[str]]:
+    """Return the number of tests that passed, and the names of those that failed and that were skipped."""
+    passed, failed, skipped = 0, [], []
+    for case in ElementTree.fromstring(text).iter("testcase"):
+        name = f"{case.get('classname')}::{case.get('name')}"
+        if case.find("failure") is not None or case.find("error") is not None:
+            failed.append(name)
+        elif (skip := case.find("skipped")) is not None:
+            skipped.append(f"{name} ({skip.get('message')})")
+        else:
+            passed += 1
+    return passed, failed, skipped
+
+
+def format_table(results: Iterable[Result]) -> list[str]:
+    """Return a row for each stage, then a line for everything that failed or did not run."""
+    row = "{:<24} {:<8} {:>6} {:>6} {:>7} {:>7} {:>8}".format
+    rows, details = [row("stage", "result", "time", "CPU", "passed", "failed", "skipped")], []
+    for each in results:
+        counts = [each.passed, len(each.failed), len(each.skipped)]
+        times = [clock(each.seconds), clock(each.machine_cpu_seconds)] if each.seconds else ["", ""]
+        rows.append(row(each.name, each.status, *times, *(counts if any(counts) else [""] * 3)).rstrip())
+        details += [f"{FAILED}: {name}" for name in each.failed]
+        details += [f"{NOT_RUN}: {name}" for name in each.skipped]
+        if each.why_not_run:
+            details.append(f"{NOT_RUN}: {each.name} ({each.why_not_run})")
+    return [*rows, *details]
+
+
+def is_cluster_running() -> bool:
+    """Return whether the testbed's cluster runs now."""
+    status = [sys.executable, "-m", "testbed", "status", "--seconds", "0.1"]
+    return subprocess.run(status, cwd=ROOT, capture_output=True, check=False).returncode == 0
+
+
+def announce(text: str) -> None:
+    """Print a line that stands out, with the time since the start."""
+    print(f"=== {clock(time.monotonic() - STARTED)}  {text}", flush=True)
