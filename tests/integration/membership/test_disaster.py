@@ -69,8 +69,9 @@ def test_the_first_volume_is_lost_while_all_are_down(three: Real) -> None:
     assert lacks(three, old) == {} and passes(three, "recover", pc_confirm=NAME).changed == 0
 
 
-@pytest.mark.core
-def test_two_volumes_are_lost_and_the_survivor_has_more_than_the_backup(three: Real) -> None:
+@pytest.mark.parametrize("profile", ["contract", "v0_1", pytest.param("v0_4", marks=pytest.mark.core)])
+def test_two_volumes_are_lost_and_the_survivor_has_more_than_the_backup(cluster, profile):
+    three = deployed(cluster, profile)
     three.passes("backup")
     old = aged(three)
     assert lacks(three, old) == {}
@@ -175,9 +176,9 @@ def test_all_volumes_are_full(cluster: Cluster) -> None:
     assert {claim["status"]["capacity"]["storage"] for claim in three.get("pvc")["items"]} == {"40Gi"}
 
 
-def test_a_member_has_founded_a_cluster_of_its_own(three: Real) -> None:
-    if three.profile == "v0_1":
-        pytest.skip("one empty member founds nothing there")
+@pytest.mark.parametrize("profile", ["contract", "v0_4"])  # on v0_1, one empty member bootstraps nothing
+def test_a_member_has_founded_a_cluster_of_its_own(cluster, profile):
+    three = deployed(cluster, profile)
     old, first = aged(three), three.ordinals[0]
     stopped(three)
     lose(three, first)

@@ -36,7 +36,7 @@ def test_routine_operations_keep_every_message(cluster):
     assert list_pod_uids() == deployed
     assert not play("pause", pc_paused=False).last("pc_pause")["paused"]
     play("upgrade", pc_image=NEW)
-    assert images(cluster) == ["v0.4.12"] * 3
+    assert images(cluster) == [NEW] * 3
     revisions = play("history").last("pc_history")["revisions"]
     assert [(each["image"], each["members"]) for each in revisions[:2]] == [(NEW, [1, 2, 3]), (OLD, [])]
 
