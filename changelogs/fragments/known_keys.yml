@@ -3,4 +3,4 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 security_fixes:
   - >-
-    Backups - a signing key file that is a PEM file or encrypted by ansible-vault is refused. Its first line, which everybody knows, was the key.
+    Backups - a signing key file that is encrypted by ansible-vault is refused, and a PEM file is one key. The public first line of either was a key.

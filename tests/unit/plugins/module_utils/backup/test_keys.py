@@ -22,18 +22,23 @@ Object = dict[str, t.Any]
 OLD, NEW = b"sixteen bytes...", b"another sixteen."
 PAPER: Object = {"schema": 1, "id": "20261125-070501-4f3a"}
 BINARY = bytes([200, 10, 7, 32]) * 8
+COMMENT = b"# the key of our backups\n"
+PEM = b"-----BEGIN PRIVATE KEY-----\nMIIEvQIBADAN\n-----END PRIVATE KEY-----"
 
 CONTENTS: list[tuple[str, bytes, tuple[bytes, ...] | None]] = [
     ("one", OLD, (OLD,)),
     ("one with a line's end", OLD + b"\n", (OLD,)),
-    ("a new one before the old", NEW + b"\r\n\n" + OLD + b"\n", (NEW, OLD)),
+    ("a new one before the old", NEW + b"\r\n\n" + OLD + b"\n", (NEW, OLD, NEW + b"\r\n\n" + OLD)),
     ("a phrase", b"correct horse battery staple", (b"correct horse battery staple",)),
     ("bytes that are no text are one, whatever they have", BINARY, (BINARY.strip(),)),
     ("nothing", b"", None),
     ("white space", b" \n ", None),
     ("one byte", b"x", None),
     ("fifteen bytes", OLD[:15], None),
-    ("a weak one after a good one", OLD + b"\nx\n", None),
+    ("a weak line is not a key of its own", OLD + b"\nx\n", (OLD + b"\nx", OLD)),
+    ("nor is a comment next to a weak line", COMMENT + b"x", (COMMENT + b"x",)),
+    ("a PEM file is one key", PEM + b"\n", (PEM,)),
+    ("a PEM file after a comment is one key", COMMENT + PEM, (COMMENT + PEM,)),
 ]
 
 
@@ -49,17 +54,9 @@ def test_the_keys_of_a_file(content: bytes, found: tuple[bytes, ...] | None, tmp
         assert store.keys(str(file)) == found
 
 
-FRAMED: list[tuple[str, bytes, str]] = [
-    ("by ansible-vault", b"$ANSIBLE_VAULT;1.1;AES256\n36633833\n", "ansible-vault view"),
-    ("of openssl", b"-----BEGIN PRIVATE KEY-----\nMIIEvQIBADAN\n-----END PRIVATE KEY-----\n", "PEM"),
-    ("behind a comment", b"# the key of our backups\n-----BEGIN PRIVATE KEY-----\n", "PEM"),
-]
-
-
-@pytest.mark.parametrize("content, told", [f[1:] for f in FRAMED], ids=[f[0] for f in FRAMED])
-def test_no_line_that_everybody_knows_is_a_key(content: bytes, told: str) -> None:
-    with pytest.raises(ValueError, match=told):
-        manifest.parse_keys(content)
+def test_a_file_that_ansible_vault_encrypted_is_not_a_key() -> None:
+    with pytest.raises(ValueError, match="ansible-vault view"):
+        manifest.parse_keys(b"$ANSIBLE_VAULT;1.1;AES256\n36633833\n")
 
 
 class Secrets:
