@@ -14,16 +14,18 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
     claim_findings,
     history,
+    members,
     names,
     views,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import Cluster
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import budget
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import budget, notes
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report import facts
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import belongings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import belongings, journal
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import template
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import data_note
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import data_note, expand_plan
 
 from tools.interface import RELEASES
 
@@ -194,3 +196,117 @@ def test_a_pvc_records_the_image_that_wrote_its_data(step, image):
     (pvc,) = load(SECOND, step, "PersistentVolumeClaim", "-2")
     assert data_note.read(pvc) == (image, 3)
     assert names.guarded(pvc)
+
+
+def test_the_statefulset_that_an_interrupted_expansion_has_to_create_again():
+    (config_map,) = load(FIRST, "expand", "ConfigMap", "-recreate")
+    deleted_uid, statefulset, field_managers = expand_plan.read(config_map)
+    assert deleted_uid == load(FIRST, "pause", "StatefulSet")[0]["metadata"]["uid"]
+    assert statefulset["spec"]["volumeClaimTemplates"][0]["spec"]["resources"]["requests"]["storage"] == "2Gi"
+    assert field_managers
+
+
+def test_the_receipt_of_an_expansion():
+    receipt = load_newest_receipt(FIRST, "expand")
+    assert (receipt.kind, receipt.state) == ("expand", "done")
+    assert sorted((pvc.name, pvc.before, pvc.after) for pvc in receipt.claims) == [
+        (name, "1Gi", "2Gi") for name in PVC_NAMES
+    ]
+
+
+# Restores
+
+
+def load_journals(release):
+    return load(release, "restore", "ConfigMap", "-restore")
+
+
+@pytest.mark.parametrize("release, newest_index", [(FIRST, 139), (SECOND, 123)])
+def test_every_state_of_a_restore_journal(release, newest_index):
+    config_maps = load_journals(release)
+    journals = [journal.read(config_map) for config_map in config_maps]
+    progress = [(len(each.new), each.stopped, each.opened, each.ended) for each in journals]
+    assert progress[0] == (0, False, False, "")
+    assert progress[-3:] == [(3, True, False, ""), (3, True, True, ""), (3, True, True, journal.DONE)]
+    assert {(each.backup, each.replicas, each.before) for each in journals} == {(BACKUP_IDS[release], 3, 3)}
+    assert journals[-1].newest == {"metadata_0": newest_index}
+    unfinished = [names.unfinished_restore(config_map) for config_map in config_maps]
+    assert unfinished == [BACKUP_IDS[release]] * (len(config_maps) - 1) + [""]
+
+
+@each_release
+def test_the_volumes_that_a_restore_kept_are_those_in_its_journal(release):
+    finished = journal.read(load_journals(release)[-1])
+    volumes = load(release, "restore", "PersistentVolume")
+    assert {old.volume for old in finished.old.values()} == {each["metadata"]["name"] for each in volumes}
+    assert all(journal.was_kept(each) and journal.owns(finished, each) for each in volumes)
+    assert not any(journal.holds_copy(finished, each) for each in volumes)  # a copy may be deleted
+
+
+def test_the_signature_of_an_unfinished_journal_is_accepted():
+    unfinished = load_journals(SECOND)[0]
+    assert journal.Seal(f"stored-{SECOND}", NAME, read_keys(SECOND)).read(unfinished).ended == ""
+    with pytest.raises(Refused) as error:
+        journal.Seal(f"stored-{SECOND}", NAME, (NEW_KEY,)).read(unfinished)
+    assert error.value.reason == "journal_unproven"
+
+
+def test_an_unsigned_journal_needs_confirmation_only_while_it_is_unfinished():
+    unfinished, *_between, finished = load_journals(FIRST)
+    identity = (f"stored-{FIRST}", NAME, read_keys(FIRST))
+    assert journal.Seal(*identity).read(finished).ended == journal.DONE
+    with pytest.raises(Refused) as error:
+        journal.Seal(*identity).read(unfinished)
+    assert error.value.reason == "journal_unproven"
+    confirmed = journal.Seal(*identity, accepted=unfinished["data"][names.JOURNAL])
+    assert confirmed.read(unfinished).backup == BACKUP_IDS[FIRST]
+
+
+# Members
+
+
+@pytest.mark.parametrize(
+    "release, old_volume",
+    [
+        (FIRST, "pvc-e2043db2-b412-4829-83f8-df0339038990"),
+        (SECOND, "pvc-7ab7aea5-735b-4591-afc5-4a312a26dbff"),
+    ],
+)
+def test_every_phase_of_a_replacement(release, old_volume):
+    versions = [annotations_of(statefulset) for statefulset in load(release, "replace", "StatefulSet")]
+    loaded = [names.read_replacement(annotations) for annotations in versions]
+    assert [each.phase for each in loaded] == [names.HELD, names.LEFT, names.RELEASED, names.DONE]
+    assert {(each.ordinal, each.volumes, each.rounds, each.by_copy) for each in loaded} == {
+        (2, (old_volume,), 1, False)
+    }
+    assert [bool(names.replacement_under_way(each)) for each in versions] == [True, True, True, False]
+
+
+def test_a_fenced_member():
+    annotations = annotations_of(load(SECOND, "fence", "StatefulSet")[0])
+    fenced = notes.read(notes.Held, annotations, names.FENCED)
+    assert fenced == (2, "a0353793-ab2e-41e7-a225-616734620606", {"metadata_0": 14})
+    assert [reason.code for reason in members.unsettled(annotations)] == ["member_fenced"]
+
+
+def test_a_hibernating_cluster():
+    statefulset = load(SECOND, "hibernate", "StatefulSet")[0]
+    asleep = notes.read(notes.Asleep, annotations_of(statefulset), names.ASLEEP)
+    assert (asleep.ordinals, asleep.leader, asleep.applied) == (range(3), 0, [{"metadata_0": 14}] * 3)
+    assert asleep.template == views.digest(statefulset["spec"]["template"])
+    assert [reason.code for reason in members.unsettled(annotations_of(statefulset))] == ["asleep"]
+
+
+@pytest.mark.parametrize(
+    "step, kind, subject",
+    [
+        ("restore", "restore", BACKUP_IDS[SECOND]),
+        ("replace", "replace_member", f"{NAME}-2"),
+        ("fence", "fence", NAME),
+        ("unfence", "unfence", NAME),
+        ("hibernate", "hibernate", NAME),
+    ],
+)
+def test_the_receipt_of_an_operation_without_steps(step, kind, subject):
+    receipt = load_newest_receipt(SECOND, step)
+    assert (receipt.kind, receipt.state, receipt.about) == (kind, "done", subject)
