@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+import functools
+
 import pytest
 
 from tests.integration.support.cluster import NAME, Cluster
@@ -34,6 +36,33 @@ def three(cluster: Cluster) -> Real:
     return deployed(cluster, "contract", pc_env={"REFERENCE_GROUPS": "3"})
 
 
+def split_remaining_leaders(cluster: Real, lost: int) -> None:
+    """Force elections between the two remaining members until each of them leads a raft group.
+
+    The follower cannot win while the leader is frozen. Its candidacy raises the term, so the leader steps
+    down in that group when it continues, and either member can win the next election.
+    """
+    for _attempt in range(20):
+        leaders = set(cluster.leaders().values())
+        if len(leaders) > 1:
+            return
+        (follower,) = set(cluster.ordinals) - leaders - {lost}
+        with faults.stopped(cluster, *leaders):
+            until(
+                functools.partial(cluster.raft, follower),
+                lambda groups: any(group["state"] == "Candidate" for group in groups.values()),
+                90,
+            )
+        until(functools.partial(has_settled_leaders, cluster, lost), seconds=90)
+    raise AssertionError("one member still leads every raft group after twenty elections")
+
+
+def has_settled_leaders(cluster: Real, lost: int) -> bool:
+    """Return whether every raft group has one leader and one follower among the remaining members."""
+    first, second = (cluster.raft(ordinal) for ordinal in cluster.ordinals if ordinal != lost)
+    return all({first[name]["state"], second[name]["state"]} == {"Leader", "Follower"} for name in first)
+
+
 def test_leaders_are_gathered_while_all_serve(three: Real) -> None:
     apart(three)
     assert refused(three, "scale", pc_replicas=5) == "join_blocked"
@@ -54,8 +83,7 @@ def test_a_volume_is_lost_while_leaders_are_apart_and_is_replaced_after_gatherin
         lambda said: ("pod_not_ready", lost) in findings(said) or "pod_crashing" in codes(said),
         90,
     )
-    if len(set(three.leaders().values())) == 1:
-        pytest.skip("its loss has gathered them")
+    split_remaining_leaders(three, lost)
 
     assert refused(three, "replace_member", **asked, pc_gather=True) == "writes_would_stop"
     with nothing_lost(three, pause=1.0):

@@ -134,15 +134,8 @@ class Three:
             )  # type: ignore[misc]
         return self.whole()
 
-    def lead(self, group: str) -> int | None:
-        for i in (1, 2, 3):
-            said = self.said(i)
-            if said and said[group]["state"] == "Leader":
-                return i
-        return None
-
     def split_leaders(self) -> dict[int, Metrics | None]:
-        """Elections until the groups are led by different members, as they usually are after one."""
+        """Force elections until exactly two members lead the groups, so that the third can leave."""
         for _attempt in range(20):
             first = self.until(
                 lambda said: any(m and m["metadata_0"]["state"] == "Leader" for m in said.values())
@@ -152,9 +145,9 @@ class Three:
             self.until(lambda said: len(leaders(said)) == 3, 20)
             self.start(victim)
             said = self.whole()
-            if len(set(leaders(said).values())) > 1:
+            if len(set(leaders(said).values())) == 2:
                 return said
-        pytest.fail("twenty elections, and one member always led all groups")
+        pytest.fail("none of twenty elections ended with exactly two leaders")
 
 
 def voters(group: Metrics) -> list[int]:
@@ -270,13 +263,10 @@ def test_a_leader_back_in_time_leads_on_in_its_term(three: Three) -> None:
 
 def test_split_leaders_leave_a_leave_and_a_join_half_done(three: Three) -> None:
     three.start_all()
-    compare(three.split_leaders(), "whole-leaders-split")
-    first = three.lead("metadata_0")
-    assert first is not None
-    led = leaders({i: three.said(i) for i in (1, 2, 3)})
-    leaving = next((i for i in (1, 2, 3) if i not in led.values()), None)
-    if leaving is None:
-        pytest.skip("every member leads a group; none can leave")
+    split = three.split_leaders()
+    compare(split, "whole-leaders-split")
+    first = leaders(split)["metadata_0"]
+    (leaving,) = {1, 2, 3} - set(leaders(split).values())
     three.kill(leaving)
     http = three.base + 100 + first
     asked = urllib.request.Request(
