@@ -287,6 +287,17 @@ def test_anything_can_be_redacted_and_stays_json(value: object) -> None:
 
 
 @given(st.text())
-def test_any_text_can_be_redacted(text: str) -> None:
+def test_a_password_is_hidden_whatever_text_follows_it(text: str) -> None:
     redactor = Redactor()
-    assert len(redactor.config(text)) >= 0 and redactor.everywhere(redactor.line(text)) is not None
+    assert redactor.line(f"password=swordfish {text}").startswith(f"password={MARK} ")
+    assert redactor.config(f"password = swordfish\n{text}").startswith(f"password = {MARK}\n")
+    assert "swordfish" not in redactor.everywhere(f"{text} swordfish")
+
+
+@given(st.text())
+def test_text_changes_only_where_a_secret_is_hidden(text: str) -> None:
+    redactor = Redactor()
+    assert MARK in (line := redactor.everywhere(redactor.line(text))) or line == text
+    # A JSON document is written again, so only its value is the same.
+    config = redactor.config(text)
+    assert MARK in config or config == text or repr(json.loads(config)) == repr(json.loads(text))

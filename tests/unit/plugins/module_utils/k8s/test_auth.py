@@ -225,14 +225,13 @@ def test_what_is_not_plain_is_left_to_kubernetes_core(here: pathlib.Path, option
     assert auth.plain(at(here, options), {"HOME": str(here), **at(here, env)}) is None
 
 
-@pytest.mark.skipif(
-    not hasattr(args_common, "extract_sensitive_values_from_kubeconfig"),
-    reason="an older kubernetes.core looks for none",
-)
-def test_the_secrets_of_a_kubeconfig_are_those_that_kubernetes_core_finds() -> None:
+def test_the_secrets_of_a_kubeconfig_include_all_that_kubernetes_core_finds() -> None:
     provider = {"config": {"access-token": "access1", "refresh-token": "refresh1", "idp": "issuer1"}}
     config = {"users": [{"user": {"password": "password1", "token": "token1", "auth-provider": provider}}]}
-    assert auth.secrets_of(config) == args_common.extract_sensitive_values_from_kubeconfig(config) != set()
+    secrets = {"access1", "refresh1", "password1", "token1"}
+    assert auth.secrets_of(config) == secrets
+    if hasattr(args_common, "extract_sensitive_values_from_kubeconfig"):  # older releases look for no secrets
+        assert args_common.extract_sensitive_values_from_kubeconfig(config) == secrets
 
 
 def test_the_secrets_of_programs_and_providers_are_secrets_and_nothing_else() -> None:
