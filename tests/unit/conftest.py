@@ -1,7 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Plugins are found as Ansible finds them, whichever test imports the collection first."""
+"""Set up Ansible's plugin loader and Hypothesis before any test module is imported."""
 
 from ansible.plugins.loader import init_plugin_loader
 
+from tests.unit.examples import load_hypothesis_profile
+
 init_plugin_loader([])
+load_hypothesis_profile()

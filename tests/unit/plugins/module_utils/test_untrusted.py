@@ -40,6 +40,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes 
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.unit.examples import choose_seeds
+
 Object = dict[str, t.Any]
 KEY = b"sixteen bytes..."
 
@@ -323,7 +325,8 @@ def test_a_part_of_another_type_ends_no_reader(reader: str) -> None:
 @pytest.mark.parametrize("reader", READERS)
 def test_damaged_documents_end_no_reader(reader: str) -> None:
     """Raw bytes seldom get past a parser's first line. ``make chaos`` asks for 100,000."""
-    chance = random.Random(reader)
+    (seed,) = choose_seeds(gate=1, thorough=1)
+    chance = random.Random(f"{reader} {seed}")
     documents = [each for each in altered(READERS[reader].of) if len(each) < 5000]
     for _input in range(int(os.environ.get("INPUTS", "200"))):
         said, other = chance.choices(documents, k=2)

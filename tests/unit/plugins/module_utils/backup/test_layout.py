@@ -20,10 +20,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.l
     LogEnd,
 )
 
+from tests.unit.examples import choose_seeds
+
 GROUPS = ("metadata_0", "offset_0", "data_0")
 RETAINED = 40
 FENCE = 5
-SEEDS = range(400)
 
 
 class Corrupted(Exception):
@@ -157,7 +158,7 @@ def scenario(seed, apart):
 
 @pytest.mark.parametrize("apart", [False, True], ids=["one leader", "leaders apart"])
 def test_the_chosen_layout_is_safe_whatever_the_order_and_the_write_rate(apart):
-    for seed in SEEDS:
+    for seed in choose_seeds(gate=100, thorough=400):
         rng, ordinals, leaders = scenario(seed, apart)
         rates = {group: rng.choice((0, 0, 3, 30)) for group in GROUPS}
         stages = rng.choice([[ordinals], layout.plan_copy_order(ordinals, leaders, rates)])
@@ -168,7 +169,7 @@ def test_the_chosen_layout_is_safe_whatever_the_order_and_the_write_rate(apart):
 
 @pytest.mark.parametrize("apart", [False, True], ids=["every group busy", "leaders apart, one group busy"])
 def test_the_planned_order_gives_every_member_its_own_copy(apart):
-    for seed in SEEDS:
+    for seed in choose_seeds(gate=100, thorough=400):
         rng, ordinals, leaders = scenario(seed, apart)
         rates = {group: 4 if group == "offset_0" or not apart else 0 for group in GROUPS}
         copies = take_copies(rng, layout.plan_copy_order(ordinals, leaders, rates), leaders, rates)

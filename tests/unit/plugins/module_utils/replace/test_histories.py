@@ -32,6 +32,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.m
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
+from tests.unit.examples import count_examples
+
 from ..cluster.test_verdict import claim as bound
 from .test_copy_rights import AWAY, copying
 from .test_fill import judged
@@ -173,7 +175,7 @@ def history(made: Raft, events: t.Iterable[str]) -> str:
 EVENTS = st.lists(st.sampled_from([*["nothing"] * 6, "killed", "forgotten", "late", "1", "3"]), max_size=50)
 
 
-@settings(max_examples=40)
+@settings(max_examples=count_examples(gate=10, thorough=40))
 @example(TARGET, False, ["nothing", "nothing", "nothing", "1"])  # it leads, and seems whole for a moment
 @given(st.sampled_from(IDS), st.booleans(), EVENTS)
 def test_nothing_is_lost_or_written_twice_and_it_ends_whole(

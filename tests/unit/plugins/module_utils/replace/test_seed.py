@@ -41,6 +41,8 @@ from ansible_collections.robustmq.placement_center.plugins.modules import pc_rep
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from tests.unit.examples import count_examples
+
 from ..cluster.test_verdict import claim as bound
 from .test_simulation import GOAL, IDS, LIMITS, TARGET, Group, Run, World
 
@@ -165,7 +167,7 @@ def test_it_does_not_matter_who_leads(leaders: tuple[int, ...]) -> None:
     assert ended(made) == "done" and made.missing == 0
 
 
-@settings(max_examples=150)
+@settings(max_examples=count_examples(gate=40, thorough=150))
 @given(
     st.lists(st.sampled_from(["nothing", "nothing", "nothing", "kill", "elect", "down"]), max_size=60),
     st.randoms(use_true_random=False),

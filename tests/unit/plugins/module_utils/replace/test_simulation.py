@@ -52,6 +52,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from tests.unit.examples import count_examples
+
 from ..cluster.test_verdict import claim as bound
 from ..cluster.test_verdict import pod as running
 from .test_decide import LIMITS, LIVE, OK, SILENT, observation
@@ -319,7 +321,7 @@ EVENTS = st.lists(
 )
 
 
-@settings(max_examples=300)
+@settings(max_examples=count_examples(gate=75, thorough=300))
 @given(st.sampled_from([1, 3]), st.booleans(), EVENTS, st.randoms(use_true_random=False))
 def test_whatever_happens_nobody_starts_empty_with_a_vote_and_it_ends_right(
     groups: int, waits: bool, events: list[str], chance: t.Any
@@ -391,7 +393,7 @@ def test_killed_after_every_step_the_next_run_goes_on() -> None:
         _ends_right(made)
 
 
-@settings(max_examples=100)
+@settings(max_examples=count_examples(gate=12, thorough=100))
 @given(
     st.sampled_from([1, 3]),
     st.sampled_from(["refuses", "lost"]),

@@ -32,7 +32,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.report.p
     text,
     whole,
 )
-from hypothesis import HealthCheck, given, settings
+from hypothesis import given
 from hypothesis import strategies as st
 
 from tests.reports import ALL, drawn, said
@@ -213,7 +213,6 @@ INNER = [
 ]
 
 
-@settings(suppress_health_check=[HealthCheck.too_slow])
 @given(st.dictionaries(st.sampled_from(PLACES), JUNK), st.dictionaries(st.sampled_from(INNER), JUNK))
 def test_junk_in_a_receipt_is_unknown_and_nothing_worse(
     outer: dict[str, t.Any], inner: dict[str, t.Any]
@@ -228,7 +227,6 @@ def test_junk_in_a_receipt_is_unknown_and_nothing_worse(
     )
 
 
-@settings(suppress_health_check=[HealthCheck.too_slow])
 @given(JUNK | st.dictionaries(st.sampled_from(["id", "created", "level", "bytes", "proven", "grade"]), JUNK))
 def test_junk_as_a_backup(value: t.Any) -> None:
     assert backup(value).counts is False

@@ -30,6 +30,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from tests.unit.examples import count_examples
+
 from ..cluster.test_verdict import LIMITS
 from ..simulation import SIZE, World
 
@@ -79,7 +81,7 @@ def updated(world: Forgetful, deaths: frozenset[int]) -> Action:
 DEATHS = st.frozensets(st.integers(0, 60), max_size=5)
 
 
-@settings(deadline=None, max_examples=40)
+@settings(max_examples=count_examples(gate=20, thorough=40))
 @given(st.integers(0, 300), DEATHS)
 def test_nobody_gets_hollow_who_is_back_as_expected(rate: int, deaths: frozenset[int]) -> None:
     world = Forgetful(rate, slow=3)
@@ -87,7 +89,7 @@ def test_nobody_gets_hollow_who_is_back_as_expected(rate: int, deaths: frozenset
     assert not world.lacks and isinstance(end, Done) == (rate * GOAL.away.at_most < WINDOW)
 
 
-@settings(deadline=None, max_examples=20)
+@settings(max_examples=count_examples(gate=10, thorough=20))
 @given(st.integers(45, 55), DEATHS)
 def test_one_that_is_back_far_later_is_the_only_one(slow: int, deaths: frozenset[int]) -> None:
     world = Forgetful(24, slow)

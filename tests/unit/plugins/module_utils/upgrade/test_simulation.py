@@ -40,10 +40,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 from hypothesis import HealthCheck, Phase, given, settings
 from hypothesis import strategies as st
 
+from tests.unit.examples import count_examples
+
 from ..cluster.test_verdict import LIMITS
 from ..simulation import MAJORITY, SIZE, Conflict, Fate, World
 
-EXAMPLES = int(os.environ.get("ROLLOUT_EXAMPLES", "1000"))
+EXAMPLES = int(os.environ.get("ROLLOUT_EXAMPLES", count_examples(gate=100, thorough=1000)))
 STABLE, TIMEOUT, PATIENCE = 6, 60, 15
 BOUND = 1000  # simulated seconds after which there must be an end
 QUIET = 130  # no fault begins or lasts after this
@@ -345,9 +347,6 @@ SCRIPTS = st.builds(
 # enough to read.
 histories = settings(
     max_examples=EXAMPLES,
-    derandomize=True,
-    database=None,
-    deadline=None,
     phases=(Phase.explicit, Phase.generate),
     suppress_health_check=list(HealthCheck),
 )
@@ -476,7 +475,7 @@ def test_writes_that_somebody_takes_back_come_to_an_end(by_hand: bool) -> None:
     driver = Restless(Script(leader_last=by_hand, rest=SIZE))
     held = driver.run(BOUND)
     assert isinstance(held, Hold) and held.reasons[0].code == "no_progress"
-    assert sum("Rest(" in line for line in driver.story) <= WRITES + 1
+    assert 0 < sum(RestoreStrategy.__name__ in line for line in driver.story) <= WRITES + 1
 
 
 @pytest.mark.parametrize("every", [2, 3, 7])
