@@ -15,6 +15,9 @@ import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.robustmq.placement_center.plugins.filter.kubeconfig import kubeconfig
 
+from tests.messages import mentions
+from tests.unit.plugins.failures import find_failures
+
 ROOT = pathlib.Path(__file__).parents[3]
 PLAYBOOKS = sorted((ROOT / "playbooks").glob("*.yml"))
 # As an inventory has it for its servers.
@@ -53,7 +56,7 @@ NOBODY: list[tuple[str, list[str]]] = [
 @pytest.mark.parametrize("words", [n[1] for n in NOBODY], ids=[n[0] for n in NOBODY])
 def test_a_play_for_nobody_fails(tmp_path: pathlib.Path, words: list[str]) -> None:
     done = play(tmp_path, "-i", "hosts.ini", *words)
-    assert done.returncode != 0 and "matches no host" in done.stdout + done.stderr
+    assert done.returncode != 0 and mentions(done.stderr, "robustmq.placement_center.targets", "pc_hosts")
 
 
 TAGS: list[tuple[list[str], str]] = [
@@ -67,15 +70,15 @@ def test_a_play_of_which_tags_leave_nothing_fails(
     tmp_path: pathlib.Path, words: list[str], playbook: str
 ) -> None:
     done = play(tmp_path, *words, playbook=playbook)
-    assert done.returncode != 0 and "nothing was done" in " ".join((done.stdout + done.stderr).split())
+    assert done.returncode != 0 and mentions(done.stderr, "robustmq.placement_center.targets", "--tags")
     (tmp_path / "site.yml").write_text("- import_playbook: robustmq.placement_center.pause\n")
     done = play(tmp_path, *words, playbook="site.yml")
     assert done.returncode == 0, done.stdout + done.stderr
 
 
 UNREAD: list[tuple[str, str, str]] = [
-    ("group_vars/all.yml", "pc_namespace: mq\n", "pc_namespace, and Ansible does not read it"),
-    ("more.ini", "[all:vars]\npc_hosts=placement_center\n", "pc_hosts stands in an inventory"),
+    ("group_vars/all.yml", "pc_namespace: mq\n", "pc_namespace"),
+    ("more.ini", "[all:vars]\npc_hosts=placement_center\n", "pc_hosts"),
 ]
 
 
@@ -88,11 +91,12 @@ def test_what_ansible_does_not_read_is_told(tmp_path: pathlib.Path, name: str, t
     (inventory / "hosts.ini").write_text("localhost\n")
     words = ["-i", str(inventory / "hosts.ini"), *(["-i", name] if name.endswith(".ini") else [])]
     done = play(tmp_path, *words)
-    assert done.returncode == 2 and told in " ".join((done.stdout + done.stderr).split()), done.stdout
+    (failure,) = find_failures(done.stdout)
+    assert done.returncode == 2 and failure["reason"] == "variable_unread" and mentions(failure["msg"], told)
 
 
 MISFITS = [
-    ("pc_env={A: 1, B: 2}", "follows a space"),  # the shell has taken the quotes
+    ("pc_env={A: 1, B: 2}", """-e '{"pc_env": {"A": "1", "B": "2"}}'"""),  # the shell has taken the quotes
     ("pc_env={A", "argument 'pc_env' is of type str"),
     ("pc_replicas=three", "argument 'pc_replicas' is of type str"),
     ("pc_on_failure=rolback", "must be one of: hold, rollback"),
@@ -104,8 +108,8 @@ def test_a_value_that_fits_nothing_is_refused_with_a_code(
     tmp_path: pathlib.Path, words: str, told: str
 ) -> None:
     done = play(tmp_path, "-e", words, playbook="robustmq.placement_center.deploy")
-    said = " ".join((done.stdout + done.stderr).split())
-    assert done.returncode == 2 and told in said and '"reason": "bad_input"' in said, said
+    (failure,) = find_failures(done.stdout)
+    assert done.returncode == 2 and failure["reason"] == "bad_input" and told in failure["msg"]
 
 
 def test_a_run_stays_with_the_cluster_that_it_has_begun_with(tmp_path: pathlib.Path) -> None:
@@ -138,7 +142,9 @@ def test_modules_run_unprivileged_and_look_where_the_command_was_typed(
 ) -> None:
     done = play(tmp_path, *words, ANSIBLE_BECOME_EXE="/no/sudo", **env)
     told = " ".join((done.stdout + done.stderr).split())
-    assert f"{tmp_path}/none does not exist" in told and "Unable to find" not in told, told
+    (failure,) = find_failures(done.stdout)
+    assert failure["reason"] == "unreachable" and mentions(failure["msg"], tmp_path / "none"), told
+    assert "Unable to find" not in told, told
 
 
 def test_a_kubeconfig_that_ansible_vault_has_encrypted_is_read(tmp_path: pathlib.Path) -> None:

@@ -9,6 +9,9 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.callback.summary import CallbackModule
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.fleet import NOT_REACHED
+
+from tests.messages import mentions
 
 OURS = "robustmq.placement_center.pc_health"
 THEIRS = "ansible.builtin.command"
@@ -43,4 +46,5 @@ def test_what_others_play_is_not_told(monkeypatch: pytest.MonkeyPatch) -> None:
         callback.v2_runner_on_unreachable(result("web", THEIRS))
         callback.v2_playbook_on_stats(None)
         assert bool(said) is mixed and "web" not in str(said)
-    assert "1 of 2 clusters" in str(said) and "c02  not reached" in str(said)
+    _banner, total, unreached, _reached = said
+    assert mentions(total, 1, 2) and mentions(unreached, "c02", NOT_REACHED)

@@ -21,6 +21,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence import oc
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import transport
 
+from tests.messages import mentions
+
 OTHER = {"kubeconfig": {"clusters": []}, "proxy": "http://p"}  # not plain, so kubernetes.core is needed
 
 # the module that cannot be imported, who wants it, what is to be typed
@@ -86,10 +88,8 @@ def test_the_program_that_collects(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def test_an_old_python_is_called_that(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delattr(datetime, "UTC")
-    with pytest.raises(
-        ImportError,
-        match=f"need Python 3.11 or newer, not {sys.executable}: -e ansible_python_interpreter=PATH",
-    ):
+    facts = ("3.11", sys.executable, "-e ansible_python_interpreter=PATH")
+    with pytest.raises(ImportError, check=lambda error: mentions(error, *facts)):
         importlib.reload(compat)
 
 

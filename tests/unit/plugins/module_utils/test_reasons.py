@@ -98,7 +98,8 @@ def test_a_refusal_looks_its_next_step_up() -> None:
     assert Refused("no_leader", "words").hint == reasons.RULES["no_leader"].next
     assert Refused("of_no_row", "words").hint == reasons.PAGE
     assert Refused("claim_size", "words").hint == reasons.PAGE  # its row has properties alone
-    assert BadInput("files", "x", "is no receipt", reason="receipt_unreadable").hint.startswith("Name")
+    unreadable = BadInput("files", "x", "is no receipt", reason="receipt_unreadable")
+    assert unreadable.hint == reasons.RULES["receipt_unreadable"].next
 
 
 @pytest.mark.parametrize("words", ["in other words", ""])

@@ -60,7 +60,7 @@ def test_the_last_word(
     assert found == line, what
 
 
-def test_who_needs_somebody_comes_first_and_nobody_is_left_out() -> None:
+def test_screen_layout_of_the_fleet_table_has_failures_first_and_every_cluster() -> None:
     lines = [Line("a", True, "done", "healthy"), Line("c", False, "held", "no quorum")]
     assert fleet.table(lines, ["a", "b", "c"]) == [
         "1 of 3 clusters are as they should be",

@@ -12,7 +12,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     receipt as operation_receipt,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.receipt import Receipt
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.outcome import LONGEST, outcome
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.outcome import (
+    LONGEST,
+    UNTOLD,
+    outcome,
+)
 
 Object = dict[str, t.Any]
 
@@ -95,7 +99,7 @@ CASES: list[tuple[str, Object, Object]] = [
             "state": "failed",
             "reason": "",
             "changed": False,
-            "message": "it ended before its first step; the job's output says why",
+            "message": UNTOLD["msg"],
         },
     ),
     ("a plan", {"results": [{"changed": True}], "otherwise": "planned"}, {"state": "planned"}),

@@ -13,6 +13,8 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import unread
 
+from tests.messages import mentions
+
 LATE: list[tuple[str, dict[str, t.Any], set[str], bool, list[str]]] = [
     ("an extra variable", {"pc_hosts": "mq", "pc_serial": 1}, {"pc_hosts", "pc_serial"}, True, []),
     ("an inventory's", {"pc_hosts": "mq", "pc_serial": 1}, {"pc_hosts"}, True, ["pc_serial"]),
@@ -46,6 +48,5 @@ def test_variables_beside_no_playbook(tmp_path: pathlib.Path, name: str, told: b
     file.parent.mkdir(parents=True)
     file.write_text("pc_namespace: mq\npc_ticket: 7\nother:\n  pc_name: x\npc_image: a:1\n")
     found = unread.beside(tmp_path, "c01", ["europe"], {"pc_namespace", "pc_name"})
-    assert [str(each) for each in found] == (
-        [f"{file} sets pc_namespace, and Ansible does not read it for this playbook"] if told else []
-    )
+    assert [mentions(each, file, "pc_namespace") for each in found] == ([True] if told else [])
+    assert not any(mentions(each, name) for each in found for name in ("pc_name", "pc_ticket", "pc_image"))

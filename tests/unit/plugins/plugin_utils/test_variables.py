@@ -7,11 +7,15 @@ from __future__ import annotations
 import json
 import os
 import pathlib
+import re
 import subprocess
 import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import variables as checking
+
+from tests.messages import mentions
+from tests.unit.plugins.failures import find_failures
 
 ROOT = pathlib.Path(__file__).parents[4]
 KNOWN = {
@@ -26,13 +30,13 @@ CASES: list[tuple[str, dict[str, t.Any], list[tuple[str, str]]]] = [
     (
         "a slip",
         {"pc_imag": "a:1"},
-        [("variable_unknown", "pc_imag: no such variable; did you mean pc_image?")],
+        [("variable_unknown", "pc_imag pc_image")],
     ),
-    ("nothing is near", {"pc_zzz": 1}, [("variable_unknown", "pc_zzz: no such variable")]),
+    ("nothing is near", {"pc_zzz": 1}, [("variable_unknown", "pc_zzz")]),
     (
         "nobody is told to set an inner one",
         {"pc_shared_imag": 1},
-        [("variable_unknown", "pc_shared_imag: no such variable")],
+        [("variable_unknown", "pc_shared_imag")],
     ),
     ("another prefix", {"pcimage": 1, "upgrade_imag": 2}, []),
     ("somebody's own", {"pc_ticket": 1}, []),
@@ -40,18 +44,18 @@ CASES: list[tuple[str, dict[str, t.Any], list[tuple[str, str]]]] = [
     (
         "a table of the operator's is no result",
         {"pc_found": {"changed": 1}},
-        [("variable_unknown", "pc_found: no such variable")],
+        [("variable_unknown", "pc_found")],
     ),
     (
         "Windows line ends",
         {"pc_image": "a:1\r"},
-        [("line_end", "pc_image: its value has a carriage return: saved with Windows line ends")],
+        [("line_end", "pc_image")],
     ),
     ("an inner one is made of the others", {"pc_shared_image": "a\r"}, []),
     (
         "deep inside",
         {"pc_checks": [{"that": "x", "says": "y\r\nz"}]},
-        [("line_end", "pc_checks: its value has a carriage return: saved with Windows line ends")],
+        [("line_end", "pc_checks")],
     ),
     ("a word for true", {"pc_canary": "Y"}, []),
     ("a flag that nobody answered", {"pc_canary": ""}, []),
@@ -60,22 +64,17 @@ CASES: list[tuple[str, dict[str, t.Any], list[tuple[str, str]]]] = [
     (
         "a slip in a flag",
         {"pc_canary": "ture"},
-        [("bad_input", "pc_canary: 'ture' is neither true nor false")],
+        [("bad_input", "pc_canary 'ture' true false")],
     ),
     (
         "Norway",
         {"pc_storage_class": False},
-        [
-            (
-                "bad_input",
-                "pc_storage_class: false is no answer here; in YAML no, off, yes and on need quotes",
-            )
-        ],
+        [("bad_input", "pc_storage_class false YAML")],
     ),
     (
         "the name is told first",
         {"pc_imag": "a\r"},
-        [("variable_unknown", "pc_imag: no such variable; did you mean pc_image?")],
+        [("variable_unknown", "pc_imag pc_image")],
     ),
 ]
 
@@ -83,12 +82,16 @@ CASES: list[tuple[str, dict[str, t.Any], list[tuple[str, str]]]] = [
 @pytest.mark.parametrize("variables, told", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
 def test_what_is_told(variables: dict[str, t.Any], told: list[tuple[str, str]]) -> None:
     given = checking.to_check(variables, KNOWN, own=["pc_ticket"])
-    assert [(r.reason, str(r)) for r in checking.refusals(given, KNOWN, {})] == told
+    for refusal, (code, facts) in zip(checking.refusals(given, KNOWN, {}), told, strict=True):
+        assert refusal.reason == code and mentions(refusal, *facts.split())
+        assert set(re.findall(r"pc_\w+", str(refusal))) <= set(facts.split()), (
+            "no other variable is suggested"
+        )
 
 
 def test_the_place_is_told_where_it_is_known() -> None:
     (refusal,) = checking.refusals({"pc_imag": 1}, KNOWN, {"pc_imag": "/srv/cluster.yml:3:10"})
-    assert str(refusal).startswith("pc_imag (/srv/cluster.yml:3:10): no such variable")
+    assert refusal.reason == "variable_unknown" and mentions(refusal, "pc_imag", "/srv/cluster.yml:3:10")
 
 
 def test_names_are_those_that_playbooks_read() -> None:
@@ -120,7 +123,7 @@ def test_a_variable_of_a_role_is_not_taken_from_outside(
     variables: dict[str, t.Any], meant: list[str]
 ) -> None:
     found = checking.overruled(variables, MAPPED)
-    assert [refusal.hint for refusal in found] == [f"set {name}, and leave the other out" for name in meant]
+    assert all(mentions(refusal.hint, name) for refusal, name in zip(found, meant, strict=True))
 
 
 def play(folder: pathlib.Path, *words: str) -> subprocess.CompletedProcess[str]:
@@ -132,27 +135,31 @@ def play(folder: pathlib.Path, *words: str) -> subprocess.CompletedProcess[str]:
     )
 
 
-RUNS: list[tuple[str, str, str]] = [
+RUNS: list[tuple[str, str, str, str]] = [
+    ("a slip in a file", "pc_namespace: a\npc_imag: b\n", "variable_unknown", "mine.yml:2:10 pc_image"),
+    ("two slips", "pc_imag: a\npc_namespac: b\n", "variable_unknown", "refusals pc_imag pc_namespac"),
+    ("a carriage return", 'pc_name: "a\\r"\n', "line_end", "mine.yml:1:10"),
+    ("a slip in a flag", "pc_paused: flase\n", "bad_input", "mine.yml:1:12 'flase'"),
+    ("an octal number", "pc_env: {A: 7, MODE: 0640}\n", "bad_input", "pc_env.MODE"),
+    ("a version", "pc_labels:\n  release: 1.10\n", "bad_input", "mine.yml:2:12 pc_labels.release"),
     (
-        "a slip in a file",
-        "pc_namespace: a\npc_imag: b\n",
-        "mine.yml:2:10): no such variable; did you mean pc_image?",
+        "another program's variable",
+        "backup_keep_last: 3\n",
+        "variable_overruled",
+        "backup_keep_last pc_keep_last",
     ),
-    ("two slips", "pc_imag: a\npc_namespac: b\n", "(and 1 more, see refusals)"),
-    ("a carriage return", 'pc_name: "a\\r"\n', "mine.yml:1:10): its value has a carriage return"),
-    ("a slip in a flag", "pc_paused: flase\n", "mine.yml:1:12): 'flase' is neither true nor false"),
-    ("an octal number", "pc_env: {A: 7, MODE: 0640}\n", "pc_env.MODE ("),
-    ("a version", "pc_labels:\n  release: 1.10\n", "mine.yml:2:12): YAML reads this value otherwise"),
-    ("another program's variable", "backup_keep_last: 3\n", "stronger than pc_keep_last"),
 ]
 
 
-@pytest.mark.parametrize("text, told", [r[1:] for r in RUNS], ids=[r[0] for r in RUNS])
-def test_a_playbook_ends_before_it_has_done_anything(tmp_path: pathlib.Path, text: str, told: str) -> None:
+@pytest.mark.parametrize("text, code, facts", [r[1:] for r in RUNS], ids=[r[0] for r in RUNS])
+def test_a_playbook_ends_before_it_has_done_anything(
+    tmp_path: pathlib.Path, text: str, code: str, facts: str
+) -> None:
     (tmp_path / "mine.yml").write_text(text)
     done = play(tmp_path, "--check", "-e", "@mine.yml")
-    assert done.returncode == 2 and told in done.stdout + done.stderr, done.stdout + done.stderr
-    assert done.stdout.count("TASK [") == 1
+    assert done.returncode == 2 and done.stdout.count("TASK [") == 1, done.stdout + done.stderr
+    (failure,) = find_failures(done.stdout)
+    assert failure["reason"] == code and mentions(failure, *facts.split())
 
 
 def test_own_variables_of_the_operator_and_of_other_hosts_pass(tmp_path: pathlib.Path) -> None:
@@ -160,8 +167,8 @@ def test_own_variables_of_the_operator_and_of_other_hosts_pass(tmp_path: pathlib
     (tmp_path / "hosts.json").write_text(json.dumps({"all": {"hosts": hosts}}))
     given = {"pc_hosts": "here", "pc_own_variables": ["pc_ticket"]}
     done = play(tmp_path, "-i", "hosts.json", "-e", json.dumps(given))
-    assert "no such variable" not in done.stdout + done.stderr
-    assert "no usable connection" in done.stdout + done.stderr, done.stdout + done.stderr
+    (failure,) = find_failures(done.stdout)
+    assert failure["reason"] == "unreachable" and mentions(failure["msg"], tmp_path / "none")
 
 
 @pytest.mark.parametrize(

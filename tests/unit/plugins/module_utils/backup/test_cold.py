@@ -15,6 +15,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused, TimedOut
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
+from tests.messages import mentions
+
 from ..cluster.test_pace import at
 from ..cluster.test_verdict import LIMITS
 from .test_witness import WISH
@@ -62,11 +64,12 @@ def test_a_member_comes_back_while_the_log_still_has_what_it_lacks(monkeypatch: 
     asked, written = away(monkeypatch, "v0_4", 50)
     assert not asked.refusals(2)
     went = written.end
-    with pytest.raises(Refused, match="the copy was given up") as told:
+    with pytest.raises(Refused) as told:
         for _second in range(100):
             asked.check()
     missed = written.end - went
     assert told.value.reason == "log_window"
+    assert mentions(told.value, missed, written.profile.snapshots.window)
     assert missed > 500 and missed + 50 * written.profile.away_ms / 1000 < written.profile.snapshots.window
 
 
@@ -80,5 +83,5 @@ def test_where_snapshots_are_complete_nobody_is_asked(monkeypatch: pytest.Monkey
 def test_an_unknown_pace_lets_nobody_go(monkeypatch: pytest.MonkeyPatch) -> None:
     asked, written = away(monkeypatch, "v0_4", 50, patience=0.05)
     monkeypatch.setattr(written, "look", lambda: at(100, 5000))
-    with pytest.raises(TimedOut, match="how fast is written"):
+    with pytest.raises(TimedOut, check=lambda error: mentions(error.hint, "status")):
         asked.refusals(2)

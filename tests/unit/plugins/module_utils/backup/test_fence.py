@@ -29,6 +29,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.messages import mentions
+
 from ..cluster.test_verdict import BROKEN, LIMITS, WHOLE, claim, member, observation, recorded, three, view
 
 Views = dict[str, dict[str, t.Any]]
@@ -285,34 +287,29 @@ def shifted(leader: int, **other: t.Any) -> Views:
     }
 
 
-BRACKET: list[tuple[str, Views, str]] = [
-    ("nothing has changed", {}, ""),
-    ("writes have gone on", shifted(1, applied=900, last_log=900), ""),
-    ("a follower is silent now", {"m3": t.cast("dict[str, t.Any]", None)}, ""),
-    ("a follower has fallen behind", {"m3": {"applied": 1}}, ""),
-    ("another leads", shifted(2, term=6), "its leader was 1 before the copy and 2 after it"),
-    ("another leads in the same term", shifted(2), "its leader was 1 before the copy and 2 after it"),
-    ("the same leads in a new term", shifted(1, term=6), "its term was 5 before the copy and 6 after it"),
-    (
-        "a voter has left",
-        shifted(1, voters=(frozenset({1, 2}),)),
-        "its voters was [[1, 2, 3]] before the copy and [[1, 2]] after it",
-    ),
+BRACKET: list[tuple[str, Views, tuple[object, ...]]] = [
+    ("nothing has changed", {}, ()),
+    ("writes have gone on", shifted(1, applied=900, last_log=900), ()),
+    ("a follower is silent now", {"m3": t.cast("dict[str, t.Any]", None)}, ()),
+    ("a follower has fallen behind", {"m3": {"applied": 1}}, ()),
+    ("another leads", shifted(2, term=6), ("leader", 1, 2)),
+    ("another leads in the same term", shifted(2), ("leader", 1, 2)),
+    ("the same leads in a new term", shifted(1, term=6), ("term", 5, 6)),
+    ("a voter has left", shifted(1, voters=(frozenset({1, 2}),)), ("voters", [[1, 2, 3]], [[1, 2]])),
     (
         "voters are changing",
         shifted(1, voters=(*VOTERS, frozenset({1, 2}))),
-        "its voters was [[1, 2, 3]] before the copy and [[1, 2, 3], [1, 2]] after it",
+        ("voters", [[1, 2, 3]], [[1, 2, 3], [1, 2]]),
     ),
-    ("nobody leads now", {"m1": t.cast("dict[str, t.Any]", None)}, "g could not be read after the copy"),
+    ("nobody leads now", {"m1": t.cast("dict[str, t.Any]", None)}, ("g",)),
 ]
 
 
-@pytest.mark.parametrize("changed, words", [c[1:] for c in BRACKET], ids=[c[0] for c in BRACKET])
-def test_what_breaks_the_bracket(changed: Views, words: str) -> None:
+@pytest.mark.parametrize("changed, facts", [c[1:] for c in BRACKET], ids=[c[0] for c in BRACKET])
+def test_what_breaks_the_bracket(changed: Views, facts: tuple[object, ...]) -> None:
     found = fence.moved(look(), look(**changed))
-    assert bool(found) == bool(words) and (
-        not words or (found[0].code == "bracket_broken" and words in found[0].message)
-    ), found
+    assert [reason.code for reason in found[:1]] == (["bracket_broken"] if facts else [])
+    assert not facts or mentions(found[0].message, *facts)
 
 
 @given(ANY, ANY)

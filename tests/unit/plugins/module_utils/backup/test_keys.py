@@ -18,6 +18,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.s
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 
+from tests.messages import mentions
+
 Object = dict[str, t.Any]
 OLD, NEW = b"sixteen bytes...", b"another sixteen."
 PAPER: Object = {"schema": 1, "id": "20261125-070501-4f3a"}
@@ -48,7 +50,7 @@ def test_the_keys_of_a_file(content: bytes, found: tuple[bytes, ...] | None, tmp
     file.write_bytes(content)
     store = Store(t.cast(Kube, None), "ns", "pc")
     if found is None:
-        with pytest.raises(BadInput, match="too short"):
+        with pytest.raises(BadInput, check=lambda error: mentions(error, "signing_key_file", file)):
             store.keys(str(file))
     else:
         assert store.keys(str(file)) == found

@@ -20,6 +20,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.o
 from hypothesis import assume, given
 from hypothesis import strategies as st
 
+from tests.messages import are_distinct, mentions
+
 KEY, OTHER = b"sixteen bytes...", b"another sixteen."
 ID = "20261125-070501-4f3a"
 PAPER: dict[str, t.Any] = {
@@ -211,18 +213,24 @@ DIFFERENCES = [
     ("nothing", [A, B], []),
     ("another order", [B, A], []),
     ("the mode alone, which a restore may not be allowed to set", [A, File("b", 2, "0644", "b" * 64)], []),
-    ("one is missing", [A], ["b is missing"]),
-    ("one more", [A, B, File("c", 0, "", "c" * 64)], ["c is not in the manifest"]),
-    ("another content", [A, File("b", 2, "0600", "c" * 64)], ["b differs"]),
-    ("another size", [A, File("b", 3, "0600", "b" * 64)], ["b differs"]),
-    ("another name", [A, File("B", 2, "0600", "b" * 64)], ["b is missing", "B is not in the manifest"]),
-    ("none at all", [], ["a is missing", "b is missing"]),
+    ("one is missing", [A], ["b"]),
+    ("one more", [A, B, File("c", 0, "", "c" * 64)], ["c"]),
+    ("another content", [A, File("b", 2, "0600", "c" * 64)], ["b"]),
+    ("another size", [A, File("b", 3, "0600", "b" * 64)], ["b"]),
+    ("another name", [A, File("B", 2, "0600", "b" * 64)], ["b", "B"]),
+    ("none at all", [], ["a", "b"]),
 ]
 
 
 @pytest.mark.parametrize("found, wanted", [c[1:] for c in DIFFERENCES], ids=[c[0] for c in DIFFERENCES])
 def test_what_differs(found: list[File], wanted: list[str]) -> None:
-    assert manifest.differences({"files": manifest.rows([A, B])}, found) == wanted
+    differences = manifest.differences({"files": manifest.rows([A, B])}, found)
+    assert all(mentions(line, name) for line, name in zip(differences, wanted, strict=True))
+
+
+def test_a_missing_an_extra_and_a_changed_file_are_reported_differently() -> None:
+    cases = [([A, B], [A]), ([A], [A, B]), ([A, B], [A, File("b", 3, "0600", "b" * 64)])]
+    assert are_distinct(*(manifest.differences({"files": manifest.rows(kept)}, now) for kept, now in cases))
 
 
 @given(FILES, FILES)

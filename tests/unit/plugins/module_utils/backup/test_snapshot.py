@@ -13,6 +13,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.m
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
 
+from tests.messages import mentions
+
 Object = dict[str, t.Any]
 REF = BackupRef("ns", "pc", "20261125-070501-4f3a")
 WHERE = {"name": "pc-b-20261125-070501-4f3a-s1", "content": "c", "handle": "snap-1", "driver": "ebs"}
@@ -29,19 +31,19 @@ def runner(*namespaces: str) -> t.Any:
 
 
 @pytest.mark.parametrize(
-    "namespaces, clone, words",
+    "namespaces, clone, names",
     [
-        (["ns"], False, ""),
-        ([], False, "are gone"),
-        ([], True, ""),
-        (["team-b"], False, "belongs to namespace team-b"),
-        (["team-b"], True, "belongs to namespace team-b"),
-        (["ns", "team-b"], False, "team-b"),
+        (["ns"], False, []),
+        ([], False, ["pc-b-20261125-070501-4f3a-s1"]),
+        ([], True, []),
+        (["team-b"], False, ["snap-1", "team-b"]),
+        (["team-b"], True, ["snap-1", "team-b"]),
+        (["ns", "team-b"], False, ["team-b"]),
     ],
 )
-def test_why_no_volume_can_be_made_of_it(namespaces: list[str], clone: bool, words: str) -> None:
+def test_why_no_volume_can_be_made_of_it(namespaces: list[str], clone: bool, names: list[str]) -> None:
     said = snapshot.unusable(runner(*namespaces), REF, WHERE, clone)
-    assert words in said and bool(said) == bool(words)
+    assert mentions(said, *names) and bool(said) == bool(names)
 
 
 def test_another_teams_is_bound_for_nobody_whoever_has_signed_the_manifest() -> None:

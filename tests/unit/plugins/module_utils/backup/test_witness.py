@@ -27,6 +27,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
     Snapshots,
 )
 
+from tests.messages import mentions
+
 from ..cluster.test_verdict import LIMITS, three, view
 from .test_fence import look
 
@@ -90,7 +92,7 @@ def test_where_no_member_lists_its_records_nothing_is_demanded(monkeypatch: pyte
     asked.before()
     asked.after(three().members[2])
     assert asked.held is None
-    assert asked.why == "member 1 does not list its records: grpc-status 12: unknown method"
+    assert mentions(asked.why, 1, "grpc-status 12: unknown method")
 
 
 def test_one_reading_alone_demands_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -135,9 +137,10 @@ def test_a_copy_without_records_is_no_backup(monkeypatch: pytest.MonkeyPatch) ->
     asked = witness(monkeypatch, lists(w="abcd"))
     asked.before()
     maker, _said = run(asked)
-    with pytest.raises(Refused, match="metadata_0: the copy of member 3 lacks 3 of the 4 records") as told:
+    with pytest.raises(Refused) as told:
         hold(maker, lists(w="a"))
     assert told.value.reason == "content_missing" and maker.content is None
+    assert mentions(told.value, "metadata_0", 3, 4)
     hold(maker, lists(w="a"), applied=97)  # the three are in its log
     assert maker.content and maker.content["unapplied"] == 3
     hold(maker, lists(w="abcd"))
@@ -153,7 +156,8 @@ def test_what_was_not_compared_is_said(
     asked.before()
     maker, said = run(asked)
     hold(maker, asked.why)
-    assert said == ["the copy's records were not compared: member 1 does not list its records: it is silent"]
+    (line,) = said
+    assert mentions(line, asked.why, "it is silent")
     assert [r.code for r in maker.concerns] == concerns and maker.content is None
 
 

@@ -33,6 +33,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.messages import mentions
+
 from .test_verdict import LIMITS
 
 Object = dict[str, t.Any]
@@ -246,27 +248,26 @@ def test_a_claim_that_a_replacement_has_made_is_not_unknown_while_that_lasts() -
     assert [of_claim(reasons) for reasons in said(api)] == [set(), set()]
 
 
-CONCERNS: list[tuple[str, t.Callable[[Api], None], str]] = [
-    ("it is as recorded", recorded("claim", "pv"), ""),
-    ("it was made again for the volume that it had", recorded("before", "pv"), "was made again"),
+CONCERNS: list[tuple[str, t.Callable[[Api], None], list[str | None]]] = [
+    ("it is as recorded", recorded("claim", "pv"), []),
+    ("it was made again for the volume that it had", recorded("before", "pv"), ["data-pc-0"]),
     (
         "somebody has written over the record",
         lambda api: api.set["metadata"]["annotations"].update({CLAIMS: "[1]"}),
-        "cannot be read",
+        [None],
     ),
 ]
 
 
-@pytest.mark.parametrize("change, wanted", [c[1:] for c in CONCERNS], ids=[c[0] for c in CONCERNS])
-def test_both_are_concerned_about_the_same(change: t.Callable[[Api], None], wanted: str) -> None:
+@pytest.mark.parametrize("change, claims", [c[1:] for c in CONCERNS], ids=[c[0] for c in CONCERNS])
+def test_both_are_concerned_about_the_same(change: t.Callable[[Api], None], claims: list[str | None]) -> None:
     api = Api()
     change(api)
     kube = t.cast(t.Any, api)
     verdict = judge(Observer(kube, "ns", "pc", PROFILES["contract"]).look(), LIMITS)
     check = findings.judge(Storage(kube, "ns", "pc").look(), LIMITS.min_free_percent)
     for concerns in (verdict.concerns, check.concerns):
-        found = [r.message for r in concerns if r.code == "claim_unknown"]
-        assert len(found) == bool(wanted) and all(wanted in text for text in found)
+        assert [r.claim for r in concerns if r.code == "claim_unknown"] == claims
 
 
 @pytest.mark.parametrize("allowed", [True, False], ids=["the node may be asked", "it may not"])
@@ -317,7 +318,7 @@ def test_that_nothing_is_recorded_is_a_concern_of_the_check_alone() -> None:
     verdict = judge(Observer(kube, "ns", "pc", PROFILES["contract"]).look(), LIMITS)
     check = findings.judge(Storage(kube, "ns", "pc").look(), LIMITS.min_free_percent)
     (unrecorded,) = [r.message for r in check.concerns if r.code == "claim_unknown"]
-    assert "members 0" in unrecorded
+    assert mentions(unrecorded, 0)
     assert "claim_unknown" not in {r.code for r in (*verdict.reasons, *verdict.concerns, *check.reasons)}
 
 
@@ -326,7 +327,7 @@ def test_the_free_space_of_a_volume_that_no_pod_mounts_is_asked_for_by_the_check
     api = Api()
     api.pods.clear()
     verdict, check = said(api)
-    assert of_claim(check) == {"free_space_unknown"} and "no running pod" in check[0].message
+    assert of_claim(check) == {"free_space_unknown"} and mentions(check[0].message, "data-pc-0", "pod")
     assert of_claim(verdict) == set() and "pod_missing" in {r.code for r in verdict}
 
 

@@ -27,6 +27,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
     Snapshots,
 )
 
+from tests.messages import are_distinct, mentions
+
 from .test_verdict import member, observation, recorded
 
 SAME = {1: Comparison(100), 2: Comparison(100), 3: Comparison(100)}
@@ -207,11 +209,14 @@ def test_who_waits_for_a_snapshot_that_may_never_end_is_named(
     assert found == ([3] if waits else [])
 
 
-@pytest.mark.parametrize("odd, words", [(1, "that the others do not hold"), (3, "that its leader does not")])
-def test_a_surplus_is_told_beside_whom_it_was_compared_with(odd: int, words: str) -> None:
-    seen = dataclasses.replace(three(ADDITIVE, {**SAME, odd: Comparison(100, 0, 9)}), profile="contract")
-    (told,) = content.differences(seen)
-    assert told.member == odd and words in told.message
+def test_a_surplus_is_told_beside_whom_it_was_compared_with() -> None:
+    messages = []
+    for odd in (1, 3):  # the leader is compared with the others, a follower with the leader
+        seen = dataclasses.replace(three(ADDITIVE, {**SAME, odd: Comparison(100, 0, 9)}), profile="contract")
+        (told,) = content.differences(seen)
+        assert (told.code, told.member) == ("content_surplus", odd) and mentions(told.message, f"pc-{odd}", 9)
+        messages.append(told.message.replace(f"pc-{odd}", ""))
+    assert are_distinct(*messages)
 
 
 def test_a_process_that_was_filled_is_another_to_compare() -> None:
@@ -287,9 +292,9 @@ def test_a_column_says_how_members_differ(
 
 
 WHERE = {
-    "k": "(metadata_0, keys that begin with 'k')",
-    "akz": "(metadata_0, keys that begin with 'a' to 'z')",
-    "/k": "(keys that begin with '/' to 'k')",
+    "k": ["metadata_0", "'k'"],
+    "akz": ["metadata_0", "'a'", "'z'"],
+    "/k": ["'/'", "'k'"],
 }
 
 
@@ -297,7 +302,8 @@ WHERE = {
 def test_what_is_missing_is_told_with_its_group_and_keys(initials: str) -> None:
     seen = three(EMPTY, {**SAME, 3: Comparison(100, 7, initials=initials)})
     (reason,) = content.differences(dataclasses.replace(seen, profile="v0_4"))
-    assert reason.message.endswith(WHERE[initials])
+    assert mentions(reason.message, "pc-3", 7, 100, *WHERE[initials])
+    assert ("metadata_0" in reason.message) == ("metadata_0" in WHERE[initials])
 
 
 def with_installs(seen: Observation, annotation: str) -> Observation:

@@ -12,6 +12,8 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import history, names, views
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import profiles
 
+from tests.messages import mentions
+
 from ..contract import CONTRACT_SET, Object
 
 PROFILE = profiles.PROFILES["contract"]
@@ -156,7 +158,7 @@ def test_the_table_lines_up_and_tells_where_the_operation_stands() -> None:
     assert lines[0].split() == ["NAME", "READY", "AGE", "VERSION", "REVISION", "PHASE"]
     assert lines[1].split() == ["placement-center-0", "yes", "5m", "0.3.0", "pc-a", "Running"]
     assert lines[5].index("STATE") == lines[6].index("target+staged") == lines[7].index("current+previous")
-    assert lines[-1] == "state paused, paused, partition 2"
+    assert mentions(lines[-1], "paused", 2) and lines[-1].count("paused") == 2  # the state and the annotation
 
 
 def env(**values: str) -> list[Object]:

@@ -19,6 +19,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
+from tests.messages import mentions
+
 from ..deploy.test_manifests import DEFAULTS, cluster
 
 Object = dict[str, t.Any]
@@ -85,8 +87,10 @@ def test_what_is_deployed_says_what_it_is(name: str) -> None:
 
 
 def test_a_refusal_says_what_each_says_and_repeats_no_more_than_that() -> None:
-    with pytest.raises(Refused, match=r"StatefulSet pc: .*/profile says 'v0_4', asked for is 'contract'"):
+    with pytest.raises(Refused) as refused:
         choose_profile(made("v0_4"), "contract")
+    assert refused.value.reason == "profile_differs"
+    assert mentions(refused.value, "pc", "placement-center.robustmq.io/profile", "v0_4", "contract")
     with pytest.raises(Refused) as refused:
         choose_profile(made("x\n" * 9999), AUTO)
     assert len(str(refused.value)) < 250 and "\n" not in str(refused.value)

@@ -12,6 +12,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.versions import tag
 
+from tests.messages import mentions
+
 from .test_verdict import LIMITS, observation, recorded
 
 VERSIONS = [
@@ -28,7 +30,7 @@ def test_version(image: str, version: str) -> None:
     assert tag(image) == version
 
 
-def test_a_whole_cluster_is_one_sentence_and_a_row_a_member() -> None:
+def test_screen_layout_of_a_healthy_cluster_is_one_sentence_and_a_row_per_member() -> None:
     seen = recorded("whole-leaders-split")
     verdict = cluster_verdict.judge(seen, LIMITS)
     assert report.summary(seen, verdict).startswith("healthy: 3 members, data_0 led by 3 in term 2")
@@ -44,14 +46,17 @@ def test_a_whole_cluster_is_one_sentence_and_a_row_a_member() -> None:
 def test_a_broken_cluster_names_the_first_reason_and_how_many_more() -> None:
     seen = recorded("leader-dead-3s")
     text = report.summary(seen, cluster_verdict.judge(seen, LIMITS))
-    assert text.startswith("not healthy: ") and "more)" in text
+    reasons = cluster_verdict.judge(seen, LIMITS).reasons
+    assert (
+        mentions(text, "no_leader", reasons[0].message, len(reasons) - 1) and reasons[1].message not in text
+    )
 
 
 def test_the_screen_says_what_is_wrong_and_once_for_each_code_what_to_do_next() -> None:
     seen = recorded("leader-dead-3s")
     lines = [line["text"] for line in report.screen(seen, cluster_verdict.judge(seen, LIMITS))]
     assert sum(line.startswith("no_leader: ") for line in lines) == 3
-    assert lines.count(f"    next: {RULES['no_leader'].next}") == 1
+    assert sum(line.startswith("    ") and line.endswith(RULES["no_leader"].next) for line in lines) == 1
 
 
 def test_an_empty_set_has_no_rows() -> None:

@@ -86,7 +86,8 @@ def test_what_a_server_says_at_its_end_is_told(text: str | None, words: str) -> 
     for restarts, asked in ((3, 1), (3, 1), (4, 2)):  # each end is read once, however often it is looked at
         ended["restartCount"] = restarts
         told = with_last_words(t.cast(Kube, logs), "n", crashing, found, said).message
-        assert words in told and ("last words" in told) is bool(words) and logs.asked == asked
+        assert words in told and told.startswith(crashing.message) and logs.asked == asked
+        assert (told != crashing.message) is bool(words)
 
 
 def test_nobody_is_asked_about_a_member_that_has_one() -> None:

@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import json
 import pathlib
+import re
 import typing as t
 
 import pytest
@@ -45,6 +46,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 )
 from hypothesis import given
 from hypothesis import strategies as st
+
+from tests.messages import mentions
 
 RECORDED = pathlib.Path(__file__).parents[1] / "recorded"
 LIMITS = Limits()
@@ -218,7 +221,7 @@ def test_a_broken_cluster_says_what_is_broken_and_which_member_could_be_spared(
 def test_a_dead_leader_is_no_leader_although_two_members_name_it() -> None:
     verdict = cluster_verdict.judge(recorded("leader-dead-3s"), LIMITS)
     assert {r.group for r in verdict.reasons if r.code == "no_leader"} == {"data_0", "metadata_0", "offset_0"}
-    assert all("still name [1]" in r.message for r in verdict.reasons if r.code == "no_leader")
+    assert all(mentions(r.message, r.group, [1]) for r in verdict.reasons if r.code == "no_leader")
 
 
 def test_only_the_groups_of_a_stopped_leader_are_without_one() -> None:
@@ -375,50 +378,37 @@ def test_leaders_apart_are_a_concern_until_they_stand_in_the_way(
 
 def test_leaders_apart_say_who_leads_what_and_what_it_forbids() -> None:
     verdict = cluster_verdict.judge(recorded("whole-leaders-split"), LIMITS)
-    text = (
-        "different members lead the raft groups (metadata_0, offset_0 by 2; data_0 by 3): while they do, no"
-        " member can join or leave"
-    )
-    assert verdict.healthy and told(verdict) == {"leaders_apart": text}
+    assert verdict.healthy and told(verdict).keys() == {"leaders_apart"}
+    assert re.search(r"metadata_0, offset_0\D+2\b.*data_0\D+3\b", told(verdict)["leaders_apart"])
 
 
 CUT = {"m1": {"purged": 40}}
 # What the server's snapshots carry, what the members say; what is told of them.
 UNSEEN = [
-    ("everything", COMPLETE, three(**CUT), ""),
-    ("nothing", EMPTY, three(**CUT), "brings nothing; with lag 0 it then lacks what was written meanwhile"),
-    (
-        "all but deletions",
-        ADDITIVE,
-        three(**CUT),
-        "deletes nothing; with lag 0 it then still has what was deleted meanwhile",
-    ),
-    (
-        "recorded: one lacks 2123 of 2511 values",
-        EMPTY,
-        recorded("hollow-follower"),
-        "lacks what was written meanwhile",
-    ),
-    ("recorded: a young one, whose logs are whole", EMPTY, recorded("whole"), ""),
-    ("nothing, and every log is whole", EMPTY, three(), ""),
+    ("everything", COMPLETE, three(**CUT), False),
+    ("nothing", EMPTY, three(**CUT), True),
+    ("all but deletions", ADDITIVE, three(**CUT), True),
+    ("recorded: one lacks 2123 of 2511 values", EMPTY, recorded("hollow-follower"), True),
+    ("recorded: a young one, whose logs are whole", EMPTY, recorded("whole"), False),
+    ("nothing, and every log is whole", EMPTY, three(), False),
     (
         "nothing, and there is one member",
         EMPTY,
         observation([member(1, {"g": view(1, purged=40, voters=(frozenset({1}),))})]),
-        "",
+        False,
     ),
-    ("nothing, and the one that tells it is silent", EMPTY, without(three(**CUT), 1), ""),
+    ("nothing, and the one that tells it is silent", EMPTY, without(three(**CUT), 1), False),
 ]
 
 
 @pytest.mark.parametrize("carry, seen, wanted", [c[1:] for c in UNSEEN], ids=[c[0] for c in UNSEEN])
 def test_what_a_snapshot_does_not_carry_is_told_where_one_may_have_been_taken(
-    carry: str, seen: Observation, wanted: str
+    carry: str, seen: Observation, wanted: bool
 ) -> None:
     seen = dataclasses.replace(seen, snapshots=Snapshots(carry, 1000))
     verdict = cluster_verdict.judge(seen, Limits(proof=False))
     text = told(verdict).get("content_unknown", "")
-    assert text.endswith(wanted) and bool(text) == bool(wanted)
+    assert mentions(text, 1000, *cluster_content.FAULTS[carry]) if wanted else not text
     assert verdict.healthy == (SILENT not in {m.raft_error for m in seen.members})
 
 
@@ -448,7 +438,7 @@ WINDOWS = [
 @pytest.mark.parametrize("snapshots, away, rate", [c[1:] for c in WINDOWS], ids=[c[0] for c in WINDOWS])
 def test_a_plan_says_how_fast_may_be_written(snapshots: Snapshots, away: int, rate: int | None) -> None:
     said = cluster_content.window(snapshots, away)
-    assert bool(said) == (rate is not None) and (not said or f"from some {rate} a second on" in said[0])
+    assert bool(said) == (rate is not None) and (not said or mentions(said[0], rate, snapshots.window))
 
 
 FAULTS: list[dict[str, t.Any]] = [

@@ -71,7 +71,7 @@ TROUBLE: list[tuple[str, dict[str, t.Any], str, str]] = [
             container={"lastState": {"terminated": {"exitCode": 137}}},
         ),
         "pod_crashing",
-        "exit code 137",
+        "137",
     ),
     (
         "is killed for its memory",
@@ -82,7 +82,7 @@ TROUBLE: list[tuple[str, dict[str, t.Any], str, str]] = [
             container={"lastState": {"terminated": {"exitCode": 137, "reason": "OOMKilled"}}},
         ),
         "pod_crashing",
-        "exit code 137 (OOMKilled)",
+        "137 (OOMKilled)",
     ),
     (
         "has an image without the server",
@@ -101,7 +101,7 @@ TROUBLE: list[tuple[str, dict[str, t.Any], str, str]] = [
             },
         ),
         "pod_crashing",
-        "exit code 128 (StartError): stat /robustmq: no such",
+        "128 (StartError): stat /robustmq: no such",
     ),
     (
         "was evicted",
@@ -122,13 +122,13 @@ TROUBLE: list[tuple[str, dict[str, t.Any], str, str]] = [
         "an init container that crashes",
         pod("Pending", "False", waiting("PodInitializing"), initContainerStatuses=[BESIDE]),
         "pod_crashing",
-        "init container mesh: CrashLoopBackOff",
+        "mesh: CrashLoopBackOff",
     ),
     (
         "a sidecar that crashes",
         pod("Running", "False", {"running": {}}, containerStatuses=[BESIDE, {"name": NAME}]),
         "pod_crashing",
-        "container mesh: CrashLoopBackOff",
+        "mesh: CrashLoopBackOff",
     ),
     ("a sidecar that crashed, and all are Ready", pod(initContainerStatuses=[BESIDE]), "", ""),
     (

@@ -24,6 +24,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.m
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.messages import mentions
+
 from ..backup.test_fence import look
 from ..cluster.test_verdict import view
 from ..contract import CONTRACT_SET
@@ -158,33 +160,25 @@ def test_the_template_that_holds_the_data(names: list[str], wanted: str) -> None
 
 GROUPS = backup_fence.group_facts(*look())
 ALONE = view(3, leader=None, state="Candidate", term=6, applied=95)
-DOUBTS: list[tuple[str, GroupView | None, str]] = [
-    ("all that was committed", ALONE, ""),
-    ("and more", replace(ALONE, last_log=140), ""),
-    ("the term of then", replace(ALONE, term=5), ""),
-    (
-        "an entry less than the fence",
-        replace(ALONE, last_log=99),
-        "the copy's log ends at 99, 100 was committed",
-    ),
-    ("an unknown log", replace(ALONE, last_log=None), "the copy tells no log index"),
-    ("no such group", None, "the copy tells no log index"),
-    ("an older term", replace(ALONE, term=4), "the copy is in term 4, the cluster was in 5"),
-    ("no term", replace(ALONE, term=None), "the copy is in term None"),
-    (
-        "other voters",
-        replace(ALONE, voters=(frozenset({1, 2}),)),
-        "the copy knows voters [[1, 2]], the cluster had [[1, 2, 3]]",
-    ),
-    ("no voters", replace(ALONE, voters=()), "the copy knows voters []"),
+DOUBTS: list[tuple[str, GroupView | None, tuple[object, ...]]] = [
+    ("all that was committed", ALONE, ()),
+    ("and more", replace(ALONE, last_log=140), ()),
+    ("the term of then", replace(ALONE, term=5), ()),
+    ("an entry less than the fence", replace(ALONE, last_log=99), (99, 100)),
+    ("an unknown log", replace(ALONE, last_log=None), ("g",)),
+    ("no such group", None, ("g",)),
+    ("an older term", replace(ALONE, term=4), ("term", 4, 5)),
+    ("no term", replace(ALONE, term=None), ("term", None, 5)),
+    ("other voters", replace(ALONE, voters=(frozenset({1, 2}),)), ([[1, 2]], [[1, 2, 3]])),
+    ("no voters", replace(ALONE, voters=()), ([], [[1, 2, 3]])),
 ]
 
 
-@pytest.mark.parametrize("found, words", [c[1:] for c in DOUBTS], ids=[c[0] for c in DOUBTS])
-def test_what_an_opened_copy_must_have(found: GroupView | None, words: str) -> None:
+@pytest.mark.parametrize("found, facts", [c[1:] for c in DOUBTS], ids=[c[0] for c in DOUBTS])
+def test_what_an_opened_copy_must_have(found: GroupView | None, facts: tuple[object, ...]) -> None:
     doubts = backup_fence.doubts({"g": found} if found else {}, {"g": 100}, GROUPS)
-    assert bool(doubts) == bool(words) and all(r.code == "copy_short" and r.group == "g" for r in doubts)
-    assert not words or words in doubts[0].message
+    assert [(r.code, r.group) for r in doubts] == ([("copy_short", "g")] if facts else [])
+    assert not facts or mentions(doubts[0].message, *facts)
 
 
 @given(st.integers(0, 200), st.integers(0, 9), st.integers(0, 200))

@@ -18,6 +18,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.obje
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import Answer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
+from tests.messages import mentions
+
 from ..contract import CONTRACT_SET
 
 Object = dict[str, t.Any]
@@ -107,7 +109,7 @@ def test_a_copy_that_would_find_the_members_by_address_is_not_started(address: s
 
 def test_one_that_may_not_be_kept_apart_is_not_started() -> None:
     api = Api(members_policy(API), forbidden=True)
-    assert "may not be kept apart" in opened(api, NAMED) and api.done == []
+    assert mentions(opened(api, NAMED), "networkpolicies") and api.done == []
 
 
 def test_copies_of_a_drill_speak_to_one_another() -> None:

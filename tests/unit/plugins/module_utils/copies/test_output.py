@@ -14,6 +14,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.o
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.messages import mentions
+
 MISSING = (
     "/repository/data/2c/2c27abe3116b897e142a94b562bf818b55953402d2746e312a62df518d40872b: no such file or"
     " directory"
@@ -276,7 +278,7 @@ FAILURES: list[tuple[str, int, str, str, str]] = [
         "mover_failed",
         "backpack",
     ),
-    ("nothing was said", 1, "", "mover_failed", "it said nothing"),
+    ("nothing was said", 1, "", "mover_failed", "restic"),
 ]
 
 
@@ -301,10 +303,8 @@ def test_restics_codes_and_words_mean_nothing_of_rclone(exit_code: int) -> None:
     found = output.failure(
         "rclone", exit_code, "[\n2026/11/25 07:21:22 ERROR : error listing: directory not found"
     )
-    assert found == (
-        "mover_failed",
-        f"rclone ended with {exit_code}: 2026/11/25 07:21:22 ERROR : error listing: directory not found",
-    )
+    assert found.code == "mover_failed" and mentions(found.words, "rclone", exit_code)
+    assert found.words.endswith(" 2026/11/25 07:21:22 ERROR : error listing: directory not found")
 
 
 def test_only_what_another_pod_would_find_otherwise_is_repeated() -> None:

@@ -12,6 +12,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs, runner
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found, Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import next_step
 
 from .test_jobs import MOVER
 from .test_output import UNTRUSTED
@@ -139,9 +140,9 @@ SECRETS = [
     (
         Keeping(RESTIC_PASSWORD="a", AWS_SECRET_ACCESS_KEY="k"),
         "repository_forbidden",
-        "Correct the Secret's keys",
+        next_step("repository_forbidden"),
     ),
-    (Keeping(), "repository_forbidden", "no value in Secret pc-backup ends with a line end"),
+    (Keeping(), "repository_forbidden", "pc-backup"),
 ]
 
 

@@ -12,6 +12,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found, Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.pod_trouble import taken_away
 
+from tests.messages import mentions
+
 from .test_jobs import MOVER
 
 Object = dict[str, t.Any]
@@ -122,7 +124,7 @@ def test_an_image_that_never_comes_is_told_soon_though_each_attempt_has_another_
 ) -> None:
     error, seconds, said = ended(pulling, monkeypatch)
     assert error.reason == "mover_stuck" and "Failed to pull image" in str(error)
-    assert 60 <= seconds < 70 and len(said) == 1 and "does not run" in said[0]
+    assert 60 <= seconds < 70 and len(said) == 1 and mentions(said[0], "pod_image", "Failed to pull image")
 
 
 def test_a_program_that_needs_more_memory_is_not_tried_again(monkeypatch: pytest.MonkeyPatch) -> None:

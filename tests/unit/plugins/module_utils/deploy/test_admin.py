@@ -35,6 +35,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.messages import mentions
+
 from .test_manifests import DEFAULTS, cluster
 
 JWT = "an0therSecretOfTheTokens-0123456789"
@@ -244,7 +246,7 @@ def test_a_set_whose_configuration_is_of_an_older_release_keeps_its_template() -
     assert not [o for o in made if o["kind"] == "Secret"] and not admin.named(
         V0_4, made[-1]["spec"]["template"]
     )
-    assert "everybody knows" in apply.open_to_all(cluster("v0_4"), params(), there)[0]
+    assert mentions(apply.open_to_all(cluster("v0_4"), params(), there)[0], "pc_admin_secret")
     assert not apply.open_to_all(cluster("v0_4"), params(), facts(secret(**GOOD)))
 
 

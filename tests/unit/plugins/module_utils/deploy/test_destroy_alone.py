@@ -14,6 +14,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.clie
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_destroy
 
+from tests.messages import mentions
+
 Object = dict[str, t.Any]
 
 
@@ -146,4 +148,4 @@ def test_whose_finalizers_keep_a_set_and_with_it_its_pods() -> None:
     kube = t.cast(t.Any, cluster)
     assert destroy.kept_by_others(kube, "n", "pc", {"p"}) == ""
     cluster.live["StatefulSet", "pc"]["metadata"]["finalizers"] = ["example.com/hold"]
-    assert destroy.kept_by_others(kube, "n", "pc", {"p"}) == "pc is kept by example.com/hold"
+    assert mentions(destroy.kept_by_others(kube, "n", "pc", {"p"}), "pc", "example.com/hold")

@@ -18,6 +18,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
 
+from tests.messages import mentions
+
 Object = dict[str, t.Any]
 NAMESPACE: Object = {"kind": "Namespace", "metadata": {"name": "n"}}
 CLASS: Object = {"kind": "StorageClass", "metadata": {"name": "ssd"}}
@@ -97,14 +99,14 @@ def test_one_that_somebody_else_has_made_meanwhile_stays() -> None:
 
 def test_one_that_another_cluster_was_deployed_into_meanwhile_stays() -> None:
     api = Api(apply_StatefulSet=Invalid("no"), used_ConfigMap=Conflict(""))
-    with pytest.raises(Invalid, match="somebody else is in it"):
+    with pytest.raises(Invalid, check=lambda error: mentions(error, "no", "n")):
         opened(api)
     assert "DELETE_NAMESPACE" not in api.done
 
 
 def test_who_may_not_remove_it_is_told_so() -> None:
     api = Api(apply_StatefulSet=Invalid("no"), delete_Namespace=Forbidden("you may not"))
-    with pytest.raises(Invalid, match=r"no; namespace n.*stays: you may not"):
+    with pytest.raises(Invalid, check=lambda error: mentions(error, "no", "n", "you may not")):
         opened(api)
 
 
@@ -136,7 +138,7 @@ def test_what_is_wrong_with_an_object_is_learned_in_another_namespace_and_its_ru
 
 
 def test_a_right_that_is_missing_is_told_by_name() -> None:
-    with pytest.raises(Refused, match="patch statefulsets in namespace n"):
+    with pytest.raises(Refused, check=lambda error: mentions(error, "patch", "statefulsets", "n")):
         fresh.outside(t.cast(t.Any, Api(may_patch_statefulsets=Forbidden("no"))), SET)
 
 

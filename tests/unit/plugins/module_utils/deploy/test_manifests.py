@@ -171,16 +171,16 @@ def test_a_new_image_has_the_probe_that_it_answers(
 
 NOTES: list[tuple[str, str, dict[str, t.Any], dict[str, t.Any], str]] = [
     ("nothing to say", "v0_4", {}, {"image": "r/r:v0.4.12"}, ""),
-    ("no version", "v0_4", {}, {"image": "r/r@sha256:" + "0" * 64}, "names no version"),
+    ("no version", "v0_4", {}, {"image": "r/r@sha256:" + "0" * 64}, "r/r@sha256:"),
     ("no matter where nothing depends on it", "contract", {}, {"image": "r/r:edge"}, ""),
     (
         "a table that nobody reads",
         "v0_4",
         {"values": {"rocksdb": {}}},
         {"image": "r/r:v0.4.12"},
-        "reads rocksdb",
+        "rocksdb",
     ),
-    ("a log that is never written", "v0_1", {"log_level": "info"}, {"image": "r/r:0.1.28"}, "writes no log"),
+    ("a log that is never written", "v0_1", {"log_level": "info"}, {"image": "r/r:0.1.28"}, "log_level"),
 ]
 
 

@@ -12,6 +12,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.ways_in import TUNNELS
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import clients
 
+from tests.messages import mentions
+
 from .test_manifests import cluster
 
 PEERS = {"podSelector": {"matchLabels": {"app": "robustmq", "component": "placement-center"}}}
@@ -83,7 +85,7 @@ def test_where_nobody_knows_the_api_server_its_way_stays_open_and_that_is_told()
     del policy["metadata"]["annotations"]  # an earlier version did not write whose addresses are whose
     narrow = clients.narrowed(policy, "b")["spec"]["ingress"]
     assert [rule["from"] for rule in narrow] == [[PEERS, BY_ADDRESS, *ASKS], [*ASKS]]
-    assert clients.admitted(policy, ()) == "whoever comes from 10.1.0.0/16, 10.0.0.1/32"
+    assert mentions(clients.admitted(policy, ()), "10.1.0.0/16", "10.0.0.1/32")
 
 
 def test_a_policy_that_lets_everybody_in_lets_the_api_server_in_when_narrowed() -> None:

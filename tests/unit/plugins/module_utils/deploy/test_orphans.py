@@ -15,6 +15,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.p
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
+from tests.messages import mentions
+
 from ..contract import CONTRACT_SET
 
 Object = dict[str, t.Any]
@@ -96,7 +98,9 @@ def test_members_on_different_revisions_are_not_taken_over(of_the_last: str) -> 
     mixed = {**FACTS.orphans, 2: pod(f"{NAME}-2", revision=of_the_last)}
     with pytest.raises(Refused) as refused:
         take(NEW, dataclasses.replace(FACTS, orphans=mixed))
-    assert refused.value.reason == "members_orphaned" and "destroy" in refused.value.hint
+    assert refused.value.reason == "members_orphaned" and mentions(
+        refused.value.hint, "pc_image=r/pc:0.4.0", "destroy"
+    )
 
 
 @pytest.mark.parametrize(

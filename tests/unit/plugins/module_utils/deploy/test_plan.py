@@ -14,6 +14,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import Facts, Step
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
+from tests.messages import mentions
+
 from ..contract import CONTRACT_CLASS, CONTRACT_SET
 
 WHERE = settings.Cluster("robustmq", "placement-center", 3, "cluster.local", PROFILES["contract"])
@@ -222,7 +224,7 @@ def test_a_quota_with_room_for_one_and_not_for_all(hard: dict[str, str], room: b
     assert plan.crowded([there, there], quotas) == []
     found = plan.crowded([there, *[Step(service, None, service)] * 2], quotas)
     assert (found == []) is room
-    assert all(str(each).startswith("quota q allows 1 of ") for each in found)
+    assert all(each.reason == "quota_exceeded" and mentions(each, "q", 1) for each in found)
 
 
 def test_another_template_is_refused_with_the_field_and_the_way() -> None:

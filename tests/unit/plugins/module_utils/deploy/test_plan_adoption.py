@@ -12,6 +12,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import Step
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import rest
 
+from tests.messages import mentions
+
 from ..contract import CONTRACT_SET
 
 
@@ -80,10 +82,6 @@ def test_the_refusal_tells_who_made_it_what_would_be_done_and_what_stays() -> No
         Step(changed, changed, changed),
     ]
     told = plan.refusal(live, steps, CONTRACT_SET["spec"]["template"])
-    assert (
-        told.reason == "set_foreign"
-        and str(told)
-        == "StatefulSet placement-center was made by kubectl-client-side-apply; to take it over would create"
-        " PodDisruptionBudget b; change Service s (spec.a); its pod template stays as it is, which differs"
-        " in spec.containers[0].image"
-    )
+    assert told.reason == "set_foreign"
+    assert mentions(told, "placement-center", "kubectl-client-side-apply", "spec.containers[0].image")
+    assert mentions(told, "PodDisruptionBudget b", "Service s (spec.a)") and str(told).count("Service s") == 1

@@ -14,6 +14,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.r
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.data_note import DATA
 
+from tests.messages import mentions
+
 Object = dict[str, t.Any]
 WHERE = settings.Cluster("n", "pc", 3, "cluster.local", PROFILES["contract"])
 RETAIN = {"persistentVolumeReclaimPolicy": "Retain"}
@@ -90,10 +92,10 @@ def test_who_would_start_empty_beside_data_is_refused(
     assert [each.reason for each in found] == [reason] * bool(reason)
 
 
-@pytest.mark.parametrize("finalizer, advice", [(names.GUARD, "restore"), ("somebody.example/x", "wait")])
-def test_what_to_do_about_a_claim_that_goes_depends_on_who_keeps_it(finalizer: str, advice: str) -> None:
+@pytest.mark.parametrize("finalizer, ours", [(names.GUARD, True), ("somebody.example/x", False)])
+def test_what_to_do_about_a_claim_that_goes_depends_on_who_keeps_it(finalizer: str, ours: bool) -> None:
     (found,) = remains.refusals(WHERE, {"data-pc-0": claim(0, finalizers=[finalizer], **GOING)}, {})
-    assert finalizer in str(found) and advice in found.hint
+    assert finalizer in str(found) and found.hint and mentions(found.hint, "restore") is ours
 
 
 def test_a_single_member_is_a_cluster_too() -> None:

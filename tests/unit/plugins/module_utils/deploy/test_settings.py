@@ -21,6 +21,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.obje
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import keys as server_keys
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
+from tests.messages import mentions
+
 DEFAULTS = {
     "namespace": "robustmq",
     "name": "placement-center",
@@ -96,14 +98,14 @@ PARAMETERS: list[tuple[str, str, dict[str, t.Any] | None, dict[str, str] | str]]
         "a word that the driver takes for false",
         "ebs.csi.aws.com",
         {"encrypted": "True"},
-        "write true or false",
+        "true false",
     ),
     ("another driver has none", "example.com", None, {}),
     ("another driver's are its own", "example.com", {"pool": "x"}, {"pool": "x"}),
-    ("an unknown key", "ebs.csi.aws.com", {"iopz": "1"}, "did you mean iops?"),
-    ("an unknown type", "ebs.csi.aws.com", {"type": "gp9"}, "did you mean gp3?"),
-    ("throughput on io2", "ebs.csi.aws.com", {"type": "io2", "throughput": "125"}, "only with type gp3"),
-    ("too slow", "ebs.csi.aws.com", {"type": "gp3", "throughput": "1"}, "from 125"),
+    ("an unknown key", "ebs.csi.aws.com", {"iopz": "1"}, "iops"),
+    ("an unknown type", "ebs.csi.aws.com", {"type": "gp9"}, "gp3"),
+    ("throughput on io2", "ebs.csi.aws.com", {"type": "io2", "throughput": "125"}, "gp3"),
+    ("too slow", "ebs.csi.aws.com", {"type": "gp3", "throughput": "1"}, "125"),
 ]
 
 
@@ -114,7 +116,7 @@ def test_class_parameters(driver: str, given: dict[str, t.Any] | None, result: d
         return
     with pytest.raises(BadInput) as told:
         storage_class.parameters(driver, given)
-    assert told.value.reason == "class_parameter" and result in told.value.hint
+    assert told.value.reason == "class_parameter" and mentions(told.value.hint, *result.split())
 
 
 CONFIGS: list[tuple[str, str, dict[str, t.Any], str]] = [
@@ -270,10 +272,10 @@ def test_quantities_are_exact(text: str, value: float) -> None:
 SIZES: list[tuple[t.Any, str]] = [
     (" 20Gi\n", ""),
     ("1e9", ""),
-    ("20GB", "is no size"),
-    ("20 GiB", "is no size"),
-    (20, "is less than 1Mi"),
-    ("512m", "is less than 1Mi"),
+    ("20GB", "'20GB'"),
+    ("20 GiB", "'20 GiB'"),
+    (20, "1Mi"),
+    ("512m", "1Mi"),
 ]
 
 
@@ -287,6 +289,7 @@ def test_a_size_without_its_unit_is_refused(said: t.Any, problem: str) -> None:
         with pytest.raises(BadInput, match=problem) as told:
             check()
         assert told.value.reason == "size_invalid"
+        assert ("1Mi" in str(told.value)) == (problem == "1Mi")
 
 
 @pytest.mark.parametrize("text", ["", "Gi", "1Zi", "-1", "1 Gi", "1e3Gi", "ten"])

@@ -17,6 +17,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence import oc
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.auth import Settings
 
+from tests.messages import mentions
+
 HOST = {"host": "https://api:6443", "api_key": "t0ken-of-mine"}
 NOWHERE = {"PATH": "/bin"}
 CONFIG = {
@@ -99,13 +101,13 @@ def test_oc_goes_before_kubectl_and_neither_is_said_so(
     tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("PATH", str(tmp_path))
-    with pytest.raises(MissingLibrary, match="oc or kubectl"):
+    with pytest.raises(MissingLibrary, check=lambda error: mentions(error, "oc", "kubectl")):
         oc.program(None)
     for name in ("kubectl", "oc"):
         (tmp_path / name).write_text("#!/bin/sh\n")
         (tmp_path / name).chmod(0o755)
         assert oc.program(None) == str(tmp_path / name)
-    with pytest.raises(MissingLibrary, match="cannot find /no/where"):
+    with pytest.raises(MissingLibrary, match="/no/where"):
         oc.program("/no/where")
 
 
@@ -135,7 +137,7 @@ def test_objects(tmp_path: pathlib.Path, text: str, objects: list[dict[str, str]
 
 FAILURES = [
     ("its own words", "echo first >&2; echo 'pods is forbidden' >&2; exit 1", "pods is forbidden"),
-    ("too late", "exec sleep 9", "more than 1 s"),
+    ("too late", "exec sleep 9", r"get pods.*\b1 ?s"),
 ]
 
 

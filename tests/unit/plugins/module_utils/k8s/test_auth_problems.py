@@ -27,6 +27,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s impo
     transport,
 )
 
+from tests.messages import are_distinct, mentions
+
 from ..certificates import Signed, certificate, in_days
 from .test_transport import answering, fails, read
 
@@ -57,61 +59,62 @@ def user(**fields: str) -> str:
 
 # what is wrong, the file's text (None: no file), options beside it, what is told; FILE is the file and HERE
 # its folder
+# Case, content of the file, options, facts in the message, facts in the hint.
 CASES: list[tuple[str, str | None, Map, str, str]] = [
-    ("no file", None, {}, "FILE does not exist (the option kubeconfig)", "-e pc_kubeconfig=PATH"),
-    ("an empty one", " \n", {}, "FILE is empty", "-e pc_kubeconfig=PATH"),
-    ("not YAML", f"users:\n- token: {SECRET}\n  x: [", {}, "FILE is not YAML, line 3", "fetch it anew"),
-    ("not text", "\udcff", {}, "FILE cannot be read: it is no text", "ls -l FILE"),
-    ("another YAML", "just words", {}, "FILE is no kubeconfig", "-e pc_kubeconfig=PATH"),
-    ("no contexts", "kind: Pod", {}, "FILE is no kubeconfig: it has no contexts", "-e pc_kubeconfig=PATH"),
+    ("no file", None, {}, "FILE kubeconfig", "pc_kubeconfig=PATH"),
+    ("an empty one", " \n", {}, "FILE", "pc_kubeconfig=PATH"),
+    ("not YAML", f"users:\n- token: {SECRET}\n  x: [", {}, "FILE YAML 3", "ANEW"),
+    ("not text", "\udcff", {}, "FILE", "ls -l FILE"),
+    ("another YAML", "just words", {}, "FILE", "pc_kubeconfig=PATH"),
+    ("no contexts", "kind: Pod", {}, "FILE contexts", "pc_kubeconfig=PATH"),
     (
         "an unknown context",
         but(),
         {"context": "europa"},
-        "FILE has no context europa",
-        "-e pc_context=europe; it has here, europe",
+        "FILE europa",
+        "pc_context=europe here europe",
     ),
     (
         "no current context",
         but(**{"current-context": ""}),
         {},
-        "FILE has no current context",
-        "-e pc_context=NAME, one of here, europe",
+        "FILE",
+        "pc_context=NAME here europe",
     ),
     (
         "no such cluster",
         but(clusters=None),
         {},
-        "FILE has no cluster c, which its context here names",
-        "fetch it anew",
+        "FILE c",
+        "ANEW",
     ),
     (
         "no certificate",
         user(**{"client-certificate": "pki/me.crt"}),
         {},
-        "HERE/pki/me.crt does not exist, which FILE names as client-certificate",
-        "anew",
+        "HERE/pki/me.crt FILE client-certificate",
+        "ANEW",
     ),
     (
         "no PEM",
         user(**{"client-certificate-data": "aGVsbG8="}),
         {},
-        "FILE: client-certificate-data is no certificate or key in PEM",
-        "anew",
+        "FILE client-certificate-data PEM",
+        "ANEW",
     ),
 ]
 # What the client takes without a word, and a server then refuses.
 SILENT: list[tuple[str, Map, str]] = [
-    ("no such user", {"users": []}, "has no user u, which its context here names"),
+    ("no such user", {"users": []}, "u"),
     (
         "no program to log in",
         {"users": [{"name": "u", "user": {"exec": EXEC}}]},
-        "the program log-me-in-trout, which is to log in, cannot be found",
+        "log-me-in-trout PATH",
     ),
     (
         "no base64",
         {"users": [{"name": "u", "user": {"client-certificate-data": "%"}}]},
-        "client-certificate-data is not base64",
+        "client-certificate-data base64",
     ),
 ]
 
@@ -132,7 +135,7 @@ def test_no_cluster_of_the_environment_is_taken_for_the_one_that_was_named(
     assert bool(auth.overruled(options, env)) is refused
     if refused:
         monkeypatch.setattr("os.environ", env)
-        with pytest.raises(BadInput, match="K8S_AUTH_HOST names"):
+        with pytest.raises(BadInput, match="K8S_AUTH_HOST"):
             transport.Transport(options, 1)
 
 
@@ -162,12 +165,24 @@ def test_a_kubeconfig_that_cannot_be_used(
     if text is not None:
         path.write_bytes(text.encode(errors="surrogateescape"))
     error = told({"kubeconfig": str(path), **options})
-    problem, hint = (
-        words.replace("FILE", str(path)).replace("HERE", str(tmp_path)) for words in (problem, hint)
+    in_message, in_hint = (
+        [
+            fact.replace("FILE", str(path)).replace("HERE", str(tmp_path)).replace("ANEW", auth.ANEW)
+            for fact in facts.split()
+        ]
+        for facts in (problem, hint)
     )
-    assert str(error).startswith(f"no usable connection to a cluster: {problem}") and hint in error.hint, (
-        error.words
-    )
+    assert mentions(error, *in_message) and mentions(error.hint, *in_hint), error.words
+
+
+def test_every_fault_of_a_kubeconfig_has_its_own_message(tmp_path: pathlib.Path) -> None:
+    path, messages = tmp_path / "config", []
+    for _case, text, options, _problem, _hint in CASES:
+        path.unlink(missing_ok=True)
+        if text is not None:
+            path.write_bytes(text.encode(errors="surrogateescape"))
+        messages.append(told({"kubeconfig": str(path), **options}))
+    assert are_distinct(*messages)
 
 
 @pytest.mark.parametrize("fields, words", [s[1:] for s in SILENT], ids=[s[0] for s in SILENT])
@@ -179,13 +194,13 @@ def test_what_only_a_refusal_brings_to_light(fields: Map, words: str) -> None:
             "clusters": [{"name": "c", "cluster": {"server": kube.host}}],
         }
         error = told({"kubeconfig": config})
-    assert "Unauthorized" in str(error) and words in error.hint
+    assert "Unauthorized" in str(error) and mentions(error.hint, *words.split())
 
 
 WHO = [
     ("K8S_AUTH_KUBECONFIG", "(K8S_AUTH_KUBECONFIG)"),
     ("KUBECONFIG", "(KUBECONFIG)"),
-    ("", "/.kube/config does not exist (the default)"),
+    ("", "/.kube/config"),
 ]
 
 
@@ -199,15 +214,14 @@ def test_who_has_named_the_file_is_told(
 
 
 def test_a_folder_is_no_kubeconfig(tmp_path: pathlib.Path) -> None:
-    assert "cannot be read: Is a directory" in str(told({"kubeconfig": str(tmp_path)}))
+    assert mentions(told({"kubeconfig": str(tmp_path)}), tmp_path, "Is a directory")
 
 
 def test_one_of_several_files_that_is_not_yaml_is_named(tmp_path: pathlib.Path) -> None:
     (tmp_path / "a").write_text(but())
     (tmp_path / "b").write_text(f"{SECRET}: [")
-    assert f"{tmp_path}/b is not YAML, line 1" in (
-        auth.problem({}, {"KUBECONFIG": f"{tmp_path}/gone:{tmp_path}/a:{tmp_path}/b"}) or ()
-    )
+    message, _hint = auth.problem({}, {"KUBECONFIG": f"{tmp_path}/gone:{tmp_path}/a:{tmp_path}/b"})
+    assert mentions(message, tmp_path / "b", "YAML", 1) and not mentions(message, tmp_path / "a")
 
 
 def test_what_is_right_is_another_ones_fault(tmp_path: pathlib.Path) -> None:
@@ -241,7 +255,7 @@ def test_how_a_person_calls_kubectl_for_the_same_cluster(
 def test_a_server_that_is_not_there() -> None:
     error = told({"host": "https://127.0.0.1:1", "api_key": "k"})
     assert "refused" in str(error) and "curl -k -m 5 https://127.0.0.1:1/version" in error.hint
-    assert "no such host" in told({"host": "https://nowhere.invalid", "api_key": "k"}).hint
+    assert told({"host": "https://nowhere.invalid", "api_key": "k"}).hint == rest.WAYS["Failed to resolve"]
 
 
 @contextlib.contextmanager
@@ -273,8 +287,7 @@ def over_tls(signed: Signed, folder: pathlib.Path) -> t.Iterator[tuple[str, str]
 def test_a_servers_certificate_that_has_expired(tmp_path: pathlib.Path) -> None:
     with over_tls(certificate(in_days(-1)), tmp_path) as (host, ca):
         assert (
-            "the API server's certificate has expired"
-            in told({"host": host, "api_key": "k", "ca_cert": ca}).hint
+            told({"host": host, "api_key": "k", "ca_cert": ca}).hint == rest.WAYS["certificate has expired"]
         )
 
 
@@ -282,20 +295,15 @@ def test_a_server_of_another_authority_or_name(tmp_path: pathlib.Path) -> None:
     with over_tls(certificate(in_days(1)), tmp_path) as (host, _ca):
         other = tmp_path / "other"
         other.write_bytes(certificate(in_days(1)).cert)
-        assert (
-            "not signed by the kubeconfig's authority"
-            in told({"host": host, "api_key": "k", "ca_cert": str(other)}).hint
-        )
+        assert mentions(told({"host": host, "api_key": "k", "ca_cert": str(other)}).hint, "K8S_AUTH_CA_CERT")
     with over_tls(certificate(in_days(1), "127.0.0.2"), tmp_path) as (host, ca):
         assert "tls-server-name" in told({"host": host, "api_key": "k", "ca_cert": ca}).hint
 
 
 def test_a_server_without_tls() -> None:
     with answering(fails(401, "Unauthorized")) as kube:
-        assert (
-            "nothing speaks TLS there"
-            in told({"host": kube.host.replace("http:", "https:"), "api_key": "k"}).hint
-        )
+        error = told({"host": kube.host.replace("http:", "https:"), "api_key": "k"})
+        assert error.hint == rest.WAYS["wrong version number"]
 
 
 def test_an_expired_client_certificate_is_told_by_its_day(tmp_path: pathlib.Path) -> None:
@@ -313,10 +321,7 @@ def test_an_expired_client_certificate_is_told_by_its_day(tmp_path: pathlib.Path
                 2,
             )
         )
-    assert (
-        caught.value.hint
-        == f"the client's certificate has expired on {end:%Y-%m-%d at %H:%M} UTC: {rest.LOG_IN}"
-    )
+    assert mentions(caught.value.hint, "certificate", f"{end:%Y-%m-%d}", f"{end:%H:%M} UTC", rest.LOG_IN)
 
 
 def test_an_expired_token_is_told_by_its_end() -> None:
@@ -327,15 +332,12 @@ def test_an_expired_token_is_told_by_its_end() -> None:
     )
     with answering(fails(401, "Unauthorized")) as kube:
         error = told({"host": kube.host, "api_key": token})
-    assert (
-        error.hint.startswith(f"the token has expired on {end:%Y-%m-%d at %H:%M} UTC: give another token: ")
-        and "option api_key" in error.hint
-        and token not in error.words
-    )
+    assert mentions(error.hint, "token", f"{end:%Y-%m-%d}", f"{end:%H:%M} UTC", "api_key")
+    assert token not in error.words
 
 
 def test_a_host_and_nothing_to_log_in_with(tmp_path: pathlib.Path) -> None:
-    assert "there is a host and nothing to log in with" in str(told({"host": "https://127.0.0.1:1"}))
+    assert mentions(told({"host": "https://127.0.0.1:1"}).words, "host", "K8S_AUTH_API_KEY")
     (tmp_path / ".kube").mkdir()
     (tmp_path / ".kube/config").write_text(but())
     assert auth.problem({"host": "https://127.0.0.1:1"}, os.environ) is None

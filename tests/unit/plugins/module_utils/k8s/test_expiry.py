@@ -12,6 +12,8 @@ from datetime import UTC, datetime
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import expiry
 
+from tests.messages import mentions
+
 from ..certificates import certificate, in_days
 
 
@@ -30,10 +32,7 @@ def test_the_end(end: datetime) -> None:
 def test_expired_is_told_by_its_day() -> None:
     end = datetime(2026, 1, 3, 4, tzinfo=UTC)
     pem = certificate(end).cert
-    assert (
-        expiry.expired(pem, "", end.timestamp() + 1)
-        == "the client's certificate has expired on 2026-01-03 at 04:00 UTC"
-    )
+    assert mentions(expiry.expired(pem, "", end.timestamp() + 1), "certificate", "2026-01-03", "04:00 UTC")
     assert expiry.expired(pem, "", end.timestamp() - 1) == ""
 
 

@@ -18,8 +18,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
     Unauthorized,
     Unreachable,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import credentials
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import credentials, rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
+
+from tests.messages import mentions
 
 from ..certificates import in_days
 from .test_transport import GOOD, answering, ask, fails, read, write
@@ -112,7 +114,7 @@ def test_a_slow_login_lets_no_write_land_late(
         server.token = "two"
         (tmp_path / "token").write_text("two")
         if not waits:
-            with pytest.raises(Unreachable, match="login") as told:
+            with pytest.raises(Unreachable, check=lambda error: rest.LATE_LOGIN in str(error)) as told:
                 act(kube)
             assert kube.requests == 1 and "request_timeout" in told.value.hint
         assert act(kube) == {"good": True}
@@ -173,7 +175,7 @@ def test_the_end_is_told_where_nobody_brings_another(
         monkeypatch.setenv("no_proxy", "127.0.0.1")
     (tmp_path / "token").write_text(token_of(days))
     ends = Kube(kubeconfig(tmp_path, "http://127.0.0.1:1", user(tmp_path))).login_ends()
-    assert ends.startswith("the token of this login ends on ") if told else ends == ""
+    assert mentions(ends, "token", "UTC") if told else ends == ""
 
 
 def test_a_program_that_waits_for_a_person_is_not_waited_for(
@@ -184,4 +186,4 @@ def test_a_program_that_waits_for_a_person_is_not_waited_for(
     user["exec"]["args"] = ["-c", "import time; time.sleep(5)"]
     with pytest.raises(Unauthorized) as caught:
         Kube(kubeconfig(tmp_path, "https://127.0.0.1:1", user), 2)
-    assert "wait for a person" in str(caught.value)
+    assert mentions(caught.value, f"{credentials.LOGIN_SECONDS:.0f} s")

@@ -10,6 +10,8 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import texts
 
+from tests.messages import are_distinct
+
 WRITTEN = [
     (True, "true"),
     (False, "false"),
@@ -28,11 +30,11 @@ def test_a_value_has_one_text(value: t.Any, text: str) -> None:
     assert texts("env", once) == once, "given as text it is the same"
 
 
-@pytest.mark.parametrize(
-    "value, kind", [(None, "null"), (["s3cret"], "a list"), ({"a": "s3cret"}, "a table")]
-)
-def test_what_has_no_text_is_refused_by_name_and_not_shown(value: t.Any, kind: str) -> None:
-    with pytest.raises(BadInput) as told:
-        texts("statefulset.env", {"A": "b", "TOKEN": value})
-    assert "statefulset.env.TOKEN" in str(told.value) and kind in str(told.value)
-    assert "s3cret" not in told.value.words and told.value.hint
+def test_what_has_no_text_is_refused_by_name_and_not_shown() -> None:
+    errors = []
+    for value in (None, ["s3cret"], {"a": "s3cret"}):
+        with pytest.raises(BadInput, match=r"^statefulset\.env\.TOKEN: ") as told:
+            texts("statefulset.env", {"A": "b", "TOKEN": value})
+        assert "s3cret" not in told.value.words and told.value.hint
+        errors.append(told.value)
+    assert are_distinct(*errors), "each message names the type that was given"

@@ -11,6 +11,8 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import calls
 
+from tests.messages import mentions
+
 FORBIDDEN = (
     'storageclasses.storage.k8s.io is forbidden: User "u" cannot create resource "storageclasses" at the'
     " cluster scope"
@@ -64,7 +66,7 @@ def test_a_refusal_keeps_the_servers_words_and_gets_its_code(
 
 def test_a_page_that_is_no_status_is_told_by_number_and_host() -> None:
     error = rest.error(rest.Reply(502, {}, b"<html>bad gateway</html>"), "do it", "https://host")
-    assert error.reason == "unreachable" and "HTTP 502 from https://host" in str(error)
+    assert error.reason == "unreachable" and mentions(error, 502, "https://host")
 
 
 PATHS = [

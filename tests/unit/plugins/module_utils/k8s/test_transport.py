@@ -18,6 +18,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError, Unreachable
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.facts import cluster_domain
 
@@ -134,7 +135,7 @@ CASES: list[tuple[str, t.Callable[[Kube], object], list[Answer], int, str]] = [
     ("but not for ever", read, [BROKEN], 10, "etcdserver"),
     ("a write that was turned away is sent again", write, [BUSY, BUSY, GOOD], 3, ""),
     ("one that may have been heard is not", write, [BROKEN], 1, "etcdserver"),
-    ("nor one that was cut", write, [cuts], 1, "at http"),
+    ("nor one that was cut", write, [cuts], 1, "http://127.0.0.1"),
     ("a closed port is asked once more", ask, [REFUSED], 2, "refused"),
     ("a list is asked for again on a new connection", stream, [STALE, STALE, GOOD], 3, ""),
     ("but only a few times", stream, [STALE], 4, "idle connection"),
@@ -146,7 +147,7 @@ CASES: list[tuple[str, t.Callable[[Kube], object], list[Answer], int, str]] = [
     ("hanging under a question", ask, [hangs], 1, "timed out"),
     ("hanging after a failure", read, [BROKEN, hangs], 2, "timed out"),
     ("stalling after the head", ask, [stalls], 1, "timed out"),
-    ("dripping", ask, [drips], 1, "drips"),
+    ("dripping", ask, [drips], 1, "p:1/x"),
 ]
 
 
@@ -194,7 +195,7 @@ def test_an_expired_token_is_called_that() -> None:
     for act in (read, ask, write):
         with answering(fails(401, "Unauthorized")) as kube, pytest.raises(PcError) as caught:
             act(kube)
-        assert "expired" in caught.value.hint
+        assert caught.value.reason == "unauthorized" and rest.NOT_TAKEN in caught.value.hint
 
 
 def test_hanging_members_do_not_hold_up_the_others() -> None:

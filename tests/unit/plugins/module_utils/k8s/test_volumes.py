@@ -17,6 +17,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.volu
     patch_volume,
 )
 
+from tests.messages import mentions
+
 Object = dict[str, t.Any]
 MINE = ClaimRef("ns", "pc-b-1-source", "u1")
 
@@ -92,7 +94,9 @@ def test_a_volume_that_is_gone_needs_nothing() -> None:
 
 def test_another_claims_volume_is_refused_by_name() -> None:
     kube = Volumes({**REF, "namespace": "team-b"})
-    with pytest.raises(Refused, match="pv-1 belongs to claim team-b/pc-b-1-source") as refused:
+    with pytest.raises(
+        Refused, check=lambda error: mentions(error, "pv-1", "team-b/pc-b-1-source")
+    ) as refused:
         patch_volume(t.cast(Kube, kube), "pv-1", reclaim("Retain"), is_for(MINE))
     assert refused.value.reason == "volume_foreign" and kube.patches == []
 

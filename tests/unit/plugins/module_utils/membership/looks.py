@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import json
 import typing as t
 from dataclasses import replace
 
@@ -26,7 +27,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import (
     CLAIM,
     VOLUME,
-    Done,
+    Ask,
     Look,
     Times,
 )
@@ -114,11 +115,36 @@ def look(
     return Look(seen, verdict, thing("StatefulSet", "pc", "u", spec=spec), named, Times(5), roll)
 
 
-def told(action: steps.Action) -> str:
-    """An action in a few words."""
+def describe(action: steps.Action) -> set[str]:
+    """Return what an action does, without its progress line.
+
+    The set holds the action's type, its reason code or the kind and name of its object, and ``key=value``
+    for every field that it writes.
+    """
+    facts = {type(action).__name__}
     if isinstance(action, (Wait, Hold)):
-        return f"{type(action).__name__} {action.reasons[0].code}"
-    return action.summary if isinstance(action, Done) else action.line
+        return facts | {action.reasons[0].code}
+    if isinstance(action, Ask):
+        return facts | {f"leader={action.leader}", action.call.path}
+
+    fields = vars(action)
+    if target := fields.get("live") or fields.get("wanted"):
+        facts |= {target["kind"], target["metadata"]["name"]}
+    return facts | set(_flatten("", {key: fields.get(key, {}) for key in ("patch", "wanted", "ordinal")}))
+
+
+def _flatten(key: str, value: t.Any) -> t.Iterator[str]:
+    """Yield ``key=value`` for every leaf, including those in the JSON of an annotation."""
+    if isinstance(value, str) and value.startswith("{"):
+        value = json.loads(value)
+    if isinstance(value, dict):
+        for name, inner in value.items():
+            yield from _flatten(name.removeprefix(names.PREFIX), inner)
+    elif isinstance(value, list):
+        for inner in value:
+            yield from _flatten(key, inner)
+    else:
+        yield f"{key}={value}"
 
 
 def silent(i: int) -> Member:

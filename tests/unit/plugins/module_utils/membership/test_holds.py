@@ -23,29 +23,38 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ..membership.looks import PROFILE, look, silent, thing, told
+from tests.messages import mentions
+
+from ..membership.looks import PROFILE, describe, look, silent, thing
 
 GOAL = gather.Goal(Costs(2500, PROFILE.election_ms))
 TWO = GOAL._replace(absent=frozenset({3}))
 
 
 @pytest.mark.parametrize(
-    "seen, goal, words",
+    "seen, goal, facts",
     [
-        (look(), GOAL, "pc-1 leads every group"),
-        (look(leaders="112"), GOAL, "pc-2  is held: no writes to data_0 for some 33 s"),
-        (look(leaders="112"), GOAL._replace(rounds=2), "pc-1  is held"),
+        (look(), GOAL, "Done"),
+        (look(leaders="112"), GOAL, "Create pc-gather-hold ordinal=2"),
+        (look(leaders="112"), GOAL._replace(rounds=2), "Create pc-gather-hold ordinal=1"),
         (look(leaders="112"), GOAL._replace(rounds=9), "Hold not_gathered"),
-        (look(), GOAL._replace(not_on=frozenset({1})), "pc-1  is held"),
-        (look(leaders="112", rate=30), GOAL, "gets a copy"),
+        (look(), GOAL._replace(not_on=frozenset({1})), "Create pc-gather-hold ordinal=1"),
+        (look(leaders="112", rate=30), GOAL, "Reseed ordinal=2"),
         (look(leaders="112", instead=[silent(3)]), TWO, "Hold writes_would_stop"),
-        (look(leaders="112", instead=[silent(3)]), TWO._replace(confirmed=True), "no writes to all groups"),
+        (look(leaders="112", instead=[silent(3)]), TWO._replace(confirmed=True), "Create ordinal=2"),
         (look(leaders="112", content={3: Comparison(9, missing=1)}), TWO, "Hold content_missing"),
         (look(leaders="112", nowhere_to_go={2: "cordoned"}), GOAL, "Hold pause_impossible"),
     ],
 )
-def test_who_is_held(seen: Look, goal: gather.Goal, words: str) -> None:
-    assert words in told(gather.decide(seen, goal))
+def test_who_is_held(seen: Look, goal: gather.Goal, facts: str) -> None:
+    assert describe(gather.decide(seen, goal)) >= set(facts.split())
+
+
+def test_gathering_names_the_member_and_how_long_its_groups_take_no_writes() -> None:
+    assert mentions(gather.decide(look(), GOAL).summary, "pc-1")
+    assert mentions(gather.decide(look(leaders="112"), GOAL).line, "pc-2", "data_0", 33)
+    no_majority = gather.decide(look(leaders="112", instead=[silent(3)]), TWO._replace(confirmed=True)).line
+    assert mentions(no_majority, "pc-2", 50) and "data_0" not in no_majority, "every group stops"
 
 
 def test_shards_are_checked_only_for_a_round_that_replaces_a_volume() -> None:
@@ -85,18 +94,18 @@ def test_the_leader_stops_last_and_what_is_noted_is_of_now(noted: dict[str, str]
 
 
 @pytest.mark.parametrize(
-    "seen, words",
+    "seen, facts",
     [
-        (look(noted=asleep()), "noted as awake"),
-        (look(noted=asleep(), gone=["pc-3"]), "pc-3  gets its pod"),
+        (look(noted=asleep()), "Patch StatefulSet asleep=None"),
+        (look(noted=asleep(), gone=["pc-3"]), "MakePod ordinal=3"),
         (look(noted=asleep(applied=5001), waited=99), "Hold woke_behind"),
         (look(noted=asleep(), gone=["data-pc-2"]), "Hold volume_changed"),
         (look(noted=asleep(volumes=["pv-1", "pv-9", "pv-3"])), "Hold volume_changed"),
         (look(noted=asleep(template="another")), "Hold foreign_change"),
     ],
 )
-def test_only_the_cluster_that_has_stopped_wakes(seen: Look, words: str) -> None:
-    assert words in told(sleep.wake(seen, ()))
+def test_only_the_cluster_that_has_stopped_wakes(seen: Look, facts: str) -> None:
+    assert describe(sleep.wake(seen, ())) >= set(facts.split())
 
 
 def fenced(end: int, *others: Member, gone: str = "") -> Look:
@@ -107,18 +116,18 @@ def fenced(end: int, *others: Member, gone: str = "") -> Look:
 
 
 @pytest.mark.parametrize(
-    "seen, words",
+    "seen, facts",
     [
-        (fenced(4900), "the reader of its volume goes"),
+        (fenced(4900), "Delete Pod pc-fence"),
         (fenced(3000), "Hold changed_meanwhile"),
         (fenced(3000, silent(1)), "Wait no_leader"),
-        (fenced(3000, silent(3), gone="pc-3"), "pc-3  gets its pod"),
+        (fenced(3000, silent(3), gone="pc-3"), "MakePod ordinal=3"),
     ],
 )
 def test_a_member_that_the_log_may_have_passed_does_not_start_on_its_own_volume(
-    seen: Look, words: str
+    seen: Look, facts: str
 ) -> None:
-    assert words in told(fence.lift(seen, 2))
+    assert describe(fence.lift(seen, 2)) >= set(facts.split())
 
 
 def test_one_that_is_ill_is_fenced_and_no_other_beside_it() -> None:

@@ -24,7 +24,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.c
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ..membership.looks import look, objects, silent, told, well
+from tests.messages import are_distinct
+
+from ..membership.looks import PROFILE, describe, look, objects, silent, well
 
 
 def noted(**fields: t.Any) -> dict[str, str]:
@@ -38,22 +40,31 @@ def marked(i: int) -> list[Object]:
 
 
 SEEDED, LEAVES = noted(joining=4, seed="pv-4"), noted(leaving=5)
+JOIN_UNDONE = "Patch StatefulSet joining=-1 leaving=4 seed="
 NEXT: dict[str, tuple[Look, int, str]] = {
-    "it begins with a note": (look(), 5, "the change is noted"),
+    "it begins with a note": (look(), 5, "Patch StatefulSet joining=-1 leaving=-1 partition=5"),
     "not while one is ill": (look(instead=[silent(2)]), 5, "Wait pod_not_ready"),
-    "but for one that is to leave": (look(5, instead=[silent(5)]), 3, "the change is noted"),
-    "the configuration comes before a member": (look(noted=noted()), 5, "lists 5 members"),
-    "a copy before its claim": (look(noted=noted(joining=4)), 5, "gets copy 1"),
+    "but for one that is to leave": (
+        look(5, instead=[silent(5)]),
+        3,
+        "Patch StatefulSet joining=-1 leaving=-1 partition=5",
+    ),
+    "the configuration comes before a member": (look(noted=noted()), 5, "Configure StatefulSet partition=5"),
+    "a copy before its claim": (look(noted=noted(joining=4)), 5, "MakeSeed"),
     "nobody starts without a leader": (
         look(noted=SEEDED, more=objects(4), instead=[silent(1)]),
         5,
         "Wait no_leader",
     ),
-    "one on our copy is made a voter": (look(4, voters=3, noted=SEEDED), 5, "is made a voter"),
+    "one on our copy is made a voter": (
+        look(4, voters=3, noted=SEEDED),
+        5,
+        f"Ask leader=1 {PROFILE.join_path}",
+    ),
     "unless the log has passed it": (
         look(4, voters=3, noted=SEEDED, instead=[well(4, end=3000)]),
         5,
-        "too old",
+        JOIN_UNDONE,
     ),
     "or leaders are apart": (look(4, voters=3, leaders="112", noted=SEEDED), 5, "Wait join_blocked"),
     "one with other data never is": (
@@ -61,14 +72,14 @@ NEXT: dict[str, tuple[Look, int, str]] = {
         5,
         "Hold volume_left",
     ),
-    "nor one on a marked volume": (look(4, voters=3, noted=SEEDED, more=marked(4)), 5, "that has left"),
+    "nor one on a marked volume": (look(4, voters=3, noted=SEEDED, more=marked(4)), 5, JOIN_UNDONE),
     "a voter that lacks records does not count": (
         look(4, noted=SEEDED, content={4: Comparison(9, missing=1)}, waited=99),
         5,
         "Hold content_missing",
     ),
-    "who is not wanted leaves again": (look(4, noted=SEEDED), 3, "not wanted"),
-    "raft is left before the set": (look(5, noted=LEAVES), 3, "leaves every group"),
+    "who is not wanted leaves again": (look(4, noted=SEEDED), 3, JOIN_UNDONE),
+    "raft is left before the set": (look(5, noted=LEAVES), 3, f"Ask leader=1 {PROFILE.leave_path}"),
     "not by its leader": (look(5, leaders="555", noted=LEAVES), 3, "Wait member_leads"),
     "nor by one that is needed": (
         look(5, noted=LEAVES, instead=[silent(2), silent(3)]),
@@ -80,13 +91,25 @@ NEXT: dict[str, tuple[Look, int, str]] = {
         3,
         "Wait content_surplus",
     ),
-    "the volume is marked before the set shrinks": (look(5, voters=4, noted=LEAVES), 3, "kept, and marked"),
-    "the claim goes last": (look(4, noted=LEAVES, more=marked(5), gone=["pc-5"]), 3, "its claim goes"),
-    "the second of two voters stays": (look(2, noted=noted(leaving=2)), 3, "and stays"),
+    "the volume is marked before the set shrinks": (
+        look(5, voters=4, noted=LEAVES),
+        3,
+        "Patch pv-5 left=pc-5 given-up=claim-5 persistentVolumeReclaimPolicy=Retain",
+    ),
+    "the claim goes last": (
+        look(4, noted=LEAVES, more=marked(5), gone=["pc-5"]),
+        3,
+        "Delete PersistentVolumeClaim data-pc-5",
+    ),
+    "the second of two voters stays": (
+        look(2, noted=noted(leaving=2)),
+        3,
+        "Patch StatefulSet joining=2 leaving=-1",
+    ),
     "a voter that was scaled away comes back": (
         look(voters=4, noted=noted(), more=objects(4)),
         5,
-        "starts again",
+        "Patch StatefulSet replicas=4",
     ),
     "a note takes nobody from the middle": (look(5, noted=noted(leaving=2)), 3, "Hold scaled_back"),
 }
@@ -94,8 +117,19 @@ NEXT: dict[str, tuple[Look, int, str]] = {
 
 @pytest.mark.parametrize("case", NEXT)
 def test_the_next_action(case: str) -> None:
-    seen, replicas, words = NEXT[case]
-    assert words in told(scale.decide(seen, joins.Goal(replicas, by_copy=True)))
+    seen, replicas, facts = NEXT[case]
+    assert describe(scale.decide(seen, joins.Goal(replicas, by_copy=True))) >= set(facts.split())
+
+
+def test_each_cause_of_an_undone_join_has_its_own_progress_line() -> None:
+    cases = [(seen, replicas) for seen, replicas, facts in NEXT.values() if facts == JOIN_UNDONE]
+    assert are_distinct(*(scale.decide(seen, joins.Goal(size, by_copy=True)).line for seen, size in cases))
+
+
+def test_the_new_configuration_lists_every_future_member() -> None:
+    action = scale.decide(look(noted=noted()), joins.Goal(5, by_copy=True))
+    config = action.config_maps[-1]["data"][PROFILE.config_file]
+    assert [f"pc-{ordinal}." in config for ordinal in range(1, 7)] == [True] * 5 + [False]
 
 
 @pytest.mark.parametrize(
@@ -120,5 +154,5 @@ def test_what_is_refused(seen: Look, replicas: int, code: str) -> None:
 )
 def test_a_note_with_a_value_of_another_kind_is_not_followed(field: str, value: object) -> None:
     text = json.dumps({**json.loads(LEAVES[names.SCALING]), field: value})
-    with pytest.raises(Refused, match="not as it was written"):
+    with pytest.raises(Refused, check=lambda error: error.reason == "note_damaged", match=names.SCALING):
         scale.decide(look(noted={names.SCALING: text}), joins.Goal(3))

@@ -16,6 +16,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.dr
     takes_pods,
 )
 
+from tests.messages import mentions
+
 from ..cluster.test_places import CORDONED, node, pod, volume
 
 Object = dict[str, t.Any]
@@ -89,16 +91,17 @@ def test_a_member_on_a_node_that_is_gone_is_not_asked_about() -> None:
 
 
 @pytest.mark.parametrize(
-    "says, seen, words",
+    "seen, code, facts",
     [
-        ("its volume keeps it", around(volumes=LOCAL), ("its volume", "kubectl cordon b", "pc_discard=pc-1")),
-        ("nobody takes its pod", around("acd", volumes=LOCAL), ("its pod", "uncordon")),
-        ("it comes back whatever is cordoned", around(tolerations=TOLERANT), ("tolerates", "toleration")),
+        (around(volumes=LOCAL), "nowhere_to_go", ("kubectl cordon b", "pc_discard=pc-1")),
+        (around("acd", volumes=LOCAL), "nowhere_to_go", ("kubectl uncordon",)),
+        (around(tolerations=TOLERANT), "node_open", ("toleration",)),
     ],
+    ids=["its volume keeps it", "no node takes its pod", "it tolerates the cordon"],
 )
-def test_the_way_out_is_that_of_the_case(says: str, seen: Surroundings, words: tuple[str, ...]) -> None:
+def test_the_way_out_is_that_of_the_case(seen: Surroundings, code: str, facts: tuple[str, ...]) -> None:
     (refused,) = refusals("pc", seen, "b", True, moves(seen, "b"))
-    assert all(word in f"{refused} {refused.hint}" for word in words), says
+    assert refused.reason == code and mentions(refused, 1, "b") and mentions(refused.hint, *facts)
 
 
 def test_only_who_takes_pods_is_cordoned() -> None:
@@ -107,7 +110,6 @@ def test_only_who_takes_pods_is_cordoned() -> None:
 
 def test_the_plan_names_a_few_nodes() -> None:
     said = lines("pc", [Move(1, "b", ("a", "c")), Move(0, "a", tuple("cdefg"))])
-    assert said == [
-        "plan: pc-1 leaves b, and can go to a, c",
-        "plan: pc-0 leaves a, and can go to c, d, e or 2 more",
-    ]
+    first, second = said
+    assert mentions(first, "pc-1", "b", "a, c")
+    assert mentions(second, "pc-0", "c, d, e", 2) and not mentions(second, "f")

@@ -14,6 +14,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes im
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.drain import Surroundings
 
+from tests.messages import mentions
+
 from ..cluster.test_places import pod
 from ..cluster.test_shard_loss import shard
 from ..cluster.test_verdict import recorded
@@ -31,33 +33,45 @@ def around(zones: str, members: str) -> Surroundings:
     [
         ("abc", "012", []),
         ("---", "012", []),
-        ("abc", "011", ["losing node n1 stops all writes"]),
-        ("aab", "012", ["losing zone a stops all writes"]),
-        ("aa", "001", ["losing zone a stops all writes", "losing node n0 stops all writes"]),
-        ("abcd", "01233", ["losing node n3 leaves 3 of 5"]),
-        ("abca", "012", ["with 4 nodes that could be ruled out"]),
+        ("abc", "011", [("voters_together", "n1")]),
+        ("aab", "012", [("voters_together", "zone a")]),
+        ("aa", "001", [("voters_together", "zone a"), ("voters_together", "n0")]),
+        ("abcd", "01233", [("voters_together", "n3", 3, 5)]),
+        ("abca", "012", [("spread_possible", 4)]),
         ("ab", "0", []),
     ],
 )
-def test_members_in_one_place_are_told_with_what_it_costs(zones: str, members: str, said: list[str]) -> None:
+def test_members_in_one_place_are_told_with_what_it_costs(
+    zones: str, members: str, said: list[tuple]
+) -> None:
     found = outage.concerns(around(zones, members), wanted(len(members)))
-    assert all(each.message.endswith(end) for each, end in zip(found, said, strict=True))
+    for concern, (code, *facts) in zip(found, said, strict=True):
+        assert concern.code == code and mentions(concern.message, *facts)
+        if len(facts) == 1 and code == "voters_together":  # writes stop, so no remaining members are counted
+            assert not any(map(str.isdigit, concern.message.rpartition(facts[0])[2]))
+
+
+GROUPS = ("data_0", "metadata_0", "offset_0")
 
 
 @pytest.mark.parametrize(
-    "state, place, cost",
+    "state, place, stopped, elections",
     [
-        ("whole", "n0", "writes wait some 30 s"),
-        ("whole", "n1", "writes go on"),
-        ("whole", "b", "writes stop"),
-        ("whole", "n3", "writes go on"),
-        ("two-of-three-quorum", "n0", "writes stop"),
+        ("whole", "n0", (), GROUPS),
+        ("whole", "n1", (), ()),
+        ("whole", "b", GROUPS, ()),
+        ("whole", "n3", (), ()),
+        ("two-of-three-quorum", "n0", GROUPS, ()),
     ],
 )
-def test_a_loss_is_weighed_by_who_leads_and_who_is_well(state: str, place: str, cost: str) -> None:
+def test_a_loss_is_weighed_by_who_leads_and_who_is_well(
+    state: str, place: str, stopped: tuple[str, ...], elections: tuple[str, ...]
+) -> None:
     seen = recorded(state)
     found = outage.what_if(place, around("abbc", "012"), seen, judge(seen, Limits()))
-    assert outage.lines("pc", found, 30_000)[0].startswith(f"without {place}: {cost}")
+    assert (found.stopped, found.elections) == (stopped, elections)
+    line = outage.lines("pc", found, 30_000)[0]
+    assert mentions(line, place, *stopped, *elections) and mentions(line, 30) == bool(elections)
 
 
 @pytest.mark.parametrize("place, topics", [("n0", ("first",)), ("n1", ()), ("b", ("pair",)), ("n3", ())])
@@ -70,5 +84,5 @@ def test_an_outage_names_the_topics_whose_copies_are_all_there(place: str, topic
 
 def test_a_place_that_does_not_exist_is_not_called_harmless() -> None:
     seen = recorded("whole")
-    with pytest.raises(Refused, match="no node or zone x"):
+    with pytest.raises(Refused, check=lambda error: error.reason == "node_missing" and mentions(error, "x")):
         outage.what_if("x", around("abc", "012"), seen, judge(seen, Limits()))

@@ -124,10 +124,11 @@ def test_one_that_cannot_be_opened_is_told() -> None:
     cluster, said = Cluster({"maxUnavailable": 1}), list[str]()
     with budget.closed(t.cast(t.Any, cluster), "ns", "pc", said.append):
         cluster.writable = False
-    assert len(said) == 1 and "stays closed until the next operation" in said[0]
+    assert len(said) == 1 and "may not patch poddisruptionbudgets" in said[0]
+    assert said != run(Cluster({"maxUnavailable": 1}, writable=False)), "it differs from a failure to close"
 
 
 def test_what_cannot_be_closed_is_told_and_holds_up_nobody() -> None:
     (said,) = run(Cluster({"maxUnavailable": 1}, writable=False))
-    assert "others may evict a member meanwhile" in said and "poddisruptionbudgets" in said
+    assert "may not patch poddisruptionbudgets" in said
     assert run(Cluster()) == [], "no budget, nothing to close"

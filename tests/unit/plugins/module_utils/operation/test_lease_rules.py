@@ -16,6 +16,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     taken,
 )
 
+from tests.messages import mentions
+
 NOW = 1_800_000_000.25
 ME = "here:1:ab upgrade"
 
@@ -68,8 +70,9 @@ def test_the_longest_wait_is_one_that_an_operation_has_time_for() -> None:
 
 
 def test_a_holder_is_told_with_operation_and_age() -> None:
-    assert describe_holder(lease(), NOW) == "rollback by there:7:cd (begun 300 s ago, last renewed 3 s ago)"
-    assert describe_holder({"spec": {"holderIdentity": "kubectl"}}, NOW) == "an operation by kubectl"
+    assert mentions(describe_holder(lease(), NOW), "rollback", "there:7:cd", 300, 3)
+    unknown = describe_holder({"spec": {"holderIdentity": "kubectl"}}, NOW)
+    assert mentions(unknown, "kubectl") and "None" not in unknown and not any(map(str.isdigit, unknown))
 
 
 def test_a_change_of_hands_is_counted() -> None:

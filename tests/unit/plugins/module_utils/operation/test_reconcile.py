@@ -29,6 +29,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     Pass,
 )
 
+from tests.messages import mentions
+
 
 @dataclass(frozen=True)
 class Seen:
@@ -274,7 +276,8 @@ def test_what_fails_behind_an_api_server_that_answers_is_told_in_its_words_and_s
     with pytest.raises(Unserved, match="webhook"):
         run(Falling([Write(Unserved(words))] * 900, undo=True), hearer=hearer)
     assert Unserved.worth <= Falling.now <= Unserved.worth + 5
-    assert [line for line in hearer.lines if words in line] == [f"waits: api_failing: {words}"]
+    (line,) = [line for line in hearer.lines if words in line]
+    assert mentions(line, "api_failing")
 
 
 WATCHED: list[tuple[str, float, float, float]] = [

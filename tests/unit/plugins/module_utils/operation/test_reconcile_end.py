@@ -13,6 +13,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.reconcile import End
 
+from tests.messages import mentions
+
 SET = {"metadata": {"name": "pc", "namespace": "ns", "uid": "u", "resourceVersion": "7"}}
 HELD = Hold((Reason("lagging", "it lags", 1, "g0"), Reason("no_leader", "nobody leads")))
 
@@ -60,7 +62,7 @@ def test_what_cannot_be_left_is_a_concern_and_no_failure() -> None:
 
 def test_a_hold_is_a_refusal_with_all_its_reasons() -> None:
     refused = reconcile.refusal("the growth", HELD, {"plan": []})
-    assert refused.reason == "lagging" and str(refused) == "the growth holds: lagging: it lags"
+    assert refused.reason == "lagging" and mentions(refused, "the growth", "lagging", "it lags")
     assert refused.partial == {
         "plan": [],
         "state": "held",

@@ -8,14 +8,16 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import Object
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import claim_findings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import claim_findings, names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import (
     CLAIM,
     Look,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.recover import states
 
-from ..membership.looks import look, silent, thing, told, well
+from tests.messages import mentions
+
+from ..membership.looks import describe, look, silent, thing, well
 
 EVERY = range(1, 4)
 RECORD = claim_findings.claims_note(
@@ -33,13 +35,14 @@ def remade(*ordinals: int) -> list[Object]:
     ]
 
 
+BLOCKED_PVC = f"PersistentVolumeClaim data-pc-1 finalizers={names.HOLD}"
 CASES: dict[str, tuple[Look, list[int], list[int], list[int], str]] = {
-    "a volume is gone": (down(gone=["data-pc-1", "pv-1"]), [], [1], [], "pc-1  is kept from starting"),
-    "only its claim is": (down(gone=["data-pc-1"]), [], [], [1], "pv-1 waits for data-pc-1"),
-    "one claim was made again": (down(more=remade(1)), [], [1], [], "pc-1  is kept from starting"),
-    "two were": (down(more=remade(1, 2)), [], [], [1, 2], "all members stop"),
-    "two are named": (down(), [1, 2], [1, 2], [], "every volume that is left"),
-    "two are named that answer": (look(noted=RECORD), [1, 2], [], [], "takes writes"),
+    "a volume is gone": (down(gone=["data-pc-1", "pv-1"]), [], [1], [], f"Create {BLOCKED_PVC}"),
+    "only its claim is": (down(gone=["data-pc-1"]), [], [], [1], "Patch pv-1 name=data-pc-1 uid=None"),
+    "one claim was made again": (down(more=remade(1)), [], [1], [], f"Patch {BLOCKED_PVC}"),
+    "two were": (down(more=remade(1, 2)), [], [], [1, 2], "Patch StatefulSet replicas=0"),
+    "two are named": (down(), [1, 2], [1, 2], [], "Done"),
+    "two are named that answer": (look(noted=RECORD), [1, 2], [], [], "Done"),
     "all are named": (down(), [1, 2, 3], [1, 2, 3], [], "Hold no_survivor"),
     "most are new, and it serves": (
         look(noted=RECORD, more=remade(2, 3)),
@@ -55,7 +58,13 @@ CASES: dict[str, tuple[Look, list[int], list[int], list[int], str]] = {
         [],
         "Hold would_break_quorum",
     ),
-    "one stands alone": (look(leaders="222", instead=[well(1, voters=1)]), [], [1], [], "pc-1  is kept from"),
+    "one stands alone": (
+        look(leaders="222", instead=[well(1, voters=1)]),
+        [],
+        [1],
+        [],
+        f"Patch {BLOCKED_PVC}",
+    ),
     "nothing vouches for a claim": (
         look(instead=[silent(1)], gone=["pc-1"]),
         [],
@@ -69,20 +78,19 @@ CASES: dict[str, tuple[Look, list[int], list[int], list[int], str]] = {
 
 @pytest.mark.parametrize("case", CASES)
 def test_what_is_lost_and_done_first(case: str) -> None:
-    seen, named, lost, released, words = CASES[case]
+    seen, named, lost, released, facts = CASES[case]
     found = states.damage(seen, EVERY, named)
     assert (list(found.lost), list(found.released)) == (lost, released)
-    assert words in told(states.decide(seen, found, named))
+    assert describe(states.decide(seen, found, named)) >= set(facts.split())
 
 
 def test_a_number_from_before_a_scale_makes_no_members() -> None:
     seen = look(noted=RECORD)
-    assert (
-        told(states.decide(seen, states.damage(seen, states.ordinals(seen, 5), []), []))
-        == "Hold replicas_changed"
-    )
+    action = states.decide(seen, states.damage(seen, states.ordinals(seen, 5), []), [])
+    assert describe(action) == {"Hold", "replicas_changed"}
 
 
 def test_a_plan_that_only_binds_volumes_tells_of_the_loss_that_follows() -> None:
     seen = down(gone=["data-pc-3"])
-    assert "may lack the last writes" in states.plan(seen, states.damage(seen, EVERY, [1, 2]))[-1]
+    binding, loss = states.plan(seen, states.damage(seen, EVERY, [1, 2]))
+    assert mentions(binding, "pc-3", "pv-3") and mentions(loss, [3])

@@ -73,6 +73,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.m
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import Volume
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_replace_member
 
+from tests.messages import are_distinct, mentions
+
 from ..cluster.test_verdict import LIMITS, SILENT, observation
 from ..cluster.test_verdict import claim as bound
 from ..cluster.test_verdict import pod as running
@@ -493,7 +495,7 @@ def test_the_plan_has_the_steps_that_are_left() -> None:
 def test_a_name_that_is_not_the_members_is_refused_before_anything_is_read() -> None:
     params = {name: option.get("default") for name, option in pc_replace_member.SPEC.items()}
     job = Job({**params, "namespace": "n", "name": "pc", "ordinal": 1, "discard": "pc-0"}, False)
-    with pytest.raises(BadInput, match=r"'pc-0' is not the name pc-1") as refused:
+    with pytest.raises(BadInput, check=lambda error: mentions(error, "discard", "pc-0", "pc-1")) as refused:
         pc_replace_member.work(job)
     assert refused.value.reason == "not_confirmed"
 
@@ -509,27 +511,28 @@ def test_the_note_is_read_as_it_was_written() -> None:
 def test_a_line_for_each_step_and_for_nothing_else() -> None:
     told, said = Reported(), list[str]()
     story = [
-        (look(), "its claim (volume pv-1) is set aside"),
-        (look(seen(note=note(HELD))), "its claim is held"),
-        (look(seen(claim=FENCED, note=note(HELD))), "its claim is deleted"),
-        (look(seen(claim=GOING, note=note(HELD))), "its pod is stopped"),
-        (look(seen(note=note(HELD), **GONE)), "leaves through pc-0"),
-        (look(seen(note=note(HELD), voters=TWO, **GONE)), "votes nowhere any more; voters are g0 [1, 3]"),
-        (look(seen(note=note(LEFT), voters=TWO, **GONE)), "its old claim goes"),
-        (look(seen(pod=None, claim=None, note=note(LEFT), voters=TWO)), "a new claim and a new pod are made"),
-        (look(seen(pod=None, claim=None, note=note(RELEASED), voters=TWO)), "its pod is gone"),
-        (look(seen(SERVES, **JOINED)), "serves from its new volume"),
+        (look(), WriteNote, ["pv-1"]),
+        (look(seen(note=note(HELD))), AddFinalizer, []),
+        (look(seen(claim=FENCED, note=note(HELD))), DeleteClaim, []),
+        (look(seen(claim=GOING, note=note(HELD))), Stop, []),
+        (look(seen(note=note(HELD), **GONE)), Leave, ["pc-0"]),
+        (look(seen(note=note(HELD), voters=TWO, **GONE)), WriteNote, ["g0 [1, 3]"]),
+        (look(seen(note=note(LEFT), voters=TWO, **GONE)), RemoveFinalizer, []),
+        (look(seen(pod=None, claim=None, note=note(LEFT), voters=TWO)), WriteNote, []),
+        (look(seen(pod=None, claim=None, note=note(RELEASED), voters=TWO)), Wait, []),
+        (look(seen(SERVES, **JOINED)), WriteNote, ["g0 [1, 2, 3]"]),
     ]
-    for found, words in story:
+    for found, kind, facts in story:
         action = decide(found, GOAL)
         told, lines = progress_lines(told, found, GOAL, action)
-        assert len(lines) == 1 and words in lines[0], (lines, words)
+        assert isinstance(action, kind) and len(lines) == 1 and mentions(lines[0], *facts), (action, lines)
         assert progress_lines(told, found, GOAL, action)[1] == []
         said += lines
     assert all(line.startswith("pc-1  ") and line.endswith(", 00:00") for line in said)
+    assert are_distinct(*said)
     lost = Hold((Reason("lease_lost", "another has it"),))
     (held,) = progress_lines(told, look(), GOAL, lost)[1]
-    assert held.startswith("holds: lease_lost")
+    assert mentions(held, "lease_lost", "another has it")
     assert groups(look(half_joined()), GOAL) == [
         {"group": "g0", "leader": 1, "voters": [1, 2, 3], "member": "voter"},
         {"group": "g1", "leader": 1, "voters": [1, 3], "member": "none"},

@@ -11,6 +11,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import holding
 
+from tests.messages import mentions
+
 from .test_copy_rights import Recorded, copying
 
 
@@ -58,7 +60,9 @@ def test_below_a_partition_a_pod_is_made_of_the_older_revision(whole: bool) -> N
     kube.create({"kind": "ControllerRevision", "metadata": meta, "data": data})
 
     if not whole:
-        with pytest.raises(Refused, match="no pod template"):
+        with pytest.raises(
+            Refused, check=lambda error: error.reason == "pause_impossible" and mentions(error, "old")
+        ):
             holder.make_pod(2)
         return
     holder.make_pod(2)

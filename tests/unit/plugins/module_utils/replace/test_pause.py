@@ -30,6 +30,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from tests.unit.examples import count_examples
+
 from ..cluster.test_verdict import claim as bound
 from ..cluster.test_verdict import pod as running
 from .test_decide import LIVE
@@ -51,12 +53,12 @@ def writing(rate: float, made: Hollow | None = None, **seen: t.Any) -> State:
 # entries a second, the goal, what else is seen -> the refusal, and words of it
 REFUSED: list[tuple[str, float, Goal, dict[str, t.Any], str, str]] = [
     ("writers are slow", 10, ASKS, {}, "", ""),
-    ("they are fast", FAST, ASKS, {}, "log_window", "(pc_pause_writes=20)"),
+    ("they are fast", FAST, ASKS, {}, "log_window", "pc_pause_writes=20"),
     ("and may stand still", FAST, MAY, {}, "", ""),
-    ("for less than it takes", FAST, replace(ASKS, pause_seconds=5), {}, "log_window", "some 8 s"),
-    ("too fast for two that start together", 900, MAY, {}, "log_window", "whoever is back later"),
-    ("one of both may be cut off", 20, replace(MAY, cut_off_seconds=140), {}, "log_window", "back later"),
-    ("no snapshots", 0, replace(ASKS, file_bytes=600 << 20), {}, "no_snapshot_class", "some 18 s"),
+    ("for less than it takes", FAST, replace(ASKS, pause_seconds=5), {}, "log_window", "8 s"),
+    ("too fast for two that start together", 900, MAY, {}, "log_window", ""),
+    ("one of both may be cut off", 20, replace(MAY, cut_off_seconds=140), {}, "log_window", ""),
+    ("no snapshots", 0, replace(ASKS, file_bytes=600 << 20), {}, "no_snapshot_class", "18 s"),
     ("no snapshots, and consent", 0, replace(MAY, file_bytes=600 << 20), {}, "", ""),
     ("nobody would find its configuration", FAST, MAY, {"missing": ("c",)}, "log_window", "ConfigMap c"),
     ("one could not come back", FAST, MAY, {"nowhere_to_go": {2: "closed"}}, "", ""),
@@ -243,7 +245,7 @@ def test_status_says_first_that_a_member_is_held() -> None:
     assert (first.code, first.member) == ("member_held", 2)
 
 
-@settings(max_examples=150)
+@settings(max_examples=count_examples(gate=40, thorough=150))
 @given(st.sampled_from(IDS), st.integers(0, 4), st.integers(1, 30), st.sampled_from([0, 3, 14, 60]))
 def test_killed_anywhere_and_run_again_at_any_time_it_ends_right(
     leader: int, dies_after: int, steps: int, later: int
@@ -283,3 +285,11 @@ def test_a_planted_note_stops_nobody_whom_the_majority_needs() -> None:
     made = Ordered([Group(1)], down={3: 10_000})
     made.act(WriteNote(note))
     assert driven(made) == "step_timeout" and made.pod == "p0"
+
+
+def test_a_pause_that_cannot_help_is_not_offered() -> None:
+    cases = [(900, MAY), (20, replace(MAY, cut_off_seconds=140)), (FAST, ASKS)]
+    too_fast, cut_off, offered = (next(iter(seed.blockers(writing(rate), goal))) for rate, goal in cases)
+    assert "pc_pause_writes" in offered.message
+    assert "pc_pause_writes" not in too_fast.message + cut_off.message
+    assert too_fast.message.rpartition("; ")[2] == cut_off.message.rpartition("; ")[2]

@@ -11,17 +11,19 @@ import re
 import sys
 import typing as t
 
+import markupsafe
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import (
     BadInput,
     MissingLibrary,
     Refused,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report import files
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report import files, words
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.facts import backup, operation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.page import Content, page
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.svg import library
 
+from tests.messages import mentions
 from tests.reports import ALL, NOW, RECEIPTS, content, poisoned, said
 
 ACTING = {
@@ -118,17 +120,19 @@ def test_the_newest_comes_first_and_each_is_a_section() -> None:
     assert order == sorted(order) and text.index("rollback-91e5aa") < text.index(
         "update-b07d42"
     ) < text.index("update-3f9a1c")
-    assert "What to do:</strong> Read why it exits" in text and "<code>pod_crashing</code>" in text
+    assert (
+        str(markupsafe.escape(words.advice("pod_crashing"))) in text and "<code>pod_crashing</code>" in text
+    )
 
 
 def test_backups_are_told_or_why_they_are_not() -> None:
     assert "20261125-011503-7c21" in page(content())
-    assert "could not be read: forbidden" in page(
-        content()._replace(backups=None, unknown="forbidden: secrets")
-    )
-    assert "Backups" not in page(
-        content()._replace(backups=None)
-    ) and "No operation has left a receipt" in page(content())
+    assert "forbidden: secrets" in page(content()._replace(backups=None, unknown="forbidden: secrets"))
+
+
+def test_screen_layout_of_a_page_without_backups_or_receipts() -> None:
+    assert "Backups" in page(content()) and "Backups" not in page(content()._replace(backups=None))
+    assert "No operation has left a receipt" in page(content())
 
 
 def test_a_page_stays_below_a_megabyte() -> None:
@@ -141,8 +145,14 @@ def test_a_page_stays_below_a_megabyte() -> None:
     full["steps"] = [{**step, "ordinal": n} for n in range(7)]
     op = operation(full)
     assert op is not None
-    text, _picture = files.made(content()._replace(operations=[op] * files.MOST))
-    assert 500_000 < len(text.encode()) <= files.ROOM and "older receipts had no room on this page" in text
+    # Two receipts more than fit: the page is rendered again for each receipt that is left out.
+    size = len(page(content()._replace(operations=[op] * 2))) - len(page(content()._replace(operations=[op])))
+    count = files.ROOM // size + 2
+    assert count <= files.MOST
+    text, _picture = files.made(content()._replace(operations=[op] * count))
+    assert 500_000 < len(text.encode()) <= files.ROOM
+    omitted = count - text.count('<h2 id="operation-')
+    assert omitted > 0 and mentions(text.partition("<footer>")[2], omitted)
 
 
 def test_the_same_receipts_make_the_same_bytes() -> None:
@@ -158,7 +168,7 @@ def test_a_file_is_written_once(tmp_path: pathlib.Path) -> None:
     assert [files.put(path, text, check=False) for text in ("a", "a", "b")] == [True, False, True]
     assert pathlib.Path(path).read_text() == "b" and pathlib.Path(path).stat().st_mode & 0o777 == 0o600
     (tmp_path / "file").write_text("")
-    with pytest.raises(BadInput, match="cannot be written"):
+    with pytest.raises(BadInput, match=r"^dest: .*/file/page\.html.*File exists"):
         files.put(str(tmp_path / "file" / "page.html"), "a", check=False)
 
 
@@ -179,10 +189,10 @@ def test_a_file_that_is_no_receipt_is_refused(text: str, reason: str, tmp_path: 
 
 
 def test_so_is_one_that_is_not_there_or_no_text(tmp_path: pathlib.Path) -> None:
-    with pytest.raises(BadInput, match="cannot be read: No such file"):
+    with pytest.raises(BadInput, match=r"^files: .*/none\.json.*No such file"):
         files.read(str(tmp_path / "none.json"))
     (tmp_path / "binary").write_bytes(b"\xff\xfe\x00")
-    with pytest.raises(BadInput, match="is no receipt"):
+    with pytest.raises(BadInput, check=lambda error: error.reason == "receipt_unreadable"):
         files.read(str(tmp_path / "binary"))
 
 
@@ -222,11 +232,10 @@ def test_receipts_are_found_by_operation_or_key() -> None:
     assert [op.id for op in files.stored(kube, "n", "pc", ["20261125T025840.102Z-update-b07d42.json"])] == [
         "update-b07d42"
     ]
-    with pytest.raises(
-        Refused, match="no receipt update-1 is kept in n/pc-receipts; there is expand, rollback-91e5aa"
-    ) as refused:
+    with pytest.raises(Refused) as refused:
         files.stored(kube, "n", "pc", ["expand", "update-1"])
     assert refused.value.reason == "receipt_missing"
+    assert mentions(refused.value, "update-1", "n/pc-receipts", "expand", "rollback-91e5aa")
 
 
 @pytest.mark.parametrize("name, call", [("drawsvg", library), ("jinja2", lambda: page(content()))])

@@ -8,6 +8,7 @@ import dataclasses
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report import words
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.facts import backup, operation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.tables import (
@@ -16,6 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.report.t
     overview,
 )
 
+from tests.messages import are_distinct, mentions
 from tests.reports import ALL, NOW, drawn, said
 
 DURATIONS = [
@@ -32,7 +34,7 @@ DURATIONS += [(184.04, "3 min 4 s"), (3600, "1 h"), (3905, "1 h 5 min")]
 
 
 @pytest.mark.parametrize("seconds, told", DURATIONS)
-def test_durations(seconds: float, told: str) -> None:
+def test_screen_layout_of_durations(seconds: float, told: str) -> None:
     assert words.duration(seconds).replace("\u00a0", " ") == told
 
 
@@ -47,78 +49,70 @@ AGES = [
 
 
 @pytest.mark.parametrize("created, told", AGES)
-def test_ages_count_to_the_full_hour(created: float | None, told: str) -> None:
+def test_screen_layout_of_ages_counts_full_hours(created: float | None, told: str) -> None:
     assert words.age(created, NOW) == told
 
 
 HEADLINES = [
-    ("update", "done", "3 members went and came back, each proven before the next."),
-    ("rollback", "done", "1 member went and came back, and has proven itself."),
-    ("hold", "held", "It stopped with member 2 on its way: pod_crashing. It touched no other member."),
-    ("growth", "done", "Every claim has 40Gi."),
-    ("update", "canary", "It stopped after 3 members, as it was told to. Run it again to go on."),
-    (
-        "update",
-        "failed",
-        "It stopped before the next member: no reason was noted. 3 members had gone before.",
-    ),
+    ("update", "done", (3,)),
+    ("rollback", "done", (1,)),
+    ("hold", "held", (2, "pod_crashing")),
+    ("growth", "done", ("40Gi",)),
+    ("update", "canary", (3,)),
+    ("update", "failed", (3,)),
 ]
 
 
-@pytest.mark.parametrize("name, state, line", HEADLINES)
-def test_headlines(name: str, state: str, line: str) -> None:
-    assert words.headline(dataclasses.replace(drawn(name), state=state)) == line
+def test_headlines() -> None:
+    lines = [
+        words.headline(dataclasses.replace(drawn(name), state=state)) for name, state, _facts in HEADLINES
+    ]
+    for line, (_name, _state, facts) in zip(lines, HEADLINES, strict=True):
+        assert mentions(line, *facts)
+    assert are_distinct(*lines)
 
 
 def test_titles() -> None:
-    told = [words.title(drawn(name)).replace("\u00a0", " ") for name in ALL]
-    assert told == [
-        "Rollback 0.5.0 → 0.4.0",
-        "Update 0.4.0 → 0.5.0",
-        "Update 0.3.0 → 0.4.0",
-        "Growth of the volumes to 40Gi",
+    wanted = [
+        ("rollback", "0.5.0 → 0.4.0"),
+        ("update", "0.4.0 → 0.5.0"),
+        ("update", "0.3.0 → 0.4.0"),
+        ("expand", "40Gi"),
     ]
+    for name, (kind, change) in zip(ALL, wanted, strict=True):
+        assert mentions(words.title(drawn(name)).replace("\u00a0", " "), words.KINDS[kind], change)
 
 
-LOST = [
-    ({"lost": 0}, "3,391, 0 lost"),
-    ({"lost": 2}, "3,391, lost in 2 keys"),
-    ({"lost": None}, "3,391, not read back"),
-    ({}, "3,391"),
-]
+def test_lost_writes_are_told_and_so_is_not_knowing() -> None:
+    def format_writes(**known: int | None) -> str:
+        receipt = said("update")
+        del receipt["writer"]["lost"]
+        receipt["writer"] |= known
+        (writes,) = [value for _name, value in words.figures(operation(receipt)) if "3,391" in value]
+        return writes
 
-
-@pytest.mark.parametrize("known, told", LOST)
-def test_lost_writes_are_told_and_so_is_not_knowing(known: dict[str, int | None], told: str) -> None:
-    receipt = said("update")
-    del receipt["writer"]["lost"]
-    receipt["writer"] |= known
-    op = operation(receipt)
-    assert op is not None and dict(words.figures(op))["Writes"] == told
+    assert format_writes() == "3,391"
+    assert mentions(format_writes(lost=0), 0) and mentions(format_writes(lost=2), 2)
+    assert are_distinct(format_writes(), format_writes(lost=0), format_writes(lost=None))
 
 
 def test_advice_is_plain_text() -> None:
-    assert (
-        words.advice("pod_crashing") == "Read why it exits before anything else."
-        and words.advice("unheard_of") == ""
-    )
+    assert words.advice("pod_crashing") == RULES["pod_crashing"].next and words.advice("unheard_of") == ""
     assert "`" not in words.advice("claim_lost")
 
 
 def test_the_newest_backup_that_counts_is_told() -> None:
     known = [backup(b) for b in said("backups")]
     line, means = words.newest(known, NOW)
-    assert (
-        means == "good"
-        and line
-        == "The newest backup that counts is 2 hours old, grade B, level 2; the last proven restore is 22"
-        " hours old."
-    )
-    assert words.newest(known[-1:], NOW) == ("No backup that counts is known.", "bad")
+    assert means == "good" and mentions(
+        line, 2, "B", 22
+    )  # hours since the backup, grade, hours since a drill
+    none, means = words.newest(known[-1:], NOW)
+    assert means == "bad" and are_distinct(none, line)
     assert words.newest(known[:1], NOW)[1] == "note"
 
 
-def test_every_row_of_a_table_has_every_column() -> None:
+def test_screen_layout_of_the_tables() -> None:
     made = [table for name in ALL for table in of(drawn(name))] + [
         backups([backup(b) for b in said("backups")], NOW)
     ]
@@ -136,24 +130,24 @@ def test_every_row_of_a_table_has_every_column() -> None:
     assert {len(row) for row in overview([drawn(name) for name in ALL])} == {5}
 
 
-ABOUT: list[tuple[str, dict[str, t.Any], str, str]] = [
+ABOUT: list[tuple[str, dict[str, t.Any], str, str]] = [  # case, receipt, subject, fact in the headline
     (
         "a replacement",
         {"operation": "replace_member", "state": "done", "facts": {"member": "pc-1"}},
-        "New volume: pc-1",
-        "pc-1 serves from a new volume.",
+        "pc-1",
+        words.ENDS["replace_member"].format("pc-1"),
     ),
     (
         "a replacement that holds",
         {"operation": "replace_member", "state": "held", "reason": "no_leader", "facts": {"member": "pc-1"}},
-        "New volume: pc-1",
-        "It stopped: no_leader.",
+        "pc-1",
+        "no_leader",
     ),
     (
         "a restore",
         {"operation": "restore", "state": "done", "facts": {"backup": {"id": "20260101-abc"}}},
-        "Restore: 20260101-abc",
-        "The members serve from backup 20260101-abc.",
+        "20260101-abc",
+        words.ENDS["restore"].format("20260101-abc"),
     ),
     (
         "a restore that was undone",
@@ -163,15 +157,16 @@ ABOUT: list[tuple[str, dict[str, t.Any], str, str]] = [
             "reason": "data_damaged",
             "facts": {"backup": {"id": "20260101-abc"}},
         },
-        "Restore: 20260101-abc",
-        "It was undone: data_damaged. Everything is as it was.",
+        "20260101-abc",
+        "data_damaged",
     ),
 ]
 
 
-@pytest.mark.parametrize("paper, title, line", [c[1:] for c in ABOUT], ids=[c[0] for c in ABOUT])
-def test_what_is_about_one_thing_is_told_as_that(paper: dict[str, t.Any], title: str, line: str) -> None:
+@pytest.mark.parametrize("paper, subject, fact", [c[1:] for c in ABOUT], ids=[c[0] for c in ABOUT])
+def test_what_is_about_one_thing_is_told_as_that(paper: dict[str, t.Any], subject: str, fact: str) -> None:
     op = operation({"started": "2026-01-01T00:00:00Z", "ended": "2026-01-01T00:01:00Z", **paper})
     assert op is not None
-    assert (words.title(op), words.headline(op)) == (title, line)
-    assert [name for name, _value in words.figures(op)] == ["Took"]
+    assert mentions(words.title(op), words.KINDS[paper["operation"]], subject)
+    assert mentions(words.headline(op), fact)
+    assert [value for _name, value in words.figures(op)] == [words.duration(60)]

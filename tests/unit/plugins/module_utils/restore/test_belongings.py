@@ -99,12 +99,12 @@ PRIVILEGED: list[tuple[Object, str]] = [
     ({"hostNetwork": True}, "hostNetwork"),
     ({"hostPID": True}, "hostPID"),
     ({"hostIPC": True}, "hostIPC"),
-    ({"serviceAccountName": "operator"}, "service account operator"),
-    ({"serviceAccount": "operator"}, "service account operator"),
+    ({"serviceAccountName": "operator"}, "operator"),
+    ({"serviceAccount": "operator"}, "operator"),
     ({"volumes": [{"name": "h", "hostPath": {"path": "/etc"}}]}, "hostPath /etc"),
-    (container(privileged=True), "a privileged container"),
-    (container(capabilities={"add": ["SYS_ADMIN"]}), "capability SYS_ADMIN"),
-    (container(procMount="Unmasked"), "an unmasked /proc"),
+    (container(privileged=True), "privileged"),
+    (container(capabilities={"add": ["SYS_ADMIN"]}), "SYS_ADMIN"),
+    (container(procMount="Unmasked"), "/proc"),
 ]
 
 

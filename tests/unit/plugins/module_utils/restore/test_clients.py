@@ -12,6 +12,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.act import Executor
 
+from tests.messages import are_distinct
+
 Object = dict[str, t.Any]
 SERVER, OFFICE = ({"ipBlock": {"cidr": cidr}} for cidr in ("10.0.0.1/32", "10.1.0.0/16"))
 OPEN = {"metadata": {"name": "for-all"}, "spec": {"podSelector": {}, "ingress": [{}]}}
@@ -38,7 +40,6 @@ def told(ingress: list[Object], policies: list[Object] | None, *servers: str) ->
         ([SERVER, OFFICE], [], [], "10.0.0.1/32, 10.1.0.0/16"),
         ([OFFICE], [], ["10.0.0.1/32"], "10.1.0.0/16"),
         ([SERVER], [OPEN], ["10.0.0.1/32"], "NetworkPolicy for-all"),
-        ([SERVER], None, ["10.0.0.1/32"], "may not be listed"),
     ],
 )
 def test_who_gets_in_all_the_same(
@@ -46,3 +47,7 @@ def test_who_gets_in_all_the_same(
 ) -> None:
     said = told(ingress, policies, *servers)
     assert words in said and bool(said) == bool(words)
+
+
+def test_policies_that_cannot_be_listed_are_a_warning_of_their_own() -> None:
+    assert are_distinct(told([SERVER], None, "10.0.0.1/32"), told([SERVER], [OPEN], "10.0.0.1/32"))

@@ -31,6 +31,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from tests.messages import mentions
+from tests.unit.examples import count_examples
+
 from ..restore_world import WANTED, World
 
 GOAL = Goal("new", stable_seconds=2, step_timeout=60)
@@ -80,7 +83,7 @@ def undone(world: World) -> None:
     assert all(world.bound(n) for n in world.claims) and len(world.claims) == len(world.had)
 
 
-@settings(max_examples=300)
+@settings(max_examples=count_examples(gate=100, thorough=300))
 @given(WORLDS, STEPS)
 def test_killed_anywhere_and_run_again_it_restores(options: dict[str, t.Any], steps: list[Step]) -> None:
     world = World(**options)
@@ -88,7 +91,7 @@ def test_killed_anywhere_and_run_again_it_restores(options: dict[str, t.Any], st
     restored(world)
 
 
-@settings(max_examples=300)
+@settings(max_examples=count_examples(gate=100, thorough=300))
 @given(WORLDS, STEPS, STEPS, st.integers(0, 60))
 def test_undone_from_anywhere_everything_is_as_it_was(
     options: dict[str, t.Any], steps: list[Step], back: list[Step], turn: int
@@ -168,7 +171,7 @@ def test_the_journal_is_read_as_it_was_written() -> None:
     )
     found: dict[str, t.Any] = restore_journal.note(written)
     assert restore_journal.read(found) == written
-    with pytest.raises(ValueError, match="no journal"):
+    with pytest.raises(ValueError, check=lambda error: mentions(error, "backup", "template", "replicas")):
         restore_journal.read({"data": {"journal.json": "{}"}})
 
 
@@ -296,7 +299,7 @@ class WorldWithUnequalCopies(World):
 
 
 @given(WORLDS, STEPS)
-@settings(deadline=None, max_examples=60)
+@settings(max_examples=count_examples(gate=30, thorough=60))
 def test_the_members_with_the_longest_log_start_first_wherever_the_run_is_killed(how, steps) -> None:
     world = WorldWithUnequalCopies(**how)
     assert drive(world, replace(GOAL, start_first=(1, 2)), steps) == model.Done("done")

@@ -23,6 +23,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.model import Goal, State
 
+from tests.messages import mentions
+
 from ..cluster.test_verdict import LIMITS
 from ..restore_world import WANTED
 
@@ -189,5 +191,7 @@ def test_the_way_back_says_what_is_deleted_and_what_stays() -> None:
     }
     under_way = replace(WANTED, new={0: "copy", 2: "live"}, old={0: Old({"uid": "u", "spec": {}}, "before")})
     lines = "\n".join(plan.rollback(look(under_way, mine), under_way))
-    assert "data-pc-0: volume before again" in lines
-    assert [word in lines for word in ("copy: deleted", "half: deleted", "live: stays")] == [True] * 3
+    _heading, restored, *volumes = lines.splitlines()
+    assert mentions(restored, "data-pc-0", "before")
+    copy, half, live = (line.replace(name, "NAME", 1) for line, name in zip(volumes, mine, strict=True))
+    assert copy == half != live and all("NAME" in line for line in (copy, live)), "both copies are deleted"

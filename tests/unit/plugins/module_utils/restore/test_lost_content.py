@@ -20,6 +20,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import Seal
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import APPLIED, Lists
 
+from tests.messages import mentions
+
 from ..backup.test_witness import Observed, lists
 from ..cluster.test_verdict import LIMITS, view
 from ..restore_world import WANTED
@@ -57,7 +59,7 @@ def test_a_restored_member_must_have_what_the_copy_had(
     for missing, nobody in ((open_, False), (alone, True)):
         found = verify.content(paper(applied), {0: COPY, 1: held}, alone=nobody)
         assert [(r.code, r.member) for r in found] == ([("content_lost", 1)] if missing else [])
-        assert not missing or f"lacks {missing} or more of the 5 records" in found[0].message
+        assert not missing or mentions(found[0].message, missing, 5)
 
 
 def test_a_member_that_does_not_list_its_records_is_not_proven() -> None:
@@ -71,7 +73,7 @@ def test_a_manifest_without_content_is_read_and_says_so_once(older: dict[str, t.
         told = plan.plan(
             {**of, "level": 2, "method": "snapshot", "grade": "B", "created": ""}, WANTED, (), (), ""
         )
-        return sum("content not recorded" in line for line in told)
+        return sum(verify.NOT_RECORDED in line for line in told)
 
     assert (verify.recorded(older), lines(older)) == ({}, 1)
     assert (set(verify.recorded(paper())), lines(paper())) == ({"w", "x"}, 0)

@@ -34,6 +34,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.verify import Who
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
+from tests.messages import are_distinct, mentions
+
 from ..restore_world import WANTED
 
 Object = dict[str, t.Any]
@@ -231,10 +233,10 @@ def test_what_is_lost_is_said_to_the_entry() -> None:
         lost_entries(PAPER, {}),
         lost_entries(PAPER, {"g": 830}),
     )
-    assert (some["first"], some["last"], some["entries"]) == (831, 1040, 210) and loss_line(
-        some
-    ) == "g: entries 831 to 1040 (210)"
-    assert unknown["entries"] is None and "unknown" in loss_line(unknown) and none["entries"] == 0
+    assert (some["first"], some["last"], some["entries"]) == (831, 1040, 210)
+    assert mentions(loss_line(some), "g", 831, 1040, 210)
+    assert unknown["entries"] is None and none["entries"] == 0
+    assert mentions(loss_line(unknown), "g", 831) and "None" not in loss_line(unknown)
     (fence,) = lost_entries({**PAPER, "opened": None}, {"g": 1040})
     assert fence["first"] == 813, "where the copy was not opened, only the fence is certain"
 
@@ -323,5 +325,6 @@ def test_files_that_were_read_together_are_told_apart_by_their_hashes() -> None:
 
 def test_a_member_without_the_canary_is_named() -> None:
     (missing,) = verify.canary({"key": "k", "value": "v"}, {0: "v", 1: "", 2: "v"})
-    assert missing.code == "canary_missing" and missing.member == 1 and "nothing" in missing.message
-    assert verify.canary({"key": "k", "value": "v"}, {0: None})[0].message.endswith("does not answer")
+    assert missing.code == "canary_missing" and missing.member == 1 and mentions(missing.message, "k", "v")
+    (silent,) = verify.canary({"key": "k", "value": "v"}, {1: None})
+    assert silent.member == 1 and are_distinct(silent.message, missing.message)

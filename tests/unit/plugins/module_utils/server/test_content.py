@@ -26,6 +26,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.messages import are_distinct, mentions
+
 VALUES = st.lists(st.text(max_size=300), max_size=40)
 GOOD = b"grpc-status:0\r\n"
 
@@ -66,21 +68,26 @@ def test_no_bytes_end_in_anything_but_a_list_or_its_error(reply: bytes, size: in
 
 
 WRONG = [
-    ("cut in a record", listed(["a", "b"])[:9], "cut short"),
-    ("cut in a header", listed(["a"])[:3], "cut short"),
-    ("a record longer than its frame", framed(b"\x0a\x09abc") + trailers(), "longer than its frame"),
-    ("another message", framed(b"\x12\x01a") + trailers(), "no list of records"),
-    ("compressed", b"\x01\0\0\0\x01a", "compressed"),
-    ("a length that never ends", framed(b"\x0a" + b"\xff" * 9), "never ends"),
-    ("a record of a gigabyte", framed(b"\x0a\x80\x80\x80\x80\x04" + b"x" * 20), "a record of"),
-    ("the member fails", trailers(b"grpc-status:13\r\ngrpc-message:no%20store\r\n"), "13: no store"),
+    ("cut in a record", listed(["a", "b"])[:9], ()),
+    ("cut in a header", listed(["a"])[:3], ()),
+    ("a record longer than its frame", framed(b"\x0a\x09abc") + trailers(), ()),
+    ("another message", framed(b"\x12\x01a") + trailers(), ()),
+    ("compressed", b"\x01\0\0\0\x01a", ()),
+    ("a length that never ends", framed(b"\x0a" + b"\xff" * 9), ()),
+    ("a record of a gigabyte", framed(b"\x0a\x80\x80\x80\x80\x04" + b"x" * 20), (1 << 30,)),
+    ("the member fails", trailers(b"grpc-status:13\r\ngrpc-message:no%20store\r\n"), (13, "no store")),
 ]
 
 
-@pytest.mark.parametrize("reply, words", [c[1:] for c in WRONG], ids=[c[0] for c in WRONG])
-def test_what_is_no_list_is_told(reply: bytes, words: str) -> None:
-    with pytest.raises(MalformedReply, match=words):
-        decode(reply)
+def test_what_is_no_list_is_told() -> None:
+    messages = []
+    for case, reply, facts in WRONG:
+        with pytest.raises(MalformedReply) as caught:
+            decode(reply)
+        assert mentions(caught.value, *facts), case
+        messages.append(str(caught.value))
+    cut_in_a_record, cut_in_a_header, *others = messages
+    assert cut_in_a_record == cut_in_a_header and are_distinct(cut_in_a_record, *others)
 
 
 def test_a_call_that_fails_says_so_among_the_headers() -> None:

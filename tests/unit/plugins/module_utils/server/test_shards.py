@@ -14,6 +14,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.s
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.messages import mentions
+
 OK = b"\x80\0\0\0\x0fgrpc-status:0\r\n"
 
 
@@ -104,6 +106,7 @@ def test_offsets_count_only_if_the_node_knows_the_shard() -> None:
 
 
 def test_topic_names_are_bounded_and_printable() -> None:
-    assert shards.format_topics(["c", "a", "b", "a"], limit=2) == "a, b and 1 more"
+    text = shards.format_topics(["c", "a", "b", "a"], limit=2)
+    assert text.startswith("a, b") and mentions(text, 1) and not mentions(text, "c")
     text = shards.format_topics(f"{number}\x1b[2J\n{'x' * 9999}" for number in range(5000))
     assert text.isprintable() and len(text) < 1000

@@ -17,6 +17,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.messages import mentions
+
 from ..cluster.test_verdict import LIMITS, observation
 
 QUICK, REAL, OLDEST = (1000, 2000), (10000, 20000), (299, 300)
@@ -83,7 +85,7 @@ def test_leaders_last_never_costs_more(members: int, leader: int, away: int, tim
     )
 
 
-def test_the_plan_is_told_in_plain_lines() -> None:
+def test_screen_layout_of_the_plan() -> None:
     members = [
         {"ordinal": 1, "name": "pc-1", "from": "0.3.0", "to": "0.4.0", "leads": []},
         {"ordinal": 0, "name": "pc-0", "from": None, "to": "0.4.0", "leads": ["g"]},
@@ -105,10 +107,8 @@ def test_the_plan_is_told_in_plain_lines() -> None:
 
 def test_a_plan_tells_how_long_a_member_that_is_back_may_be_cut_off() -> None:
     seen = observation([])
-    for seconds, wanted in ((140, ["cut off for up to 140 s"]), (0, [])):
+    for seconds, wanted in ((140, [140]), (0, [])):
         found = plan(
             seen, judge(seen, LIMITS), "img:2", "ordinal", Costs(2200, OLDEST, cut_off_seconds=seconds)
         )["notes"]
-        assert len(found) == len(wanted) and all(
-            words in note for words, note in zip(wanted, found, strict=True)
-        )
+        assert all(mentions(note, fact) for fact, note in zip(wanted, found, strict=True))

@@ -12,6 +12,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import resize
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.forecast import Costs, cheaper
 
+from tests.messages import are_distinct, mentions
+
 
 def template(limits: Object, **more: t.Any) -> Object:
     return {"spec": {"containers": [{"name": names.MEMBER, "resources": {"limits": limits}, **more}]}}
@@ -20,21 +22,25 @@ def template(limits: Object, **more: t.Any) -> Object:
 OLD, MORE = {"cpu": "1", "memory": "1Gi"}, {"cpu": "2", "memory": "1024Mi"}
 
 
-@pytest.mark.parametrize(
-    "limits, more, why",
-    [
-        (MORE, {}, ""),
-        ({"cpu": "500m", "memory": "2Gi"}, {}, ""),
-        ({"cpu": "1", "memory": "1G"}, {}, "less memory"),
-        ({"memory": "1Gi"}, {}, "taken away"),
-        (MORE, {"resizePolicy": [{"restartPolicy": "RestartContainer"}]}, "resizePolicy"),
-        (MORE, {"env": [{"valueFrom": {"resourceFieldRef": {"resource": "limits.cpu"}}}]}, "when it starts"),
-    ],
-)
-def test_what_needs_a_restart(limits: Object, more: Object, why: str) -> None:
+def explain_restart(limits: Object, **more: t.Any) -> str:
     old, new = template(OLD, **more), template(limits, **more)
-    said = resize.needs_restart(old, new)
-    assert resize.only_resources(old, new) and why in said and bool(why) == bool(said)
+    assert resize.only_resources(old, new)
+    return resize.needs_restart(old, new)
+
+
+def test_more_memory_or_another_cpu_limit_needs_no_restart() -> None:
+    assert explain_restart(MORE) == explain_restart({"cpu": "500m", "memory": "2Gi"}) == ""
+
+
+def test_each_cause_of_a_restart_has_its_own_explanation() -> None:
+    less_memory = explain_restart({"cpu": "1", "memory": "1G"})
+    limit_removed = explain_restart({"memory": "1Gi"})
+    by_policy = explain_restart(MORE, resizePolicy=[{"restartPolicy": "RestartContainer"}])
+    read_at_start = explain_restart(
+        MORE, env=[{"valueFrom": {"resourceFieldRef": {"resource": "limits.cpu"}}}]
+    )
+    assert are_distinct(less_memory, limit_removed, by_policy, read_at_start)
+    assert mentions(less_memory, "memory") and mentions(by_policy, "resizePolicy")
 
 
 def test_no_pod_counts_as_of_a_revision_with_another_image() -> None:

@@ -41,6 +41,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
     members_of,
 )
 
+from tests.messages import mentions
+
 from ..cluster.test_verdict import LIMITS
 from ..simulation import SIZE, Conflict, World
 from .test_decide import DEAD, after, look, told
@@ -239,9 +241,8 @@ def test_a_member_that_waits_for_a_place_is_told_of() -> None:
     seen = dataclasses.replace(seen, nowhere_to_go={1: "node b is cordoned, and no other would take it"})
     action = after(seen, goal=REST)
     _told, lines = progress_lines(Reported(), seen, judge(seen, LIMITS), Stability(), action)
-    assert lines == [
-        "waits: nowhere_to_go: member 1 may not go: node b is cordoned, and no other would take it"
-    ]
+    (line,) = lines
+    assert mentions(line, "nowhere_to_go", 1, seen.nowhere_to_go[1])
 
 
 @pytest.mark.parametrize("ordinal, replicas, code", [(7, 3, "ordinal_unknown"), (None, 0, "no_members")])

@@ -23,6 +23,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     Hold,
     Wait,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import expand_plan
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.expand import (
     Action,
     Ask,
@@ -47,6 +48,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
 )
 from hypothesis import given
 from hypothesis import strategies as st
+
+from tests.messages import mentions
 
 from .test_findings import DATA, NOW, OWNER, claim, facts, without
 
@@ -256,7 +259,8 @@ def test_what_can_work_is_not_refused() -> None:
 @pytest.mark.parametrize("resource", ["requests.storage", "ssd.storageclass.storage.k8s.io/requests.storage"])
 def test_a_quota_without_room_is_refused_with_what_is_missing(resource: str) -> None:
     (refused,) = refusals(look(facts()), GOAL, [quota("5Gi", resource=resource)])
-    assert refused.reason == "quota_exceeded" and "3Gi more" in str(refused)
+    assert refused.reason == "quota_exceeded" and mentions(refused, "q", resource, "5Gi")
+    assert str(refused).count("3Gi") == 2, "3Gi are used, and 3Gi more are needed"
 
 
 def test_every_refusal_is_told() -> None:
@@ -277,11 +281,12 @@ def test_the_plan_names_what_is_to_grow_in_its_order() -> None:
 def test_a_line_for_each_change_of_a_claim_and_for_nothing_else() -> None:
     seen = look(facts())
     told, lines = progress_lines({}, seen, GOAL, decide(seen, GOAL), {})
-    assert lines == ["data-pc-2  1Gi -> 2Gi  asked for, 00:00"]
+    (line,) = lines
+    assert line.startswith("data-pc-2  1Gi -> 2Gi  ") and line.endswith(", 00:00")
     for after, words in (
-        (PENDING, "the node is next"),
-        (facts(grown(2)), "1.00Gi, to be measured"),
-        (ONE, "has the size; its file system: 2.00Gi"),
+        (PENDING, expand_plan.STEPS["NodeResizePending"]),
+        (facts(grown(2)), "1.00Gi"),
+        (ONE, "2.00Gi"),
     ):
         seen = look(replace(after, at=seen.claims.at + 61))
         told, lines = progress_lines(

@@ -12,6 +12,8 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import expand_plan
 
+from tests.messages import are_distinct
+
 LIVE: dict[str, t.Any] = {
     "apiVersion": "apps/v1",
     "kind": "StatefulSet",
@@ -166,7 +168,7 @@ NOTES: list[tuple[str, dict[str, t.Any], list[dict[str, t.Any]], list[dict[str, 
         {"persistentVolumeClaimRetentionPolicy": {"whenDeleted": "Delete"}},
         [revision(POD)],
         RUNNING,
-        "claims",
+        "Delete",
     ),
 ]
 
@@ -177,4 +179,8 @@ def test_a_noted_set_is_made_only_where_it_is_the_one_that_the_members_had(
 ) -> None:
     noted = {**NOTED, "spec": {**NOTED["spec"], **changes}}
     doubt = expand_plan.doubts(noted, revisions, pods)
-    assert word in doubt and bool(word) == bool(doubt)
+    assert bool(doubt) == bool(word)
+    if word == "Delete":
+        assert are_distinct(doubt, expand_plan.doubts(noted, [], pods)), "the template is not the cause"
+    else:
+        assert word in doubt

@@ -38,6 +38,8 @@ from ansible_collections.robustmq.placement_center.plugins.modules import pc_pvc
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.messages import are_distinct, mentions
+
 MODES = frozenset({"ReadWriteOnce", "Filesystem"})
 DATA = Template("data", "1Gi", "ssd", MODES)
 RECORD = claims_note(
@@ -233,7 +235,7 @@ def test_an_orphan_that_was_made_for_something_else_is_named_as_foreign() -> Non
     assert [f.claim for f in found.foreign] == ["data-pc-3"] and [f.claim for f in found.orphans] == [
         "data-pc-4"
     ]
-    assert found.reasons == () and "still mounted by pc-4" in found.orphans[0].message
+    assert found.reasons == () and mentions(found.orphans[0].message, "data-pc-4", "pc-4")
 
 
 def test_ordinals_may_begin_anywhere_and_every_template_is_checked() -> None:
@@ -256,8 +258,8 @@ def test_a_pending_claim_tells_the_provisioners_words_else_what_it_waits_for() -
     assert said(replace(waiting, words="ProvisioningFailed: no room")).endswith(
         "Pending: ProvisioningFailed: no room"
     )
-    assert "once a pod is scheduled" in said(waiting)
-    assert "nobody says why" in said(replace(waiting, mounts=claim(1).mounts))
+    unscheduled, unexplained = said(waiting), said(replace(waiting, mounts=claim(1).mounts))
+    assert are_distinct(unscheduled, unexplained) and mentions(unscheduled, "data-pc-1", "Pending", "pod")
 
 
 def test_without_the_gate_free_space_is_nobodys_concern() -> None:
@@ -405,14 +407,14 @@ def test_every_row_has_the_fields_that_the_manual_names() -> None:
 def test_the_answer_is_one_sentence_and_a_line_a_claim() -> None:
     seen = facts(claim(3, mounts=()))
     told = report.result(seen, volumes_findings.judge(seen, LEAST), [row()])
-    assert told["summary"] == "ok: 3 claims, at least 50.0 % free; concerns: orphan"
+    assert mentions(told["summary"], "ok", 3, "50.0 %", "orphan")
     assert "512.0Mi" in told["table"][2] and "1.0Gi/h" in told["table"][2] and "0.5 h" in told["table"][2]
+    assert mentions(told["orphans"][0].pop("message"), "data-pc-3")
     assert told["orphans"] == [
         {
             "code": "orphan",
             "claim": "data-pc-3",
             "ordinal": 3,
-            "message": "data-pc-3 is no member's: keep it for when the set grows, or delete it",
             "size": "1Gi",
             "volume": "pv-data-pc-3",
             "reclaim_policy": "Retain",
@@ -424,7 +426,6 @@ def test_the_answer_is_one_sentence_and_a_line_a_claim() -> None:
         "1.0Gi    0.0 %   200/h  0.0 h"
     )
     seen = facts(set=None)
-    assert (
-        report.result(seen, volumes_findings.judge(seen, LEAST), [])["summary"]
-        == "not ok: set_missing: the StatefulSet does not exist"
-    )
+    missing = volumes_findings.judge(seen, LEAST)
+    summary = report.result(seen, missing, [])["summary"]
+    assert mentions(summary, "set_missing", missing.reasons[0].message) and not summary.startswith("ok")

@@ -29,6 +29,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import record, record_act
 
+from tests.messages import mentions
+
 from ..cluster.test_content import SAME, three
 
 Object = dict[str, t.Any]
@@ -229,5 +231,5 @@ def test_a_claim_that_is_not_accepted_is_told_with_the_reason() -> None:
     refused = run(api)
     assert refused.left == tuple(NAMES[1:]) and api.annotations == before and api.looks == 1
     (text,) = record.warnings(refused)
-    assert text.startswith("members' claims are not recorded: claim_unknown: 2 of 3 members")
+    assert mentions(text, "claim_unknown", 2, 3)
     assert f"kubectl annotate statefulset pc -n ns {names.CLAIMS}-" in text
