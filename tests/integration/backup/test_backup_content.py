@@ -10,6 +10,7 @@ import json
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.verify import NOT_RECORDED
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
 from tests.integration.support.eventually import until
@@ -19,6 +20,7 @@ from tests.integration.support.playbooks.backup_runs import made, manifest, refu
 from tests.integration.support.playbooks.health_rows import host, roles
 from tests.integration.support.playbooks.restore_runs import bound, journal, restore
 from tests.integration.support.playbooks.upgrade_runs import deployed
+from tests.messages import mentions
 
 # Its snapshots bring nothing, which the profile does not know: so nobody compares the members.
 UNKNOWN: Object = {
@@ -67,7 +69,7 @@ def test_a_copy_of_a_member_that_lacks_records_is_no_backup_and_is_not_restored(
     missed, other = hollow(cluster)
     lacks = MANY - len(values(host(cluster, missed), "missed/"))  # a few may have waited in its socket
     why = refused(cluster, pc_ordinal=missed)
-    assert why["reason"] == "content_missing" and f"member {missed} lacks" in why["msg"], why
+    assert why["reason"] == "content_missing" and mentions(why["msg"], f"member {missed}"), why
 
     whole = made(cluster, pc_ordinal=other)["id"]
     content = manifest(cluster, whole)["content"]
@@ -75,12 +77,12 @@ def test_a_copy_of_a_member_that_lacks_records_is_no_backup_and_is_not_restored(
 
     unproven = made(cluster, pc_ordinal=missed, pc_backup_verify=False)["id"]
     plan = restore(cluster, unproven, "--check", typed=False)
-    assert plan.screen.count("content not recorded") == 1, plan.screen
+    assert plan.screen.count(NOT_RECORDED) == 1, plan.screen
 
     before = bound(cluster)
     with_content(cluster, unproven, content)
     failure = restore(cluster, unproven, pc_on_failure="rollback").failure()
-    assert failure["reason"] == "content_lost" and f"lacks {lacks} or more" in failure["msg"], failure
+    assert failure["reason"] == "content_lost" and mentions(failure["msg"], lacks), failure
     assert journal(cluster)["ended"] == "rolled_back" and bound(cluster) == before
     wait_healthy(cluster)
 

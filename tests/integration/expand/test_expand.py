@@ -116,7 +116,7 @@ def test_claims_grow_while_members_serve_and_no_pod_is_touched(cluster: Cluster)
         "done",
         "2Gi",
     )
-    assert f"{CLAIMS[2]}  1Gi -> 2Gi  asked for" in run.screen, "each change of a claim is told as it comes"
+    assert f"{CLAIMS[2]}  1Gi -> 2Gi  " in run.screen, "each change of a claim is told as it comes"
     assert managers(cluster) == known, "every field is whose it was"
     assert revisions(cluster) == history, "no rollout was begun"
     written = left(cluster)

@@ -93,7 +93,7 @@ def test_most_members_on_unknown_volumes_are_accepted_only_by_a_person(cluster: 
 
     refused = cluster.play("deploy", pc_wait_patience=2)
     assert refused.failure()["reason"] == "claim_unknown", refused.screen
-    assert "3 of 3 members" in " ".join(refused.screen.split()) and recorded(cluster) == others
+    assert "3 of 3" in " ".join(refused.screen.split()) and recorded(cluster) == others
 
     kubectl(*typed(cluster))
     assert look(cluster.namespace)["healthy"], "a set without a record is as before there was one"

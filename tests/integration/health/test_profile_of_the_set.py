@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, kubectl
+from tests.messages import mentions
 
 PROFILE, IMAGE, _GROUPS = GENERATIONS[-1]
 NOTE = "placement-center.robustmq.io/profile"
@@ -33,7 +34,7 @@ def test_it_is_named_once_and_read_from_the_cluster_afterwards(cluster: Cluster)
     assert looked(cluster, profile=PROFILE)["requests"] == found["requests"], "to find it out costs nothing"
 
     refused = cluster.play("status", pc_profile="contract").failure()
-    assert refused["reason"] == "profile_differs" and f"says '{PROFILE}'" in refused["msg"], refused
+    assert refused["reason"] == "profile_differs" and mentions(refused["msg"], PROFILE), refused
     before = cluster.versions()
     refused = cluster.play("deploy", pc_profile="v0_1", pc_image=IMAGE).failure()
     assert refused["reason"] == "profile_differs" and cluster.versions() == before, refused

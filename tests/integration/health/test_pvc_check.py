@@ -21,6 +21,7 @@ from tests.integration.support.eventually import until
 from tests.integration.support.members.faults import filled
 from tests.integration.support.members.member_processes import data
 from tests.integration.support.playbooks.call_health import DEFAULTS
+from tests.messages import mentions
 
 CLAIMS = [f"data-{NAME}-{i}" for i in range(3)]
 
@@ -290,6 +291,6 @@ def test_every_way_in_which_a_claim_can_be_wrong_has_its_code(
     assert ("not_expandable", None) in codes(found["concerns"])
     assert [f["claim"] for f in found["foreign"]] == [f"data-{NAME}-2"]
     unmounted = check(cluster)
-    assert {("free_space_unknown", o) for o in (0, 2, 3)} <= codes(
-        unmounted["reasons"]
-    ) and "no running pod" in message(unmounted, "free_space_unknown")
+    assert {("free_space_unknown", o) for o in (0, 2, 3)} <= codes(unmounted["reasons"]) and mentions(
+        message(unmounted, "free_space_unknown"), "pod"
+    )

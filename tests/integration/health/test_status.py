@@ -10,7 +10,7 @@ from tests.integration.support.cluster import NAME, Cluster, kubectl
 from tests.integration.support.members.faults import stopped
 
 
-def test_one_screen_says_how_a_cluster_is_and_what_to_do(cluster: Cluster) -> None:
+def test_screen_layout_of_status_says_how_a_cluster_is_and_what_to_do(cluster: Cluster) -> None:
     assert cluster.play("deploy").code == 0
     whole = cluster.play("status")  # at once: what no kubelet has measured yet is waited for
     lines = whole.screen.splitlines()

@@ -138,7 +138,7 @@ def test_a_quorum_that_comes_back_meanwhile_is_not_restored_over(cluster: Cluste
     with faults.cut_off(three, 1, 2):
         run = three.start("recover", pc_confirm=NAME, pc_lost="1,2")
         run.said("each hashed")
-    assert run.ends(400) and "take writes again" in run.screen, run.screen
+    assert run.ends(400) and "quorum_lives" in run.screen, run.screen
     assert [volume(three, ordinal) for ordinal in three.ordinals] == before and three.whole()
 
 

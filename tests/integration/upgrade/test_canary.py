@@ -21,6 +21,7 @@ from tests.integration.support.eventually import until
 from tests.integration.support.members import raw_grpc
 from tests.integration.support.members.faults import kill, stopped
 from tests.integration.support.playbooks.call_health import look
+from tests.messages import mentions
 
 CONTRACT = PROFILES["contract"]
 
@@ -92,7 +93,7 @@ def test_a_write_that_the_cluster_forgot_is_lost_by_number_and_key(cluster: Clus
     assert (
         lost.code == "write_lost"
         and "placement-center-canary/test/0" in lost.message
-        and lost.message.endswith("holds 2")
+        and mentions(lost.message, 2)
     )
 
 

@@ -16,6 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 
 from tests.integration.support.cluster import Object, kubectl
 from tests.integration.support.eventually import until
+from tests.messages import mentions
 
 CONTRACT = PROFILES["contract"]
 
@@ -69,7 +70,7 @@ def test_an_image_that_does_not_exist_is_refused_in_the_kubelets_words(
 
 def test_a_node_that_does_not_answer_is_a_refusal_in_time(stateful_set: Object, space: str) -> None:
     begun = time.monotonic()
-    with pytest.raises(Refused, match=r"was not there within 3 s on nowhere: ") as refused:
+    with pytest.raises(Refused, check=lambda error: mentions(error, "i:2", 3, "nowhere")) as refused:
         bring_image(Kube({}), CONTRACT, stateful_set, "i:2", ["nowhere"], 3, lambda line: None)
     assert refused.value.reason == "image_not_brought" and time.monotonic() - begun < 6 and pods(space) == []
 

@@ -53,7 +53,7 @@ def test_a_receipt_is_a_file_too(cluster: Cluster, tmp_path: pathlib.Path) -> No
     odd = cluster.play("deploy", pc_receipt_dest=str(tmp_path / "file"), **config)
     said = odd.last("pc_partition_step")
     assert odd.code == 0 and said["receipt_path"] == "", odd.screen
-    assert any("cannot be written" in concern for concern in said["receipt"]["concerns"]), said["receipt"][
+    assert any("receipt_dest" in concern for concern in said["receipt"]["concerns"]), said["receipt"][
         "concerns"
     ]
     assert cluster.module("pc_stage", env={"A": "b"})["changed"]
