@@ -200,11 +200,12 @@ def result(job: Job, maker: BackupRun, facts: Object) -> Object:
     finally:
         maker.clean()
 
-    for warning in gaps.list_warnings(paper):
+    warnings = gaps.list_warnings(paper)
+    for warning in warnings:
         maker.say(f"warning: {warning.code}: {warning.message}")
     rules = Rules(want["keep_last"], want["keep_daily"], want["keep_weekly"])
     removed, concerns = maker.store.expire(maker.runner, rules, keys, paper, maker.say)
-    concerns = [*dict.fromkeys(maker.concerns), *gaps.list_warnings(paper), *concerns]
+    concerns = [*dict.fromkeys(maker.concerns), *warnings, *concerns]
     copied = [volume["source"]["ordinal"] for volume in manifest.list_volumes(paper)]
     return {
         "changed": True,
