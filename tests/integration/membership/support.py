@@ -88,7 +88,7 @@ def stopped(cluster: Real) -> None:
     cluster.scale(0)
     until(lambda: cluster.get("statefulset", NAME)["status"]["observedGeneration"] > 1)
     kubectl("delete", "pods", "-l", f"component={NAME}", "-n", cluster.namespace, check=False)
-    until(lambda: not cluster.get("pods")["items"], seconds=90)
+    until(lambda: not any(cluster.find("pod", f"{NAME}-{o}") for o in cluster.ordinals), seconds=90)
 
 
 def lose(cluster: Cluster, *ordinals: int) -> None:
