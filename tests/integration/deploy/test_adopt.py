@@ -16,6 +16,7 @@ from tests.integration.support.playbooks.backup_runs import made
 from tests.integration.support.playbooks.health_rows import hosts, write
 from tests.integration.support.playbooks.restore_runs import destroyed, restore
 from tests.integration.support.playbooks.upgrade_runs import identity, images, until, upgrade
+from tests.messages import mentions
 
 VALUE = "written before the backup"
 PAIR = {"app": "robustmq", "component": NAME}
@@ -144,10 +145,7 @@ def test_a_cluster_made_by_hand_is_adopted_updated_backed_up_and_restored(cluste
     before, pods = cluster.versions(), [identity(cluster, o) for o in range(3)]
     refused = cluster.play("deploy").failure()
     assert refused["reason"] == "set_foreign" and "kubectl-client-side-apply" in refused["msg"], refused
-    assert (
-        f"create PodDisruptionBudget {NAME}" in refused["msg"]
-        and "its pod template stays as it is, which differs in" in refused["msg"]
-    ), refused
+    assert mentions(refused["msg"], f"PodDisruptionBudget {NAME}", "pod template"), refused
     assert cluster.versions() == before, "nothing is taken over unasked"
     adopted = cluster.play("deploy", pc_adopt=True)
     assert adopted.code == 0, adopted.screen

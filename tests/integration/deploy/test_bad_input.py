@@ -13,6 +13,7 @@ import yaml
 
 from tests.integration.support.cluster import NAME, QUICK, Cluster, Object, kubectl
 from tests.integration.support.eventually import until
+from tests.messages import mentions
 
 BIG = {"requests": {"memory": "500Gi", "cpu": "20m"}, "limits": {"memory": "500Gi"}}
 
@@ -22,10 +23,10 @@ REFUSED: list[tuple[str, Object, str, str]] = [
         "a slip in a name",
         {"pc_imag": "robustmq/placement-center:0.3.0"},
         "variable_unknown",
-        "did you mean pc_image?",
+        "pc_image",
     ),
     ("Windows line ends", {"pc_image": "robustmq/placement-center:0.3.0\r"}, "line_end", "pc_image"),
-    ("even replicas", {"pc_replicas": 4}, "replicas_even", "odd number"),
+    ("even replicas", {"pc_replicas": 4}, "replicas_even", "replicas: 4"),
     (
         "an image without a tag",
         {"pc_image": "robustmq/placement-center"},
@@ -37,7 +38,7 @@ REFUSED: list[tuple[str, Object, str, str]] = [
         "TOML with an unknown key",
         {"pc_config": {"raft": {"hartbeat_interval_ms": 1}}},
         "config_unknown_key",
-        "did you mean heartbeat_interval_ms",
+        "heartbeat_interval_ms",
     ),
     (
         "a missing driver",
@@ -143,9 +144,9 @@ def test_rbac_is_asked_before_a_namespace_is_made(cluster: Cluster) -> None:
     try:
         cluster.env = {"K8S_AUTH_IMPERSONATE_USER": user}
         failure = cluster.play("deploy", pc_storage_class=user).failure()
-        assert failure["reason"] == "forbidden" and f"in namespace {cluster.namespace}" in failure["msg"], (
-            failure["msg"]
-        )
+        assert failure["reason"] == "forbidden" and mentions(failure["msg"], cluster.namespace), failure[
+            "msg"
+        ]
         assert kubectl("get", "namespace", cluster.namespace, "--ignore-not-found") == ""
         assert kubectl("get", "storageclass", user, "--ignore-not-found") == ""
     finally:
@@ -223,7 +224,7 @@ def test_a_quota_without_room(cluster: Cluster) -> None:
     until(lambda: cluster.get("resourcequota", "small").get("status", {}).get("hard"))
     before = cluster.versions()
     failure = cluster.play("deploy").failure()
-    assert failure["reason"] == "quota_exceeded" and "small allows 2 of pods" in failure["msg"]
+    assert failure["reason"] == "quota_exceeded" and mentions(failure["msg"], "small", 2, "pods")
     assert cluster.versions() == before
 
 

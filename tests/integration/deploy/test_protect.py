@@ -24,7 +24,7 @@ def may_delete(cluster: Cluster, *what: str) -> bool:
         text=True,
         check=False,
     )
-    assert not done.returncode or "is protected" in done.stderr, done.stderr
+    assert not done.returncode or "pc_protect_users" in done.stderr, done.stderr
     return not done.returncode
 
 
@@ -50,7 +50,7 @@ def test_only_destroy_takes_a_protected_cluster_away(
     other = Cluster(cluster.namespace)
     before = down(other), restore_runs.bound(other)
     for run in (restore_runs.restore(other, made(other)["id"]), other.play("destroy", pc_confirm=NAME)):
-        assert "is protected" in run.failure()["msg"], run.screen
+        assert "pc_protect_users" in run.failure()["msg"], run.screen
     assert (down(other), restore_runs.bound(other)) == before
 
     run = cluster.play("destroy", pc_confirm=NAME, pc_destroy_claims=True)

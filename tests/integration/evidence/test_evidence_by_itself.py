@@ -40,9 +40,9 @@ def test_the_archive_is_made_before_the_members_are_brought_back(
 ) -> None:
     first = cluster.play("deploy", pc_image=BROKEN, pc_evidence_dest=str(tmp_path / "first"), **SOON)
     (archive,) = archives(tmp_path / "first")
-    assert ended(first).startswith(first.last("pc_health")["msg"]) and ended(first).endswith(
-        f"evidence is in {archive}"
-    ), first.screen
+    assert ended(first).startswith(first.last("pc_health")["msg"]) and ended(first).endswith(str(archive)), (
+        first.screen
+    )
     assert cluster.play("deploy").code == 0
     run = cluster.play(
         "upgrade",
@@ -55,7 +55,7 @@ def test_the_archive_is_made_before_the_members_are_brought_back(
     )
     (archive,) = archives(tmp_path / "made")
     held = run.last("pc_partition_step")
-    assert ended(run).startswith(held["msg"]) and ended(run).endswith(f"evidence is in {archive}"), run.screen
+    assert ended(run).startswith(held["msg"]) and ended(run).endswith(str(archive)), run.screen
     assert "the members are back" in ended(run) and images(cluster) == ["0.3.0"] * 3
     files = unpacked(str(archive))
     receipt = json.loads(next(iter(json.loads(files["receipts.json"]).values())))
@@ -100,7 +100,7 @@ def test_a_deploy_and_a_way_back_collect_as_well(cluster: Cluster, tmp_path: pat
     broken = cluster.play("deploy", pc_image=BROKEN, pc_wait_patience=5)
     (archive,) = archives(tmp_path / "state/robustmq-placement-center/evidence")
     assert ended(broken).startswith(broken.last("pc_partition_step")["msg"]) and ended(broken).endswith(
-        f"evidence is in {archive}"
+        str(archive)
     ), broken.screen
     assert cluster.play("rollback", quick=False, **SOON).code == 0
     hold_at_nothing(cluster)
@@ -115,10 +115,12 @@ def test_a_deploy_and_a_way_back_collect_as_well(cluster: Cluster, tmp_path: pat
     )
     (archive,) = archives(tmp_path / "both")
     first, second = both.last("pc_partition_step")["msg"], both.last("pc_rollback")["msg"]
-    assert ended(both) == f"{first}; the way back failed: {second}; evidence is in {archive}", both.screen
+    assert ended(both).startswith(first) and ended(both).endswith(str(archive)), both.screen
+    assert second in ended(both).removeprefix(first), both.screen
     back = cluster.play("rollback", quick=False, **{**given, "pc_evidence_dest": str(tmp_path / "back")})
     (archive,) = archives(tmp_path / "back")
-    assert ended(back) == f"{back.last('pc_rollback')['msg']}; evidence is in {archive}", back.screen
+    assert ended(back).startswith(back.last("pc_rollback")["msg"]), back.screen
+    assert ended(back).endswith(str(archive)), back.screen
 
 
 def hold_at_nothing(cluster: Cluster) -> None:

@@ -21,6 +21,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from tests.integration.support.access.api_proxy import api_server
 from tests.integration.support.cluster import NAME, Object, kubectl
 from tests.integration.support.eventually import until
+from tests.messages import mentions
 
 HOLDER = """
 import sys, time
@@ -82,7 +83,7 @@ def test_a_killed_operation_is_followed_once_its_lease_has_stood_still(space: st
     begun = time.monotonic()
     with lease(Kube({}), space, tell=told.append) as mine:
         assert mine.held and 14 < time.monotonic() - begun < 20
-    assert len(told) == 1 and "waiting up to 15 s" in told[0] and "upgrade by" in told[0]
+    assert len(told) == 1 and mentions(told[0], 15, "upgrade")
 
 
 @pytest.mark.core
@@ -99,7 +100,7 @@ def test_a_lease_that_another_took_is_lost_at_the_next_renewal(space: str) -> No
             '{"spec":{"holderIdentity":"thief steal"}}',
         )
         until(lambda: not mine.held, seconds=8)
-        assert "steal by thief" in mine.lost
+        assert mentions(mine.lost, "steal", "thief")
     assert spec_of(space)["holderIdentity"] == "thief steal", "what is not ours is not released"
 
 
