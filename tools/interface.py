@@ -61,7 +61,9 @@ def read_interface(root: pathlib.Path) -> Interface:
             if isinstance(member, str)
         ],
         "return keys": [
-            name for plugin, (_, keys) in plugins.items() for name in _list_return_keys(f"{plugin}: ", keys)
+            name
+            for plugin, (_options, keys) in plugins.items()
+            for name in _list_return_keys(f"{plugin}: ", keys)
         ],
         "reason codes": _list_reason_codes(root),
         "labels and annotations": list(_list_metadata_keys(root)),
@@ -69,7 +71,7 @@ def read_interface(root: pathlib.Path) -> Interface:
     }
     interface: Interface = {section: {name: {} for name in names} for section, names in sections.items()}
     interface["plugin options"] = {}
-    for plugin, (options, _) in plugins.items():
+    for plugin, (options, _keys) in plugins.items():
         interface["plugin options"].update(_list_options(f"{plugin}: ", options))
     interface["role options"] = {}
     for role, path in roles.items():

@@ -18,13 +18,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
     names,
     views,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import Cluster
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import budget, notes
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report import facts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import belongings, journal
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import template
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import restart, template
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import data_note, expand_plan
 
 from tools.interface import RELEASES
@@ -98,9 +99,22 @@ def test_the_manifest_on_a_volume_snapshot_content_equals_the_one_in_the_config_
     assert catalog.reason(stored, read_keys(release)) == ""
 
 
-def test_a_restore_test_still_counts():
-    row = catalog.row(load_backup(FIRST, "drill"), read_keys(FIRST), now=0)
-    assert (row["proven"], row["level"]) == ("2026-12-26T01:19:39Z", 3)
+@pytest.mark.parametrize(
+    "release, backup_id, snapshot",
+    [(FIRST, "20261226-014731-f1ff", "700438530dcf"), (SECOND, "20261226-014946-e052", "9aa4408b7b38")],
+)
+def test_a_restic_backup(release, backup_id, snapshot):
+    stored = manifest.stored(load(release, "restic", "ConfigMap")[-1]["data"], backup_id, "cluster")
+    assert catalog.reason(stored, read_keys(release)) == "" and manifest.complete(stored.paper)
+    method, location = manifest.location(stored.paper)
+    assert (stored.id, method, location["repository"]) == (backup_id, "restic", "pvc:repository/pc")
+    assert location["snapshot"].startswith(snapshot)
+
+
+@pytest.mark.parametrize("release, time", [(FIRST, "2026-12-26T01:19:39Z"), (SECOND, "2026-12-26T01:26:16Z")])
+def test_a_restore_test_still_counts(release, time):
+    row = catalog.row(load_backup(release, "drill"), read_keys(release), now=0)
+    assert (row["proven"], row["level"]) == (time, 3)
 
 
 # Upgrades
@@ -198,16 +212,21 @@ def test_a_pvc_records_the_image_that_wrote_its_data(step, image):
     assert names.guarded(pvc)
 
 
-def test_the_statefulset_that_an_interrupted_expansion_has_to_create_again():
-    (config_map,) = load(FIRST, "expand", "ConfigMap", "-recreate")
+@pytest.mark.parametrize(
+    "release, uid",
+    [(FIRST, "865e731b-bb29-4f3c-a703-1c9a9dff8400"), (SECOND, "53a3384d-8907-410c-a143-70a54fd171ba")],
+)
+def test_the_statefulset_that_an_interrupted_expansion_has_to_create_again(release, uid):
+    (config_map,) = load(release, "expand", "ConfigMap", "-recreate")
     deleted_uid, statefulset, field_managers = expand_plan.read(config_map)
-    assert deleted_uid == load(FIRST, "pause", "StatefulSet")[0]["metadata"]["uid"]
+    assert deleted_uid == uid
     assert statefulset["spec"]["volumeClaimTemplates"][0]["spec"]["resources"]["requests"]["storage"] == "2Gi"
     assert field_managers
 
 
-def test_the_receipt_of_an_expansion():
-    receipt = load_newest_receipt(FIRST, "expand")
+@each_release
+def test_the_receipt_of_an_expansion(release):
+    receipt = load_newest_receipt(release, "expand")
     assert (receipt.kind, receipt.state) == ("expand", "done")
     assert sorted((pvc.name, pvc.before, pvc.after) for pvc in receipt.claims) == [
         (name, "1Gi", "2Gi") for name in PVC_NAMES
@@ -289,6 +308,22 @@ def test_a_fenced_member():
     assert [reason.code for reason in members.unsettled(annotations)] == ["member_fenced"]
 
 
+def test_every_phase_of_scaling_to_five_members():
+    versions = [annotations_of(statefulset) for statefulset in load(SECOND, "scale", "StatefulSet")]
+    *running, finished = [notes.read(notes.Scaling, annotations, names.SCALING) for annotations in versions]
+    assert [each.joining for each in running] == [notes.NOBODY, 3, notes.NOBODY, 4, notes.NOBODY]
+    assert finished is None
+
+
+def test_an_interrupted_restart_is_continued():
+    observations = [
+        Observation(0, 0, 0, views.set_view(statefulset, PROFILES["contract"]), members=())
+        for statefulset in load(SECOND, "restart", "StatefulSet")
+    ]
+    assert [restart.begin(each, "all", range(3)).begun for each in observations] == [True, False]
+    assert [step.ordinal for step in load_newest_receipt(SECOND, "restart").steps] == [2, 1, 0]
+
+
 def test_a_hibernating_cluster():
     statefulset = load(SECOND, "hibernate", "StatefulSet")[0]
     asleep = notes.read(notes.Asleep, annotations_of(statefulset), names.ASLEEP)
@@ -305,6 +340,7 @@ def test_a_hibernating_cluster():
         ("fence", "fence", NAME),
         ("unfence", "unfence", NAME),
         ("hibernate", "hibernate", NAME),
+        ("scale", "scale", NAME),
     ],
 )
 def test_the_receipt_of_an_operation_without_steps(step, kind, subject):
