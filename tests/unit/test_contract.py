@@ -7,6 +7,7 @@ and their page.
 from __future__ import annotations
 
 import ast
+import functools
 import importlib
 import pathlib
 import re
@@ -164,6 +165,7 @@ def returned(function: ast.FunctionDef) -> set[str]:
     }
 
 
+@functools.cache
 def codes_in_source() -> set[str]:
     """Codes as the source writes them: first argument of Reason and Refused, second of ``about``, ``reason``
     of an error, a coded Answer.

@@ -13,6 +13,7 @@ import re
 import shlex
 import typing as t
 
+import jinja2
 import pytest
 import yaml
 from ansible.inventory.manager import InventoryManager
@@ -78,9 +79,29 @@ def depends(expression: str, variable: str) -> bool:
     )
 
 
+TRUSTED_NAMES = trusted(NAMES)
+
+
+@pytest.fixture(autouse=True, scope="module")
+def compile_each_template_once() -> t.Iterator[None]:
+    """Cache Jinja's byte code. Ansible compiles a template again for every evaluation."""
+    compile_template, compiled = jinja2.Environment.compile, {}
+
+    def compile_once(environment: jinja2.Environment, source: t.Any, *args: t.Any, **options: t.Any) -> t.Any:
+        if args or options or not isinstance(source, str):
+            return compile_template(environment, source, *args, **options)
+        if source not in compiled:
+            compiled[source] = compile_template(environment, source)
+        return compiled[source]
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(jinja2.Environment, "compile", compile_once)
+        yield
+
+
 def values(names: list[str], **given: t.Any) -> dict[str, t.Any]:
     """What they are with these variables; one that is omitted has the module's default, or is not there."""
-    templar = Templar(loader=DataLoader(), variables={**trusted(NAMES), **BESIDE, **given})
+    templar = Templar(loader=DataLoader(), variables={**TRUSTED_NAMES, **BESIDE, **given})
     mapped = templar.template({name: trusted(EXPRESSIONS[name]) for name in names})
     omitted = {name: DEFAULTS[name] for name in names if name not in mapped and name in DEFAULTS}
     return {**mapped, **omitted}
@@ -90,17 +111,19 @@ def values(names: list[str], **given: t.Any) -> dict[str, t.Any]:
 def test_an_empty_string_and_null_are_unset(variable: str) -> None:
     concerned = [name for name in MEANT if depends(name, variable)]
     assert concerned, "it reaches nothing"
+    unset = values(concerned)
     for nothing in ("", None):
-        assert values(concerned, **{variable: nothing}) == values(concerned)
+        assert values(concerned, **{variable: nothing}) == unset
 
 
 @pytest.mark.parametrize("variable", FLAGS)
 @pytest.mark.parametrize("true", [False, True])
 def test_a_flag_is_what_was_said(variable: str, true: bool) -> None:
     concerned = [name for name in MEANT if depends(name, variable)]
-    for said in (true, str(true), str(true).lower(), int(true), "ny"[true]):
-        assert values(concerned, **{variable: said}) == values(concerned, **{variable: true})
-    assert values(concerned, **{variable: not true}) != values(concerned, **{variable: true})
+    wanted = values(concerned, **{variable: true})
+    for said in (str(true), str(true).lower(), int(true), "ny"[true]):
+        assert values(concerned, **{variable: said}) == wanted
+    assert values(concerned, **{variable: not true}) != wanted
 
 
 NUMBERS = [

@@ -45,11 +45,12 @@ def test_who_was_let_in_before_is_let_in_again(
 def test_who_stays_refused_is_told_so_soon_and_then_at_once(refusal: Answer, reason: str) -> None:
     with answering(GOOD, *[refusal] * 500) as kube:
         read(kube)
-        for longest in (3.0, 0.4):
-            began = time.monotonic()
+        # The first refusal is retried for a limited time, the second at most with a new login.
+        for most_requests in (transport.ALLOWED / transport.ALLOWED_PAUSE + 3, 2):
+            before = kube.requests
             with pytest.raises(PcError) as caught:
                 read(kube)
-            assert caught.value.reason == reason and time.monotonic() - began < longest
+            assert caught.value.reason == reason and kube.requests - before <= most_requests
 
 
 def test_no_write_is_repeated_beyond_its_deadline(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -57,10 +58,9 @@ def test_no_write_is_repeated_beyond_its_deadline(monkeypatch: pytest.MonkeyPatc
     monkeypatch.setattr(transport, "ALLOWED", 60.0)
     with answering(GOOD, *[WHO] * 500) as kube:
         write(kube)
-        began = time.monotonic()
         with pytest.raises(PcError):
             write(kube)
-        assert time.monotonic() - began <= kube.deadline + 0.5  # to tell it takes a moment more
+        assert kube.requests <= kube.deadline / transport.ALLOWED_PAUSE + 2
 
 
 def test_another_request_than_the_one_that_was_allowed_is_refused_at_once() -> None:
@@ -198,6 +198,7 @@ WATCHES = [
 @pytest.mark.parametrize("answer, waits", [c[1:] for c in WATCHES], ids=[c[0] for c in WATCHES])
 def test_a_watch_that_ends_at_once_is_no_news(answer: Answer, waits: bool) -> None:
     with answering(answer) as kube:
+        timeout_seconds = 0.3 if waits else 60.0  # a loaded machine must not look like a wait
         began = time.monotonic()
-        kube.wait_for_change("Pod", "n", "1", 0.3)
-        assert (time.monotonic() - began >= 0.3) is waits
+        kube.wait_for_change("Pod", "n", "1", timeout_seconds)
+        assert (time.monotonic() - began >= timeout_seconds) is waits

@@ -14,6 +14,7 @@ import threading
 import time
 import tracemalloc
 import typing as t
+from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
@@ -78,7 +79,7 @@ REFUSED = fails(503, "error trying to reach service: dial tcp 10.0.0.1:1: connec
 
 
 @contextlib.contextmanager
-def answering(*answers: Answer) -> t.Iterator[Kube]:
+def answering(*answers: Answer, deadline: float = DEADLINE) -> t.Iterator[Kube]:
     """A connection to a server that gives these answers in turn, over and over."""
     turns = itertools.cycle(answers)
 
@@ -100,7 +101,7 @@ def answering(*answers: Answer) -> t.Iterator[Kube]:
     server = Server(("127.0.0.1", 0), Handler)
     threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
     try:
-        yield Kube({"host": f"http://127.0.0.1:{server.server_port}", "api_key": "k"}, DEADLINE)
+        yield Kube({"host": f"http://127.0.0.1:{server.server_port}", "api_key": "k"}, deadline)
     finally:
         server.shutdown()
 
@@ -200,28 +201,30 @@ def test_an_expired_token_is_called_that() -> None:
 
 def test_hanging_members_do_not_hold_up_the_others() -> None:
     """Seven members hang at three questions each, while twenty other questions are asked."""
-    with answering(*[hangs] * 21, *[GOOD] * 20) as kube:
+    arrived, released = threading.Semaphore(0), threading.Event()
 
-        def ask_in_vain() -> None:
-            with pytest.raises(Unreachable):
-                ask(kube)
+    def hangs_until_released(request: BaseHTTPRequestHandler) -> None:
+        arrived.release()
+        released.wait()
+        GOOD(request)
 
-        hung = [threading.Thread(target=ask_in_vain, daemon=True) for _question in range(21)]
-        for thread in hung:
-            thread.start()
-        while kube.requests < 21:
-            time.sleep(0.01)
-        time.sleep(0.3)
-        others = [threading.Thread(target=read, args=(kube,)) for _question in range(20)]
-        started = time.monotonic()
-        for thread in others:
-            thread.start()
-        for thread in others:
-            thread.join()
-        assert time.monotonic() - started < DEADLINE, "they did not wait for the hanging ones"
-        for thread in hung:
-            thread.join()
-        assert time.monotonic() - started < 2 * DEADLINE
+    answers = [*[hangs_until_released] * 21, *[GOOD] * 20]
+    with answering(*answers, deadline=60) as kube, ThreadPoolExecutor(len(answers)) as pool:
+        try:
+            hung = [pool.submit(ask, kube) for _question in range(21)]
+            assert all(arrived.acquire(timeout=60) for _question in hung)
+            others = [pool.submit(read, kube) for _question in range(20)]
+            assert [other.result() for other in others] == [{"good": True}] * 20
+            assert not any(question.done() for question in hung)
+        finally:
+            released.set()
+
+
+def test_every_one_of_many_hanging_requests_times_out() -> None:
+    with answering(hangs) as kube, ThreadPoolExecutor(21) as pool:
+        questions = [pool.submit(ask, kube) for _question in range(21)]
+        for error in (question.exception() for question in questions):
+            assert isinstance(error, Unreachable) and "timed out" in str(error)
 
 
 DOMAINS = [
