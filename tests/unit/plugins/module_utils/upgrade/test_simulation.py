@@ -37,7 +37,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
     decide,
     remember,
 )
-from hypothesis import HealthCheck, Phase, given, settings
+from hypothesis import HealthCheck, Phase, example, given, settings
 from hypothesis import strategies as st
 
 from tests.unit.examples import count_examples
@@ -366,7 +366,22 @@ def live(script: Script) -> Driver:
     return driver
 
 
+# Catches a rollback that replaces a member before the others have been stable. The gate's generated
+# histories are too few to reach this case.
+EVICTION_DURING_ROLLBACK = Script(
+    groups=3,
+    first=1,
+    leaders=(3, 1, 3),
+    rate=1,
+    slow=4,
+    faults=(Fault(30, "kill", 2, 6), Fault(85, "evict", 0, 7), Fault(90, "pause", 2, 11)),
+    back_at=67,
+    back_by_hand=False,
+)
+
+
 @histories
+@example(EVICTION_DURING_ROLLBACK)
 @given(SCRIPTS)
 def test_every_history_keeps_the_majority_and_comes_to_an_end(script: Script) -> None:
     live(script)
