@@ -96,7 +96,7 @@ RULES: t.Mapping[str, Rule] = {
         " replicas; existing topics keep their number of replicas."
     ),
     "restart_unsafe": Rule(
-        "Run ``deploy`` with ``meta_runtime.heartbeat_timeout_ms: 1000000000000`` in ``pc_config``, then run"
+        "Set meta_runtime.heartbeat_timeout_ms to 1000000000000 in ``pc_config``. Run ``deploy``, and then"
         ' ``restart``. This turns off the failover of shards; see "Node addresses" in the manual.'
     ),
     "ordinal_unknown": Rule("Set ``pc_ordinal`` to one that the message names."),

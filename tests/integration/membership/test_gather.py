@@ -63,6 +63,7 @@ def has_settled_leaders(cluster: Real, lost: int) -> bool:
     return all({first[name]["state"], second[name]["state"]} == {"Leader", "Follower"} for name in first)
 
 
+@pytest.mark.core
 def test_leaders_are_gathered_while_all_serve(three: Real) -> None:
     apart(three)
     assert refused(three, "scale", pc_replicas=5) == "join_blocked"
