@@ -135,10 +135,11 @@ def of_each(texts: t.Iterable[Said]) -> t.Any:
     return pytest.mark.parametrize("said", texts, ids=lambda said: f"{said.place}: {said.words[:50]}")
 
 
+NEXT_STEPS = reason_page.next_steps()
 BY_HAND = [  # what to do about the codes of which the table has no next step
     Said(reason_page.PAGE.name, entry["step"])
     for entry in reason_page.ENTRY.finditer(reason_page.PAGE.read_text())
-    if entry["code"] not in reason_page.next_steps()
+    if entry["code"] not in NEXT_STEPS
 ]
 SAID = [*everything_said(), *BY_HAND]
 NAMING = [said for said in SAID if named(said.words)]
