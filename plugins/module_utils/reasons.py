@@ -96,8 +96,9 @@ RULES: t.Mapping[str, Rule] = {
         " replicas; existing topics keep their number of replicas."
     ),
     "restart_unsafe": Rule(
-        "Set meta_runtime.heartbeat_timeout_ms to 1000000000000 in ``pc_config``. Run ``deploy``, and then"
-        ' ``restart``. This turns off the failover of shards; see "Node addresses" in the manual.'
+        "Set meta_runtime.heartbeat_timeout_ms to 1000000000000 in ``pc_config``. Run ``deploy`` and"
+        " ``restart``, then restart the brokers. This turns off the failover of shards; see the page"
+        ' "Node addresses".'
     ),
     "ordinal_unknown": Rule("Set ``pc_ordinal`` to one that the message names."),
     "log_window": Rule("Allow the pause, where one is named; else slow the writers, or take a quieter hour."),

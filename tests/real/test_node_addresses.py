@@ -22,7 +22,8 @@ def test_a_cluster_with_ip_addresses_gets_names_and_a_broker_can_be_down_or_remo
 
     fresh.passes("deploy", pc_config={"meta_runtime": {"heartbeat_timeout_ms": 1000000000000}})
     passes(fresh, "restart")
-    row("after the change", kept := old.read())
+    broker.restart()
+    row("after the change", kept := old.read(subscribes_again=True))
     assert kept == written == old.expected
 
     new = Sample(broker)
@@ -31,7 +32,7 @@ def test_a_cluster_with_ip_addresses_gets_names_and_a_broker_can_be_down_or_remo
     time.sleep(40)  # longer than the server's default timeout
     broker.start()
     row("after the broker was down", kept := new.read(subscribes_again=True))
-    assert kept._replace(queued=0) == new.expected._replace(queued=0)
+    assert kept == new.expected
 
     broker.stop()
     assert "grpc-status:0" in broker.unregister(tmp_path)
