@@ -35,6 +35,7 @@ POOL = 64  # connections; more questions at once than this wait for one another
 # handshake costs more than a quick answer, and a hanging member must not hold up the others.
 EAGER, WAIT = 4, 0.1
 AGAIN = 5.0  # seconds until a login that could not be made anew is tried once more
+SHORT_ATTEMPT_SECONDS = 1.0  # a request that had less time may have timed out on a healthy server
 PIECE = 1 << 16  # bytes of an answer that somebody reads as it comes
 # What was allowed before and is refused now is asked again for so many seconds: an API server that has just
 # started does not know everybody yet.
@@ -162,12 +163,13 @@ class Transport:
         end = start + (seconds or self.deadline)
         what = method, path.partition("?")[0]
         attempt = 0
+        failure: ConnectionLost | None = None
         while True:
             attempt += 1
-            failure = None
+            earlier, failure = failure, None
             wish = 0.0
+            left = max(0.01, end - time.monotonic())
             try:
-                left = max(0.01, end - time.monotonic())
                 reply = self.once(method, path, data, headers, left, limit, safe=safe)
                 tries = rest.tries(reply, safe, member)
                 wish = rest.wished_pause(reply)
@@ -177,7 +179,9 @@ class Transport:
                     end, attempt = max(end, last), 0
                     continue
             except ConnectionLost as exc:
-                failure = exc
+                # An attempt that the deadline cut short must not hide why the one before it failed.
+                is_cut_short = time.monotonic() >= end and left < SHORT_ATTEMPT_SECONDS
+                failure = earlier if earlier and is_cut_short else exc
                 tries = rest.MANY if safe or exc.refused else 1
             if attempt < tries and _paused(attempt, end, wish):
                 continue

@@ -220,6 +220,16 @@ def test_hanging_members_do_not_hold_up_the_others() -> None:
             released.set()
 
 
+def test_a_last_attempt_that_runs_out_of_time_does_not_hide_the_earlier_failure():
+    def cuts_late(request):
+        time.sleep(DEADLINE - 0.9)
+        cuts(request)
+
+    with answering(cuts_late, hangs) as kube, pytest.raises(Unreachable) as caught:
+        read(kube)
+    assert "timed out" not in str(caught.value)
+
+
 def test_every_one_of_many_hanging_requests_times_out() -> None:
     with answering(hangs) as kube, ThreadPoolExecutor(21) as pool:
         questions = [pool.submit(ask, kube) for _question in range(21)]
