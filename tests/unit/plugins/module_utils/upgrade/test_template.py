@@ -81,3 +81,12 @@ def test_a_truth_value_of_the_environment_is_small_and_once_written_no_change() 
         {"name": "B", "value": "2"},
     ]
     assert upgrade_template.changed(WHERE, made, {"env": {"A": "true", "B": "2"}}, "") == made
+
+
+def test_each_patch_of_the_statefulset_has_its_version_as_a_precondition():
+    live = {"metadata": {"resourceVersion": "7"}, "spec": {"replicas": 3, "template": {}}}
+    patches = (
+        upgrade_template.patch(live, {}, "digest", False, "rolling"),
+        upgrade_template.state_patch("7", "done"),
+    )
+    assert [each["metadata"]["resourceVersion"] for each in patches] == ["7", "7"]
