@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run `ansible-test sanity` on a copy of what the collection ships and of its tests.
+"""Run `ansible-test sanity` on a copy of what the collection ships, and with THOROUGH of its tests too.
 
 A copy, because ansible-test wants to stand in a folder ansible_collections/NAMESPACE/NAME, and symbolic links
 do not convince it. Arguments are handed on: `python -m tools.sanity --test pylint`.
@@ -62,7 +62,10 @@ def copy_files(target: Path) -> None:
     )
     for name in filter(None, listed.stdout.split("\0")):
         source = ROOT / name
+        is_test_code = name.startswith("tests/") and name != "tests/config.yml"
         if name.startswith(LEFT_OUT) or not source.is_file():
+            continue
+        if is_test_code and not os.environ.get("THOROUGH"):  # ruff checks it in every run
             continue
         (target / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy2(source, target / name)
