@@ -10,6 +10,9 @@ from testbed.progress import wait_for
 from testbed.settings import CGROUP
 
 _ROOT = Path("/sys/fs/cgroup")
+# Eight times the default, for cgroup v1 and v2. With the kernel's autogroups each Ansible task weighs as much
+# as all pods together, so that members would miss raft deadlines while tests run.
+_CPU_WEIGHTS = {"cpu.shares": "8192", "cpu.weight": "800"}
 
 
 def _hierarchies() -> list[Path]:
@@ -47,6 +50,9 @@ def create(cgroup: str = CGROUP) -> None:
             inherited = hierarchy / name
             if inherited.exists() and inherited.parent != _ROOT:
                 (group / name).write_text(inherited.read_text())
+        for name, weight in _CPU_WEIGHTS.items():
+            if cgroup == CGROUP and (group / name).exists():
+                (group / name).write_text(weight)
         controllers = group / "cgroup.controllers"
         if controllers.exists() and (names := controllers.read_text().split()):
             (group / "cgroup.subtree_control").write_text(" ".join(f"+{name}" for name in names))
