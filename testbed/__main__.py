@@ -6,7 +6,7 @@
 import argparse
 import sys
 
-from testbed import artifacts, cleanup, cluster, images, paths, status, topology
+from testbed import artifacts, cleanup, cluster, conda, images, paths, programs, status, topology
 from testbed.progress import Failure, say
 from testbed.settings import ZONES
 
@@ -15,7 +15,13 @@ def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="python3 -m testbed", description="A Kubernetes for tests.")
     commands = parser.add_subparsers(dest="command", required=True, metavar="COMMAND")
     up = commands.add_parser("up", help="make sure a healthy cluster runs")
-    up.add_argument("--nodes", type=int, choices=range(1, len(ZONES) + 1), default=1)
+    versions = conda.kubernetes_versions()
+    kind = up.add_mutually_exclusive_group()
+    kind.add_argument("--nodes", type=int, choices=range(1, len(ZONES) + 1))
+    kind.add_argument("--kubernetes", choices=versions, help="run this older version; needs micromamba")
+    kind.add_argument("--minimal", action="store_true", help="build only what the demo needs")
+    upgrade = commands.add_parser("upgrade", help="upgrade the control plane in place; the pods keep running")
+    upgrade.add_argument("version", choices=versions, help="the next minor version")
     stop = commands.add_parser("stop", help="stop one of several nodes, or a part of it, until the next `up`")
     stop.add_argument("node", help="as node-2")
     stop.add_argument("part", nargs="?", choices=cluster.STOPS, default="all")
@@ -29,10 +35,21 @@ def _parser() -> argparse.ArgumentParser:
     return parser
 
 
+def _up(options: argparse.Namespace) -> None:
+    if options.kubernetes:
+        cluster.up(binaries=programs.older(options.kubernetes))
+    elif options.minimal:
+        cluster.up(binaries=programs.minimal())
+    else:
+        cluster.up(options.nodes or 1)
+
+
 def _run(options: argparse.Namespace) -> None:
     match options.command:
         case "up":
-            cluster.up(options.nodes)
+            _up(options)
+        case "upgrade":
+            cluster.upgrade_control_plane(options.version)
         case "stop":
             cluster.STOPS[options.part](topology.named(options.node))
         case "down":

@@ -27,6 +27,13 @@ _NOT_SOURCES = {"target", "tests"}
 
 _GO_ENV = {"CGO_ENABLED": "0"}
 _GO_FLAGS = "-s -w"
+# These save the compiler's time and do not change the program, so they are not part of a binary's key:
+# collect garbage less often, and generate no debug information that the linker would strip.
+_FASTER_GO = {
+    "GOGC": "400",
+    "GOMEMLIMIT": "3GiB",
+    "GOFLAGS": f"{os.environ.get('GOFLAGS', '')} -gcflags=all=-dwarf=false",
+}
 _VERSION = "k8s.io/component-base/version.git"
 _MAJOR, _MINOR, _ = KUBERNETES_VERSION.split(".")
 _KUBE_FLAGS = (
@@ -148,6 +155,16 @@ MEMBER = Artifact(
     env={"CARGO_TARGET_DIR": str(_CARGO_TARGET)},
     left_at=_CARGO_TARGET / "x86_64-unknown-linux-gnu" / "release" / "reference-member",
 )
+# For the demo, which puts no load on its members. A target folder of its own keeps the optimized objects.
+_UNOPTIMIZED_TARGET = paths.CACHE / "cargo-target-unoptimized"
+UNOPTIMIZED_MEMBER = Artifact(
+    "unoptimized-member",
+    "the reference member, unoptimized (once, about 2 min)",
+    "member",
+    (*MEMBER.command, "--config", "profile.release.opt-level=0"),
+    env={"CARGO_TARGET_DIR": str(_UNOPTIMIZED_TARGET)},
+    left_at=_UNOPTIMIZED_TARGET / "x86_64-unknown-linux-gnu" / "release" / "reference-member",
+)
 # What runs in pods, as images.
 IN_PODS = (MEMBER, RESTIC, RCLONE)
 # The longest first, so that the short ones fill the time beside it.
@@ -208,6 +225,11 @@ def location(artifact: Artifact) -> Path:
     return paths.CACHE / f"{artifact.name}-{key}" / artifact.name
 
 
+def is_cached(artifact: Artifact) -> bool:
+    """Check whether the cache has the binary for the present sources."""
+    return location(artifact).exists()
+
+
 def ensure(artifacts: Iterable[Artifact] = ALL) -> dict[str, Path]:
     """Build what the cache lacks, two at a time, and give every binary by its name."""
     wanted = [(artifact, location(artifact)) for artifact in artifacts]
@@ -228,7 +250,7 @@ def _make(artifact: Artifact, binary: Path) -> None:
     try:
         output = partial / artifact.name
         command = [str(output) if word == "@OUT@" else word for word in artifact.command]
-        seconds = build(artifact.title, command, artifact.sources, artifact.env)
+        seconds = build(artifact.title, command, artifact.sources, _FASTER_GO | artifact.env)
         if artifact.left_at:
             shutil.copy2(artifact.left_at, output)
         partial.chmod(0o755)

@@ -81,6 +81,7 @@ def _remove_outside() -> None:
     device_plugins = Path("/var/lib/kubelet/device-plugins")
     if device_plugins.is_dir() and not _answers(device_plugins / "kubelet.sock"):
         shutil.rmtree(device_plugins)
-    for link in Path("/var/log/containers").glob("*.log"):
-        if link.is_symlink() and paths.STATE in link.readlink().parents:
+    # FIXED_POD_LOGS goes last: the other links may lead through it.
+    for link in (*Path("/var/log/containers").glob("*.log"), paths.FIXED_POD_LOGS):
+        if link.is_symlink() and paths.STATE in link.resolve().parents:
             link.unlink()

@@ -19,13 +19,16 @@ from testbed import (
     certificates,
     cgroups,
     cleanup,
+    conda,
     control_plane,
     images,
+    kubernetes,
     network,
     node,
     packages,
     paths,
     power,
+    programs,
     registry,
     topology,
     volumes,
@@ -33,7 +36,14 @@ from testbed import (
 from testbed.api import Api
 from testbed.processes import Daemon, kill, running_pid, start
 from testbed.progress import Failure, say, wait_for
-from testbed.settings import API_PORT, BRIDGE_ADDRESS, CSI_DRIVERS, ETCD_PORT
+from testbed.settings import (
+    API_PORT,
+    BRIDGE_ADDRESS,
+    CONTROLLER_MANAGER_PORT,
+    CSI_DRIVERS,
+    ETCD_PORT,
+    SCHEDULER_PORT,
+)
 from testbed.topology import MACHINE, Node
 
 _START_SECONDS = 60
@@ -58,10 +68,11 @@ def alone() -> Iterator[None]:
 def all_daemons(binaries: Binaries, nodes: Sequence[Node]) -> list[Daemon]:
     """List every daemon of the cluster but the firewalls, in an order in which they may start."""
     kube = binaries["kube"]
+    proxy = binaries.get("kube-proxy", kube)
     several = len(nodes) > 1
     listed = control_plane.daemons(kube)
     for each in nodes:
-        listed += [node.containerd(each), node.kubelet(each, kube), node.kube_proxy(each, kube)]
+        listed += [node.containerd(each), node.kubelet(each, kube), node.kube_proxy(each, proxy)]
         if several:
             listed += volumes.drivers(each, binaries["csi-driver"], several)
     if several:
@@ -90,10 +101,13 @@ def _running_fingerprint() -> str | None:
         return None
 
 
-def up(count: int = 1) -> None:
-    """Make sure a healthy cluster of exactly this checkout's content runs, with so many nodes."""
+def up(count: int = 1, binaries: Binaries | None = None) -> None:
+    """Make sure a healthy cluster of exactly this checkout's content runs, with so many nodes.
+
+    :param binaries: a selection from ``programs``; None means the complete cluster.
+    """
     packages.ensure()
-    binaries = artifacts.ensure(artifacts.ALL + (artifacts.FOR_NODES if count > 1 else ()))
+    binaries = binaries or programs.complete(count)
     nodes = topology.of(count)
     wanted = fingerprint(binaries, count)
     with alone():
@@ -104,7 +118,37 @@ def up(count: int = 1) -> None:
         for each in set(nodes) - {MACHINE}:
             start(node.firewall(each, binaries["policies"]))
         images.load(images.all_specs(binaries))
+    say(f"Kubernetes {kubernetes.version(binaries['kube'])} is running")
     say(f"ready: export KUBECONFIG={paths.ADMIN_KUBECONFIG}; kubectl is {paths.BIN}/kubectl")
+
+
+def upgrade_control_plane(version: str) -> None:
+    """Restart the API server, the controllers and the scheduler in the next minor version.
+
+    etcd, kubelet, kube-proxy and the pods keep running. The next ``up`` creates a new cluster.
+    """
+    kube = conda.kubernetes(version)
+    with alone():
+        running = Api().get("/version") if paths.SYSTEM_KUBECONFIG.exists() else None
+        if running is None:
+            raise Failure("no cluster is running; start one with `up --kubernetes VERSION`")
+        if int(running["minor"]) + 1 != kubernetes.minor(kube):
+            raise Failure(
+                f"cannot upgrade the control plane from {running['gitVersion']} to {version}: Kubernetes"
+                " supports only an upgrade to the next minor version"
+            )
+
+        paths.CLUSTER_MARK.unlink(missing_ok=True)
+        _etcd, *replaced = control_plane.daemons(kube)
+        for daemon in reversed(replaced):
+            kill(daemon)
+        api = _start_control_plane(kube)
+        for daemon in replaced:
+            start(daemon)
+        for port in (CONTROLLER_MANAGER_PORT, SCHEDULER_PORT):
+            wait_for(f"the control plane's port {port}", _listens(("127.0.0.1", port)), _START_SECONDS)
+        _wait_healthy(api, topology.present())
+    say(f"the control plane runs Kubernetes {kubernetes.version(kube)}")
 
 
 def _adopt(binaries: Binaries, nodes: Sequence[Node], wanted: str) -> bool:
@@ -144,6 +188,7 @@ def _create(binaries: Binaries, nodes: Sequence[Node]) -> None:
     kube = binaries["kube"]
     paths.make_state()
     (paths.BIN / "kubectl").symlink_to(kube)
+    node.redirect_pod_logs(MACHINE, kube)
     cgroups.create()
     several = len(nodes) > 1
     if several:
@@ -162,11 +207,12 @@ def _create(binaries: Binaries, nodes: Sequence[Node]) -> None:
     addons.apply_objects(api)
     if several:
         addons.name_firewall(api)
-    volumes.apply_objects(api, binaries["snapshot-crds"], several)
+    volumes.apply_objects(api, binaries, several)
     for daemon in all_daemons(binaries, nodes):
         start(daemon)
     say("every daemon started")
-    wait_for("the snapshots' kinds", lambda: volumes.apply_snapshot_classes(api), _START_SECONDS)
+    if volumes.has_snapshots(binaries):
+        wait_for("the snapshots' kinds", lambda: volumes.apply_snapshot_classes(api), _START_SECONDS)
     _wait_healthy(api, nodes)
 
 

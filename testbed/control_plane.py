@@ -5,7 +5,7 @@
 
 from pathlib import Path
 
-from testbed import paths
+from testbed import kubernetes, paths
 from testbed.processes import Daemon
 from testbed.settings import (
     API_PORT,
@@ -64,7 +64,7 @@ def _etcd(kube: Path) -> Daemon:
     return Daemon(
         "etcd",
         [
-            str(kube), "etcd",
+            *kubernetes.command(kube, "etcd"),
             f"--name={NODE}",
             f"--data-dir={paths.STATE}/etcd",
             # The data outlives no crash of the machine and need not: no waiting for the disk.
@@ -93,7 +93,7 @@ def _apiserver(kube: Path) -> Daemon:
     return Daemon(
         "kube-apiserver",
         [
-            str(kube), "kube-apiserver",
+            *kubernetes.command(kube, "kube-apiserver"),
             f"--advertise-address={BRIDGE_ADDRESS}",
             f"--bind-address={BRIDGE_ADDRESS}",
             f"--secure-port={API_PORT}",
@@ -146,7 +146,7 @@ def _controller_manager(kube: Path) -> Daemon:
     return Daemon(
         "kube-controller-manager",
         [
-            str(kube), "kube-controller-manager",
+            *kubernetes.command(kube, "kube-controller-manager"),
             *_client("controller-manager", CONTROLLER_MANAGER_PORT),
             f"--controllers={','.join(CONTROLLERS)}",
             "--use-service-account-credentials=true",
@@ -160,5 +160,5 @@ def _controller_manager(kube: Path) -> Daemon:
 
 
 def _scheduler(kube: Path) -> Daemon:
-    command = [str(kube), "kube-scheduler", *_client("scheduler", SCHEDULER_PORT)]
+    command = [*kubernetes.command(kube, "kube-scheduler"), *_client("scheduler", SCHEDULER_PORT)]
     return Daemon("kube-scheduler", command, {"GOGC": "60", "GOMEMLIMIT": "100MiB"})

@@ -111,8 +111,9 @@ def tool_specs(restic: Path, rclone: Path) -> list[oci.Spec]:
 
 
 def all_specs(binaries: Mapping[str, Path]) -> list[oci.Spec]:
-    """Describe every image that tests use."""
-    return [*release_specs(binaries["reference-member"]), *tool_specs(binaries["restic"], binaries["rclone"])]
+    """Describe every image that tests use; a minimal cluster has no backup tools."""
+    tools = tool_specs(binaries["restic"], binaries["rclone"]) if "restic" in binaries else []
+    return [*release_specs(binaries["reference-member"]), *tools]
 
 
 def ctr_on(node: topology.Node, *words: str, stdin: bytes | None = None) -> str:

@@ -5,8 +5,9 @@
 
 from pathlib import Path
 
-from testbed import paths
+from testbed import kubernetes, paths
 from testbed.processes import Daemon
+from testbed.progress import Failure
 from testbed.settings import (
     DNS_DOMAIN,
     DNS_SERVICE,
@@ -21,6 +22,7 @@ from testbed.settings import (
 from testbed.topology import MACHINE, Node
 
 _ENV = {"GOGC": "60"}
+_POD_LOGS_DIR_SINCE = 30
 
 
 def _containerd_config(node: Node) -> str:
@@ -51,6 +53,12 @@ disabled_plugins = ["io.containerd.snapshotter.v1.btrfs", "io.containerd.snapsho
 """
 
 
+def _versioned_kubelet_config(node: Node, minor: int) -> str:
+    """Return the settings that older kubelets do not know."""
+    since = {_POD_LOGS_DIR_SINCE: f"podLogsDir: {node.pod_logs}\n", 31: "failCgroupV1: false\n"}
+    return "".join(line for first, line in since.items() if minor >= first)
+
+
 def _kubelet_config(node: Node) -> str:
     return f"""\
 apiVersion: kubelet.config.k8s.io/v1beta1
@@ -65,7 +73,6 @@ authentication:
 authorization: {{mode: Webhook}}
 cgroupDriver: cgroupfs
 cgroupRoot: /{node.cgroup}
-failCgroupV1: false
 failSwapOn: false
 # Both for machines without CAP_SYS_RESOURCE: what kubelet may not set there is passed over.
 featureGates: {{KubeletInUserNamespace: true}}
@@ -79,7 +86,6 @@ containerRuntimeEndpoint: unix://{node.socket}
 rotateCertificates: false
 evictionHard: {{nodefs.available: "1%", imagefs.available: "1%", memory.available: 100Mi}}
 imageGCHighThresholdPercent: 100
-podLogsDir: {node.state}/pod-logs
 volumePluginDir: {node.state}/volume-plugins
 registerNode: true
 nodeStatusUpdateFrequency: 10s
@@ -116,9 +122,10 @@ def containerd(node: Node) -> Daemon:
 
 def kubelet(node: Node, kube: Path) -> Daemon:
     """Configure kubelet."""
-    config = paths.write_config(node.own("kubelet.yaml"), _kubelet_config(node))
+    settings = _kubelet_config(node) + _versioned_kubelet_config(node, kubernetes.minor(kube))
+    config = paths.write_config(node.own("kubelet.yaml"), settings)
     command = [
-        str(kube), "kubelet",
+        *kubernetes.command(kube, "kubelet"),
         f"--config={config}",
         f"--kubeconfig={paths.CONFIG / node.own('kubelet.conf')}",
         f"--hostname-override={node.name}",
@@ -129,10 +136,23 @@ def kubelet(node: Node, kube: Path) -> Daemon:
     return node.daemon("kubelet", command, {**_ENV, "GOMEMLIMIT": "150MiB"})
 
 
+def redirect_pod_logs(node: Node, kube: Path) -> None:
+    """Link the fixed log folder of an older kubelet to the node's own, so that `down` removes the logs."""
+    if kubernetes.minor(kube) >= _POD_LOGS_DIR_SINCE:
+        return
+    if paths.FIXED_POD_LOGS.exists():
+        raise Failure(
+            f"the kubelet of Kubernetes {kubernetes.version(kube)} would delete the logs of other pods in"
+            f" {paths.FIXED_POD_LOGS}; move that folder away, or choose a newer version"
+        )
+    node.pod_logs.mkdir()
+    paths.FIXED_POD_LOGS.symlink_to(node.pod_logs)
+
+
 def kube_proxy(node: Node, kube: Path) -> Daemon:
     """Configure kube-proxy."""
     config = paths.write_config(node.own("kube-proxy.yaml"), _proxy_config(node))
-    return node.daemon("kube-proxy", [str(kube), "kube-proxy", f"--config={config}"], _ENV)
+    return node.daemon("kube-proxy", [*kubernetes.command(kube, "kube-proxy"), f"--config={config}"], _ENV)
 
 
 def firewall(node: Node, binary: Path) -> Daemon:

@@ -18,6 +18,8 @@ RUN = STATE / "run"
 PROCESSES = RUN / "processes"
 NODES = STATE / "nodes"
 CLUSTER_MARK = STATE / "cluster.json"
+# Kubelets before 1.30 cannot be configured to write elsewhere.
+FIXED_POD_LOGS = Path("/var/log/pods")
 
 REGISTRY_CERTIFICATE = PKI / "registry.crt"
 ADMIN_KUBECONFIG = CONFIG / "admin.conf"

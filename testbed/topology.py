@@ -61,6 +61,11 @@ class Node:
         return self.state / "kubelet"
 
     @property
+    def pod_logs(self) -> Path:
+        """The folder of its pods' logs."""
+        return self.state / "pod-logs"
+
+    @property
     def socket(self) -> Path:
         """Its containerd's."""
         return self.run / "containerd.sock"

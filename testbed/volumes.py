@@ -20,14 +20,20 @@ _NO_GROUPS = "--feature-gates=CSIVolumeGroupSnapshot=false"
 _SNAPSHOT_API = "/apis/snapshot.storage.k8s.io/v1"
 
 
-def apply_objects(api: Api, crds: Path, several: bool) -> None:
+def has_snapshots(binaries: Mapping[str, Path]) -> bool:
+    """Check whether a cluster of these programs can take snapshots; a minimal cluster cannot."""
+    return "snapshot-controller" in binaries
+
+
+def apply_objects(api: Api, binaries: Mapping[str, Path], several: bool) -> None:
     """Write what the daemons look for as they start: the drivers and the snapshots' kinds."""
     template = (paths.TESTBED / "csi" / "objects.yaml").read_text()
     if several:
         template = template.replace("attachRequired: false", "attachRequired: true")
     for name in CSI_DRIVERS:
         api.apply(f"/apis/storage.k8s.io/v1/csidrivers/{name}", template.replace("@NAME@", name))
-    for name, definition in parse_crds(crds.read_text()).items():
+    crds = binaries["snapshot-crds"].read_text() if has_snapshots(binaries) else ""
+    for name, definition in parse_crds(crds).items():
         api.apply(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{name}", definition)
 
 
@@ -76,25 +82,25 @@ def drivers(node: Node, binary: Path, several: bool) -> list[Daemon]:
 
 
 def daemons(binaries: Mapping[str, Path], several: bool) -> list[Daemon]:
-    """List the machine's drivers, their sidecars, and the controller of snapshots."""
+    """List the machine's drivers, and the sidecars and the snapshot controller if they are in binaries."""
     flags = [f"--kubeconfig={paths.SYSTEM_KUBECONFIG}", "--leader-election=false"]
-    snapshots = [str(binaries["snapshot-controller"]), *flags, "--retry-interval-max=5s", _NO_GROUPS]
     sidecars = {
         "csi-provisioner": ["--extra-create-metadata", "--default-fstype=ext4", "--retry-interval-max=10s"],
         "csi-resizer": ["--retry-interval-max=5s", "--handle-volume-inuse-error=false"],
         "csi-snapshotter": ["--extra-create-metadata", "--retry-interval-max=5s", _NO_GROUPS],
+        "csi-attacher": ["--retry-interval-max=5s"],
     }
-    if several:
-        sidecars["csi-attacher"] = ["--retry-interval-max=5s"]
 
-    listed = [
-        Daemon("snapshot-controller", snapshots, _ENV),
-        *drivers(MACHINE, binaries["csi-driver"], several),
-    ]
+    listed = []
+    if has_snapshots(binaries):
+        snapshots = [str(binaries["snapshot-controller"]), *flags, "--retry-interval-max=5s", _NO_GROUPS]
+        listed.append(Daemon("snapshot-controller", snapshots, _ENV))
+    listed += drivers(MACHINE, binaries["csi-driver"], several)
     for name in CSI_DRIVERS:
         common = [f"--csi-address=unix://{_socket(MACHINE, name)}", *flags, "--timeout=60s"]
         listed += [
             Daemon(f"{program}-{name}", [str(binaries[program]), *common, *own], _ENV)
             for program, own in sidecars.items()
+            if program in binaries
         ]
     return listed

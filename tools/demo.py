@@ -43,7 +43,7 @@ def main() -> None:
     """Up, deploy, look, deploy again, lose a pod, look, down; a cluster that ran before stays up."""
     keep = is_cluster_running() or os.environ.get("KEEP") == "1"
     given = f"-e '{json.dumps(VARIABLES)}'"
-    show("A real Kubernetes on this machine", f"{sys.executable} -m testbed up")
+    show("A real Kubernetes on this machine", f"{sys.executable} -m testbed up --minimal")
     try:
         show(
             "Deploy: everything is planned first, then the members start one after the other",

@@ -1,0 +1,127 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Ready-built programs from conda-forge: pinned in conda-packages.txt, installed by micromamba, cached."""
+
+import json
+import shutil
+import tempfile
+import typing as t
+from collections.abc import Sequence
+from hashlib import sha256
+from pathlib import Path
+
+from testbed import paths
+from testbed.processes import run
+from testbed.progress import Failure, say
+
+_CHANNEL = "conda-forge"
+_KUBERNETES_PACKAGES = ("kubernetes-client", "kubernetes-node", "kubernetes-server")
+_KUBERNETES_PROGRAMS = (
+    "etcd",
+    "kube-apiserver",
+    "kube-controller-manager",
+    "kube-proxy",
+    "kube-scheduler",
+    "kubeadm",
+    "kubectl",
+    "kubelet",
+)
+
+
+class Package(t.NamedTuple):
+    """One line of conda-packages.txt."""
+
+    name: str
+    version: str
+    build: str
+    sha256: str
+
+    @property
+    def minor_version(self) -> str:
+        """Return the version without its patch number, for example 1.29."""
+        return self.version.rpartition(".")[0]
+
+
+def _read_pins() -> list[Package]:
+    lines = (paths.TESTBED / "conda-packages.txt").read_text().splitlines()
+    return [Package(*words) for line in lines if (words := line.partition("#")[0].split())]
+
+
+def kubernetes_versions() -> list[str]:
+    """Return the pinned minor versions of Kubernetes, oldest first."""
+    found = {pin.minor_version for pin in _read_pins() if pin.name in _KUBERNETES_PACKAGES}
+    return sorted(found, key=lambda version: [int(number) for number in version.split(".")])
+
+
+def has_micromamba() -> bool:
+    """Check whether micromamba is on the PATH."""
+    return shutil.which("micromamba") is not None
+
+
+def kubernetes(version: str) -> Path:
+    """Install a minor version of Kubernetes and etcd in one folder, and return the path of its kubectl."""
+    pins = _read_pins()
+    packages = [pin for pin in pins if pin.name in _KUBERNETES_PACKAGES and pin.minor_version == version]
+    if not packages:
+        offered = ", ".join(kubernetes_versions())
+        raise Failure(f"Kubernetes {version} is not pinned in conda-packages.txt; choose one of {offered}")
+    packages += [pin for pin in pins if pin.name == "etcd"]
+    return _ensure(f"kubernetes-{version}", packages, _KUBERNETES_PROGRAMS) / "kubectl"
+
+
+def coredns() -> Path:
+    """Install CoreDNS and return its path."""
+    return _ensure("coredns", [pin for pin in _read_pins() if pin.name == "coredns"], ["coredns"]) / "coredns"
+
+
+def _ensure(name: str, packages: Sequence[Package], programs: Sequence[str]) -> Path:
+    """Return the cache folder that contains the programs. An interrupted download leaves no such folder."""
+    key = sha256(repr((packages, programs)).encode()).hexdigest()[:16]
+    folder = paths.CACHE / _CHANNEL / f"{name}-{key}"
+    if folder.exists():
+        return folder
+    if not has_micromamba():
+        raise Failure(f"cannot download {name} from {_CHANNEL} without micromamba, which is not on the PATH")
+
+    say(f"downloading {name} from {_CHANNEL} (once)")
+    folder.parent.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(prefix=".partial-", dir=folder.parent) as temporary:
+        prefix, staged = Path(temporary, "prefix"), Path(temporary, "programs")
+        root = Path(temporary, "root")
+        _install(packages, prefix, root)
+        verify_checksums(packages, prefix)
+        staged.mkdir()
+        for program in programs:
+            (prefix / "bin" / program).rename(staged / program)
+        # Otherwise micromamba would go on listing the temporary environment.
+        run(["micromamba", "env", "remove", "--yes", f"--root-prefix={root}", f"--prefix={prefix}"])
+        if not folder.exists():  # another checkout may have finished first
+            staged.rename(folder)
+    return folder
+
+
+def _install(packages: Sequence[Package], prefix: Path, root: Path) -> None:
+    """Install without dependencies: these Go programs need only the machine's C library."""
+    run(
+        [
+            "micromamba", "create", "--yes", "--quiet", "--no-deps",
+            "--override-channels", f"--channel={_CHANNEL}", f"--root-prefix={root}", f"--prefix={prefix}",
+            *(f"{package.name}={package.version}={package.build}" for package in packages),
+        ]
+    )  # fmt: skip
+
+
+def verify_checksums(packages: Sequence[Package], prefix: Path) -> None:
+    """Compare the pins with the checksums against which micromamba verified its downloads.
+
+    :raises Failure: a package has another checksum than its pin.
+    """
+    for package in packages:
+        record = prefix / "conda-meta" / f"{package.name}-{package.version}-{package.build}.json"
+        installed = json.loads(record.read_text()).get("sha256")
+        if installed != package.sha256:
+            raise Failure(
+                f"{package.name} {package.version} from {_CHANNEL} has the SHA-256 {installed}, but"
+                f" conda-packages.txt pins {package.sha256}; the package was discarded"
+            )
