@@ -12,7 +12,7 @@ from ..k8s.objects import owners
 from ..server.profiles import Profile, container
 from ..server.versions import tag
 from . import report, views
-from .names import note
+from .names import FINISHED, STAGED, note
 
 SHORT = 60  # a value longer than this is not told, only that it differs
 
@@ -21,8 +21,9 @@ def unfinished(set_object: Object) -> bool:
     """Is there an update, or a way back, that has not come to its end? A pause or a hold of a later run
     leaves a finished one finished.
     """
-    staged = note(set_object, "staged")
-    return bool(staged) and note(set_object, "finished") != staged and note(set_object, "state") != "done"
+    annotations = views.annotations_of(set_object)
+    staged = annotations.get(STAGED)
+    return bool(staged) and annotations.get(FINISHED) != staged and note(set_object, "state") != "done"
 
 
 def partition(set_object: Object) -> int:
@@ -68,7 +69,7 @@ def previous(revisions: t.Iterable[Object], set_object: Object) -> Object | None
     others.pop(_status(set_object, "updateRevision"), None)
 
     # What an update has noted says nothing of a template that somebody has put there since.
-    ours = note(set_object, "staged") in ("", views.digest(set_object["spec"]["template"]))
+    ours = not note(set_object, "staged") or views.is_staged(set_object)
     noted = note(set_object, "previous") if ours or unfinished(set_object) else ""
     current = _status(set_object, "currentRevision")
     for name in (noted, current, *others):

@@ -18,7 +18,7 @@ from ..k8s import pod_trouble
 from ..k8s.objects import container_status, event_time, owners, selects, true_conditions
 from ..server.profiles import Profile, container
 from .model import Budget, Claim, Event, Mount, Node, Pod, Reason, SetView, Usage
-from .names import CLOSED, claims_deleted_when, data_template
+from .names import CLOSED, FINISHED, STAGED, claims_deleted_when, data_template
 
 _FIGURES = ("capacityBytes", "availableBytes", "inodes", "inodesFree")
 
@@ -92,7 +92,7 @@ def set_view(sts: Object, profile: Profile) -> SetView:
         image=container(spec["template"]["spec"], profile.container)["image"],
         strategy=spec.get("updateStrategy", {}).get("type", "RollingUpdate"),
         template=digest(spec["template"]),
-        annotations=sts["metadata"].get("annotations", {}),
+        annotations=annotations_of(sts),
         version=sts["metadata"].get("resourceVersion", ""),
         config_map=config_volume(spec["template"])["configMap"].get("name", ""),
         claim_template=data_template(sts),
@@ -113,8 +113,35 @@ def config_volume(template: Object) -> Object:
 
 
 def digest(template: Object) -> str:
-    """Short name of a pod template as the API server keeps it: equal templates, equal names."""
+    """Return a short hash of a pod template, the same on every Kubernetes version.
+
+    Before 1.34 the API server adds ``creationTimestamp: null`` to the template's metadata. The hash omits it.
+    """
+    metadata = {key: value for key, value in template.get("metadata", {}).items() if value is not None}
+    return _hash({**template, "metadata": metadata})
+
+
+def legacy_digest(template: Object) -> str:
+    """Return the hash that earlier releases of this collection stored on Kubernetes before 1.34."""
+    return _hash({**template, "metadata": {**template.get("metadata", {}), "creationTimestamp": None}})
+
+
+def _hash(template: Object) -> str:
     return hashlib.sha256(json.dumps(template, sort_keys=True).encode()).hexdigest()[:16]
+
+
+def annotations_of(sts: Object) -> dict[str, str]:
+    """Return a StatefulSet's annotations, with a legacy hash of its template replaced by ``digest``."""
+    found = dict(sts["metadata"].get("annotations") or {})
+    for key in found.keys() & {STAGED, FINISHED}:
+        if found[key] == legacy_digest(sts["spec"]["template"]):
+            found[key] = digest(sts["spec"]["template"])
+    return found
+
+
+def is_staged(sts: Object) -> bool:
+    """Check whether the StatefulSet's pod template is the one that an upgrade or a rollback has staged."""
+    return annotations_of(sts).get(STAGED) == digest(sts["spec"]["template"])
 
 
 def pod_view(pod: Object, name: str) -> Pod:

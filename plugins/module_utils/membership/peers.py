@@ -52,6 +52,11 @@ def shape(look: Look) -> str:
     return views.digest(_mounting(look, ""))
 
 
+def has_shape(look: Look, stored: str) -> bool:
+    """Check whether the pod template still matches a stored result of ``shape``."""
+    return stored in (shape(look), views.legacy_digest(_mounting(look, "")))
+
+
 def guarded(look: Look, partition: int) -> Object:
     """The set's field with this partition; nothing where its controller replaces no pod anyway."""
     rolls = look.sts.strategy == "RollingUpdate"

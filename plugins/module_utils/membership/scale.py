@@ -103,7 +103,7 @@ def decide(look: Look, goal: Goal, shards: ShardState = NOTHING_TO_MOVE) -> Acti
     on_its_way = max(note.joining, note.leaving)
     if on_its_way != NOBODY and above - on_its_way not in (0, 1):
         return Hold.of(Reason("scaled_back", f"somebody has scaled {sts.name} to {sts.replicas} meanwhile"))
-    if peers.shape(look) != note.template:
+    if not peers.has_shape(look, note.template):
         return Hold.of(Reason("foreign_change", "somebody has changed the pod template meanwhile; undo that"))
 
     if note.leaving != NOBODY:

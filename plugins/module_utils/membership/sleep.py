@@ -11,7 +11,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..cluster import claim_findings, names
+from ..cluster import claim_findings, names, views
 from ..cluster.model import Reason
 from ..operation import notes, steps
 from ..operation.model import Hold
@@ -123,7 +123,7 @@ def wake_refusals(look: Look) -> t.Iterator[Reason]:
         yield from steps.ill(look)
         return
 
-    if look.sts.template != note.template:
+    if note.template not in (look.sts.template, views.legacy_digest(look.live["spec"]["template"])):
         text = "the pod template was changed while it slept, and all would start on that unproven; undo it"
         yield Reason("foreign_change", text)
     yield from (Reason("named_missing", f"ConfigMap {name} does not exist") for name in look.seen.missing)

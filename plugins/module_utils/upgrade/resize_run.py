@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..cluster import history, names, views
+from ..cluster import history, views
 from ..cluster.model import Reason
 from ..errors import PcError, Unreachable
 from ..k8s.objects import true_conditions
@@ -35,7 +35,7 @@ def notes(job: Job, live: Object, template: Object) -> list[str]:
 def resized(job: Job, live: Object) -> Object:
     """Resize whoever differs from the staged template in nothing else; a module's result, or nothing."""
     template = live["spec"]["template"]
-    if names.note(live, "staged") != views.digest(template) or not history.unfinished(live):
+    if not views.is_staged(live) or not history.unfinished(live):
         return {}
 
     revisions = history.owned(job.kube.find("ControllerRevision", job.namespace).items, live)

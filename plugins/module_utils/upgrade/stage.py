@@ -60,8 +60,7 @@ class Staged:
         template = self.would_be["spec"]["template"]
         if self.live["spec"]["template"] != template:
             return True
-        staged = self.live["metadata"].get("annotations", {}).get(STAGED)
-        return staged is not None and staged != views.digest(template)
+        return STAGED in self.live["metadata"].get("annotations", {}) and not views.is_staged(self.live)
 
 
 def rehearse(kube: Kube, live: Object, template: Object, rules: Rules) -> Staged:

@@ -1,0 +1,75 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A stored hash of a pod template stays valid when the control plane goes from Kubernetes 1.33 to 1.34."""
+
+from __future__ import annotations
+
+import copy
+import hashlib
+import json
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import history, names, views
+from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import peers, sleep
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import notes
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.stage import Staged
+
+from ..contract import CONTRACT_SET
+from ..membership.looks import look, told
+
+ON_1_34 = CONTRACT_SET["spec"]["template"]
+
+
+def on_1_33(template):
+    return {**template, "metadata": {**template.get("metadata", {}), "creationTimestamp": None}}
+
+
+def stored_by_earlier_release(template):
+    return hashlib.sha256(json.dumps(template, sort_keys=True).encode()).hexdigest()[:16]
+
+
+def statefulset(template, **annotations):
+    found = copy.deepcopy(CONTRACT_SET)
+    found["spec"]["template"] = copy.deepcopy(template)
+    found["metadata"] |= {"uid": "u", "annotations": {names.PREFIX + k: v for k, v in annotations.items()}}
+    return found
+
+
+STORED = [stored_by_earlier_release(on_1_33(ON_1_34)), stored_by_earlier_release(ON_1_34)]
+
+
+def test_the_hash_is_the_same_on_both_versions():
+    assert views.digest(on_1_33(ON_1_34)) == views.digest(ON_1_34) == stored_by_earlier_release(ON_1_34)
+
+
+@pytest.mark.parametrize("stored", STORED)
+@pytest.mark.parametrize("served", [on_1_33(ON_1_34), ON_1_34], ids=["1.33", "1.34"])
+def test_a_staged_template_is_recognised(stored, served):
+    live = statefulset(served, staged=stored, state="paused")
+    view = views.set_view(live, PROFILES["contract"])
+    assert view.annotations[names.STAGED] == view.template
+    assert not Staged(live, live, {}).changed
+    assert history.unfinished(live)
+    assert not history.unfinished(statefulset(served, staged=stored, finished=view.template, state="paused"))
+
+
+@pytest.mark.parametrize("stored", STORED)
+def test_a_changed_template_is_not_taken_for_the_staged_one(stored):
+    live = statefulset(ON_1_34, staged=stored)
+    live["spec"]["template"]["spec"]["containers"][0]["image"] = "another:1"
+    view = views.set_view(live, PROFILES["contract"])
+    assert view.annotations[names.STAGED] != view.template
+    assert Staged(live, live, {}).changed
+
+
+def test_a_cluster_that_hibernated_on_1_33_wakes():
+    stored = stored_by_earlier_release(on_1_33(look().live["spec"]["template"]))
+    asleep = notes.Asleep(1, 2, stored, ["pv-1", "pv-2", "pv-3"], [{}] * 3, [{"data_0": 5000}] * 3)
+    assert "foreign_change" not in told(sleep.wake(look(noted={names.ASLEEP: notes.text(asleep)}), ()))
+
+
+def test_scaling_that_began_on_1_33_continues():
+    state = look()
+    assert peers.has_shape(state, stored_by_earlier_release(on_1_33(state.live["spec"]["template"])))
+    assert not peers.has_shape(state, STORED[0])
