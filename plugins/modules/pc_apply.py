@@ -195,8 +195,15 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy i
     settings,
     shown,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import after, raise_first
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import (
+    Forbidden,
+    after,
+    raise_first,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.facts import but_for_new_nodes
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.tested_versions import (
+    version_warnings,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.observe import unenforced
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import open_budget
@@ -361,6 +368,7 @@ def _finished(job: Job, planned: Planned, brought: list[dict[str, str]]) -> dict
         "admin_secret": admin.result(facts.admin, {step.desired["kind"] for step in steps}),
         "diff": [_diff(step, told) for step in differing],
         "warnings": [
+            *(version_warnings(_server_version(job)) if members else ()),
             *manifests.notes(where, want),
             *apply.open_to_all(where, want, facts),
             *record.warnings(recorded),
@@ -368,6 +376,14 @@ def _finished(job: Job, planned: Planned, brought: list[dict[str, str]]) -> dict
             *(f"{each.code}: {each.message}" for each in exposed),
         ],
     }
+
+
+def _server_version(job: Job) -> str:
+    """Return the API server's version; empty if this account may not read it."""
+    try:
+        return str(job.kube.version().get("gitVersion", ""))
+    except Forbidden:
+        return ""
 
 
 def _broker(job: Job, planned: Planned) -> dict[str, t.Any]:

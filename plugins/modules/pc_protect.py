@@ -13,6 +13,7 @@ author: The robustmq.placement_center developers (@robustmq)
 description:
   - Makes a ValidatingAdmissionPolicy by which nobody but O(users) and Kubernetes' controllers
     may delete the StatefulSet, its members' claims, or their namespace. It holds after some seconds.
+  - It needs Kubernetes 1.30 or later. On an older server O(state=present) fails with V(kubernetes_too_old).
   - It guards against a slip and against a tool that prunes. Whoever may delete the policy can lift it.
   - M(robustmq.placement_center.pc_destroy) removes it.
 extends_documentation_fragment:
@@ -73,6 +74,7 @@ def work(job: Job) -> dict[str, t.Any]:
             job.kube.delete(each, dry_run=job.check_mode)
         return {"changed": bool(there), "summary": f"{job.name} is not protected"}
 
+    protection.require_policy_api(job.kube, job.name)
     whole = {each["kind"] for each in there} == {protection.POLICY, protection.BINDING}
     if whole and not job.params["users"]:
         return {"changed": False, "summary": f"{job.name} is protected as before"}

@@ -109,6 +109,12 @@ class Kube:
         """The API server's version object; the cheapest proof that it answers."""
         return self._json("GET", "/version", "ask the API server's version") or {}
 
+    def has_kind(self, kind: str) -> bool:
+        """Check whether the API server offers this kind in the API version that this collection uses."""
+        prefix, plural, _namespaced = rest.KINDS[kind]
+        found = self._json("GET", f"/{prefix}", f"discover the API of {kind}", missing_ok=True) or {}
+        return any(resource.get("name") == plural for resource in found.get("resources", ()))
+
     def serves(self, group: str) -> bool:
         """Has the API server this group, as an extension brings one?"""
         return self._json("GET", f"/apis/{group}", f"look for {group}", missing_ok=True) is not None

@@ -10,7 +10,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import names
-from ..errors import Forbidden
+from ..errors import Forbidden, Refused
 from ..k8s.client import Kube
 
 POLICY, BINDING = "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding"
@@ -71,6 +71,17 @@ def objects(namespace: str, name: str, template: str, users: t.Iterable[str]) ->
         }
         for kind, spec in specs.items()
     ]
+
+
+def require_policy_api(kube: Kube, name: str) -> None:
+    """:raises Refused: the API server has no ValidatingAdmissionPolicy."""
+    if not kube.has_kind(POLICY):
+        raise Refused(
+            "kubernetes_too_old",
+            f"Cannot protect {name} from deletion: the API server does not offer {POLICY} in"
+            " admissionregistration.k8s.io/v1.",
+            "Upgrade Kubernetes to 1.30 or later, or deploy without protection: ``pc_protect=false``.",
+        )
 
 
 def put(kube: Kube, wanted: t.Iterable[Object], dry_run: bool) -> list[Object]:

@@ -3,6 +3,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Provision and prove, and say how it ended
   block:
+    - name: Check before any write that the protection from deletion can be created
+      robustmq.placement_center.pc_protect:
+        namespace: "{{ statefulset_namespace }}"
+        name: "{{ statefulset_name }}"
+        users: "{{ statefulset_protect_users }}"
+      check_mode: true
+      changed_when: false
+      register: statefulset_protected
+      when: statefulset_protect | robustmq.placement_center.given(false)
+
     - name: Provision the members
       robustmq.placement_center.pc_apply:
         namespace: "{{ statefulset_namespace }}"

@@ -1,0 +1,25 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The Kubernetes versions that the collection is tested on, and the warning for an older server."""
+
+from __future__ import annotations
+
+import re
+
+OLDEST_TESTED, NEWEST_TESTED = (1, 29), (1, 37)
+
+
+def version_warnings(git_version: str) -> list[str]:
+    """Return a warning if the server is older than the tested range; empty if its version is unreadable.
+
+    :param git_version: as the API server reports it, for example ``v1.28.15-eks-d96d92f``.
+    """
+    found = re.match(r"v?(\d+)\.(\d+)", git_version)
+    if not found or (int(found[1]), int(found[2])) >= OLDEST_TESTED:
+        return []
+    oldest, newest = (f"{major}.{minor}" for major, minor in (OLDEST_TESTED, NEWEST_TESTED))
+    warning = (
+        f"The cluster runs Kubernetes {git_version}, but this collection is tested only on {oldest} to"
+        f" {newest}. Operations may fail. Upgrade Kubernetes to {oldest} or later."
+    )
+    return [warning]
