@@ -1,0 +1,49 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Starting and upgrading the testbed, and the checks that the version tests share."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+
+from tests.integration.support import cluster as cluster_support
+from tests.integration.support.cluster import kubectl
+from tools.environment import ROOT
+
+
+def run_testbed(*arguments):
+    done = subprocess.run(
+        [sys.executable, "-m", "testbed", *arguments], cwd=ROOT, capture_output=True, text=True, check=False
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+def start_kubernetes(version):
+    """Replace the running cluster, and forget the certificates of the previous one."""
+    run_testbed("up", "--kubernetes", version)
+    cluster_support._api_server.cache_clear()
+    assert server_version().startswith(f"v{version}.")
+
+
+def server_version():
+    return json.loads(kubectl("get", "--raw", "/version"))["gitVersion"]
+
+
+def succeeded(run):
+    """Return a playbook run after checking its exit code."""
+    assert run.code == 0, run.screen
+    return run
+
+
+def containers(cluster):
+    """Return the UID and the container ID of each pod; a restart changes at least one of them."""
+    return {
+        pod["metadata"]["name"]: (
+            pod["metadata"]["uid"],
+            pod["status"]["containerStatuses"][0]["containerID"],
+        )
+        for pod in cluster.get("pods")["items"]
+        if pod["metadata"]["ownerReferences"][0]["kind"] == "StatefulSet"
+    }

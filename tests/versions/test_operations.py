@@ -1,0 +1,89 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The main operations, one after the other on one deployment, on each older Kubernetes version."""
+
+from __future__ import annotations
+
+import pytest
+
+from testbed import conda
+from tests.integration.support.cluster import NAME, QUICK, kubectl, wait_healthy
+from tests.integration.support.members import faults
+from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.playbooks import backup_runs, replace_runs, restore_runs
+from tests.integration.support.playbooks.upgrade_runs import images, serving, upgrade
+
+from .support import containers, start_kubernetes, succeeded
+
+ADMISSION_POLICY_SINCE = 30
+IN_PLACE_RESIZE_SINCE = 33
+
+
+@pytest.mark.parametrize("version", conda.kubernetes_versions())
+def test_operations(cluster, step, version):
+    minor = int(version.split(".")[1])
+    with step("start"):
+        start_kubernetes(version)
+
+    with step("deploy"):
+        deploy(cluster, can_protect=minor >= ADMISSION_POLICY_SINCE)
+
+    with step("upgrade"):
+        with Writer(cluster, pause=0.1) as writer:
+            serving(writer)
+            succeeded(upgrade(cluster, "0.4.0"))
+        assert images(cluster) == ["0.4.0"] * 3
+        assert writer.missing() == []
+
+    with step("backup"):
+        backup = backup_runs.made(cluster)
+        assert backup["level"] == 2
+        assert backup_runs.tools(cluster) == []
+
+    with step("restore"):
+        lost_volumes = set(restore_runs.bound(cluster).values())
+        restore_runs.destroyed(cluster)
+        succeeded(restore_runs.restore(cluster, backup["id"]))
+        wait_healthy(cluster)
+        assert lost_volumes.isdisjoint(restore_runs.bound(cluster).values())
+        assert restore_runs.there(cluster, writer) == writer.acknowledged
+
+    with step("replace_member"):
+        before = restore_runs.bound(cluster)
+        faults.destroy(cluster, 1)
+        succeeded(replace_runs.replace(cluster, 1))
+        wait_healthy(cluster)
+        after = restore_runs.bound(cluster)
+        assert [ordinal for ordinal in cluster.ordinals if after[ordinal] != before[ordinal]] == [1]
+        assert writer.missing() == []
+
+    with step("resize"):
+        resize(cluster, in_place=minor >= IN_PLACE_RESIZE_SINCE)
+
+
+def deploy(cluster, can_protect):
+    """Deploy with pc_protect if the server can; otherwise that request must fail before any write."""
+    if not can_protect:
+        classes = kubectl("get", "storageclass", "-o", "name")
+        for flags in ((), ("--check",)):
+            assert cluster.play("deploy", *flags, pc_protect=True).failure()["reason"] == "kubernetes_too_old"
+        assert not cluster.find("namespace", cluster.namespace)
+        assert kubectl("get", "storageclass", "-o", "name") == classes
+
+    first = succeeded(cluster.play("deploy", pc_protect=can_protect))
+    assert "is tested only on" not in first.screen
+    assert succeeded(cluster.play("deploy", pc_protect=can_protect)).changed == 0
+    if can_protect:
+        assert cluster.namespace in kubectl("get", "validatingadmissionpolicybinding", "-o", "name")
+    assert cluster.module("pc_protect", state="absent")["changed"] is can_protect
+
+
+def resize(cluster, in_place):
+    """Change the CPU request. Members must restart for that only if the server cannot resize a pod."""
+    before = containers(cluster)
+    resources = {**QUICK["pc_resources"], "requests": {"cpu": "30m", "memory": "32Mi"}}
+    succeeded(upgrade(cluster, pc_resources=resources))
+    after = containers(cluster)
+    for name in (f"{NAME}-{ordinal}" for ordinal in cluster.ordinals):
+        assert cluster.get("pod", name)["spec"]["containers"][0]["resources"]["requests"]["cpu"] == "30m"
+        assert (after[name] == before[name]) is in_place

@@ -1,0 +1,106 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""`make kubernetes`: run tests/versions on older Kubernetes versions, and print a table of their steps.
+
+The tests replace the testbed's cluster. Afterwards no cluster runs.
+"""
+
+import argparse
+import subprocess
+import sys
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from xml.etree import ElementTree
+
+from testbed import conda, programs
+from testbed.progress import Failure
+from tools.environment import ROOT
+from tools.progress import say
+
+CONTROL_PLANE_UPGRADE = "1.33-1.34"
+DEFAULT_RUNS = ("1.29", "1.32", "1.34", CONTROL_PLANE_UPGRADE)
+OPERATION_STEPS: Sequence[str] = (
+    "start",
+    "deploy",
+    "upgrade",
+    "backup",
+    "restore",
+    "replace_member",
+    "resize",
+)
+CONTROL_PLANE_STEPS: Sequence[str] = ("start", "pause", "control plane", "resume", "rollback", "restore")
+REPORTS = ROOT / "tests" / "output" / "kubernetes"
+PASSED, FAILED, NOT_RUN = "passed", "FAILED", "not run"
+
+Row = Mapping[str, str]  # column -> outcome
+
+
+def read_row(report: Path, steps: Sequence[str], exit_code: int) -> Row:
+    """Return the outcome of each step in a JUnit report, and the result of the whole test.
+
+    A step that the test did not reach is "not run", and fails the result.
+    """
+    properties = ElementTree.parse(report).iter("property") if report.exists() else ()
+    recorded = {each.attrib["name"]: each.attrib["value"] for each in properties}
+    row = {step: recorded.get(step, NOT_RUN) for step in steps}
+    has_passed = exit_code == 0 and set(row.values()) == {PASSED}
+    return {**row, "result": PASSED if has_passed else FAILED}
+
+
+def format_table(rows: Mapping[str, Row]) -> str:
+    """Return the rows as text. Rows with the same steps share a heading."""
+    groups: dict[tuple[str, ...], list[tuple[str, ...]]] = {}
+    for name, row in rows.items():
+        groups.setdefault(("Kubernetes", *row), []).append((name, *row.values()))
+    blocks = []
+    for heading, lines in groups.items():
+        widths = [max(map(len, column)) for column in zip(heading, *lines, strict=True)]
+        padded = ("  ".join(map(str.ljust, line, widths)).rstrip() for line in (heading, *lines))
+        blocks.append("\n".join(padded))
+    return "\n\n".join(blocks)
+
+
+def _run_test(name: str) -> Row:
+    test, steps = f"test_operations.py::test_operations[{name}]", OPERATION_STEPS
+    if name == CONTROL_PLANE_UPGRADE:
+        test, steps = "test_control_plane_upgrade.py", CONTROL_PLANE_STEPS
+    report = REPORTS / f"{name}.xml"
+    report.unlink(missing_ok=True)
+    say(f"testing Kubernetes {name}")
+    # Only the older JUnit format allows properties on a test case.
+    options = ["-q", f"--junitxml={report}", "-o", "junit_family=xunit1"]
+    command = [sys.executable, "-m", "pytest", *options, f"tests/versions/{test}"]
+    return read_row(report, steps, subprocess.run(command, cwd=ROOT, check=False).returncode)
+
+
+def main(arguments: Sequence[str]) -> int:
+    """Return 0 if every step of every run has passed."""
+    offered = [*conda.kubernetes_versions(), CONTROL_PLANE_UPGRADE]
+    parser = argparse.ArgumentParser(prog="python -m tools.kubernetes_versions", description=__doc__)
+    parser.add_argument("runs", nargs="*", metavar="VERSION", help=f"default: {' '.join(DEFAULT_RUNS)}")
+    runs = parser.parse_args(arguments).runs or DEFAULT_RUNS
+    if unknown := [name for name in runs if name not in offered]:
+        parser.error(f"unknown version {', '.join(unknown)}; choose from {', '.join(offered)}")
+    if not conda.has_micromamba():
+        raise Failure(
+            "cannot test older Kubernetes versions: they come from conda-forge, and micromamba is not on the"
+            " PATH. Install micromamba and run again."
+        )
+
+    # Here, rather than in a test, the progress of downloads and builds is visible.
+    for version in sorted({version for name in runs for version in name.split("-")}):
+        programs.older(version)
+    try:
+        rows = {name: _run_test(name) for name in runs}
+    finally:
+        subprocess.run([sys.executable, "-m", "testbed", "down"], cwd=ROOT, check=False)
+    print(f"\n{format_table(rows)}")
+    return 0 if all(row["result"] == PASSED for row in rows.values()) else 1
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main(sys.argv[1:]))
+    except Failure as failure:
+        sys.exit(f"kubernetes: {failure}")
