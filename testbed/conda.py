@@ -50,7 +50,7 @@ def _read_pins() -> list[Package]:
 
 def kubernetes_versions() -> list[str]:
     """Return the pinned minor versions of Kubernetes, oldest first."""
-    found = {pin.minor_version for pin in _read_pins() if pin.name in _KUBERNETES_PACKAGES}
+    found = {pin.minor_version for pin in _read_pins() if pin.name == "kubernetes-server"}
     return sorted(found, key=lambda version: [int(number) for number in version.split(".")])
 
 
@@ -63,11 +63,17 @@ def kubernetes(version: str) -> Path:
     """Install a minor version of Kubernetes and etcd in one folder, and return the path of its kubectl."""
     pins = _read_pins()
     packages = [pin for pin in pins if pin.name in _KUBERNETES_PACKAGES and pin.minor_version == version]
-    if not packages:
+    if version not in kubernetes_versions():
         offered = ", ".join(kubernetes_versions())
         raise Failure(f"Kubernetes {version} is not pinned in conda-packages.txt; choose one of {offered}")
     packages += [pin for pin in pins if pin.name == "etcd"]
     return _ensure(f"kubernetes-{version}", packages, _KUBERNETES_PROGRAMS) / "kubectl"
+
+
+def kube_proxy(version: str) -> Path:
+    """Install only the kube-proxy of a minor version, and return its path."""
+    packages = [pin for pin in _read_pins() if (pin.name, pin.minor_version) == ("kubernetes-node", version)]
+    return _ensure(f"kube-proxy-{version}", packages, ["kube-proxy"]) / "kube-proxy"
 
 
 def coredns() -> Path:

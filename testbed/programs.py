@@ -14,7 +14,8 @@ from testbed.progress import Failure, say
 _DOWNLOADABLE = (artifacts.KUBE, artifacts.COREDNS)
 _MINIMAL = (artifacts.CSI_PROVISIONER, artifacts.CSI_DRIVER, artifacts.PAUSE)
 # The nftables mode of kube-proxy 1.29 is alpha, and one of its rules cannot be loaded on Debian 12.
-_KUBE_PROXY_FROM = {"1.29": "1.32"}
+# kube-proxy 1.32 does not work with the API server of 1.29.
+_KUBE_PROXY_FROM = {"1.29": "1.31"}
 
 
 def complete(nodes: int = 1) -> dict[str, Path]:
@@ -26,7 +27,7 @@ def older(version: str) -> dict[str, Path]:
     """Return every program of one node, with this Kubernetes version and CoreDNS from conda-forge."""
     downloaded = _download(version)
     if version in _KUBE_PROXY_FROM:
-        downloaded["kube-proxy"] = conda.kubernetes(_KUBE_PROXY_FROM[version])
+        downloaded["kube-proxy"] = conda.kube_proxy(_KUBE_PROXY_FROM[version])
     return downloaded | artifacts.ensure(each for each in artifacts.ALL if each not in _DOWNLOADABLE)
 
 
