@@ -16,7 +16,7 @@ import shutil
 import sys
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from testbed import paths
@@ -96,8 +96,8 @@ def collections_folder() -> Path:
     key = hashlib.sha256(str(ROOT).encode()).hexdigest()[:12]
     folder = paths.CACHE / "collections" / key
     link = folder / "ansible_collections" / Path(*COLLECTION.split("."))
-    if not link.is_symlink():
-        link.parent.mkdir(parents=True, exist_ok=True)
+    link.parent.mkdir(parents=True, exist_ok=True)
+    with suppress(FileExistsError):  # from an earlier run, or from a stage that runs at the same time
         link.symlink_to(ROOT)
     return folder
 

@@ -23,6 +23,7 @@ Lane = tuple[Stage, ...]
 
 # The lanes of a phase run at the same time. A phase starts only if the one before has passed.
 PHASES: tuple[tuple[Lane, ...], ...] = (
+    ((Stage("env"),),),  # alone, because it may install Debian packages
     (
         # docs rewrites the generated pages, so the unit tests must have compared them first.
         (Stage("unit"), Stage("docs")),

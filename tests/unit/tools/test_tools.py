@@ -38,7 +38,7 @@ def test_every_step_of_make_test_is_a_target() -> None:
     """What fails in `make test` can be run alone."""
     in_gate = {stage.command[1] for lanes in gate.PHASES for lane in lanes for stage in lane}
     in_all = {part.command[1] for part in test_all.list_parts()}
-    assert in_gate - {"up"} < in_all <= {name for name, _text in make_help.targets(MAKEFILE)}
+    assert in_gate - {"env", "up"} < in_all <= {name for name, _text in make_help.targets(MAKEFILE)}
 
 
 def test_hooks_before_a_commit_are_linters_of_make_lint() -> None:

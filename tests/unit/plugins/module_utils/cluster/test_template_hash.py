@@ -16,7 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.stage import Staged
 
 from ..contract import CONTRACT_SET
-from ..membership.looks import look, told
+from ..membership.looks import describe, look
 
 ON_1_34 = CONTRACT_SET["spec"]["template"]
 
@@ -66,7 +66,7 @@ def test_a_changed_template_is_not_taken_for_the_staged_one(stored):
 def test_a_cluster_that_hibernated_on_1_33_wakes():
     stored = stored_by_earlier_release(on_1_33(look().live["spec"]["template"]))
     asleep = notes.Asleep(1, 2, stored, ["pv-1", "pv-2", "pv-3"], [{}] * 3, [{"data_0": 5000}] * 3)
-    assert "foreign_change" not in told(sleep.wake(look(noted={names.ASLEEP: notes.text(asleep)}), ()))
+    assert "foreign_change" not in describe(sleep.wake(look(noted={names.ASLEEP: notes.text(asleep)}), ()))
 
 
 def test_scaling_that_began_on_1_33_continues():
