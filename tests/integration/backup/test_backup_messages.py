@@ -40,7 +40,10 @@ def deploy_with_messages(cluster: Cluster, **variables) -> Messages:
 
 
 def move_leadership_to_last_member(cluster: Cluster) -> None:
-    """Freeze the leader of the group that clients write to, until member 3 wins an election."""
+    """Make member 3 the leader of the group that clients write to.
+
+    A member keeps its election timeout for life, so the slowest one would never win a fair election.
+    """
 
     def find_leader(ordinals):
         return next((o for o in ordinals if cluster.raft(o)["metadata_0"]["state"] == "Leader"), None)
@@ -50,8 +53,12 @@ def move_leadership_to_last_member(cluster: Cluster) -> None:
         if leader == 3:
             return
         with faults.stopped(cluster, leader):
-            others = set(cluster.ordinals) - {leader}
-            until(lambda others=others: find_leader(others), "another leader")
+            follower = 1 if leader == 2 else 2
+            with faults.stopped(cluster, follower):
+                until(
+                    lambda: cluster.raft(3)["metadata_0"]["state"] == "Candidate", "member 3 asks for votes"
+                )
+            until(lambda follower=follower: find_leader([3, follower]), "another leader")
         wait_healthy(cluster)
     raise AssertionError("member 3 never became the leader")
 

@@ -106,10 +106,14 @@ def lose(cluster: Cluster, *ordinals: int) -> None:
 
 def apart(cluster: Real) -> dict[str, int]:
     """Stop a leader until the others have elected, until groups are led by different members."""
-    for _attempt in range(8):
+    for attempt in range(8):
         led = cluster.leaders()
         if len(set(led.values())) > 1:
             return led
+        if attempt > 1:  # a member keeps its election timeouts for life, so the same results would repeat
+            follower = next(o for o in cluster.ordinals if o != led["metadata_0"])
+            kubectl("delete", "pod", f"{NAME}-{follower}", "-n", cluster.namespace)
+            cluster.whole()
         with faults.stopped(cluster, led["metadata_0"]):
             until(cluster.look, lambda said: any(g["leader"] is not None for g in said["groups"]), 90)
         cluster.whole()
