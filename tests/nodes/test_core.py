@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from testbed.settings import PAUSE_IMAGE
+from testbed.settings import BRIDGE_ADDRESS, PAUSE_IMAGE
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import until
 from tests.integration.support.members.messages import GRPC_PORT, Messages
@@ -15,12 +15,17 @@ from tests.integration.support.playbooks.upgrade_runs import deployed
 from .support import MOVING, SPARE, can_connect, passes, places
 
 ENGINE_PORT = 1779
+# This machine is a client too, because ``Messages`` connects from here.
+CLIENTS = [
+    {"podSelector": {"matchLabels": {"app": "robustmq"}}},
+    {"ipBlock": {"cidr": f"{BRIDGE_ADDRESS}/32"}},
+]
 
 
 @pytest.mark.core
 def test_messages_cross_an_enforced_policy_and_survive_a_drain(cluster):
     cluster.profile, cluster.ordinals = "v0_4", (1, 2, 3)
-    deployed(cluster, pc_image="ghcr.io/robustmq/robustmq:v0.4.11", **MOVING)
+    deployed(cluster, pc_image="ghcr.io/robustmq/robustmq:v0.4.11", pc_clients=CLIENTS, **MOVING)
     for name, label in {"broker": "app=robustmq", "stranger": "app=other"}.items():
         kubectl("run", name, f"--image={PAUSE_IMAGE}", f"--labels={label}", "-n", cluster.namespace)
     kubectl("wait", "pod", "--all", "--for=condition=Ready", "--timeout=90s", "-n", cluster.namespace)

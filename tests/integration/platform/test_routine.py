@@ -51,6 +51,10 @@ def test_routine_operations_keep_every_message(cluster):
     assert play("drill").last("pc_drill")["id"] == backup_id
     assert cluster.module("pc_backup_info")["newest"]["level"] == 3
 
+    play("hibernate", pc_backup_first=False)
+    assert not cluster.find("pod", f"{NAME}-1")
+    play("wake")
+
     report = play("report").last("pc_report")
     assert "expand" in report["operations"] and backup_id in pathlib.Path(report["path"]).read_text()
     assert messages.missing() == {}
