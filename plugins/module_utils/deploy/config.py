@@ -258,7 +258,7 @@ def own_env(profile: Profile, given: t.Iterable[str]) -> None:
         return
     owned = {profile.id_env: ""}
     for path in _OURS:
-        owned[profile.env_prefix + path.upper().replace(".", "_")] = path
+        owned[profile.build_variable_name(path)] = path
     for name in given:
         if name in owned:
             text = "is the member's own, and stands in its pod" if not owned[name] else "would override it"

@@ -77,7 +77,7 @@ def effective(
             found[REPLICAS] = 2
 
     for path, value in explicit(profile, config).items():
-        override = natural((env or {}).get(profile.env_prefix + path.upper().replace(".", "_"), ""))
+        override = natural((env or {}).get(profile.build_variable_name(path), ""))
         found[path] = value if override is None else override
     return found
 

@@ -148,10 +148,14 @@ class Profile:
             return {}
         return {"log": {"log_config": f"{self.config_dir}/{self.logger_file}", "log_path": self.log_dir}}
 
+    def build_variable_name(self, path: str) -> str:
+        """Return the environment variable that overrides a key, such as ``storage_runtime.tcp_port``."""
+        return self.env_prefix + path.upper().replace(".", "_")
+
     @property
     def address_variable(self) -> str:
         """The environment variable that overrides ``address_key``."""
-        return self.env_prefix + self.address_key.upper()
+        return self.build_variable_name(self.address_key)
 
     def admin_tables(self) -> dict[str, t.Any]:
         """The keys that the administrator's variables replace. No text, so that a server without them does
