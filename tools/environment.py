@@ -13,6 +13,7 @@ import hashlib
 import os
 import shlex
 import shutil
+import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator
@@ -89,6 +90,13 @@ def variables(folder: Path) -> dict[str, str]:
         "ANSIBLE_INVENTORY_UNPARSED_WARNING": "False",
         "ANSIBLE_NOCOWS": "1",
     }
+
+
+def list_checkout_files() -> list[str]:
+    """Return the relative path of every existing file that git tracks or would track, sorted."""
+    command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
+    listed = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout
+    return sorted(name for name in listed.split("\0") if (ROOT / name).is_file())
 
 
 def collections_folder() -> Path:

@@ -18,7 +18,7 @@ from types import SimpleNamespace
 from ansible_test._internal.python_requirements import get_venv_packages
 
 from testbed import paths
-from tools.environment import ROOT
+from tools.environment import ROOT, list_checkout_files
 
 # Not shipped, and no Ansible code: they have checks of their own.
 LEFT_OUT = ("testbed/", "tools/", "molecule/", "requirements/")
@@ -53,22 +53,14 @@ def main(arguments: list[str]) -> int:
 
 def copy_files(target: Path) -> None:
     """Copy every file that git tracks or would track."""
-    listed = subprocess.run(
-        ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"],
-        cwd=ROOT,
-        capture_output=True,
-        text=True,
-        check=True,
-    )
-    for name in filter(None, listed.stdout.split("\0")):
-        source = ROOT / name
+    for name in list_checkout_files():
         is_test_code = name.startswith("tests/") and name != "tests/config.yml"
-        if name.startswith(LEFT_OUT) or not source.is_file():
+        if name.startswith(LEFT_OUT):
             continue
         if is_test_code and not os.environ.get("THOROUGH"):  # ruff checks it in every run
             continue
         (target / name).parent.mkdir(parents=True, exist_ok=True)
-        shutil.copy2(source, target / name)
+        shutil.copy2(ROOT / name, target / name)
 
 
 def offer_bootstrap(python: str) -> None:

@@ -8,17 +8,16 @@ is 1 if a requested part failed, and 2 if one of them, or a test in it, did not 
 """
 
 import dataclasses
-import hashlib
 import json
 import os
-import shutil
-import subprocess
 import sys
 from collections.abc import Sequence
 from pathlib import Path
 
+from testbed import conda
+from testbed.artifacts import content_key
 from tools import stages
-from tools.environment import ROOT
+from tools.environment import ROOT, list_checkout_files
 from tools.stages import FAILED, OUTPUT, PASSED, Result, Stage
 
 RESULTS = OUTPUT / "all"
@@ -42,20 +41,14 @@ def find_missing_input(name: str) -> str:
     """Return why a part cannot run on this machine; empty if it can."""
     if name == "real" and not os.environ.get("SERVER"):
         return "it needs SERVER=PATH"
-    if name == "kubernetes" and not shutil.which("micromamba"):
+    if name == "kubernetes" and not conda.has_micromamba():
         return "it needs micromamba"
     return ""
 
 
 def hash_checkout() -> str:
     """Return a digest of every file that git tracks or would track."""
-    command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"]
-    names = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout.split("\0")
-    digest = hashlib.sha256()
-    for name in sorted(names):
-        if (ROOT / name).is_file():
-            digest.update(f"{name}\0".encode() + (ROOT / name).read_bytes())
-    return digest.hexdigest()
+    return content_key(ROOT, [ROOT / name for name in list_checkout_files()])
 
 
 def run_parts(parts: Sequence[Stage], requested: Sequence[str], folder: Path, digest: str) -> list[Result]:

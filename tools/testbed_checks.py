@@ -6,14 +6,14 @@
 Checks that have passed are not repeated until a source file or a toolchain changes, or THOROUGH is set.
 """
 
-import hashlib
 import os
 import shutil
 import subprocess
 import sys
 
 from testbed import paths
-from tools.environment import ROOT
+from testbed.artifacts import content_key
+from tools.environment import ROOT, list_checkout_files
 from tools.progress import Problem, say
 
 CSI = ROOT / "testbed" / "csi"
@@ -65,15 +65,13 @@ def main() -> None:
 
 def hash_inputs() -> str:
     """Return a digest of the checks, the toolchains' versions and every file that they read."""
-    digest = hashlib.sha256(repr([command for _name, command, _folder in CHECKS]).encode())
+    facts = [repr(command) for _name, command, _folder in CHECKS]
     for command in (["go", "version"], ["cargo", "--version"]):
-        digest.update(subprocess.run(command, cwd=MEMBER, capture_output=True, check=True).stdout)
-    for folder in (*GO_FOLDERS, "member"):
-        for path in sorted((ROOT / "testbed" / folder).rglob("*")):
-            name = path.relative_to(ROOT)
-            if path.is_file() and "target" not in name.parts:
-                digest.update(f"{name}\0".encode() + path.read_bytes())
-    return digest.hexdigest()
+        facts.append(subprocess.run(command, cwd=MEMBER, capture_output=True, text=True, check=True).stdout)
+    folders = tuple(f"testbed/{folder}/" for folder in (*GO_FOLDERS, "member"))
+    return content_key(
+        ROOT, [ROOT / name for name in list_checkout_files() if name.startswith(folders)], *facts
+    )
 
 
 if __name__ == "__main__":

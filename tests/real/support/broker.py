@@ -21,12 +21,12 @@ from tests.integration.support.members import login
 
 from .members import Real
 from .mqtt import Connection, Credentials
+from .records import GRPC_PORT
 
 POD = "broker-101"
 SUPERUSER = "mqtt-admin"
 PUBLISHED_IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
 HTTP_PORT = 58080
-GRPC_PORT = 1228
 
 
 def read_block(name: str) -> str:
