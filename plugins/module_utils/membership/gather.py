@@ -24,10 +24,14 @@ from ..replace.pause import stays_away
 from ..upgrade.forecast import Costs
 
 HELD = f"{names.PREFIX}held"  # annotation of the pod that holds a leader
-ROUNDS = 9
-# A process draws its election timeouts when it starts, and one that has drawn long ones never wins: in every
-# third round the member that leads most is held, and draws anew.
+# Election results are random. Three rounds are the average, and about 1 run in 10,000 needs more than this.
+ROUNDS = 24
+# A process picks its election timeouts once, at its start, and never wins with long ones. So every third
+# round restarts the member that leads the most groups.
 TURN = 3
+ROUNDS_LINE = (
+    f"elections are random: about 3 rounds, at most {ROUNDS}; each can stop writes to any raft group"
+)
 
 
 class Goal(t.NamedTuple):
@@ -149,7 +153,7 @@ def plan(look: Look, goal: Goal) -> list[str]:
     lines = [_cost(look, goal, m)]
     if _too_fast(look, goal, m):
         lines.append("it misses more than the log keeps, and comes back on a copy; its own volume is kept")
-    return [*lines, f"nobody can choose who is elected: up to {ROUNDS} rounds, which may stop any group so"]
+    return [*lines, ROUNDS_LINE]
 
 
 def _cost(look: Look, goal: Goal, m: Member) -> str:

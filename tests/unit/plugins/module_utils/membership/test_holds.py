@@ -4,6 +4,9 @@
 
 from __future__ import annotations
 
+import functools
+import random
+import statistics
 import typing as t
 
 import pytest
@@ -37,7 +40,7 @@ TWO = GOAL._replace(absent=frozenset({3}))
         (look(), GOAL, "Done"),
         (look(leaders="112"), GOAL, "Create pc-gather-hold ordinal=2"),
         (look(leaders="112"), GOAL._replace(rounds=2), "Create pc-gather-hold ordinal=1"),
-        (look(leaders="112"), GOAL._replace(rounds=9), "Hold not_gathered"),
+        (look(leaders="112"), GOAL._replace(rounds=gather.ROUNDS), "Hold not_gathered"),
         (look(), GOAL._replace(not_on=frozenset({1})), "Create pc-gather-hold ordinal=1"),
         (look(leaders="112", rate=30), GOAL, "Reseed ordinal=2"),
         (look(leaders="112", instead=[silent(3)]), TWO, "Hold writes_would_stop"),
@@ -48,6 +51,33 @@ TWO = GOAL._replace(absent=frozenset({3}))
 )
 def test_who_is_held(seen: Look, goal: gather.Goal, facts: str) -> None:
     assert describe(gather.decide(seen, goal)) >= set(facts.split())
+
+
+@functools.cache
+def choose_held(leaders: str, rounds: int) -> str | None:
+    member = gather.next_held(look(leaders=leaders), GOAL._replace(rounds=rounds))
+    return member and str(member.ordinal)
+
+
+def count_rounds(chance: random.Random) -> int:
+    """Simulate a gathering. The shortest election timeout wins, and only a restart changes a timeout."""
+    timeouts = {member: [chance.random() for _group in range(3)] for member in "123"}
+    leaders, rounds = chance.choice(["112", "121", "233", "123"]), 0
+    while held := choose_held(leaders, rounds % gather.TURN):
+        del timeouts[held]
+        winners = [min(timeouts, key=lambda member, g=group: timeouts[member][g]) for group in range(3)]
+        leaders = "".join(new if old == held else old for old, new in zip(leaders, winners, strict=True))
+        timeouts[held] = [chance.random() for _group in range(3)]
+        rounds += 1
+    return rounds
+
+
+def test_the_limit_on_rounds_almost_never_stops_a_gathering() -> None:
+    chance = random.Random(1)
+    needed = [count_rounds(chance) for _run in range(20_000)]
+    assert round(statistics.mean(needed)) == 3
+    assert round(100 * statistics.mean(rounds > 9 for rounds in needed)) == 3
+    assert statistics.mean(rounds > gather.ROUNDS for rounds in needed) < 1 / 3000
 
 
 def test_gathering_names_the_member_and_how_long_its_groups_take_no_writes() -> None:
