@@ -84,7 +84,7 @@ def _etcd(kube: Path) -> Daemon:
             f"--peer-trusted-ca-file={tls}/ca.crt",
             "--peer-client-cert-auth",
         ],
-        {"GOMEMLIMIT": "200MiB"},
+        {"GOGC": "300", "GOMEMLIMIT": "300MiB"},
     )  # fmt: skip
 
 
@@ -123,7 +123,7 @@ def _apiserver(kube: Path) -> Daemon:
             f"--proxy-client-key-file={pki}/front-proxy-client.key",
             "--profiling=false",
         ],
-        {"GOGC": "60", "GOMEMLIMIT": "500MiB"},
+        {"GOGC": "300", "GOMEMLIMIT": "1GiB"},
     )  # fmt: skip
 
 
@@ -155,10 +155,10 @@ def _controller_manager(kube: Path) -> Daemon:
             f"--requestheader-client-ca-file={pki}/front-proxy-ca.crt",
             f"--service-account-private-key-file={pki}/sa.key",
         ],
-        {"GOGC": "60", "GOMEMLIMIT": "150MiB"},
+        {"GOGC": "300", "GOMEMLIMIT": "200MiB"},
     )  # fmt: skip
 
 
 def _scheduler(kube: Path) -> Daemon:
     command = [*kubernetes.command(kube, "kube-scheduler"), *_client("scheduler", SCHEDULER_PORT)]
-    return Daemon("kube-scheduler", command, {"GOGC": "60", "GOMEMLIMIT": "100MiB"})
+    return Daemon("kube-scheduler", command, {"GOGC": "300", "GOMEMLIMIT": "100MiB"})

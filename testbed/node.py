@@ -21,7 +21,7 @@ from testbed.settings import (
 )
 from testbed.topology import MACHINE, Node
 
-_ENV = {"GOGC": "60"}
+_ENV = {"GOGC": "300"}
 _POD_LOGS_DIR_SINCE = 30
 
 
