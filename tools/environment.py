@@ -86,6 +86,8 @@ def variables(folder: Path) -> dict[str, str]:
         "ANSIBLE_COLLECTIONS_PATH": str(collections_folder()),
         # Modules need the environment's libraries, so discovery would find the wrong Python.
         "ANSIBLE_PYTHON_INTERPRETER": str(folder / "bin" / "python"),
+        # Container images often set this, and every Ansible run would then compile the plugins again.
+        "PYTHONDONTWRITEBYTECODE": "",
         "ANSIBLE_LOCALHOST_WARNING": "False",
         "ANSIBLE_INVENTORY_UNPARSED_WARNING": "False",
         "ANSIBLE_NOCOWS": "1",

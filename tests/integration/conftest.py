@@ -89,6 +89,11 @@ def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) ->
     return report
 
 
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    """Start with the long tests, so that no worker runs one alone at the end."""
+    items.sort(key=lambda item: item.get_closest_marker("long") is None)
+
+
 def pytest_sessionstart(session: pytest.Session) -> None:
     """One clear line instead of fifty failures when there is no cluster."""
     if json.loads(kubectl("get", "nodes", "-o", "json", check=False) or "{}").get("items") is None:

@@ -63,15 +63,22 @@ def kubectl(*words: str, check: bool = True, text: str | None = None) -> str:
     return done.stdout
 
 
-# What tests ask for in loops: each start of kubectl takes a fifth of a second from the members.
+# The kinds that tests read without kubectl, because each start of it takes 0.15 s of processor time.
 POLLED = {
     "pod": "/api/v1/{}/pods",
     "pods": "/api/v1/{}/pods",
     "pvc": "/api/v1/{}/persistentvolumeclaims",
+    "pv": "/api/v1/persistentvolumes",
     "configmap": "/api/v1/{}/configmaps",
+    "events": "/api/v1/{}/events",
+    "secret": "/api/v1/{}/secrets",
+    "service": "/api/v1/{}/services",
     "job": "/apis/batch/v1/{}/jobs",
+    "lease": "/apis/coordination.k8s.io/v1/{}/leases",
     "pdb": "/apis/policy/v1/{}/poddisruptionbudgets",
     "statefulset": "/apis/apps/v1/{}/statefulsets",
+    "volumesnapshot": "/apis/snapshot.storage.k8s.io/v1/{}/volumesnapshots",
+    "volumesnapshotcontent": "/apis/snapshot.storage.k8s.io/v1/volumesnapshotcontents",
 }
 
 
@@ -89,10 +96,11 @@ def _api_server() -> tuple[str, urllib3.PoolManager]:
     return server["server"], urllib3.PoolManager(ssl_context=tls, maxsize=16, timeout=120)
 
 
-def _read(path: str) -> Object:
-    """What kubectl would print."""
+def _request(method: str, path: str, patch: Object | None = None) -> Object:
+    """Return what kubectl would print; empty if the object does not exist."""
     address, pool = _api_server()
-    reply = pool.request("GET", address + path)
+    headers = {"Content-Type": "application/merge-patch+json"} if patch else {}
+    reply = pool.request(method, address + path, body=patch and json.dumps(patch), headers=headers)
     assert reply.status in (200, 404), reply.data
     if reply.status == 404:
         return {}
@@ -175,11 +183,18 @@ class Cluster:
     def find(self, kind: str, name: str = "") -> Object:
         """The same; empty where there is no such object."""
         if kind in POLLED:
-            return _read(POLLED[kind].format(f"namespaces/{self.namespace}") + (name and f"/{name}"))
+            return _request("GET", self._path(kind, name))
         named = [name, "--ignore-not-found"] if name else []
         return t.cast(
             Object, json.loads(kubectl("get", kind, *named, "-n", self.namespace, "-o", "json") or "{}")
         )
+
+    def _path(self, kind: str, name: str) -> str:
+        return POLLED[kind].format(f"namespaces/{self.namespace}") + (name and f"/{name}")
+
+    def _patch(self, kind: str, found: Object, patch: Object) -> None:
+        with contextlib.suppress(AssertionError):  # a controller may be deleting the object
+            _request("PATCH", self._path(kind, found["metadata"]["name"]), patch)
 
     def versions(self) -> dict[str, str]:
         """Every object of the cluster with its resourceVersion: what a write would move."""
@@ -201,59 +216,19 @@ class Cluster:
         kubectl("scale", "statefulset", NAME, "-n", self.namespace, f"--replicas={replicas}")
 
     def remove(self) -> None:
-        """The namespace and its volumes, which ``Retain`` would leave."""
-        volumes = json.loads(kubectl("get", "pv", "-o", "json"))["items"]
-        mine = [
-            v["metadata"]["name"]
-            for v in volumes
-            if v["spec"].get("claimRef", {}).get("namespace") == self.namespace
-        ]
-        contents = json.loads(kubectl("get", "volumesnapshotcontent", "-o", "json"))["items"]
-        for name in [
-            o["metadata"]["name"]
-            for o in contents
-            if o["spec"]["volumeSnapshotRef"]["namespace"] == self.namespace
-        ]:
-            kubectl(
-                "patch",
-                "volumesnapshotcontent",
-                name,
-                "--type=merge",
-                "-p",
-                '{"spec":{"deletionPolicy":"Delete"}}',
-                check=False,
-            )
-        with contextlib.suppress(AssertionError):
-            kubectl("delete", "namespace", self.namespace, "--wait=false", "--ignore-not-found")
-        for claim in json.loads(kubectl("get", "pvc", "-n", self.namespace, "-o", "json"))["items"]:
-            left = [
-                f
-                for f in claim["metadata"].get("finalizers", [])
-                if not f.startswith("placement-center.robustmq.io/")
-            ]
-            # A finalizer of ours would keep the namespace.
-            if left != claim["metadata"].get("finalizers", []):
-                patch = json.dumps({"metadata": {"finalizers": left or None}})
-                kubectl(
-                    "patch",
-                    "pvc",
-                    claim["metadata"]["name"],
-                    "-n",
-                    self.namespace,
-                    "--type=merge",
-                    "-p",
-                    patch,
-                    check=False,
-                )
-        for volume in mine:
-            kubectl(
-                "patch",
-                "pv",
-                volume,
-                "-p",
-                '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}',
-                check=False,
-            )
+        """Delete the namespace, and the volumes and snapshots that the policy ``Retain`` would leave."""
+        for content in self.get("volumesnapshotcontent")["items"]:
+            if content["spec"]["volumeSnapshotRef"]["namespace"] == self.namespace:
+                self._patch("volumesnapshotcontent", content, {"spec": {"deletionPolicy": "Delete"}})
+        kubectl("delete", "namespace", self.namespace, "--wait=false", "--ignore-not-found", check=False)
+        for claim in self.get("pvc")["items"]:
+            finalizers = claim["metadata"].get("finalizers", [])
+            others = [name for name in finalizers if not name.startswith("placement-center.robustmq.io/")]
+            if others != finalizers:  # a finalizer of ours would keep the namespace
+                self._patch("pvc", claim, {"metadata": {"finalizers": others or None}})
+        for volume in self.get("pv")["items"]:
+            if volume["spec"].get("claimRef", {}).get("namespace") == self.namespace:
+                self._patch("pv", volume, {"spec": {"persistentVolumeReclaimPolicy": "Delete"}})
 
     def leave_evidence(self, folder: pathlib.Path) -> None:
         """Logs, events and health of every member."""

@@ -9,6 +9,7 @@ import time
 import typing as t
 
 T = t.TypeVar("T")
+LONGEST_PAUSE = 0.5  # seconds
 
 
 def until(
@@ -18,9 +19,13 @@ def until(
     pause: float = 0.1,
     what: str = "",
 ) -> T:
-    """The first answer of which it is true; ``what`` that is, where the answer does not say it."""
-    end = time.monotonic() + seconds
+    """Return the first answer that is ``true``. On a timeout, fail with ``what`` or with the last answer.
+
+    An expensive question, such as a health check, is asked less often: it would slow down the cluster.
+    """
+    end, cpu = time.monotonic() + seconds, time.process_time()
     while not true(found := ask()):
         assert time.monotonic() < end, what or pprint.pformat(found)[-3000:]
-        time.sleep(pause)
+        time.sleep(max(pause, min(6 * (time.process_time() - cpu), LONGEST_PAUSE)))
+        cpu = time.process_time()
     return found

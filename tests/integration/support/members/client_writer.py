@@ -10,7 +10,7 @@ import time
 
 from tests.integration.support.background import Background
 from tests.integration.support.cluster import NAME, Cluster
-from tests.integration.support.members.raw_grpc import get, put
+from tests.integration.support.members.raw_grpc import Line, get
 
 PATIENCE = 0.5  # seconds; the address of a pod that is gone may swallow a connection for longer
 STOP = 0.25
@@ -24,6 +24,7 @@ class Writer(Background):
         super().__init__()
         self.cluster = cluster
         self.pause = pause
+        self.lines: dict[str, Line] = {}  # open connections, by address
         self.first = 1  # of its numbers
         self.acknowledged: list[int] = []
         self.gap = 0.0  # seconds, the longest without an acknowledgement
@@ -39,11 +40,15 @@ class Writer(Background):
                 self.gap, self.stopped = max(self.gap, gap), self.stopped + (gap if gap >= STOP else 0)
             else:
                 hosts = self.hosts()
+        for line in self.lines.values():
+            line.close()
 
     def _put(self, hosts: list[str], number: int) -> bool:
         for host in list(hosts):
             try:
-                put(host, f"w{number}", str(number), timeout=PATIENCE, service=self.cluster.service)
+                if host not in self.lines:
+                    self.lines[host] = Line(host, timeout=PATIENCE, service=self.cluster.service)
+                self.lines[host].put(f"w{number}", str(number))
             except OSError:
                 hosts.append(hosts.pop(0))  # whoever accepts it stands first
                 continue

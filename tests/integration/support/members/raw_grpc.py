@@ -80,7 +80,7 @@ class Line:
         self._connection, self._service = http.client.HTTPConnection(host, port, timeout=timeout), service
 
     def put(self, key: str, value: str) -> None:
-        """An acknowledged write, or OSError; after that the line is of no use any more."""
+        """Write a value, or raise OSError. The next write after an error opens a new connection."""
         try:
             self._connection.request(
                 "POST", f"{self._service}/Set", _framed(_field(1, key) + _field(2, value)), KIND

@@ -1,14 +1,15 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs of ansible-playbook, each in a fork of a process that has imported Ansible.
+"""Run ansible-playbook without repeating the work that is the same for every run.
 
-Of what a playbook costs, a third is the same each time: Python's imports, and the parts of each module that
-Ansible collects. The forks share both; everything else is the program as a user starts it.
+Each run is a fork of a process that has imported Ansible. All runs share the built modules and their byte
+code. Molecule, `make demo`, the AWX jobs and `test_stranger.py` run Ansible without these savings.
 """
 
 from __future__ import annotations
 
 import functools
+import gc
 import multiprocessing
 import os
 import pathlib
@@ -18,18 +19,40 @@ import tempfile
 import traceback
 import typing as t
 from multiprocessing import forkserver
+from unittest import mock
+
+from testbed.artifacts import content_key
 
 HERE = pathlib.Path(__file__).parent
+ROOT = HERE.parents[3]
 TIMEOUT = 900  # seconds
 
-# Read by Ansible when it is imported. Its strategy asks a thousand times a second whether a task is over,
-# which takes a tenth of a core from the members.
-SETTINGS = {
-    "ANSIBLE_CALLBACKS_ENABLED": "results_as_lines",
-    "ANSIBLE_CALLBACK_PLUGINS": str(HERE / "callback"),
-    "ANSIBLE_CONFIG": str(HERE / "ansible.cfg"),
-    "ANSIBLE_NOCOLOR": "1",
-}
+
+def make_environment(env: dict[str, str], *callbacks: str) -> dict[str, str]:
+    """Return the environment of a run: this process's own, the savings, and ``env``."""
+    if "ANSIBLE_COLLECTIONS_PATH" not in env:  # another release has other modules under the same names
+        callbacks += ("reuse_work",)
+    return {
+        **os.environ,
+        **_create_caches(),
+        "PYTHONPATH": os.pathsep.join(filter(None, [str(HERE / "startup"), os.environ.get("PYTHONPATH")])),
+        "ANSIBLE_CALLBACKS_ENABLED": ",".join(callbacks),
+        "ANSIBLE_CALLBACK_PLUGINS": str(HERE / "callback"),
+        "ANSIBLE_CONFIG": str(HERE / "ansible.cfg"),
+        "ANSIBLE_NOCOLOR": "1",
+        **env,
+    }
+
+
+@functools.cache
+def _create_caches() -> dict[str, str]:
+    """Create the cache folders for this Python environment and this code; return them as variables."""
+    folder = ROOT / "tests/output/cache" / pathlib.Path(sys.prefix).name
+    digest = content_key(ROOT, sorted((ROOT / "plugins").rglob("*.py")))
+    caches = {"TEST_BYTE_CODE": folder / "byte-code", "TEST_BUILT_MODULES": folder / f"modules-{digest}"}
+    for path in caches.values():
+        path.mkdir(parents=True, exist_ok=True)
+    return {name: str(path) for name, path in caches.items()}
 
 
 def run(words: list[str], env: dict[str, str], text: str = "") -> subprocess.CompletedProcess[str]:
@@ -39,6 +62,7 @@ def run(words: list[str], env: dict[str, str], text: str = "") -> subprocess.Com
     :param env: added to this process's own; what Ansible itself reads is in a process of its own.
     :param text: its standard input.
     """
+    environment = make_environment(env, "results_as_lines")
     if any(name.startswith("ANSIBLE_") for name in env):
         return subprocess.run(
             words,
@@ -46,14 +70,14 @@ def run(words: list[str], env: dict[str, str], text: str = "") -> subprocess.Com
             input=text,
             capture_output=True,
             text=True,
-            env={**os.environ, **SETTINGS, **env},
+            env=environment,
             timeout=TIMEOUT,
         )
     with tempfile.TemporaryDirectory() as folder:
         files = [pathlib.Path(folder, name) for name in ("in", "out", "err")]
         for file in files:
             file.write_text(text if file.name == "in" else "")
-        process = _forks().Process(target=_main, args=(words, {**os.environ, **env}, files))
+        process = _forks().Process(target=_main, args=(words, environment, files))
         process.start()
         process.join(TIMEOUT)
         if process.exitcode is None:
@@ -69,14 +93,8 @@ def _forks() -> t.Any:
     """The process that has imported Ansible, started with the first run."""
     forks = multiprocessing.get_context("forkserver")
     forks.set_forkserver_preload(["ansible.cli.playbook"])
-    before = {name: os.environ.get(name) for name in SETTINGS}
-    os.environ.update(SETTINGS)
-    forkserver.ensure_running()
-    for name, value in before.items():
-        if value is None:
-            del os.environ[name]
-        else:
-            os.environ[name] = value
+    with mock.patch.dict(os.environ, make_environment({}, "results_as_lines")):  # Ansible reads it on import
+        forkserver.ensure_running()
     return forks
 
 
@@ -84,6 +102,7 @@ def _main(words: list[str], env: dict[str, str], files: list[pathlib.Path]) -> N
     """The fork: ansible-playbook from its first line to its exit code."""
     from ansible.cli.playbook import PlaybookCLI  # as it was imported before the fork
 
+    gc.freeze()  # a collection would copy every page that the fork shares
     os.environ.clear()
     os.environ.update(env)
     for descriptor, file in enumerate(files):

@@ -18,6 +18,7 @@ import uuid
 from tests.integration.support import eventually
 from tests.integration.support.cluster import COLLECTION, NAME, Cluster, Object, Run
 from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.playbooks import playbook_runs
 
 IMAGE = "robustmq/placement-center:"
 STEPS: Object = {"pc_stable_seconds": 1, "pc_wait_patience": 5, "pc_step_timeout": 90}
@@ -149,7 +150,7 @@ class Running:
         given = {"pc_namespace": cluster.namespace, **variables}
         words = ["ansible-playbook", f"{COLLECTION}.{playbook}", "-e", json.dumps(given)]
         self._mark = f"{MARK}={uuid.uuid4()}"
-        env = {**os.environ, **cluster.env, "ANSIBLE_NOCOLOR": "1", **dict([self._mark.split("=")])}
+        env = playbook_runs.make_environment({**cluster.env, **dict([self._mark.split("=")])})
         self.process = subprocess.Popen(
             words,
             stdout=subprocess.PIPE,
