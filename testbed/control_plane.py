@@ -6,7 +6,7 @@
 from pathlib import Path
 
 from testbed import kubernetes, paths
-from testbed.processes import Daemon
+from testbed.processes import RARE_COLLECTIONS, Daemon
 from testbed.settings import (
     API_PORT,
     BRIDGE_ADDRESS,
@@ -84,7 +84,7 @@ def _etcd(kube: Path) -> Daemon:
             f"--peer-trusted-ca-file={tls}/ca.crt",
             "--peer-client-cert-auth",
         ],
-        {"GOGC": "300", "GOMEMLIMIT": "300MiB"},
+        RARE_COLLECTIONS,
     )  # fmt: skip
 
 
@@ -123,7 +123,7 @@ def _apiserver(kube: Path) -> Daemon:
             f"--proxy-client-key-file={pki}/front-proxy-client.key",
             "--profiling=false",
         ],
-        {"GOGC": "300", "GOMEMLIMIT": "1GiB"},
+        RARE_COLLECTIONS,
     )  # fmt: skip
 
 
@@ -155,10 +155,10 @@ def _controller_manager(kube: Path) -> Daemon:
             f"--requestheader-client-ca-file={pki}/front-proxy-ca.crt",
             f"--service-account-private-key-file={pki}/sa.key",
         ],
-        {"GOGC": "300", "GOMEMLIMIT": "200MiB"},
+        RARE_COLLECTIONS,
     )  # fmt: skip
 
 
 def _scheduler(kube: Path) -> Daemon:
     command = [*kubernetes.command(kube, "kube-scheduler"), *_client("scheduler", SCHEDULER_PORT)]
-    return Daemon("kube-scheduler", command, {"GOGC": "300", "GOMEMLIMIT": "100MiB"})
+    return Daemon("kube-scheduler", command, RARE_COLLECTIONS)

@@ -6,7 +6,7 @@
 from pathlib import Path
 
 from testbed import kubernetes, paths
-from testbed.processes import Daemon
+from testbed.processes import RARE_COLLECTIONS, Daemon
 from testbed.progress import Failure
 from testbed.settings import (
     DNS_DOMAIN,
@@ -21,7 +21,6 @@ from testbed.settings import (
 )
 from testbed.topology import MACHINE, Node
 
-_ENV = {"GOGC": "300"}
 _POD_LOGS_DIR_SINCE = 30
 
 
@@ -117,7 +116,8 @@ conntrack: {{maxPerCore: 0}}
 def containerd(node: Node) -> Daemon:
     """Configure containerd, which neither knows nor needs the control plane."""
     config = paths.write_config(node.own("containerd.toml"), _containerd_config(node))
-    return node.daemon("containerd", ["containerd", f"--config={config}", "--log-level=warn"], _ENV)
+    command = ["containerd", f"--config={config}", "--log-level=warn"]
+    return node.daemon("containerd", command, RARE_COLLECTIONS)
 
 
 def kubelet(node: Node, kube: Path) -> Daemon:
@@ -133,7 +133,7 @@ def kubelet(node: Node, kube: Path) -> Daemon:
         f"--root-dir={node.kubelet}",
         f"--cert-dir={paths.PKI / node.own('kubelet')}",
     ]  # fmt: skip
-    return node.daemon("kubelet", command, {**_ENV, "GOMEMLIMIT": "150MiB"})
+    return node.daemon("kubelet", command, RARE_COLLECTIONS)
 
 
 def redirect_pod_logs(node: Node, kube: Path) -> None:
@@ -152,7 +152,8 @@ def redirect_pod_logs(node: Node, kube: Path) -> None:
 def kube_proxy(node: Node, kube: Path) -> Daemon:
     """Configure kube-proxy."""
     config = paths.write_config(node.own("kube-proxy.yaml"), _proxy_config(node))
-    return node.daemon("kube-proxy", [*kubernetes.command(kube, "kube-proxy"), f"--config={config}"], _ENV)
+    command = [*kubernetes.command(kube, "kube-proxy"), f"--config={config}"]
+    return node.daemon("kube-proxy", command, RARE_COLLECTIONS)
 
 
 def firewall(node: Node, binary: Path) -> Daemon:
@@ -163,4 +164,4 @@ def firewall(node: Node, binary: Path) -> Daemon:
         f"--hostname-override={node.name}",
         f"--service-cluster-ip-range={SERVICE_SUBNET}",
     ]
-    return node.daemon("policies", command, _ENV)
+    return node.daemon("policies", command, RARE_COLLECTIONS)

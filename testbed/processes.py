@@ -15,6 +15,9 @@ from testbed import cgroups, paths
 from testbed.progress import Failure, wait_for
 from testbed.settings import CGROUP
 
+# For the busy Go programs. They use about three times the memory, and less processor time.
+RARE_COLLECTIONS = {"GOGC": "300"}
+
 
 @dataclass(frozen=True)
 class Daemon:
