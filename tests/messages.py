@@ -4,7 +4,8 @@
 
 A test asserts on the reason code and on structured fields first. Of the text, it checks the facts that the
 reader needs: names, numbers, variables, commands, and what another program reported. Only tests named
-``test_screen_layout_*`` may repeat the collection's own sentences.
+``test_screen_layout_*`` may repeat the collection's own sentences. Where a cluster test has nothing but words
+to go by, it takes them from ``phrases.py``.
 """
 
 from __future__ import annotations

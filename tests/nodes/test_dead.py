@@ -18,6 +18,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
     down,
     start,
 )
+from tests.phrases import Phrase
 
 from .support import (
     LOCAL,
@@ -74,7 +75,7 @@ def test_a_volume_that_can_move_follows_its_member(
         assert [each["step"] for each in plan] == ["taint", "move"] and "out-of-service" not in taints(node)
 
         run = start(cluster, playbook="replace_member", **given)
-        run.until(lambda: "is taken out" in run.screen and "out-of-service" in taints(node), "the taint")
+        run.until(lambda: Phrase.NODE_TAINTED in run.screen and "out-of-service" in taints(node), "the taint")
         run.kill()
         print(passes(cluster, "replace_member", **given).screen)
         assert not passes(cluster, "replace_member", **given).changed

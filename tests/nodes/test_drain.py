@@ -20,6 +20,8 @@ from tests.integration.support.playbooks.upgrade_runs import (
     moving,
     start,
 )
+from tests.messages import mentions
+from tests.phrases import Phrase
 
 from .support import (
     LOCAL,
@@ -59,7 +61,8 @@ def test_two_nodes_that_others_drain_at_once_lose_one_member_at_a_time(cluster: 
     first, second, last = places(cluster).values()
     with nothing_lost(cluster):
         assert [each.wait() for each in [kubectl_drain(first), kubectl_drain(second)]] == [0, 0]
-    assert f"members 0, 1, 2 are in one place: losing node {last} stops all writes" in status(cluster)
+    warning = ("voters_together", "0, 1, 2", last, Phrase.WRITES_STOP)
+    assert any(mentions(line, *warning) for line in status(cluster).splitlines())
     assert refused(cluster, "drain", pc_node=last, pc_cordon=True) == "nowhere_to_go"
 
 

@@ -9,6 +9,8 @@ from tests.integration.support.playbooks import backup_runs, restore_runs
 from tests.integration.support.playbooks.upgrade_runs import (
     deployed,
 )
+from tests.messages import mentions
+from tests.phrases import Phrase
 
 from .support import (
     SPARE,
@@ -35,8 +37,9 @@ def test_a_new_node_changes_no_template_and_is_told(cluster: Cluster) -> None:
     assert (again.code, again.changed) == (0, 0), again.screen
     screen = status(cluster, pc_what_if="node-1,zone-b,zone-c")
     assert "spread_possible" in screen and "policies_unenforced" not in screen
-    assert screen.count("writes go on") == screen.count("needs a new volume") == 2
-    assert "for a new leader" in screen and f"is on node-1, and can go to {SPARE}" in screen
+    assert screen.count(Phrase.WRITES_CONTINUE) == screen.count(Phrase.NEEDS_NEW_VOLUME) == 2
+    assert Phrase.NEEDS_ELECTION in screen
+    assert any(mentions(line, "node-1", Phrase.CAN_MOVE_TO + SPARE) for line in screen.splitlines())
 
     deployed(cluster, pc_spread="DoNotSchedule")
     assert rules(cluster) == {"hostname": "DoNotSchedule", "zone": "ScheduleAnyway"}

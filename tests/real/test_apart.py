@@ -9,10 +9,10 @@ from __future__ import annotations
 import contextlib
 import time
 
-from tests.integration.membership.support import apart
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.eventually import until
 from tests.integration.support.members import faults
+from tests.integration.support.members.elections import split_leaders
 from tests.integration.support.members.raw_grpc import join, leave, put
 from tests.integration.support.playbooks.call_health import codes, findings
 from tests.integration.support.playbooks.health_rows import host
@@ -30,7 +30,7 @@ def concerns(cluster: Real) -> set[str]:
 
 def test_leaders_that_are_apart_are_a_concern_of_a_healthy_cluster(cluster: Real, row: Row) -> None:
     cluster.server.only("v0_4", "it has one group")
-    led = apart(cluster)
+    led = split_leaders(cluster)
     row("leaders after one was stopped", f"{led}")
     cluster.whole()
     assert "leaders_apart" in concerns(cluster)
@@ -40,7 +40,7 @@ def test_leaders_that_are_apart_are_a_concern_of_a_healthy_cluster(cluster: Real
 
 def test_a_member_that_has_left_only_some_groups_is_told(cluster: Real, row: Row) -> None:
     cluster.server.only("v0_4", "it has one group")
-    led = apart(cluster)
+    led = split_leaders(cluster)
     victim = next((o for o in reversed(cluster.ordinals) if o not in led.values()), None)
     victim = victim or next(o for o in cluster.ordinals if o != led["metadata_0"])
     try:

@@ -179,7 +179,8 @@ def test_what_more_can_befall_members(cluster: Real, row: conftest.Row) -> None:
 def test_a_member_that_the_others_no_longer_count_is_told(fresh: Real, row: conftest.Row) -> None:
     """A learner on the older generation, on the newer one a member that has left every group."""
     fresh.passes("deploy")
-    leader = fresh.gathered()
+    fresh.passes("gather")
+    (leader,) = set(fresh.leaders().values())
     victim = max(set(fresh.ordinals) - {leader})
     address = host(fresh, leader)
     if fresh.profile == "v0_1":

@@ -13,9 +13,10 @@ import typing as t
 
 import pytest
 
-from tests.integration.membership.support import apart, passes, sized, stopped
+from tests.integration.membership.support import passes, sized, stopped
 from tests.integration.support.cluster import NAME, kubectl
 from tests.integration.support.members import login
+from tests.integration.support.members.elections import split_leaders
 from tests.integration.support.playbooks import backup_runs
 from tests.integration.support.playbooks.restore_runs import destroyed, restore
 from tests.real.support.broker import POD, Broker
@@ -136,7 +137,7 @@ def test_fence(cluster: Real, check: Check) -> None:
 
 
 def test_gather(cluster: Real, check: Check) -> None:
-    apart(cluster)
+    split_leaders(cluster)
     check(lambda _sample: play(cluster, "gather"))
 
 

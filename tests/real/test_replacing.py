@@ -6,7 +6,6 @@ one.
 
 from __future__ import annotations
 
-import re
 import time
 
 import pytest
@@ -14,6 +13,7 @@ import pytest
 from tests.integration.support.cluster import NAME
 from tests.integration.support.eventually import until
 from tests.integration.support.playbooks.restore_runs import volumes
+from tests.phrases import Phrase
 from tests.real.support.members import Real
 
 from .conftest import Row
@@ -51,7 +51,7 @@ def test_a_replacement_ends_in_one_round_and_sets_one_volume_aside(fresh: Real, 
         pc_stable_seconds=1,
         pc_step_timeout=240,
     )
-    rounds = len(re.findall(r"is set aside", run.screen))
+    rounds = run.screen.count(Phrase.PVC_SET_ASIDE)
     row(
         "replacement",
         f"{time.monotonic() - start:.1f} s, {rounds} round, {len(mine(fresh) - before)} new volume",

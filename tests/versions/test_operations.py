@@ -12,6 +12,7 @@ from tests.integration.support.members import faults
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.playbooks import backup_runs, replace_runs, restore_runs
 from tests.integration.support.playbooks.upgrade_runs import images, serving, upgrade
+from tests.phrases import Phrase
 
 from .support import containers, start_kubernetes, succeeded
 
@@ -71,7 +72,7 @@ def deploy(cluster, can_protect):
         assert kubectl("get", "storageclass", "-o", "name") == classes
 
     first = succeeded(cluster.play("deploy", pc_protect=can_protect))
-    assert "is tested only on" not in first.screen
+    assert Phrase.UNTESTED_KUBERNETES not in first.screen
     assert succeeded(cluster.play("deploy", pc_protect=can_protect)).changed == 0
     if can_protect:
         assert cluster.namespace in kubectl("get", "validatingadmissionpolicybinding", "-o", "name")

@@ -33,6 +33,7 @@ from tests.integration.support.playbooks.backup_runs import (
 )
 from tests.integration.support.playbooks.upgrade_runs import Running, deployed, leading, start, until
 from tests.integration.support.services.s3 import S3, SECRET
+from tests.phrases import Phrase
 
 DATA = [f"data-{NAME}-{ordinal}" for ordinal in range(3)]
 
@@ -127,7 +128,7 @@ def test_a_snapshot_that_the_driver_fails_or_somebody_deletes_is_no_backup(clust
             assert gone(run)
         nothing_left(cluster)
         run = begun(cluster)
-        run.until(lambda: "term has changed" in run.screen, "a snapshot that is ready")
+        run.until(lambda: Phrase.SNAPSHOT_READY in run.screen, "a snapshot that is ready")
         forget(cluster)
         assert gone(run)
         nothing_left(cluster)

@@ -27,6 +27,7 @@ from tests.integration.support.playbooks.backup_runs import (
     volumes,
 )
 from tests.integration.support.playbooks.upgrade_runs import Running, deployed, down, start, until
+from tests.phrases import Phrase
 
 KILLS = int(os.environ.get("KILLS", "10"))
 COLD: Object = {**RESTIC, "pc_backup_source": "cold"}
@@ -56,38 +57,38 @@ def reads(part: str) -> Seen:
 
 
 SNAPSHOT_MOMENTS: tuple[tuple[str, Seen], ...] = (
-    ("the fence", says("  fence: ")),
+    ("the fence", says(Phrase.COMMIT_INDEX_READ)),
     ("a snapshot is asked for", there("volumesnapshot", "-s1")),
-    ("it is ready", says("term has changed")),
+    ("it is ready", says(Phrase.SNAPSHOT_READY)),
     ("a claim is made of it", there("pvc", "-source")),
     ("its files are hashed", there("job", "-hash")),
-    ("they are listed", says("each hashed")),
+    ("they are listed", says(Phrase.FILES_HASHED)),
     ("the server opens it", there("pod", "-open")),
-    ("it was opened", says("the server opens the copy")),
+    ("it was opened", says(Phrase.COPY_OPENED)),
 )
 RESTIC_MOMENTS: tuple[tuple[str, Seen], ...] = (
     ("the repository is asked", there("job", "-repo")),
-    ("a snapshot is ready", says("term has changed")),
-    ("its files are listed", says("each hashed")),
+    ("a snapshot is ready", says(Phrase.SNAPSHOT_READY)),
+    ("its files are listed", says(Phrase.FILES_HASHED)),
     ("restic stores", reads("-store")),
-    ("restic has stored", says("restic snapshot ")),
+    ("restic has stored", says(Phrase.RESTIC_STORED)),
     ("restic gives back", reads("-fill")),
-    ("all is back", says("gives back every file")),
-    ("it was opened", says("the server opens the copy")),
+    ("all is back", says(Phrase.RESTIC_READ_BACK)),
+    ("it was opened", says(Phrase.COPY_OPENED)),
     ("the manifest is stored", there("job", "-papers")),
 )
 COLD_MOMENTS: tuple[tuple[str, Seen], ...] = (
-    ("the member stops", says("stops for a cold copy")),
+    ("the member stops", says(Phrase.COLD_COPY_STOPS_MEMBER)),
     (
         "its pod is gone",
         lambda cluster, run, _old: (
-            "stops for a cold copy" in run.screen and f"{NAME}-2" not in names(cluster, "pod")
+            Phrase.COLD_COPY_STOPS_MEMBER in run.screen and f"{NAME}-2" not in names(cluster, "pod")
         ),
     ),
-    ("its files are listed", says("each hashed")),
+    ("its files are listed", says(Phrase.FILES_HASHED)),
     ("restic stores", reads("-store")),
-    ("the member is called back", says("members again")),
-    ("all is back", says("gives back every file")),
+    ("the member is called back", says(Phrase.COLD_COPY_STARTS_MEMBER)),
+    ("all is back", says(Phrase.RESTIC_READ_BACK)),
 )
 
 

@@ -14,6 +14,7 @@ from tests.integration.support.playbooks.call_health import look
 from tests.integration.support.playbooks.restore_runs import bound
 from tests.integration.support.playbooks.typed_advice import follow
 from tests.integration.support.playbooks.upgrade_runs import until
+from tests.phrases import Phrase
 
 pytestmark = pytest.mark.long
 IMAGE = "robustmq/placement-center:0.4.0"
@@ -44,7 +45,7 @@ def test_claims_that_are_gone_find_their_volumes_by_what_is_said(cluster: Cluste
 
     refused = cluster.play("deploy", pc_image=IMAGE).failure()
     assert refused["reason"] == "volumes_left" and cluster.get("pvc")["items"] == [], refused
-    back, anew = refused["hint"].split("; to begin without them: ")
+    back, anew = refused["hint"].split(Phrase.START_WITHOUT_VOLUMES)
     assert follow(cluster, back, "deploy", pc_image=IMAGE).code == 0
     assert bound(cluster) == before and writer.missing() == []
 

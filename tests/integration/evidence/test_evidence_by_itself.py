@@ -14,6 +14,7 @@ import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.playbooks.evidence_archive import unpacked
+from tests.phrases import Phrase
 
 IMAGE = "robustmq/placement-center:"
 BROKEN = IMAGE + "0.4.2-exit-at-start"
@@ -56,7 +57,7 @@ def test_the_archive_is_made_before_the_members_are_brought_back(
     (archive,) = archives(tmp_path / "made")
     held = run.last("pc_partition_step")
     assert ended(run).startswith(held["msg"]) and ended(run).endswith(str(archive)), run.screen
-    assert "the members are back" in ended(run) and images(cluster) == ["0.3.0"] * 3
+    assert Phrase.ROLLED_BACK in ended(run) and images(cluster) == ["0.3.0"] * 3
     files = unpacked(str(archive))
     receipt = json.loads(next(iter(json.loads(files["receipts.json"]).values())))
     assert receipt["state"] == "held" and receipt["reason"] == held["reason"] == "pod_crashing"
@@ -78,7 +79,7 @@ def test_what_cannot_be_collected_changes_neither_reason_nor_result(
     )
     message = ended(run)
     assert message.startswith(run.last("pc_partition_step")["msg"]), run.screen
-    assert "evidence could not be collected" in message and images(cluster) == ["0.3.0"] * 3, (
+    assert Phrase.NO_EVIDENCE in message and images(cluster) == ["0.3.0"] * 3, (
         "the way back is taken all the same"
     )
     off = cluster.play(

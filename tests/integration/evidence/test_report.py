@@ -17,6 +17,7 @@ from tests.integration.support.cluster import NAME, Cluster, Object, wait_health
 from tests.integration.support.playbooks.backup_runs import made
 from tests.integration.support.playbooks.upgrade_runs import deployed, upgrade
 from tests.integration.support.services.browser import Browser, Tab
+from tests.phrases import Phrase
 
 OUTPUT = pathlib.Path(__file__).parents[3] / "tests/output/report"
 
@@ -34,10 +35,7 @@ def test_an_update_can_be_looked_at(
     kubeconfig = operator("report").kubeconfig
     deployed(cluster)
     empty = report(cluster, tmp_path / "empty")
-    assert (
-        empty["operations"] == []
-        and "No operation has left a receipt" in pathlib.Path(empty["path"]).read_text()
-    )
+    assert empty["operations"] == [] and Phrase.NO_RECEIPTS in pathlib.Path(empty["path"]).read_text()
     done = upgrade(cluster, "0.4.0").last("pc_partition_step")["receipt"]
     wait_healthy(cluster)
     backup = made(cluster)["id"]
@@ -47,7 +45,7 @@ def test_an_update_can_be_looked_at(
     assert (
         planned["changed"]
         and not pathlib.Path(planned["path"]).exists()
-        and "nothing was written" in planned["summary"][-1]
+        and Phrase.REPORT_NOT_WRITTEN in planned["summary"][-1]
     )
     told = report(cluster, tmp_path / "out")
     page, picture = pathlib.Path(told["path"]), pathlib.Path(told["picture"])
@@ -62,7 +60,7 @@ def test_an_update_can_be_looked_at(
         and picture.read_text().startswith("<svg")
     )
     again = report(cluster, tmp_path / "out", pc_receipts=done["operation"])
-    assert not again["changed"] and again["summary"][-1].endswith("nothing has changed")
+    assert not again["changed"] and again["summary"][-1].endswith(Phrase.REPORT_UNCHANGED)
     assert cluster.versions() == before, "a report writes nothing into the cluster"
     check_receipt(done)
     with Browser(tmp_path) as browser:
@@ -111,7 +109,7 @@ def test_without_the_right_to_backups_the_receipts_are_drawn_all_the_same(
     upgrade(cluster, "0.4.0")
     cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig
     told = report(cluster, tmp_path)
-    assert len(told["operations"]) == 1 and "could not be read" in pathlib.Path(told["path"]).read_text()
+    assert len(told["operations"]) == 1 and Phrase.REPORT_INCOMPLETE in pathlib.Path(told["path"]).read_text()
     run = cluster.play("report", quick=False, pc_report_dest=str(tmp_path), pc_receipts="update-none")
     assert run.failure()["reason"] == "receipt_missing" and told["operations"][0] in run.failure()["msg"], (
         run.screen

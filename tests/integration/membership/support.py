@@ -9,7 +9,6 @@ import typing as t
 
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, Run, kubectl
 from tests.integration.support.eventually import until
-from tests.integration.support.members import faults
 from tests.integration.support.playbooks.upgrade_runs import serving
 from tests.real.support.flood import Flood
 from tests.real.support.members import STEPS, Real, RealWriter
@@ -102,19 +101,3 @@ def lose(cluster: Cluster, *ordinals: int) -> None:
             '{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}',
         )
         kubectl("delete", "pvc", f"data-{NAME}-{ordinal}", "-n", cluster.namespace)
-
-
-def apart(cluster: Real) -> dict[str, int]:
-    """Stop a leader until the others have elected, until groups are led by different members."""
-    for attempt in range(8):
-        led = cluster.leaders()
-        if len(set(led.values())) > 1:
-            return led
-        if attempt > 1:  # a member keeps its election timeouts for life, so the same results would repeat
-            follower = next(o for o in cluster.ordinals if o != led["metadata_0"])
-            kubectl("delete", "pod", f"{NAME}-{follower}", "-n", cluster.namespace)
-            cluster.whole()
-        with faults.stopped(cluster, led["metadata_0"]):
-            until(cluster.look, lambda said: any(g["leader"] is not None for g in said["groups"]), 90)
-        cluster.whole()
-    raise AssertionError(f"one member still leads every group: {led}")

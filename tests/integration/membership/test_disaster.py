@@ -18,6 +18,7 @@ from tests.integration.support.members import faults, member_processes
 from tests.integration.support.playbooks.call_health import codes, findings
 from tests.integration.support.playbooks.killed_runs import to_the_end
 from tests.integration.support.playbooks.upgrade_runs import IMAGE, images
+from tests.phrases import Phrase
 from tests.real.support.hollow import followers, lacks
 from tests.real.support.members import QUICK, Real
 
@@ -93,7 +94,7 @@ def test_two_crash_on_their_volumes_and_a_recovery_that_is_killed_goes_on(cluste
         faults.destroy(three, ordinal)
 
     asked = {"pc_confirm": NAME, "pc_lost": "1,2"}
-    for words in ("each hashed", "members on the copy", f"{NAME} stops"):
+    for words in (Phrase.FILES_HASHED, Phrase.DRILL_STARTS_MEMBERS, NAME + Phrase.STOPS):
         run = three.start("recover", **asked)
         run.said(words)
         run.kill()
@@ -137,7 +138,7 @@ def test_a_quorum_that_comes_back_meanwhile_is_not_restored_over(cluster: Cluste
     before = [volume(three, ordinal) for ordinal in three.ordinals]
     with faults.cut_off(three, 1, 2):
         run = three.start("recover", pc_confirm=NAME, pc_lost="1,2")
-        run.said("each hashed")
+        run.said(Phrase.FILES_HASHED)
     assert run.ends(400) and "quorum_lives" in run.screen, run.screen
     assert [volume(three, ordinal) for ordinal in three.ordinals] == before and three.whole()
 

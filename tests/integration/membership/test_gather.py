@@ -11,15 +11,16 @@ import pytest
 from tests.integration.support.cluster import NAME, Cluster
 from tests.integration.support.eventually import until
 from tests.integration.support.members import faults
+from tests.integration.support.members.elections import split_leaders
 from tests.integration.support.playbooks.call_health import codes, findings
 from tests.integration.support.playbooks.killed_runs import to_the_end
+from tests.phrases import Phrase
 from tests.real.support.hollow import followers
 from tests.real.support.members import Real
 
 from .support import (
     KILLED,
     REAL,
-    apart,
     deployed,
     nothing_lost,
     passes,
@@ -65,7 +66,7 @@ def has_settled_leaders(cluster: Real, lost: int) -> bool:
 
 @pytest.mark.core
 def test_leaders_are_gathered_while_all_serve(three: Real) -> None:
-    apart(three)
+    split_leaders(three)
     assert refused(three, "scale", pc_replicas=5) == "join_blocked"
     with nothing_lost(three, pause=0.2):
         print(passes(three, "gather").screen)
@@ -73,7 +74,7 @@ def test_leaders_are_gathered_while_all_serve(three: Real) -> None:
 
 
 def test_a_volume_is_lost_while_leaders_are_apart_and_is_replaced_after_gathering(three: Real) -> None:
-    apart(three)
+    split_leaders(three)
     lost = (followers(three) or three.ordinals)[0]
     asked = {"pc_ordinal": lost, "pc_fill": "join", "pc_discard": f"{NAME}-{lost}"}
     asked["pc_stable_seconds"] = 10  # v0.4.11 may exit once, five seconds after it has joined empty
@@ -94,7 +95,7 @@ def test_a_volume_is_lost_while_leaders_are_apart_and_is_replaced_after_gatherin
 
 @pytest.mark.long
 def test_leaders_are_gathered_killed_at_every_action(three: Real) -> None:
-    apart(three)
+    split_leaders(three)
     with nothing_lost(three):
         assert len(to_the_end(three, "pc_gather", **KILLED)) >= 3
         three.whole()
@@ -104,7 +105,7 @@ def test_leaders_are_gathered_killed_at_every_action(three: Real) -> None:
 @pytest.mark.long
 def test_a_leader_that_would_miss_too_much_comes_back_on_a_copy(cluster: Cluster) -> None:
     three = deployed(cluster, "v0_4")
-    apart(three)
+    split_leaders(three)
     with nothing_lost(three, pause=0.03):
-        assert "comes back on a copy" in passes(three, "gather").screen
+        assert Phrase.GATHER_USES_COPY in passes(three, "gather").screen
     assert len(set(three.leaders().values())) == 1

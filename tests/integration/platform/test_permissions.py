@@ -16,6 +16,7 @@ from tests.integration.support.playbooks.backup_runs import RESTIC, made, reposi
 from tests.integration.support.playbooks.call_health import codes, look
 from tests.integration.support.playbooks.expand_runs import expand
 from tests.integration.support.playbooks.restore_runs import journal, leftovers, restore, start, undo
+from tests.phrases import Phrase
 
 SPACE_OFF = {"min_free_percent": 0}
 
@@ -173,4 +174,4 @@ def test_the_documented_roles_are_enough_for_an_update_and_the_way_back(
     assert back.code == 0 and back.last("pc_rollback")["receipt"]["concerns"] == [], back.screen
     again = cluster.play("restart", pc_ordinal=1, **given)
     assert again.code == 0 and again.last("pc_restart")["receipt"]["concerns"] == [], again.screen
-    assert "others may evict" not in again.screen, "the budget could be closed"
+    assert Phrase.EVICTIONS_NOT_BLOCKED not in again.screen, "the budget could be closed"

@@ -7,19 +7,20 @@ killed on the way, and run again.
 from __future__ import annotations
 
 import json
-import time
 import typing as t
 
 import pytest
 
 from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
-from tests.integration.support.members import faults, member_processes
+from tests.integration.support.members import faults
 from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.elections import split_leaders
 from tests.integration.support.members.raw_grpc import set_voters
 from tests.integration.support.playbooks.call_health import codes, look
 from tests.integration.support.playbooks.replace_runs import claim, phase, replace, start
 from tests.integration.support.playbooks.upgrade_runs import down, identity, note, until
+from tests.phrases import Phrase
 
 HOLD = "placement-center.robustmq.io/replacing"
 THREE: Object = {"pc_env": {"REFERENCE_GROUPS": "3"}}
@@ -40,24 +41,6 @@ def claims(cluster: Cluster) -> dict[str, str]:
 
 def volume(name: str) -> Object:
     return t.cast(Object, json.loads(kubectl("get", "pv", name, "-o", "json")))
-
-
-def leaders(cluster: Cluster) -> dict[str, int | None]:
-    """Group -> the ordinal that leads it."""
-    return {g["name"]: g["leader"] for g in look(cluster.namespace, request_timeout=1)["groups"]}
-
-
-def settled(cluster: Cluster) -> dict[str, int]:
-    """The same, once every group is led."""
-    found = dict[str, t.Any]()
-
-    def led() -> bool:
-        found.clear()
-        found.update(leaders(cluster))
-        return bool(found) and None not in found.values()
-
-    until(led, "every group has a leader", 60)
-    return found
 
 
 def ends_right(cluster: Cluster, ordinal: int, old: str, others: list[str]) -> None:
@@ -123,32 +106,12 @@ def test_a_destroyed_volume_is_replaced_while_the_others_serve_and_after_a_kill_
     )
 
 
-def split(cluster: Cluster) -> tuple[dict[str, int], int]:
-    """Elections until two members lead different groups; the third is returned beside."""
-    led = settled(cluster)
-    for _attempt in range(10):
-        with faults.stopped(cluster, led["metadata_0"]):
-            time.sleep(6)
-        led = settled(cluster)
-        if len(set(led.values())) == 2:
-            return led, ({0, 1, 2} - set(led.values())).pop()
-    raise AssertionError("ten elections, and never two leaders")
-
-
-def gathered(cluster: Cluster, led: dict[str, int]) -> None:
-    """By hand: end the process of the one that leads fewer, again as soon as it is back."""
-    least = min(led.values(), key=list(led.values()).count)
-    gone = faults.kill(cluster, least)
-    member_processes.served_by(cluster, least, other_than=gone)
-    faults.kill(cluster, least)
-    until(lambda: len(set(settled(cluster).values())) == 1, "one leader of all groups", 60)
-
-
 @pytest.mark.long
 def test_it_is_refused_while_leaders_are_apart_or_the_quorum_is_gone(cluster: Cluster) -> None:
     assert cluster.play("deploy", **THREE).code == 0
     wait_healthy(cluster)
-    led, lost = split(cluster)
+    led = split_leaders(cluster)
+    (lost,) = set(cluster.ordinals) - set(led.values())
     faults.destroy(cluster, lost)
     written = claims(cluster)
     assert replace(cluster, lost).failure()["reason"] == "join_blocked"
@@ -156,7 +119,8 @@ def test_it_is_refused_while_leaders_are_apart_or_the_quorum_is_gone(cluster: Cl
         gone = replace(cluster, lost).failure()
     assert {r["reason"] for r in gone["refusals"]} & {"no_leader", "would_break_quorum"}, gone
     assert claims(cluster) == written and not note(cluster, "replacing"), "a refusal changes nothing"
-    gathered(cluster, settled(cluster))
+    gathering = cluster.play("gather", quick=False, pc_confirm=NAME, pc_stable_seconds=1)
+    assert gathering.code == 0, gathering.screen
     old, others = uid(cluster, lost), [identity(cluster, o) for o in range(3) if o != lost]
     ended = replace(cluster, lost)
     assert ended.code == 0, ended.screen
@@ -211,7 +175,7 @@ def test_a_member_that_only_some_groups_know_is_finished(cluster: Cluster) -> No
         set_voters(leader, {1, 3})
         old = uid(cluster, 1)
         ended = replace(cluster, 1)
-        assert ended.code == 0 and "its join has stopped" in ended.screen, ended.screen
+        assert ended.code == 0 and Phrase.JOIN_RESUMED in ended.screen, ended.screen
         wait_healthy(cluster)
         assert uid(cluster, 1) == old, "half a join is finished on the volume that it has"
     assert writer.missing() == []

@@ -20,6 +20,7 @@ from tests.integration.support.playbooks.health_rows import roles, whole
 from tests.integration.support.playbooks.killed_runs import begin
 from tests.integration.support.playbooks.replace_runs import claim, phase, replace
 from tests.integration.support.playbooks.upgrade_runs import down, identity
+from tests.phrases import Phrase
 
 HOLD = "placement-center.robustmq.io/replacing"
 LABEL = f"placement-center.robustmq.io/seed={NAME}"
@@ -92,5 +93,5 @@ def test_one_that_was_only_cut_off_is_stopped_before_its_copy_is_made(cluster: C
     with Writer(cluster, PAUSE) as writer, cut_off(cluster, 3):
         run = replace(cluster, 3, pc_fill="seed", pc_discard=f"{NAME}-3", **UNFROZEN)
     assert run.code == 0, run.screen
-    assert run.screen.index("its pod is stopped") < run.screen.index("gets a copy")
+    assert run.screen.index(Phrase.POD_STOPPED) < run.screen.index(Phrase.GETS_COPY)
     assert writer.acknowledged and writer.missing() == []

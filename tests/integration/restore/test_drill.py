@@ -18,6 +18,7 @@ from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.playbooks.backup_runs import RESTIC, made, repository
 from tests.integration.support.playbooks.restore_runs import left_by_drills
 from tests.integration.support.playbooks.upgrade_runs import deployed, start, until, upgrade
+from tests.phrases import Phrase
 
 KINDS = "statefulsets,configmaps,secrets,services,persistentvolumeclaims,networkpolicies"
 
@@ -47,7 +48,7 @@ def test_a_drill_proves_a_backup_and_touches_nothing(
     before = untouched(cluster, f"{NAME}-b-{backup}")
     with Writer(cluster) as writer:
         run = start(cluster, "", "drill", pc_step_timeout=120)
-        run.until(lambda: any("on the copy" in line for line in run.lines), "copies that run")
+        run.said(Phrase.DRILL_STARTS_MEMBERS)
         run.kill()
         assert any(each.startswith("Namespace/") for each in left_by_drills(cluster))
         cluster.env["K8S_AUTH_KUBECONFIG"] = kubeconfig
@@ -88,7 +89,7 @@ def test_in_a_prepared_namespace_two_roles_and_a_fence_are_enough(
         there = kubectl("get", KINDS, "-n", scratch, "-o", "name")
         cluster.env["K8S_AUTH_KUBECONFIG"] = account.kubeconfig
         begun = start(cluster, "", "drill", pc_step_timeout=120, pc_drill_namespace=scratch)
-        begun.until(lambda: any("on the copy" in line for line in begun.lines), "copies that run")
+        begun.said(Phrase.DRILL_STARTS_MEMBERS)
         begun.kill()
 
         run = cluster.play("drill", pc_drill_namespace=scratch)
@@ -151,7 +152,7 @@ def test_a_policy_refuses_a_drill_before_anything_is_copied(cluster: Cluster) ->
         time.sleep(5)  # until the API server goes by it
         run = cluster.play("drill")
         assert "a label owner is missing" in run.failure()["msg"], run.screen
-        assert not any("the copy is on" in line for line in run.screen.splitlines()), run.screen
+        assert not any(Phrase.VOLUME_FILLED in line for line in run.screen.splitlines()), run.screen
         assert left_by_drills(cluster) == []
     finally:
         for each in reversed(policy):

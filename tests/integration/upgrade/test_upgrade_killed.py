@@ -26,6 +26,7 @@ from tests.integration.support.playbooks.upgrade_runs import (
     until,
     upgrade,
 )
+from tests.phrases import Phrase
 
 ALL = int(os.environ.get("KILLS", "0")) > 0  # else a few, as many as every test run can bear
 # A member that takes its time, so that who interferes meanwhile is always early enough.
@@ -33,15 +34,15 @@ LATE: Object = {"pc_env": {"REFERENCE_FAULT": "slow_start=4"}}
 # What is said of a member on its way, in this order; one may be too short to be seen, and then the next
 # serves as well.
 PHASES = (
-    "stops",
-    "its pod is gone",
+    Phrase.STOPS,
+    Phrase.POD_GONE,
     "Pending",
-    "runs, does not answer yet",
-    "waits for a leader",
-    "joins",
-    "joined, ",
-    "caught up, not Ready",
-    "Ready and caught up",
+    Phrase.NO_ANSWER_YET,
+    Phrase.WAITS_FOR_LEADER,
+    Phrase.JOINS,
+    Phrase.CATCHES_UP,
+    Phrase.NOT_READY_YET,
+    Phrase.READY,
 )
 
 
@@ -86,13 +87,13 @@ def test_killed_after_each_step_of_the_partition_and_in_each_phase_of_a_wait(clu
         assert images(cluster) == ["0.3.0"] * 3, "staging restarts nobody"
         killed(cluster, lambda _: partition(cluster) == 2, "move 2", version="0.4.0")
         orphaned(cluster)
-        killed(cluster, at_phase(0, "runs, does not answer yet"), "wait: silent", version="0.4.0")
+        killed(cluster, at_phase(0, Phrase.NO_ANSWER_YET), "wait: silent", version="0.4.0")
         ended = upgrade(cluster, "0.4.0")
         assert ended.code == 0 and images(cluster) == ["0.4.0"] * 3 and note(cluster, "state") == "done", (
             ended.screen
         )
         for ordinal, phase in (
-            ((2, "its pod is gone"), (1, "caught up, not Ready"), (0, "Ready and caught up")) if ALL else ()
+            ((2, Phrase.POD_GONE), (1, Phrase.NOT_READY_YET), (0, Phrase.READY)) if ALL else ()
         ):
             killed(cluster, at_phase(ordinal, phase), f"wait: {phase}", version="0.4.1", pc_stable_seconds=4)
         if ALL:
@@ -109,7 +110,7 @@ def orphaned(cluster: Cluster) -> None:
     the Lease back.
     """
     run = start(cluster, "0.4.0")
-    run.until(lambda: run.says(1, "its pod is gone", *PHASES[2:]), "member 1 on its way")
+    run.until(lambda: run.says(1, Phrase.POD_GONE, *PHASES[2:]), "member 1 on its way")
     print(f"orphaned at {run.kill_group()}")
     until(lambda: not run.lives_on, "the end of what was left of it", 30)
     assert (note(cluster, "state"), note(cluster, "reason")) == ("held", "abandoned")

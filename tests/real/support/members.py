@@ -12,7 +12,6 @@ from dataclasses import dataclass
 
 from tests.integration.support.cluster import NAME, Cluster, Object, Run
 from tests.integration.support.eventually import until
-from tests.integration.support.members import faults, member_processes
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.members.raw_grpc import OLD_KV, SERVICE, metrics, old_metrics, values
 from tests.integration.support.playbooks.call_health import look
@@ -94,19 +93,6 @@ class Real(Cluster):
             60,
         )
         return {g["name"]: g["leader"] for g in found["groups"]}
-
-    def gathered(self, tries: int = 8) -> int:
-        """The ordinal that leads every group. Where they are led apart, leaders are ended until one
-        leads them all: no call moves a leader, and an election goes either way.
-        """
-        for _try in range(tries):
-            leaders = self.leaders()
-            if len(set(leaders.values())) == 1:
-                return leaders.popitem()[1]
-            gone = faults.kill(self, min(leaders.values()))
-            member_processes.served_by(self, min(leaders.values()), other_than=gone, seconds=120)
-            self.whole()
-        raise AssertionError(f"leaders are apart after {tries} elections: {self.leaders()}")
 
     def voters(self, ordinal: int) -> dict[str, list[int]]:
         """Group -> the voters that a member knows, by raft id."""
