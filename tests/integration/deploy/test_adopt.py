@@ -207,6 +207,8 @@ def test_a_member_and_its_claims_are_found_under_any_name(cluster: Cluster) -> N
     ]
     patch = json.dumps([*replace, *remove])
     kubectl("patch", "statefulset", NAME, "-n", cluster.namespace, "--type=json", "-p", patch)
+    # A rolling update would wait for ever once the last real member has lost its quorum and is not Ready.
+    kubectl("delete", "pods", "--all", "-n", cluster.namespace)
     kubectl("rollout", "status", f"statefulset/{NAME}", "-n", cluster.namespace, "--timeout=100s")
     found = cluster.module("pc_health", min_free_percent=0)
     assert not found["healthy"], "three programs that do nothing are Ready, and no servers"

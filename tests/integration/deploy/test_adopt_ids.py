@@ -32,7 +32,7 @@ def apply_by_hand(cluster: Cluster) -> None:
     """Give each pod a file of its own, start the image's entry point, and leave ordinals at their default."""
     profile = dataclasses.replace(PROFILES["v0_4"], first_ordinal=0)
     where = settings.Cluster(cluster.namespace, NAME, 3, "cluster.local", profile)
-    files = config.config_data(where, {}, "", None)
+    files = config.config_data(where, {}, "", None, uses_names=False)
     shared = {key: value for key, value in toml.parse(files.pop("server.toml")).items() if key != "admin"}
     files |= {f"{NAME}-{o}.toml": toml.render({**shared, "broker_id": o + 1}) for o in where.ordinals}
 
