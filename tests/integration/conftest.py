@@ -19,6 +19,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 
 from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
+from tests.integration.support.shared_cluster import SharedCluster
 
 ROOT = pathlib.Path(__file__).parents[2]
 
@@ -29,9 +30,31 @@ def cluster(request: pytest.FixtureRequest) -> t.Iterator[Cluster]:
     name = re.sub(r"[^a-z0-9]+", "-", request.node.name.removeprefix("test_").lower())[:30].strip("-")
     made = Cluster(f"{name}-{uuid.uuid4().hex[:6]}")
     yield made
-    if request.node.stash.get(FAILED, False):
-        made.leave_evidence(ROOT / "tests/output" / made.namespace)
+    leave_evidence_if_failed(request, made)
     made.remove()
+
+
+@pytest.fixture(scope="session")
+def shared_cluster() -> t.Iterator[SharedCluster]:
+    shared = SharedCluster()
+    yield shared
+    shared.remove()
+
+
+@pytest.fixture
+def running(request: pytest.FixtureRequest, shared_cluster: SharedCluster) -> t.Iterator[Cluster]:
+    """A healthy default deployment that other tests use too. Any member may lead, and data may exist."""
+    borrowed = shared_cluster.borrow()
+    yield borrowed
+    shared_cluster.give_back(leave_evidence_if_failed(request, borrowed))
+
+
+def leave_evidence_if_failed(request: pytest.FixtureRequest, used: Cluster) -> bool:
+    """Return whether the test has failed."""
+    has_failed = request.node.stash.get(FAILED, False)
+    if has_failed:
+        used.leave_evidence(ROOT / "tests/output" / used.namespace)
+    return has_failed
 
 
 @pytest.fixture
@@ -89,8 +112,12 @@ def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) ->
     return report
 
 
+@pytest.hookimpl(tryfirst=True)  # before xdist reads its marks
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Start with the long tests, so that no worker runs one alone at the end."""
+    """Give the tests of the shared cluster to one worker. Start the long tests first, so none ends alone."""
+    for item in items:
+        if "running" in getattr(item, "fixturenames", ()):
+            item.add_marker(pytest.mark.xdist_group("shared"))
     items.sort(key=lambda item: item.get_closest_marker("long") is None)
 
 

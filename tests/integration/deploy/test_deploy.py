@@ -119,31 +119,28 @@ def volumes(cluster: Cluster) -> dict[str, str]:
     return {c["metadata"]["name"]: c["spec"]["volumeName"] for c in cluster.get("pvc")["items"]}
 
 
-def test_a_deleted_pod_meets_its_claim_again_and_follows(cluster: Cluster) -> None:
-    assert cluster.play("deploy").code == 0
-    before, index, bound = wait_healthy(cluster), written(cluster, 2), volumes(cluster)
+def test_a_deleted_pod_meets_its_claim_again_and_follows(running: Cluster) -> None:
+    before, index, bound = wait_healthy(running), written(running, 2), volumes(running)
     lead = before["groups"][0]["leader"]
     victim = next(o for o in (2, 1) if o != lead)
-    kubectl("delete", "pod", f"{NAME}-{victim}", "-n", cluster.namespace)
-    after = wait_healthy(cluster)
-    assert volumes(cluster) == bound
+    kubectl("delete", "pod", f"{NAME}-{victim}", "-n", running.namespace)
+    after = wait_healthy(running)
+    assert volumes(running) == bound
     assert after["members"][victim]["uid"] != before["members"][victim]["uid"]
     assert after["members"][victim]["roles"] == dict.fromkeys(index, "Follower")
-    assert all(written(cluster, victim)[g] >= i for g, i in index.items())
+    assert all(written(running, victim)[g] >= i for g, i in index.items())
 
 
 @pytest.mark.core
-def test_all_pods_deleted_at_once_come_back_with_their_data_and_one_leader(cluster: Cluster) -> None:
-    assert cluster.play("deploy").code == 0
-    wait_healthy(cluster)
-    key = write(cluster, "all-at-once")
-    bound = volumes(cluster)
-    kubectl("delete", "pod", *PODS, "-n", cluster.namespace)
-    after = wait_healthy(cluster)
-    assert volumes(cluster) == bound
+def test_all_pods_deleted_at_once_come_back_with_their_data_and_one_leader(running: Cluster) -> None:
+    key = write(running, "all-at-once")
+    bound = volumes(running)
+    kubectl("delete", "pod", *PODS, "-n", running.namespace)
+    after = wait_healthy(running)
+    assert volumes(running) == bound
     assert all(g["leader"] is not None for g in after["groups"]) and after["restart_safe"] == [0, 1, 2]
     for ordinal in range(3):
-        assert read(cluster, ordinal, key) == "all-at-once"
+        assert read(running, ordinal, key) == "all-at-once"
 
 
 def write(cluster: Cluster, value: str) -> str:

@@ -9,20 +9,7 @@ import time
 import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
-
-
-def fault(cluster: Cluster, ordinal: int, *words: str) -> None:
-    """Hurt or heal a member from inside its own pod."""
-    kubectl(
-        "exec",
-        f"{NAME}-{ordinal}",
-        "-n",
-        cluster.namespace,
-        "--",
-        "/robustmq/libs/placement-center",
-        "fault",
-        *words,
-    )
+from tests.integration.support.members.faults import set_fault
 
 
 def codes(found: Object) -> set[str]:
@@ -51,31 +38,31 @@ def test_a_wait_that_fails_says_why(cluster: Cluster) -> None:
 
 
 @pytest.mark.core
-def test_what_hurts_has_a_name(cluster: Cluster) -> None:
+def test_what_hurts_has_a_name(running: Cluster) -> None:
     """The five cases in which a running process is not a working service, one after the other on one
     cluster.
     """
-    assert cluster.play("deploy").code == 0
-    whole = wait_healthy(cluster)
+    whole = wait_healthy(running)
     assert whole["requests"] <= 12 + 3 * 3 and whole["restart_safe"] == [0, 1, 2]
-    fault(cluster, 2, "disk_full")
-    found = soon(cluster, {"storage_error"})
+    set_fault(running, 2, "disk_full")
+    found = soon(running, {"storage_error"})
     assert {r["member"] for r in found["reasons"] if r["code"] == "storage_error"} == {2}
     assert 0 not in found["restart_safe"] and 1 not in found["restart_safe"]
-    fault(cluster, 2, "clear", "all")
-    wait_healthy(cluster)
-    fault(cluster, 2, "peers_lost")
-    soon(cluster, {"cluster_disconnected"})
-    fault(cluster, 2, "clear", "all")
-    wait_healthy(cluster)
-    fault(cluster, 2, "unresponsive")
-    soon(cluster, {"process_unresponsive"})
-    fault(cluster, 2, "clear", "all")
-    wait_healthy(cluster)
-    fault(cluster, 2, "deadlock")
+    set_fault(running, 2, "clear", "all")
+    wait_healthy(running)
+    set_fault(running, 2, "peers_lost")
+    soon(running, {"cluster_disconnected"})
+    set_fault(running, 2, "clear", "all")
+    wait_healthy(running)
+    set_fault(running, 2, "unresponsive")
+    soon(running, {"process_unresponsive"})
+    set_fault(running, 2, "clear", "all")
+    wait_healthy(running)
+    set_fault(running, 2, "deadlock")
     started = time.monotonic()
-    found = cluster.module("pc_health")
+    found = running.module("pc_health")
     assert "no_answer" in codes(found) and time.monotonic() - started < 15
+    kubectl("delete", "pod", f"{NAME}-2", "-n", running.namespace, "--grace-period=1")
 
 
 def test_a_crashing_image_ends_the_wait_with_its_exit_code(cluster: Cluster) -> None:

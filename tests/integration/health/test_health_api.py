@@ -32,31 +32,29 @@ MOODS: tuple[Object, ...] = (
 TIMES = 10
 
 
-def test_an_api_server_that_is_slow_or_fails_changes_no_verdict(cluster: Cluster) -> None:
+def test_an_api_server_that_is_slow_or_fails_changes_no_verdict(running: Cluster) -> None:
     """The whole cluster reads healthy through it, and a sick one never does."""
-    assert cluster.play("deploy").code == 0
-    whole(cluster)
     for mood in MOODS:
         with api_server(**mood) as (options, done):
             for _turn in range(3 if "failing" not in mood and "cutting" not in mood else TIMES):
-                found = look(cluster.namespace, **options)
+                found = look(running.namespace, **options)
                 assert found["healthy"], (mood, found.get("msg") or found["summary"])
             print(
                 mood,
                 f"{done.hurt} of {done.requests} requests hurt, the last look took {found['seconds']:.1f} s",
             )
-    with faulty(cluster, 2, "never_ready"):
+    with faulty(running, 2, "never_ready"):
         for mood in MOODS:
             with api_server(**mood) as (options, done):
                 for _turn in range(2 if "failing" not in mood and "cutting" not in mood else TIMES):
-                    found = look(cluster.namespace, **options)
+                    found = look(running.namespace, **options)
                     assert not found["healthy"] and codes(found) & {"raft_not_ready", "unreachable"}, (
                         mood,
                         found,
                     )
-    whole(cluster)
-    a_node_in_need(cluster)
-    credentials(cluster)
+    whole(running)
+    a_node_in_need(running)
+    credentials(running)
 
 
 def a_node_in_need(cluster: Cluster) -> None:

@@ -61,33 +61,29 @@ def calm(writer: CanaryWriter) -> None:
 
 
 @pytest.mark.core
-def test_the_canary_measures_what_clients_see(cluster: Cluster) -> None:
-    assert cluster.play("deploy").code == 0
-    wait_healthy(cluster)
-    with writing(cluster) as writer:
+def test_the_canary_measures_what_clients_see(running: Cluster) -> None:
+    with writing(running) as writer:
         calm(writer)
         writer.mark()
-        kill(cluster, lead(cluster))
+        kill(running, lead(running))
         time.sleep(6)
         assert 100 < writer.gap_ms < 6000 and writer.stopped_ms >= writer.gap_ms - 1, writer.totals()
         calm(writer)
-        wait_healthy(cluster)
+        wait_healthy(running)
         writer.mark()
-        with stopped(cluster, lead(cluster)):
+        with stopped(running, lead(running)):
             time.sleep(6)
         assert 500 < writer.gap_ms < 6000, writer.totals()
         calm(writer)
 
 
-def test_a_write_that_the_cluster_forgot_is_lost_by_number_and_key(cluster: Cluster) -> None:
-    assert cluster.play("deploy").code == 0
-    wait_healthy(cluster)
+def test_a_write_that_the_cluster_forgot_is_lost_by_number_and_key(running: Cluster) -> None:
     writer = CanaryWriter(
-        Kube({}, 3), cluster.namespace, CONTRACT, [f"{NAME}-{o}" for o in range(3)], "test"
+        Kube({}, 3), running.namespace, CONTRACT, [f"{NAME}-{o}" for o in range(3)], "test"
     ).start()
     until(lambda: writer.acknowledged > 5, seconds=20)
     writer.stop()
-    host = cluster.get("pod", f"{NAME}-{lead(cluster)}")["status"]["podIP"]
+    host = running.get("pod", f"{NAME}-{lead(running)}")["status"]["podIP"]
     raw_grpc.put(host, "placement-center-canary/test/0", "2")
     (lost,) = writer.verify()
     assert (
@@ -97,10 +93,8 @@ def test_a_write_that_the_cluster_forgot_is_lost_by_number_and_key(cluster: Clus
     )
 
 
-def test_silence_of_the_api_server_and_of_ourselves_is_no_gap(cluster: Cluster) -> None:
-    assert cluster.play("deploy").code == 0
-    wait_healthy(cluster)
-    with api_server() as api, writing(cluster, kube=Kube(api[0], 3)) as writer:
+def test_silence_of_the_api_server_and_of_ourselves_is_no_gap(running: Cluster) -> None:
+    with api_server() as api, writing(running, kube=Kube(api[0], 3)) as writer:
         mood = api[1]
         mood.failing = 1.0
         time.sleep(8)

@@ -70,11 +70,9 @@ def test_every_member_restarts_once_also_where_the_first_run_is_killed(cluster: 
     assert len(revisions) == 1, "nothing of the template has changed"
 
 
-def test_the_last_node_is_not_drained_and_not_cordoned(cluster: Cluster) -> None:
-    deployed(cluster)
-    wait_healthy(cluster)
-    before = pods(cluster)
-    node = cluster.get("pod", f"{NAME}-0")["spec"]["nodeName"]
+def test_the_last_node_is_not_drained_and_not_cordoned(running: Cluster) -> None:
+    before = pods(running)
+    node = running.get("pod", f"{NAME}-0")["spec"]["nodeName"]
     for given, code in (
         ({"pc_node": node, "pc_cordon": True}, "nowhere_to_go"),
         ({"pc_node": node}, "node_open"),
@@ -82,9 +80,9 @@ def test_the_last_node_is_not_drained_and_not_cordoned(cluster: Cluster) -> None
         ({}, "bad_input"),
     ):
         for flags in ((), ("--check",)):
-            refused = cluster.play("drain", *flags, quick=False, **STEPS, **given).failure()
+            refused = running.play("drain", *flags, quick=False, **STEPS, **given).failure()
             assert refused["reason"] == code, refused
-    assert pods(cluster) == before and allowed(cluster) == 1
+    assert pods(running) == before and allowed(running) == 1
     assert "unschedulable" not in json.loads(kubectl("get", "node", node, "-o", "json"))["spec"]
 
 
