@@ -45,6 +45,12 @@ def serve(cluster: Cluster, *ordinals: int) -> bool:
     return pods(cluster) == names and not set(names) & set(down(cluster))
 
 
+def have_caught_up(cluster: Cluster, *ordinals: int) -> bool:
+    health = look(cluster.namespace)
+    has_leader = health["groups"][0]["leader"] is not None
+    return has_leader and not {reason["member"] for reason in health["reasons"]} & set(ordinals)
+
+
 def test_a_claim_deleted_while_all_are_down_keeps_its_member_away_until_it_is_replaced(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
@@ -78,6 +84,7 @@ def test_a_claim_deleted_while_all_are_down_keeps_its_member_away_until_it_is_re
     scaled(cluster, 1, 2)
     until(lambda: serve(cluster, 1, 2), "the majority that has the data serves")
     scaled(cluster, 0, 3)
+    until(lambda: have_caught_up(cluster, 1, 2), "both follow the new leader")
     others = [identity(cluster, o) for o in (1, 2)]
     ended = replace(cluster, 0)
     assert ended.code == 0, ended.screen

@@ -25,6 +25,13 @@ KINDS = {
 }
 
 
+@pytest.fixture
+def own_class(cluster):
+    """The labels go onto the StorageClass too, and the deployments of other tests would remove them."""
+    yield {"pc_storage_class": cluster.namespace}
+    kubectl("delete", "storageclass", cluster.namespace, "--ignore-not-found")
+
+
 @contextlib.contextmanager
 def wanted(cluster: Cluster) -> t.Iterator[None]:
     """Nothing is made in the namespace without the label, but by Kubernetes itself."""
@@ -69,16 +76,16 @@ def probe(cluster: Cluster) -> str:
         return str(refused)
 
 
-def test_everything_that_is_made_has_the_labels_that_are_told(cluster: Cluster) -> None:
+def test_everything_that_is_made_has_the_labels_that_are_told(cluster, own_class):
     kubectl("create", "namespace", cluster.namespace)
     login = ("--docker-server=r.example", "--docker-username=u", "--docker-password=p")
     kubectl("create", "secret", "docker-registry", "registry", *login, "-n", cluster.namespace)
     with wanted(cluster):
-        refused = cluster.play("deploy").failure()
+        refused = cluster.play("deploy", **own_class).failure()
         assert f"a label {LABEL} is wanted" in refused["msg"], refused
-        deployed = cluster.play("deploy", **GIVEN)
+        deployed = cluster.play("deploy", **GIVEN, **own_class)
         assert deployed.code == 0, deployed.screen
-        again = cluster.play("deploy", **GIVEN)
+        again = cluster.play("deploy", **GIVEN, **own_class)
         assert again.code == 0 and again.changed == 0, again.screen
         wait_healthy(cluster)
         made(cluster)  # nothing is told here: what it makes is like the set
@@ -88,13 +95,13 @@ def test_everything_that_is_made_has_the_labels_that_are_told(cluster: Cluster) 
 
 
 @pytest.mark.long
-def test_a_set_that_is_there_gets_labels_member_by_member_and_is_left_alone_then(cluster: Cluster) -> None:
-    assert cluster.play("deploy").code == 0
+def test_a_set_that_is_there_gets_labels_member_by_member_and_is_left_alone_then(cluster, own_class):
+    assert cluster.play("deploy", **own_class).code == 0
     wait_healthy(cluster)
-    first = cluster.play("deploy", **GIVEN)
+    first = cluster.play("deploy", **GIVEN, **own_class)
     assert first.code == 0, first.screen
     before = [identity(cluster, ordinal) for ordinal in range(3)]
-    again = cluster.play("deploy", **GIVEN)
+    again = cluster.play("deploy", **GIVEN, **own_class)
     assert again.code == 0 and again.changed == 0, again.screen
     assert [identity(cluster, ordinal) for ordinal in range(3)] == before
     found: Object = cluster.get("statefulset", NAME)

@@ -31,6 +31,7 @@ def of_the_first_release(cluster: Cluster) -> list[Object]:
     data = config.config_data(where, {}, "", None, config.FIRST)
     maps = manifests.config_maps(where, data, True)
     own = {
+        "image": "robustmq/placement-center:0.3.0",
         "probes": QUICK["pc_probes"],
         "resources": QUICK["pc_resources"],
         "storage_size": QUICK["pc_storage_size"],
