@@ -41,7 +41,7 @@ def test_the_archive_is_made_before_the_members_are_brought_back(
 ) -> None:
     first = cluster.play("deploy", pc_image=BROKEN, pc_evidence_dest=str(tmp_path / "first"), **SOON)
     (archive,) = archives(tmp_path / "first")
-    assert ended(first).startswith(first.last("pc_health")["msg"]) and ended(first).endswith(str(archive)), (
+    assert ended(first).startswith(first.failure()["msg"]) and ended(first).endswith(str(archive)), (
         first.screen
     )
     assert cluster.play("deploy").code == 0

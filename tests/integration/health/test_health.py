@@ -60,7 +60,7 @@ def test_what_hurts_has_a_name(running: Cluster) -> None:
     wait_healthy(running)
     set_fault(running, 2, "deadlock")
     started = time.monotonic()
-    found = running.module("pc_health")
+    found = running.module("pc_health", request_timeout=3)
     assert "no_answer" in codes(found) and time.monotonic() - started < 15
     kubectl("delete", "pod", f"{NAME}-2", "-n", running.namespace, "--grace-period=1")
 

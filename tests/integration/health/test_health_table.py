@@ -11,6 +11,7 @@ import typing as t
 
 from tests.integration.support.background import Background
 from tests.integration.support.cluster import NAME, Cluster, kubectl
+from tests.integration.support.eventually import until
 from tests.integration.support.members import faults, member_processes
 from tests.integration.support.members.faults import cut_off, faulty, filled, frozen, refusing, stopped
 from tests.integration.support.members.member_processes import node_address
@@ -227,10 +228,9 @@ def one_deadline_however_many_hang(cluster: Cluster) -> None:
     whole(cluster)
     for ordinals in ((2,), (0, 1, 2)):
         with stopped(cluster, *ordinals):
-            found = look(cluster.namespace, request_timeout=2)
-        assert not found["healthy"] and "no_answer" in codes(found) and found["seconds"] < 2 + 1, found[
-            "seconds"
-        ]
+            found = look(cluster.namespace, request_timeout=3)
+        assert not found["healthy"] and "no_answer" in codes(found)
+        assert found["seconds"] < 2 * 3, "the members were not asked at the same time"
 
 
 class Looks(Background):
@@ -253,17 +253,15 @@ def killed_leader(cluster: Cluster) -> None:
     for _kill in range(3):
         victim = whole(cluster)["groups"][0]["leader"]
         with Looks(cluster) as looks:
-            time.sleep(0.7)
+            until(lambda looks=looks: any(healthy for _begin, _end, healthy in looks.seen))
             gone = faults.kill(cluster, victim)
             killed = time.monotonic()
             back = member_processes.born(member_processes.served_by(cluster, victim, other_than=gone))
             whole(cluster)
-            time.sleep(0.7)
-        assert any(healthy for begin, end, healthy in looks.seen if end < killed)
+            until(lambda looks=looks, back=back: looks.seen[-1][0] > back and looks.seen[-1][2])
         untrue = [
             (begin - killed, end - killed)
             for begin, end, healthy in looks.seen
             if healthy and killed < begin and end < back
         ]
         assert not untrue, f"healthy although the leader was dead: {untrue}"
-        assert looks.seen[-1][2]

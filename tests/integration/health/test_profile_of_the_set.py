@@ -54,7 +54,9 @@ def test_it_is_named_once_and_read_from_the_cluster_afterwards(cluster: Cluster)
 
 
 def test_a_first_deployment_with_the_wrong_one_is_corrected_by_the_next(cluster: Cluster) -> None:
-    wrong = cluster.play("deploy", pc_image=IMAGE, pc_step_timeout=30, pc_wait_patience=5)
+    wrong = cluster.play(
+        "deploy", pc_profile="contract", pc_image=IMAGE, pc_step_timeout=30, pc_wait_patience=5
+    )
     assert wrong.code, "the contract's server is another"
     run = cluster.play("deploy", pc_profile=PROFILE, pc_image=IMAGE)
     assert run.code == 0, run.screen

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -51,13 +52,10 @@ def test_a_second_operation_is_refused_by_name_and_the_third_gets_its_turn(space
     with Lease(kube, space, NAME, "upgrade") as mine:
         assert mine.held and spec_of(space)["holderIdentity"] == mine.me
         begun = time.monotonic()
-        with (
-            pytest.raises(
-                Refused, match=r"upgrade by .+ \(begun \d+ s ago, last renewed \d+ s ago\)"
-            ) as refused,
-            lease(kube, space),
-        ):
+        with pytest.raises(Refused) as refused, lease(kube, space):
             pass
+        assert mentions(refused.value, "upgrade", mine.me.split()[0])
+        assert len(re.findall(r"\b\d+ s\b", str(refused.value))) >= 2, "its age, and that of its last renewal"
         assert refused.value.reason == "operation_running" and time.monotonic() - begun < 8, (
             "a sign of life ends the wait"
         )

@@ -60,20 +60,28 @@ def calm(writer: CanaryWriter) -> None:
     until(longest, lambda gap: gap < 500)
 
 
+@contextlib.contextmanager
+def outage(writer: CanaryWriter, longer_than_ms: int) -> t.Iterator[None]:
+    """Wait for writes to resume after the block. The writer must report a gap that has ended."""
+    begun = time.monotonic()
+    writer.mark()
+    yield
+    before = writer.acknowledged
+    until(lambda: writer.acknowledged > before + 20, seconds=20)
+    assert longer_than_ms < writer.gap_ms < 1000 * (time.monotonic() - begun), writer.totals()
+    assert writer.stopped_ms >= writer.gap_ms - 1, writer.totals()
+
+
 @pytest.mark.core
 def test_the_canary_measures_what_clients_see(running: Cluster) -> None:
     with writing(running) as writer:
         calm(writer)
-        writer.mark()
-        kill(running, lead(running))
-        time.sleep(6)
-        assert 100 < writer.gap_ms < 6000 and writer.stopped_ms >= writer.gap_ms - 1, writer.totals()
+        with outage(writer, longer_than_ms=100):
+            kill(running, lead(running))
         calm(writer)
         wait_healthy(running)
-        writer.mark()
-        with stopped(running, lead(running)):
-            time.sleep(6)
-        assert 500 < writer.gap_ms < 6000, writer.totals()
+        with contextlib.ExitStack() as frozen, outage(writer, longer_than_ms=500):
+            frozen.enter_context(stopped(running, lead(running)))
         calm(writer)
 
 

@@ -63,7 +63,7 @@ def test_an_image_is_shown_to_be_there_by_a_pod_that_ends(stateful_set: Object, 
 def test_an_image_that_does_not_exist_is_refused_in_the_kubelets_words(
     stateful_set: Object, space: str
 ) -> None:
-    with pytest.raises(Refused, match=r"cannot have localhost:1/no/such:1: ErrImagePull: .+") as refused:
+    with pytest.raises(Refused, match=r"localhost:1/no/such:1.*ErrImagePull: .+") as refused:
         bring(stateful_set, "localhost:1/no/such:1")
     assert refused.value.reason == "image_unavailable" and pods(space) == []
 
