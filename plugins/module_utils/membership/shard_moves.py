@@ -4,8 +4,8 @@
 
 ``UnRegisterNode`` hands each shard of a node to an in-sync replica and assigns a further replica, which then
 copies from the new leader. The call itself copies nothing: it leaves a shard without another good copy
-unavailable, and removes the record of where the messages were. So it is sent only for a member that has no
-only copy.
+unavailable, and removes the record of where the messages were. So a running member gets the call only if it
+has no only copy. A stopped member gets it again, because the server would place new shards on that member.
 """
 
 from __future__ import annotations
@@ -103,11 +103,12 @@ def _wait_or_refuse(look: Look, state: ShardState, ordinal: int, loss: shard_los
 def unregister_stopped(look: Look, state: ShardState, ordinal: int, leader: int) -> Unregister | None:
     """Return the call that keeps new shards off a member that has stopped, or None if no call is due.
 
-    A running member registers again within seconds, and would be given shards until its heartbeat times out.
+    A running member registers again within seconds. It would be given shards until its heartbeat times out,
+    which by default is never. The server ignores the call for an unknown node, so every run may send it once.
     """
-    node = look.profile.member_id(ordinal)
-    if not _count_calls(look, ordinal, stopped=False) or _count_calls(look, ordinal, stopped=True):
+    if not shards.stores_messages(look.profile) or _count_calls(look, ordinal, stopped=True):
         return None
-    if shard_loss.find_removal_loss(state.placement, {node: ordinal}):
+    loss = shard_loss.find_removal_loss(state.placement, {look.profile.member_id(ordinal): ordinal})
+    if loss and ordinal not in state.confirmed:
         return None
     return _build_call(look, ordinal, leader, stopped=True)

@@ -95,6 +95,7 @@ def test_scaling_in_moves_replicated_shards_and_names_the_others(cluster: Cluste
     sized(members, 3)
     assert messages.missing() == {}
     assert not [shard for shard in messages.shards() if {4, 5} & set(shard.replicas)]
+    assert messages.registered_hosts().keys() == {1, 2, 3}
 
     passes(members, "scale", pc_replicas=5, pc_gather=True)
     messages.publish(topics=2, replicas=1)
@@ -103,6 +104,7 @@ def test_scaling_in_moves_replicated_shards_and_names_the_others(cluster: Cluste
     plan = passes(members, "scale", pc_replicas=3, pc_discard_messages=both).last("pc_scale")["plan"]
     assert all(topic in plan[-1] for topic in doomed)
     assert set(messages.missing()) == doomed
+    assert messages.registered_hosts().keys() == {1, 2, 3}, "new topics would go to a member that is gone"
     assert_refused(members, doomed, "scale", pc_replicas=5)
 
 

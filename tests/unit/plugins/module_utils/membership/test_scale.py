@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import json
 import typing as t
+from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import Object
@@ -16,11 +17,17 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.membersh
     peers,
     scale,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.shard_moves import (
+    Unregister,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import notes
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import (
     Look,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import Comparison
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import (
+    build_unregister_call,
+)
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -41,6 +48,7 @@ def marked(i: int) -> list[Object]:
 
 SEEDED, LEAVES = noted(joining=4, seed="pv-4"), noted(leaving=5)
 JOIN_UNDONE = "Patch StatefulSet joining=-1 leaving=4 seed="
+UNREGISTERED = Unregister("", 1, build_unregister_call(5), 5, stopped=True)
 NEXT: dict[str, tuple[Look, int, str]] = {
     "it begins with a note": (look(), 5, "Patch StatefulSet joining=-1 leaving=-1 partition=5"),
     "not while one is ill": (look(instead=[silent(2)]), 5, "Wait pod_not_ready"),
@@ -97,7 +105,7 @@ NEXT: dict[str, tuple[Look, int, str]] = {
         "Patch pv-5 left=pc-5 given-up=claim-5 persistentVolumeReclaimPolicy=Retain",
     ),
     "the claim goes last": (
-        look(4, noted=LEAVES, more=marked(5), gone=["pc-5"]),
+        replace(look(4, noted=LEAVES, more=marked(5), gone=["pc-5"]), written=(UNREGISTERED,)),
         3,
         "Delete PersistentVolumeClaim data-pc-5",
     ),

@@ -54,12 +54,18 @@ def test_the_action_before_a_member_leaves(case: str) -> None:
         assert action.reasons[0].code == "messages_at_risk"
 
 
-def test_a_stopped_member_is_unregistered_once_unless_it_has_an_only_copy() -> None:
-    def decide(written: tuple[Unregister, ...], *shards: Shard) -> Action:
-        stopped = replace(look(4, noted=LEAVES, more=marked(5), gone=["pc-5"]), written=written)
-        return scale.decide(stopped, joins.Goal(3), ShardState(Placement(shards)))
+def decide_after_stop(written: tuple[Unregister, ...], *shards: Shard, confirmed: bool = False) -> Action:
+    stopped = replace(look(4, noted=LEAVES, more=marked(5), gone=["pc-5"]), written=written)
+    return scale.decide(stopped, joins.Goal(3), ShardState(Placement(shards), frozenset([5] * confirmed)))
 
-    call = decide(CALLED)
+
+@pytest.mark.parametrize("written", [CALLED, ()], ids=["the same run", "a later run, or no shards"])
+def test_a_stopped_member_is_unregistered_once(written: tuple[Unregister, ...]) -> None:
+    call = decide_after_stop(written)
     assert isinstance(call, Unregister) and call.stopped and call.call.body == b"\0\0\0\0\x02\x18\x05"
-    assert not isinstance(decide((*CALLED, call)), Unregister)
-    assert not isinstance(decide(CALLED, shard("a", 5)), Unregister)
+    assert not isinstance(decide_after_stop((*written, call)), Unregister)
+
+
+def test_a_stopped_member_with_an_only_copy_is_unregistered_only_if_the_loss_was_confirmed() -> None:
+    assert not isinstance(decide_after_stop(CALLED, shard("a", 5)), Unregister)
+    assert isinstance(decide_after_stop((), shard("a", 5), confirmed=True), Unregister)
