@@ -63,10 +63,8 @@ def a_node_in_need(cluster: Cluster) -> None:
     def condition(kind: str, status: str) -> t.Callable[[str, Object], None]:
         def edit(path: str, said: Object) -> None:
             if said.get("kind") == "Node":
-                said["status"]["conditions"] = [
-                    {"type": "Ready", "status": "True"},
-                    {"type": kind, "status": status},
-                ]
+                conditions = {"Ready": "True", kind: status}.items()
+                said["status"]["conditions"] = [{"type": name, "status": value} for name, value in conditions]
 
         return edit
 

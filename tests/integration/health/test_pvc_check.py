@@ -154,6 +154,8 @@ def test_what_may_not_be_read_is_named_and_never_passes(cluster: Cluster, few: O
     """Without node statistics; then without what is read at the cluster scope."""
     assert cluster.play("deploy").code == 0
     found = check(cluster, kubeconfig=few.kubeconfig)
+    assert found["ok"] and codes(found["concerns"]) >= {("space_unread", i) for i in range(3)}
+    found = check(cluster, kubeconfig=few.kubeconfig, min_free_percent=10)
     assert codes(found["reasons"]) == {("free_space_unknown", i) for i in range(3)}
     assert "nodes/proxy" in message(found, "free_space_unknown")
     assert check(cluster, kubeconfig=few.kubeconfig, min_free_percent=0, must_pass=True)["ok"]
