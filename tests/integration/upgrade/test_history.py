@@ -34,12 +34,12 @@ def pods(cluster: Cluster) -> list[tuple[str, str]]:
 
 
 def annotations(cluster: Cluster) -> Object:
-    """Ours, but for the one that says what the set is."""
+    """Return our annotations, except the profile and the list of PVCs, which every deployment has."""
     found: Object = cluster.get("statefulset", NAME)["metadata"].get("annotations", {})
     return {
         key.partition("/")[2]: value
         for key, value in found.items()
-        if key.startswith("placement-center.robustmq.io/") and not key.endswith("/profile")
+        if key.startswith("placement-center.robustmq.io/") and not key.endswith(("/profile", "/claims"))
     }
 
 
