@@ -44,7 +44,7 @@ def test_the_archive_is_made_before_the_members_are_brought_back(
     assert ended(first).startswith(first.failure()["msg"]) and ended(first).endswith(str(archive)), (
         first.screen
     )
-    assert cluster.play("deploy").code == 0
+    assert cluster.play("deploy", pc_image=IMAGE + "0.3.0").code == 0
     run = cluster.play(
         "upgrade",
         quick=False,

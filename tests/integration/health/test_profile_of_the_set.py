@@ -54,10 +54,10 @@ def test_it_is_named_once_and_read_from_the_cluster_afterwards(cluster: Cluster)
 
 
 def test_a_first_deployment_with_the_wrong_one_is_corrected_by_the_next(cluster: Cluster) -> None:
-    wrong = cluster.play(
-        "deploy", pc_profile="contract", pc_image=IMAGE, pc_step_timeout=30, pc_wait_patience=5
-    )
-    assert wrong.code, "the contract's server is another"
-    run = cluster.play("deploy", pc_profile=PROFILE, pc_image=IMAGE)
+    """The image lacks the profile's binary, so no server runs. `test_first_start.py` has the other case."""
+    image = "robustmq/placement-center:0.3.0"
+    wrong = cluster.play("deploy", pc_profile=PROFILE, pc_image=image, pc_wait_patience=5)
+    assert wrong.failure()["reason"] == "pod_crashing"
+    run = cluster.play("deploy", pc_profile="contract", pc_image=image)
     assert run.code == 0, run.screen
-    assert looked(cluster)["profile"] == PROFILE
+    assert looked(cluster)["profile"] == "contract"
