@@ -24,15 +24,15 @@ Lane = tuple[Stage, ...]
 # The lanes of a phase run at the same time. A phase starts only if the one before has passed.
 PHASES: tuple[tuple[Lane, ...], ...] = (
     ((Stage("env"),),),  # alone, because it may install Debian packages
-    (
-        # docs rewrites the generated pages, so the unit tests must have compared them first.
-        (Stage("unit"), Stage("docs")),
-        (Stage("lint"), Stage("sanity"), Stage("package"), Stage("testbed-checks")),
-    ),
+    ((Stage("unit"), Stage("testbed-checks")), (Stage("lint"),)),
     ((Stage("up"),),),
     ((Stage("integration", "integration CORE=1"),),),
-    ((Stage("molecule", "molecule CORE=1"),),),
-    ((Stage("nodes", "nodes CORE=1"),),),
+    (
+        # These two mostly wait, which leaves a core for the other lane.
+        (Stage("molecule", "molecule CORE=1"), Stage("nodes", "nodes CORE=1")),
+        # docs rewrites the generated pages, so the unit tests must have compared them first.
+        (Stage("sanity"), Stage("package"), Stage("docs")),
+    ),
 )
 PLAYBOOK_LOG = OUTPUT / "playbooks.txt"  # the tests append the name of each playbook that they completed
 VARIABLES = {"PLAYBOOK_LOG": str(PLAYBOOK_LOG), "THOROUGH": ""}
