@@ -29,9 +29,6 @@ ROUNDS = 24
 # A process picks its election timeouts once, at its start, and never wins with long ones. So every third
 # round restarts the member that leads the most groups.
 TURN = 3
-ROUNDS_LINE = (
-    f"elections are random: about 3 rounds, at most {ROUNDS}; each can stop writes to any raft group"
-)
 
 
 class Goal(t.NamedTuple):
@@ -153,7 +150,8 @@ def plan(look: Look, goal: Goal) -> list[str]:
     lines = [_cost(look, goal, m)]
     if _too_fast(look, goal, m):
         lines.append("it misses more than the log keeps, and comes back on a copy; its own volume is kept")
-    return [*lines, ROUNDS_LINE]
+    rounds = f"elections are random: about 3 rounds, at most {ROUNDS}; each can stop writes to any raft group"
+    return [*lines, rounds]
 
 
 def _cost(look: Look, goal: Goal, m: Member) -> str:
