@@ -9,6 +9,7 @@ from tests.messages import mentions
 
 PROFILE, IMAGE, _GROUPS = GENERATIONS[-1]
 NOTE = "placement-center.robustmq.io/profile"
+WITHOUT_SERVER = "docker.io/robustmq-testbed/pause:1"  # every reference image has all profiles' binaries
 
 
 def annotate(cluster: Cluster, change: str) -> None:
@@ -55,9 +56,8 @@ def test_it_is_named_once_and_read_from_the_cluster_afterwards(cluster: Cluster)
 
 def test_a_first_deployment_with_the_wrong_one_is_corrected_by_the_next(cluster: Cluster) -> None:
     """The image lacks the profile's binary, so no server runs. `test_first_start.py` has the other case."""
-    image = "robustmq/placement-center:0.3.0"
-    wrong = cluster.play("deploy", pc_profile=PROFILE, pc_image=image, pc_wait_patience=5)
-    assert wrong.failure()["reason"] == "pod_crashing"
-    run = cluster.play("deploy", pc_profile="contract", pc_image=image)
+    wrong = cluster.play("deploy", pc_profile="contract", pc_image=WITHOUT_SERVER, pc_wait_patience=5)
+    assert wrong.code, wrong.screen
+    run = cluster.play("deploy", pc_profile=PROFILE, pc_image=IMAGE)
     assert run.code == 0, run.screen
-    assert looked(cluster)["profile"] == "contract"
+    assert looked(cluster)["profile"] == PROFILE
