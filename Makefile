@@ -56,7 +56,7 @@ down:  ## Remove the cluster; the built programs stay cached
 	@$(TESTBED) down
 
 integration: up  ## Each module against the cluster; TESTS=PATH for some, CORE=1 for those of the gate
-	@$(OLDEST) pytest -q -n 4 --dist loadgroup $(ONLY_CORE) $(or $(TESTS),tests/integration)
+	@$(OLDEST) pytest -q -n 4 --maxschedchunk 1 $(ONLY_CORE) $(or $(TESTS),tests/integration)
 
 molecule: up  ## Each role alone against the cluster; CORE=1 for the scenario of the gate
 	@$(INSIDE) molecule test $(if $(CORE),--scenario-name default,--all --workers 4)

@@ -17,9 +17,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.clie
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Right
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
+from tests.integration.support import shared_cluster
 from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
-from tests.integration.support.shared_cluster import SharedCluster
 
 ROOT = pathlib.Path(__file__).parents[2]
 
@@ -34,19 +34,11 @@ def cluster(request: pytest.FixtureRequest) -> t.Iterator[Cluster]:
     made.remove()
 
 
-@pytest.fixture(scope="session")
-def shared_cluster() -> t.Iterator[SharedCluster]:
-    shared = SharedCluster()
-    yield shared
-    shared.remove()
-
-
 @pytest.fixture
-def running(request: pytest.FixtureRequest, shared_cluster: SharedCluster) -> t.Iterator[Cluster]:
+def running(request: pytest.FixtureRequest) -> t.Iterator[Cluster]:
     """A healthy default deployment that other tests use too. Any member may lead, and data may exist."""
-    borrowed = shared_cluster.borrow()
-    yield borrowed
-    shared_cluster.give_back(leave_evidence_if_failed(request, borrowed))
+    with shared_cluster.borrow(lambda used: leave_evidence_if_failed(request, used)) as borrowed:
+        yield borrowed
 
 
 def leave_evidence_if_failed(request: pytest.FixtureRequest, used: Cluster) -> bool:
@@ -112,12 +104,8 @@ def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) ->
     return report
 
 
-@pytest.hookimpl(tryfirst=True)  # before xdist reads its marks
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Give the tests of the shared cluster to one worker. Start the long tests first, so none ends alone."""
-    for item in items:
-        if "running" in getattr(item, "fixturenames", ()):
-            item.add_marker(pytest.mark.xdist_group("shared"))
+    """Start with the long tests, so that no worker runs one alone at the end."""
     items.sort(key=lambda item: item.get_closest_marker("long") is None)
 
 
@@ -125,3 +113,8 @@ def pytest_sessionstart(session: pytest.Session) -> None:
     """One clear line instead of fifty failures when there is no cluster."""
     if json.loads(kubectl("get", "nodes", "-o", "json", check=False) or "{}").get("items") is None:
         pytest.exit("no cluster answers: run 'make up' first, then 'make integration'", returncode=3)
+
+
+def pytest_sessionfinish(session: pytest.Session) -> None:
+    if not hasattr(session.config, "workerinput"):  # the main process ends after all workers
+        shared_cluster.remove()

@@ -4,42 +4,56 @@
 
 from __future__ import annotations
 
+import contextlib
+import pathlib
+import typing as t
 import uuid
 
 from tests.integration.support.cluster import NAME, Cluster, Object
 from tests.integration.support.playbooks.health_rows import whole
+from tools.environment import only_one
+
+# Contains the namespace while the cluster exists and is idle. All pytest workers use the same file.
+IDLE = pathlib.Path(__file__).parents[3] / "tests/output/shared-cluster"
 
 
-class SharedCluster:
-    """Deploys on first use. After a test has failed or changed the StatefulSet, it deploys again."""
+@contextlib.contextmanager
+def borrow(has_failed: t.Callable[[Cluster], bool]) -> t.Iterator[Cluster]:
+    """Wait until no other test uses the cluster, and deploy it if necessary.
 
-    def __init__(self) -> None:
-        self.namespace = ""
-        self.deployed: Object = {}
-
-    def borrow(self) -> Cluster:
-        """Return the cluster once it is healthy."""
-        if not self.namespace:
-            self.namespace = f"shared-{uuid.uuid4().hex[:6]}"
-            run = Cluster(self.namespace).play("deploy")
+    The next test gets a new cluster if this one failed or was killed. A test that changes the StatefulSet
+    fails, because it needs a cluster of its own.
+    """
+    with only_one(IDLE), contextlib.ExitStack() as cleanup:
+        cluster = _take_idle() or Cluster(f"shared-{uuid.uuid4().hex[:6]}")
+        cleanup.callback(cluster.remove)
+        if not cluster.find("statefulset", NAME):
+            run = cluster.play("deploy")
             assert run.code == 0, run.screen
-            self.deployed = self._read_statefulset()
-        cluster = Cluster(self.namespace)
         whole(cluster)
-        return cluster
+        before = _read_statefulset(cluster)
+        yield cluster
+        if not has_failed(cluster):
+            assert _read_statefulset(cluster) == before
+            IDLE.write_text(cluster.namespace)
+            cleanup.pop_all()
 
-    def give_back(self, has_failed: bool) -> None:
-        """Fail if a test that passed has changed the StatefulSet: such a test needs its own cluster."""
-        found = self._read_statefulset()
-        if has_failed or found != self.deployed:
-            self.remove()
-        assert has_failed or found == self.deployed
 
-    def remove(self) -> None:
-        if self.namespace:
-            Cluster(self.namespace).remove()
-        self.namespace = ""
+def remove() -> None:
+    """Delete the cluster if there is one."""
+    with only_one(IDLE):
+        if cluster := _take_idle():
+            cluster.remove()
 
-    def _read_statefulset(self) -> Object:
-        statefulset = Cluster(self.namespace).get("statefulset", NAME)
-        return {"spec": statefulset["spec"], "annotations": statefulset["metadata"]["annotations"]}
+
+def _take_idle() -> Cluster | None:
+    if not IDLE.exists():
+        return None
+    cluster = Cluster(IDLE.read_text())
+    IDLE.unlink()
+    return cluster
+
+
+def _read_statefulset(cluster: Cluster) -> Object:
+    statefulset = cluster.get("statefulset", NAME)
+    return {"spec": statefulset["spec"], "annotations": statefulset["metadata"]["annotations"]}
