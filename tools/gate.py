@@ -28,10 +28,10 @@ PHASES: tuple[tuple[Lane, ...], ...] = (
     ((Stage("up"),),),
     ((Stage("integration", "integration CORE=1"),),),
     (
-        # These two mostly wait, which leaves a core for the other lane.
-        (Stage("molecule", "molecule CORE=1"), Stage("nodes", "nodes CORE=1")),
+        # molecule and nodes mostly wait, which leaves a core for the other lane.
         # docs rewrites the generated pages, so the unit tests must have compared them first.
-        (Stage("sanity"), Stage("package"), Stage("docs")),
+        (Stage("molecule", "molecule CORE=1"), Stage("nodes", "nodes CORE=1"), Stage("docs")),
+        (Stage("sanity"), Stage("package")),
     ),
 )
 PLAYBOOK_LOG = OUTPUT / "playbooks.txt"  # the tests append the name of each playbook that they completed
