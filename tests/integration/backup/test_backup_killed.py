@@ -57,7 +57,7 @@ def reads(part: str) -> Seen:
 
 
 SNAPSHOT_MOMENTS: tuple[tuple[str, Seen], ...] = (
-    ("the fence", says(Phrase.COMMIT_INDEX_READ)),
+    ("the fence", says(f"  {Phrase.COMMIT_INDEX_READ}")),
     ("a snapshot is asked for", there("volumesnapshot", "-s1")),
     ("it is ready", says(Phrase.SNAPSHOT_READY)),
     ("a claim is made of it", there("pvc", "-source")),
