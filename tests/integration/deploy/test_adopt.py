@@ -10,6 +10,7 @@ import json
 
 import pytest
 
+from testbed.settings import PAUSE_IMAGE
 from tests.integration.support.cluster import NAME, XFS, Cluster, Object, kubectl, wait_healthy
 from tests.integration.support.members.raw_grpc import get
 from tests.integration.support.playbooks.backup_runs import made
@@ -21,8 +22,7 @@ from tests.messages import mentions
 VALUE = "written before the backup"
 PAIR = {"app": "robustmq", "component": NAME}
 PORTS = {"grpc": 1228, "http": 1227}
-PAUSE = "docker.io/robustmq-testbed/pause:1"  # a program that does nothing
-SIDECAR = {"name": "agent", "image": PAUSE, "imagePullPolicy": "IfNotPresent"}
+SIDECAR = {"name": "agent", "image": PAUSE_IMAGE, "imagePullPolicy": "IfNotPresent"}
 CLASSES = {
     "ssd": {"type": "gp3", "iops": "3000", "throughput": "125"},
     XFS["pc_storage_class"]: XFS["pc_storage_parameters"],
@@ -200,7 +200,7 @@ def test_a_member_and_its_claims_are_found_under_any_name(cluster: Cluster) -> N
     assert refused["reason"] == "image_unavailable", refused
     assert [identity(cluster, o) for o in range(3)] == pods
 
-    replace = [{"op": "replace", "path": "/spec/template/spec/containers/1/image", "value": PAUSE}]
+    replace = [{"op": "replace", "path": "/spec/template/spec/containers/1/image", "value": PAUSE_IMAGE}]
     remove = [
         {"op": "remove", "path": f"/spec/template/spec/containers/1/{field}"}
         for field in ("readinessProbe", "command")

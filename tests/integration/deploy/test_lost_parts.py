@@ -45,11 +45,11 @@ def test_claims_that_are_gone_find_their_volumes_by_what_is_said(cluster: Cluste
 
     refused = cluster.play("deploy", pc_image=IMAGE).failure()
     assert refused["reason"] == "volumes_left" and cluster.get("pvc")["items"] == [], refused
-    back, anew = refused["hint"].split(Phrase.START_WITHOUT_VOLUMES)
-    assert follow(cluster, back, "deploy", pc_image=IMAGE).code == 0
+    keep_advice, discard_advice = refused["hint"].split(Phrase.START_WITHOUT_VOLUMES)
+    assert follow(cluster, keep_advice, "deploy", pc_image=IMAGE).code == 0
     assert bound(cluster) == before and writer.missing() == []
 
-    assert "pc_destroy_claims" in anew
+    assert "pc_destroy_claims" in discard_advice
     assert cluster.play("destroy", pc_confirm=NAME, pc_destroy_claims=True).code == 0
     assert cluster.get("pvc")["items"] == [], "it waits for the claims"
     assert cluster.play("deploy", pc_image=IMAGE).code == 0

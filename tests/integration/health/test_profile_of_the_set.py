@@ -4,12 +4,12 @@
 
 from __future__ import annotations
 
+from testbed.settings import PAUSE_IMAGE
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, kubectl
 from tests.messages import mentions
 
 PROFILE, IMAGE, _GROUPS = GENERATIONS[-1]
 NOTE = "placement-center.robustmq.io/profile"
-WITHOUT_SERVER = "docker.io/robustmq-testbed/pause:1"  # every reference image has all profiles' binaries
 
 
 def annotate(cluster: Cluster, change: str) -> None:
@@ -55,8 +55,8 @@ def test_it_is_named_once_and_read_from_the_cluster_afterwards(cluster: Cluster)
 
 
 def test_a_first_deployment_with_the_wrong_one_is_corrected_by_the_next(cluster: Cluster) -> None:
-    """The image lacks the profile's binary, so no server runs. `test_first_start.py` has the other case."""
-    wrong = cluster.play("deploy", pc_profile="contract", pc_image=WITHOUT_SERVER, pc_wait_patience=5)
+    """No server runs, because the pause image has none. `test_first_start.py` has the other case."""
+    wrong = cluster.play("deploy", pc_profile="contract", pc_image=PAUSE_IMAGE, pc_wait_patience=5)
     assert wrong.code, wrong.screen
     run = cluster.play("deploy", pc_profile=PROFILE, pc_image=IMAGE)
     assert run.code == 0, run.screen

@@ -12,12 +12,12 @@ import typing as t
 
 import pytest
 
+from testbed.settings import PAUSE_IMAGE
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
 from tests.integration.support.eventually import until
 from tests.integration.support.playbooks.backup_runs import made
 from tests.integration.support.playbooks.upgrade_runs import identity, images, upgrade
 
-PAUSE = "docker.io/robustmq-testbed/pause:1"
 SIDECAR = (
     "Object{spec: Object.spec{containers: [Object.spec.containers{"
     'name: "mesh-proxy", image: "docker.io/robustmq-testbed/pause:1", imagePullPolicy: "IfNotPresent"}]}}'
@@ -106,7 +106,12 @@ def test_a_pod_that_reads_a_volume_and_a_service_for_some_members_harm_nobody(cl
     assert cluster.play("deploy").code == 0
     wait_healthy(cluster)
     mount = {"name": "v", "mountPath": "/v", "readOnly": True}
-    container = {"name": "reads", "image": PAUSE, "imagePullPolicy": "IfNotPresent", "volumeMounts": [mount]}
+    container = {
+        "name": "reads",
+        "image": PAUSE_IMAGE,
+        "imagePullPolicy": "IfNotPresent",
+        "volumeMounts": [mount],
+    }
     volume = {"name": "v", "persistentVolumeClaim": {"claimName": f"data-{NAME}-0"}}
     pod = {"containers": [container], "volumes": [volume], "terminationGracePeriodSeconds": 0}
     service = {"selector": {"zone": "a"}, "ports": [{"port": 1228}]}

@@ -63,12 +63,12 @@ def calm(writer: CanaryWriter) -> None:
 @contextlib.contextmanager
 def outage(writer: CanaryWriter, longer_than_ms: int) -> t.Iterator[None]:
     """Wait for writes to resume after the block. The writer must report a gap that has ended."""
-    begun = time.monotonic()
+    started_at = time.monotonic()
     writer.mark()
     yield
     before = writer.acknowledged
     until(lambda: writer.acknowledged > before + 20, seconds=20)
-    assert longer_than_ms < writer.gap_ms < 1000 * (time.monotonic() - begun), writer.totals()
+    assert longer_than_ms < writer.gap_ms < 1000 * (time.monotonic() - started_at), writer.totals()
     assert writer.stopped_ms >= writer.gap_ms - 1, writer.totals()
 
 
