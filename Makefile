@@ -22,7 +22,7 @@ demo:  ## Deploy three members on a real cluster and prove that they are healthy
 test:  ## The gate: what every change must pass; logs are in tests/output
 	@$(PYTHON) -m tools.gate
 
-test-all:  ## Every check, for hours; repeat the command to resume, or choose with PARTS="NAME ..."
+test-all:  ## Every check, for hours; repeat it to resume, with KEEP=1 after an edit; PARTS="NAME ..." for some
 	@$(PYTHON) -m tools.test_all $(PARTS)
 
 lint:  ## ruff, mypy, yamllint, ansible-lint, reuse, antsibull-changelog
@@ -56,7 +56,7 @@ down:  ## Remove the cluster; the built programs stay cached
 	@$(TESTBED) down
 
 integration: up  ## Each module against the cluster; TESTS=PATH for some, CORE=1 for those of the gate
-	@$(OLDEST) pytest -q -n 4 --maxschedchunk 1 $(ONLY_CORE) $(or $(TESTS),tests/integration)
+	@$(OLDEST) pytest -q -n $(if $(CORE),4,6) --maxschedchunk 1 $(ONLY_CORE) $(or $(TESTS),tests/integration)
 
 molecule: up  ## Each role alone against the cluster; CORE=1 for the scenario of the gate
 	@$(INSIDE) molecule test $(if $(CORE),--scenario-name default,--all --workers 4)

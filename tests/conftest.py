@@ -1,9 +1,13 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Let tests import the collection by the name that Ansible gives it."""
+"""Let tests import the collection by the name that Ansible gives it, and let `make test-all` resume them."""
 
 import os
 import sys
+
+from tests.resume import pytest_configure
+
+__all__ = ["pytest_configure"]
 
 sys.path[:0] = filter(None, os.environ.get("ANSIBLE_COLLECTIONS_PATH", "").split(os.pathsep))

@@ -48,13 +48,14 @@ class Result:
     failed: list[str] = field(default_factory=list)
     skipped: list[str] = field(default_factory=list)
     why_not_run: str = ""
+    is_from_earlier_files: bool = False  # wholly or in part; only with `make test-all KEEP=1`
 
     @property
     def status(self) -> str:
         """A skipped test keeps its stage from passing."""
         if self.exit_code or self.failed:
             return FAILED
-        return NOT_RUN if self.exit_code is None or self.skipped else PASSED
+        return NOT_RUN if self.exit_code is None or self.skipped or self.why_not_run else PASSED
 
 
 def run(stage: Stage, folder: Path, variables: Mapping[str, str]) -> Result:
@@ -125,6 +126,8 @@ def format_table(results: Iterable[Result]) -> list[str]:
         details += [f"{NOT_RUN}: {name}" for name in each.skipped]
         if each.why_not_run:
             details.append(f"{NOT_RUN}: {each.name} ({each.why_not_run})")
+        if each.is_from_earlier_files:
+            details.append(f"KEPT: {each.name} (files have changed since some of its checks ran)")
     return [*rows, *details]
 
 

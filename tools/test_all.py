@@ -1,10 +1,11 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""`make test-all [PARTS="NAME ..."]`: every check, in parts.
+"""`make test-all [PARTS="NAME ..."] [KEEP=1]`: every check, in parts.
 
-A part that has passed on the same files is not run again, so repeating the command resumes it. The exit code
-is 1 if a requested part failed, and 2 if one of them, or a test in it, did not run.
+What has passed on the same files is not run again, so repeating the command resumes it. With KEEP, what has
+passed on earlier files is not run again either, and the table says so. The exit code is 1 if a requested part
+failed, and 2 if one of them, or a test in it, did not run.
 """
 
 import dataclasses
@@ -18,9 +19,11 @@ from testbed import conda
 from testbed.artifacts import content_key
 from tools import stages
 from tools.environment import ROOT, list_checkout_files
+from tools.resume import Record, write_atomically
 from tools.stages import FAILED, OUTPUT, PASSED, Result, Stage
 
 RESULTS = OUTPUT / "all"
+RESUMED_BY_TEST = ("integration", "nodes")  # the other parts start again from their beginning
 BEYOND_THE_GATE = (
     "property tests with more examples and new seeds, the ansible-core matrix, the cluster tests without the"
     " mark `core`, each role alone, older Kubernetes versions, random faults, and real servers"
@@ -29,12 +32,9 @@ BEYOND_THE_GATE = (
 
 def list_parts() -> list[Stage]:
     """Return all parts in the order in which they run."""
-    folders = sorted({path.parent for path in (ROOT / "tests/integration").glob("*/test_*.py")})
-    return [
-        *map(Stage, ("lint", "unit", "sanity", "package", "docs", "testbed-checks", "matrix")),
-        *(Stage(each.name, f"integration TESTS={each.relative_to(ROOT)}") for each in folders),
-        *map(Stage, ("molecule", "chaos", "nodes", "kubernetes", "real")),
-    ]
+    without_cluster = ("lint", "unit", "sanity", "package", "docs", "testbed-checks", "matrix")
+    with_cluster = ("integration", "molecule", "chaos", "nodes", "kubernetes", "real")
+    return list(map(Stage, without_cluster + with_cluster))
 
 
 def find_missing_input(name: str) -> str:
@@ -51,25 +51,56 @@ def hash_checkout() -> str:
     return content_key(ROOT, [ROOT / name for name in list_checkout_files()])
 
 
-def run_parts(parts: Sequence[Stage], requested: Sequence[str], folder: Path, digest: str) -> list[Result]:
+def run_parts(
+    parts: Sequence[Stage], requested: Sequence[str], folder: Path, digest: str, keeps_earlier: bool = False
+) -> list[Result]:
     """Run the requested parts that have not passed yet. Return the newest result of every part."""
     results = []
     for part in parts:
-        path = folder / f"{part.name}.json"
-        stored = json.loads(path.read_text()) if path.exists() else {}
-        result = Result(part.name, why_not_run="it was not requested")
-        if stored.get("digest") == digest:
-            result = Result(**stored["result"])
+        record = Record(folder / part.name, digest, keeps_earlier)
+        result = _read_result(record)
         if part.name in requested and result.status != PASSED:
-            if missing := find_missing_input(part.name):
-                result = Result(part.name, why_not_run=missing)
-            else:
-                result = stages.run(part, folder, {"THOROUGH": "1", "KILLS": "10"})
-                unfinished = path.with_suffix(".tmp")
-                unfinished.write_text(json.dumps({"digest": digest, "result": dataclasses.asdict(result)}))
-                unfinished.replace(path)
+            missing = find_missing_input(part.name)
+            result = Result(part.name, why_not_run=missing) if missing else _run_part(part, record)
         results.append(result)
     return results
+
+
+def _read_result(record: Record) -> Result:
+    path = record.stem.with_suffix(".json")
+    if path.exists():
+        stored = json.loads(path.read_text())
+        result = Result(**stored["result"])
+        result.is_from_earlier_files |= stored["digest"] != record.digest
+        if record.keeps_earlier or not result.is_from_earlier_files:
+            return result
+    return _count_recorded_tests(Result(record.stem.name, why_not_run="it was not requested"), record)
+
+
+def _run_part(part: Stage, record: Record) -> Result:
+    path = record.stem.with_suffix(".json")
+    path.unlink(missing_ok=True)  # a killed run must not leave the result of the run before it
+    variables = {"THOROUGH": "1", "KILLS": "10"}
+    if part.name in RESUMED_BY_TEST:
+        variables |= record.to_environment()
+    result = _count_recorded_tests(stages.run(part, path.parent, variables), record)
+    write_atomically(path, json.dumps({"digest": record.digest, "result": dataclasses.asdict(result)}))
+    return result
+
+
+def _count_recorded_tests(result: Result, record: Record) -> Result:
+    """Return the result with the tests of earlier runs counted, and those that no run has reached."""
+    if not (tests := record.read_tests()):
+        return result
+    passed = tests & record.read_passes()
+    on_present_files = dataclasses.replace(record, keeps_earlier=False).read_passes()
+    left = len(tests - passed) - len(result.failed) - len(result.skipped)
+    return dataclasses.replace(
+        result,
+        passed=len(passed),
+        why_not_run=f"{left} of its {len(tests)} tests" if left > 0 else result.why_not_run,
+        is_from_earlier_files=not passed <= on_present_files,
+    )
 
 
 def choose_exit_code(results: Sequence[Result], requested: Sequence[str]) -> int:
@@ -91,7 +122,7 @@ def main(arguments: list[str]) -> int:
         return 2
     requested = arguments or names
     was_running = stages.is_cluster_running()
-    results = run_parts(parts, requested, RESULTS, hash_checkout())
+    results = run_parts(parts, requested, RESULTS, hash_checkout(), bool(os.environ.get("KEEP")))
     if not was_running and stages.is_cluster_running():
         stages.run(Stage("down"), RESULTS, {})
     print("", *stages.format_table(results), sep="\n")

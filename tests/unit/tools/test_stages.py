@@ -58,6 +58,46 @@ def test_all_parts_are_resumed_until_the_files_change(folder):
     assert (folder / "ran").read_text().split() == ["good", "bad", "good"]
 
 
+@pytest.fixture
+def run_by_test(folder):
+    """Run a part of the tests a, b and c, in which b fails if the file ``broken`` exists."""
+    (folder / "test_many.py").write_text(
+        "import os, pytest\n"
+        "@pytest.mark.parametrize('name', 'abc')\n"
+        "def test_it(name):\n"
+        "    print(name, file=open('ran', 'a'))\n"
+        "    assert name != 'b' or not os.path.exists('broken')\n"
+    )
+    command = f"PYTHONPATH={ROOT} PYTEST_DISABLE_PLUGIN_AUTOLOAD=1 {sys.executable} -m pytest -p tests.resume"
+    (folder / "Makefile").write_text(f"many:\n\t{command} $(OPTIONS) test_many.py\n")
+
+    def run(digest, options="", keeps_earlier=False):
+        (folder / "ran").write_text("")
+        part = Stage("integration", f"many OPTIONS='{options}'")
+        (result,) = test_all.run_parts([part], [part.name], folder, digest, keeps_earlier)
+        ran = "".join((folder / "ran").read_text().split())
+        return ran, result.status, result.passed, result.is_from_earlier_files
+
+    return run
+
+
+def test_a_long_part_is_resumed_test_by_test(folder, run_by_test):
+    assert run_by_test("1", "-k c]") == ("c", NOT_RUN, 1, False)
+    assert run_by_test("1") == ("ab", PASSED, 3, False)
+    (folder / "integration.json").unlink()  # as if the run was killed after its last test
+    assert run_by_test("1") == ("", PASSED, 3, False)
+    assert run_by_test("2") == ("abc", PASSED, 3, False)
+
+
+def test_passes_on_earlier_files_count_only_on_request_and_are_marked(folder, run_by_test):
+    (folder / "broken").touch()
+    assert run_by_test("1") == ("abc", FAILED, 2, False)
+    (folder / "broken").unlink()
+    assert run_by_test("2", keeps_earlier=True) == ("b", PASSED, 3, True)
+    assert run_by_test("3", keeps_earlier=True) == ("", PASSED, 3, True)
+    assert run_by_test("2") == ("ac", PASSED, 3, False)
+
+
 def test_a_part_without_its_input_does_not_pass(folder, monkeypatch):
     monkeypatch.delenv("SERVER", raising=False)
     results = test_all.run_parts([Stage("real", "good")], ["real"], folder, "a")
@@ -69,13 +109,6 @@ def test_the_gate_names_a_playbook_that_no_test_completed(tmp_path):
     (log := tmp_path / "log").write_text("\n".join(names - {"wake"}))
     result = gate.check_playbooks(log)
     assert result.status == FAILED and [line.split()[-1] for line in result.failed] == ["wake"]
-
-
-def test_the_parts_have_unique_names_and_cover_every_cluster_test():
-    parts = test_all.list_parts()
-    assert len({part.name for part in parts}) == len(parts)
-    folders = {ROOT / part.arguments.partition("TESTS=")[2] for part in parts}
-    assert {path.parent for path in (ROOT / "tests/integration").rglob("test_*.py")} <= folders - {ROOT}
 
 
 def test_a_test_on_the_cluster_imports_no_other_test() -> None:
