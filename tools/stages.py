@@ -64,7 +64,8 @@ def run(stage: Stage, folder: Path, variables: Mapping[str, str]) -> Result:
     log, report = folder / f"{stage.name}.log", folder / f"{stage.name}.xml"
     report.unlink(missing_ok=True)
     options = shlex.join([f"--junitxml={report}", "--durations=20"])
-    environment = {**inherited(), **variables, "PYTEST_ADDOPTS": options}
+    environment = {**inherited(), "PYTEST_ADDOPTS": "", **variables}
+    environment["PYTEST_ADDOPTS"] += f" {options}"
 
     announce(f"{stage.name}: {shlex.join(stage.command)}")
     started, cpu_before = time.monotonic(), read_machine_cpu_seconds()

@@ -82,7 +82,8 @@ def _run_part(part: Stage, record: Record) -> Result:
     path.unlink(missing_ok=True)  # a killed run must not leave the result of the run before it
     variables = {"THOROUGH": "1", "KILLS": "10"}
     if part.name in RESUMED_BY_TEST:
-        variables |= record.to_environment()
+        # The user's pytest options may select tests here, because the record counts the others as not run.
+        variables |= record.to_environment() | {"PYTEST_ADDOPTS": os.environ.get("PYTEST_ADDOPTS", "")}
     result = _count_recorded_tests(stages.run(part, path.parent, variables), record)
     write_atomically(path, json.dumps({"digest": record.digest, "result": dataclasses.asdict(result)}))
     return result
