@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pprint
+import resource
 import time
 import typing as t
 
@@ -23,9 +24,15 @@ def until(
 
     An expensive question, such as a health check, is asked less often: it would slow down the cluster.
     """
-    end, cpu = time.monotonic() + seconds, time.process_time()
+    end, cpu = time.monotonic() + seconds, _read_cpu_seconds()
     while not true(found := ask()):
         assert time.monotonic() < end, what or pprint.pformat(found)[-3000:]
-        time.sleep(max(pause, min(6 * (time.process_time() - cpu), LONGEST_PAUSE)))
-        cpu = time.process_time()
+        time.sleep(max(pause, min(6 * (_read_cpu_seconds() - cpu), LONGEST_PAUSE)))
+        cpu = _read_cpu_seconds()
     return found
+
+
+def _read_cpu_seconds() -> float:
+    """Return the processor time of this thread and of the commands that have ended, such as kubectl."""
+    commands = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return time.thread_time() + commands.ru_utime + commands.ru_stime

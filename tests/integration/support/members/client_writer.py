@@ -10,7 +10,7 @@ import time
 
 from tests.integration.support.background import Background
 from tests.integration.support.cluster import NAME, Cluster
-from tests.integration.support.members.raw_grpc import Line, get
+from tests.integration.support.members.raw_grpc import Line, values
 
 PATIENCE = 0.5  # seconds; the address of a pod that is gone may swallow a connection for longer
 STOP = 0.25
@@ -70,14 +70,14 @@ class Writer(Background):
 
     def missing(self, seconds: float = 30) -> list[int]:
         """Acknowledged numbers that some member does not have; followers are given a moment."""
-        end, left = time.monotonic() + seconds, self.acknowledged
+        end = time.monotonic() + seconds
         hosts = self.hosts()
-        while left and time.monotonic() < end:
-            left = [
-                n
-                for n in left
-                if any(get(host, f"w{n}", service=self.cluster.service) != str(n) for host in hosts)
-            ]
-            if left:
-                time.sleep(0.5)
+        while (left := self.find_missing(hosts)) and time.monotonic() < end:
+            time.sleep(0.5)
         return left
+
+    def find_missing(self, hosts: list[str]) -> list[int]:
+        """Return the acknowledged numbers that one of these members does not have now."""
+        acknowledged = list(self.acknowledged)
+        stores = [set(values(host, "w", service=self.cluster.service)) for host in hosts]
+        return [number for number in acknowledged if any(str(number) not in store for store in stores)]

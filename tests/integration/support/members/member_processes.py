@@ -13,6 +13,7 @@ import pathlib
 import time
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl
+from tests.integration.support.eventually import until
 
 
 def of_pod(cluster: Cluster, pod: str) -> list[int]:
@@ -37,10 +38,14 @@ def server(cluster: Cluster, ordinal: int) -> int | None:
 
 def served_by(cluster: Cluster, ordinal: int, other_than: int | None = None, seconds: float = 30) -> int:
     """The process that serves, waited for; another one than that which is named."""
-    end = time.monotonic() + seconds
-    while (found := server(cluster, ordinal)) is None or found == other_than:
-        assert time.monotonic() < end, f"member {ordinal} has no process"
-        time.sleep(0.05)
+    found = until(
+        lambda: server(cluster, ordinal),
+        lambda pid: pid not in (None, other_than),
+        seconds,
+        pause=0.05,
+        what=f"member {ordinal} has no process",
+    )
+    assert found
     return found
 
 

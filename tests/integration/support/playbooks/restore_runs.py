@@ -9,7 +9,6 @@ import typing as t
 
 from tests.integration.support.cluster import NAME, Cluster, Object, Run, kubectl, wait_healthy
 from tests.integration.support.members.client_writer import Writer
-from tests.integration.support.members.raw_grpc import get
 from tests.integration.support.playbooks.backup_runs import PREFIX
 from tests.integration.support.playbooks.upgrade_runs import Running, deployed
 
@@ -103,7 +102,7 @@ def there(cluster: Cluster, writer: Writer) -> list[int]:
     """Of the acknowledged numbers those that every member has."""
     hosts = writer.hosts()
     assert len(hosts) == 3
-    return [n for n in writer.acknowledged if all(get(host, f"w{n}") == str(n) for host in hosts)]
+    return sorted(set(writer.acknowledged) - set(writer.find_missing(hosts)))
 
 
 def accounted(cluster: Cluster, writer: Writer, found: Object, before: int) -> None:

@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import math
 import os
 import pathlib
 import signal
@@ -182,11 +183,16 @@ class Running:
     def until(self, seen: t.Callable[[], t.Any], what: str, seconds: float = 120) -> None:
         """Wait until it is so; a run that ends before is a failure."""
         end = time.monotonic() + seconds
-        while not seen():
-            ended = self.process.poll() is not None
-            assert not ended or seen(), f"it ended before: {what}\n{self.screen}"
+
+        def is_seen() -> bool:
+            has_ended = self.process.poll() is not None
+            if seen():
+                return True
+            assert not has_ended, f"it ended before: {what}\n{self.screen}"
             assert time.monotonic() < end, f"never seen: {what}\n{self.screen}"
-            time.sleep(0.05)
+            return False
+
+        eventually.until(is_seen, seconds=math.inf, pause=0.05)
 
     def said(self, words: str) -> None:
         """Wait until it has said this."""
