@@ -85,6 +85,10 @@ KUBE = Artifact(
     "builds/kube",
     _go(linker_flags=_KUBE_FLAGS),
 )
+# KUBE contains kubectl too, but each of its starts initializes the whole of Kubernetes.
+KUBECTL = Artifact(
+    "kubectl", "kubectl", "builds/kube", _go("k8s.io/kubernetes/cmd/kubectl", linker_flags=_KUBE_FLAGS)
+)
 COREDNS = Artifact("coredns", "CoreDNS (once, about 1 min)", "builds/coredns", _go())
 PAUSE = Artifact("pause", "the pause program", "builds/pause", _go())
 CSI_DRIVER = Artifact("csi-driver", "the volume driver", "csi", _go("./driver"))
@@ -179,6 +183,7 @@ ALL = (
     SNAPSHOT_CONTROLLER,
     SNAPSHOT_CRDS,
     COREDNS,
+    KUBECTL,
     CSI_DRIVER,
     PAUSE,
 )

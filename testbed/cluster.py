@@ -187,7 +187,8 @@ def _create(binaries: Binaries, nodes: Sequence[Node]) -> None:
     """Start a cluster from nothing."""
     kube = binaries["kube"]
     paths.make_state()
-    (paths.BIN / "kubectl").symlink_to(kube)
+    for name in ("kube", "kubectl"):
+        (paths.BIN / name).symlink_to(binaries[name])
     node.redirect_pod_logs(MACHINE, kube)
     cgroups.create()
     several = len(nodes) > 1
@@ -273,7 +274,7 @@ def _drivers_registered(api: Api, name: str) -> bool:
 
 def stop_kubelet(of: Node) -> None:
     """End a node's kubelet; its pods run on."""
-    kill(node.kubelet(of, (paths.BIN / "kubectl").resolve()))
+    kill(node.kubelet(of, (paths.BIN / "kube").resolve()))
 
 
 # What of one of several nodes can be stopped; `up` starts it again.

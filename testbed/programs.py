@@ -11,7 +11,7 @@ from pathlib import Path
 from testbed import artifacts, conda
 from testbed.progress import Failure, say
 
-_DOWNLOADABLE = (artifacts.KUBE, artifacts.COREDNS)
+_DOWNLOADABLE = (artifacts.KUBE, artifacts.COREDNS, artifacts.KUBECTL)
 _MINIMAL = (artifacts.CSI_PROVISIONER, artifacts.CSI_DRIVER, artifacts.PAUSE)
 # The nftables mode of kube-proxy 1.29 is alpha, and one of its rules cannot be loaded on Debian 12.
 # kube-proxy 1.32 does not work with the API server of 1.29.
@@ -48,7 +48,8 @@ def minimal() -> dict[str, Path]:
 
 
 def _download(version: str) -> dict[str, Path]:
-    return {artifacts.KUBE.name: conda.kubernetes(version), artifacts.COREDNS.name: conda.coredns()}
+    kube = conda.kubernetes(version)
+    return {artifacts.KUBE.name: kube, artifacts.KUBECTL.name: kube, artifacts.COREDNS.name: conda.coredns()}
 
 
 def _try_download() -> dict[str, Path]:

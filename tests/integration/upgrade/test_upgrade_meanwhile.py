@@ -79,7 +79,7 @@ def test_members_that_others_take_meanwhile_come_back_on_the_revision_that_is_th
 
 def restart_kubelet(seconds: float) -> None:
     """Kill the node's kubelet, and start it again as the testbed does."""
-    daemon = node.kubelet(topology.MACHINE, (paths.BIN / "kubectl").resolve())
+    daemon = node.kubelet(topology.MACHINE, (paths.BIN / "kube").resolve())
     assert processes.running_pid(daemon), "the node has a kubelet"
     processes.kill(daemon)
     try:
