@@ -14,7 +14,7 @@ import sys
 import time
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl
-from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.client_writer import FAST, Writer
 from tests.integration.support.playbooks.upgrade_runs import Running, down, images, start, upgrade
 
 ROUNDS = int(os.environ.get("ROUNDS", "15"))
@@ -126,7 +126,7 @@ def main() -> int:
     kubectl("wait", "--for=delete", "namespace/chaos", "--timeout=60s", check=False)
     if cluster.play("deploy").code:
         return 1
-    with Writer(cluster) as writer:
+    with Writer(cluster, FAST) as writer:
         sound = hurt_again_and_again(cluster, writer) and kill_again_and_again(cluster, writer)
     if not sound:
         return 1

@@ -14,7 +14,7 @@ import time
 import typing as t
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
-from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.client_writer import FAST, Writer
 from tests.integration.support.members.faults import set_fault
 
 IMAGES = ("robustmq/placement-center:0.4.0", "robustmq/placement-center:0.4.1")
@@ -133,7 +133,7 @@ def ours(order: str) -> t.Callable[[Cluster], Object]:
 def observed(cluster: Cluster, update: t.Callable[[Cluster], Object]) -> Update:
     """Do it under a writer and a watch."""
     leader = int(cluster.module("pc_health", wait_timeout=60)["groups"][0]["leader"])
-    with Watch(cluster.namespace) as pods, Writer(cluster) as writer:
+    with Watch(cluster.namespace) as pods, Writer(cluster, FAST) as writer:
         time.sleep(1)
         start = time.monotonic()
         receipt = update(cluster)

@@ -12,7 +12,7 @@ import pathlib
 import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
-from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.client_writer import FAST, Writer
 from tests.integration.support.members.raw_grpc import put
 from tests.integration.support.playbooks.backup_runs import UNFROZEN, made, manifest
 from tests.integration.support.playbooks.restore_runs import (
@@ -87,7 +87,7 @@ def test_a_running_cluster_goes_back_to_its_backup_and_keeps_the_old_volumes(clu
 @pytest.mark.core
 def test_all_members_and_volumes_destroyed_under_load_come_back(cluster: Cluster) -> None:
     index = ready(cluster)
-    with Writer(cluster) as writer:
+    with Writer(cluster, FAST) as writer:
         backup = made(cluster, **UNFROZEN)
         safe = list(writer.acknowledged)
         destroyed(cluster)

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 
 from tests.integration.support.cluster import NAME, Cluster, Object, Run
 from tests.integration.support.eventually import until
-from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.client_writer import FAST, Writer
 from tests.integration.support.members.raw_grpc import OLD_KV, SERVICE, metrics, old_metrics, values
 from tests.integration.support.playbooks.call_health import look
 from tests.integration.support.playbooks.health_rows import accepts_writes, host, whole
@@ -128,7 +128,7 @@ class RealWriter(Writer):
     _firsts = itertools.count(1, 1_000_000)
 
     def __init__(self, cluster: Real) -> None:
-        super().__init__(cluster)
+        super().__init__(cluster, FAST)
         self.first = next(self._firsts)  # what a writer before it has written would hide a loss
 
     def lacking(self, seconds: float = 60) -> dict[int, int]:

@@ -14,12 +14,14 @@ from tests.integration.support.members.raw_grpc import Line, values
 
 PATIENCE = 0.5  # seconds; the address of a pod that is gone may swallow a connection for longer
 STOP = 0.25
+# Seconds between writes for a measurement or a test of load. The default rate needs less processor time.
+FAST = 0.02
 
 
 class Writer(Background):
     """Writes through whoever accepts it, as a context; ``missing`` reads everything back."""
 
-    def __init__(self, cluster: Cluster, pause: float = 0.02) -> None:
+    def __init__(self, cluster: Cluster, pause: float = 0.1) -> None:
         """``pause``: seconds between two writes."""
         super().__init__()
         self.cluster = cluster
