@@ -37,8 +37,9 @@ DAY = 86400
 ROOM = "2Gi"  # for restic's cache, on the node's own disk
 
 
-# A drain is no failure.
-EVICTED = {"action": "Ignore", "onPodConditions": [{"type": "DisruptionTarget", "status": "True"}]}
+DISRUPTED = "DisruptionTarget"  # the condition of an evicted pod
+# An evicted pod is replaced whatever its exit code, so this rule comes first.
+EVICTED = {"action": "Ignore", "onPodConditions": [{"type": DISRUPTED, "status": "True"}]}
 
 
 @dataclass(frozen=True)
@@ -153,7 +154,7 @@ def job(mover: Mover, task: Task) -> Object:
         "activeDeadlineSeconds": task.seconds,
         "ttlSecondsAfterFinished": DAY,
         "backoffLimit": RETRIES,
-        "podFailurePolicy": {"rules": [_final(task.program), EVICTED]},
+        "podFailurePolicy": {"rules": [EVICTED, _final(task.program)]},
         "template": {"metadata": pod_meta, "spec": pod},
     }
     meta: Object = {"name": task.name, "namespace": mover.namespace, "labels": labels}

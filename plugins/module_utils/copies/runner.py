@@ -244,6 +244,8 @@ class Runner:
         words = self._log(name, task.program, TAIL) if phase in ("Running", "Failed") else ""
         code = exit_code(newest, task.program)
         taken = taken_away(newest, task.program)
+        if code == 1 and names.going(newest):  # restic may exit with 1 on SIGTERM, and its log may be gone
+            taken = taken or "its pod was deleted"
 
         ended = true_conditions(job)
         succeeded = phase == "Succeeded" or code == 0  # a second or two before the Job says so
@@ -252,9 +254,9 @@ class Runner:
 
         over = phase == "Failed" or code is not None
         why = output.failure(task.program, code, words)
-        final = over and (
-            code in jobs.FINAL or output.final(why) or taken.startswith((NO_MEMORY, *NEVER_RAN))
-        )
+        is_evicted = jobs.DISRUPTED in true_conditions(newest)
+        has_failed_for_good = (code in jobs.FINAL or output.final(why)) and not is_evicted
+        final = over and (has_failed_for_good or taken.startswith((NO_MEMORY, *NEVER_RAN)))
         if "Failed" in ended or final:
             return Seen(name, pods.version, True, code, taken=taken)
 

@@ -14,6 +14,7 @@ import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
 from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.faults import try_to_evict
 from tests.integration.support.playbooks.backup_runs import (
     LATE,
     RESTIC,
@@ -183,3 +184,16 @@ def test_restics_pod_killed_while_it_stores(cluster: Cluster) -> None:
             assert tools(cluster) == []
         right(cluster, **RESTIC)
     assert writer.missing() == []
+
+
+@pytest.mark.long
+def test_a_backup_continues_after_restics_pod_is_evicted(cluster: Cluster) -> None:
+    deployed(cluster)
+    repository(cluster)
+    bulk(cluster, 64)
+    run = start(cluster, playbook="backup", **RESTIC, **LATE)
+    run.said(" of 64 MiB")  # restic has begun to store
+    (victim,) = running(cluster, "-store")
+    assert try_to_evict(cluster, victim) == ""
+    assert run.ends() == 0, run.screen
+    assert tools(cluster) == []

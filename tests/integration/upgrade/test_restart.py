@@ -12,6 +12,7 @@ import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
 from tests.integration.support.members.client_writer import Writer
+from tests.integration.support.members.faults import try_to_evict
 from tests.integration.support.playbooks.upgrade_runs import (
     STEPS,
     deployed,
@@ -102,9 +103,4 @@ def test_two_evictions_at_once_take_one_member(cluster: Cluster) -> None:
 
 def evicted(cluster: Cluster, ordinal: int) -> bool:
     """Has the API server let it be evicted?"""
-    name = f"{NAME}-{ordinal}"
-    meta = {"name": name, "namespace": cluster.namespace}
-    wanted = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": meta}
-    path = f"/api/v1/namespaces/{cluster.namespace}/pods/{name}/eviction"
-    said = kubectl("create", "--raw", path, "-f", "-", text=json.dumps(wanted), check=False)
-    return '"Success"' in said
+    return not try_to_evict(cluster, f"{NAME}-{ordinal}")

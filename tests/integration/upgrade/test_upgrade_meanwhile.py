@@ -16,7 +16,7 @@ from testbed import node, paths, processes, topology
 from tests.integration.support.access.api_proxy import api_server
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
 from tests.integration.support.members.client_writer import Writer
-from tests.integration.support.members.faults import kill
+from tests.integration.support.members.faults import kill, try_to_evict
 from tests.integration.support.playbooks.upgrade_runs import (
     deployed,
     identity,
@@ -28,23 +28,11 @@ from tests.integration.support.playbooks.upgrade_runs import (
 )
 
 
-def evict(cluster: Cluster, ordinal: int) -> str:
-    """Ask for it as a node drain does; returns what the API server says against it."""
-    meta = {"name": f"{NAME}-{ordinal}", "namespace": cluster.namespace}
-    body = json.dumps({"apiVersion": "policy/v1", "kind": "Eviction", "metadata": meta})
-    path = f"/api/v1/namespaces/{cluster.namespace}/pods/{meta['name']}/eviction"
-    try:
-        kubectl("create", "--raw", path, "-f", "-", text=body)
-    except AssertionError as refused:
-        return str(refused)
-    return ""
-
-
 def taken_away(cluster: Cluster, ordinal: int) -> None:
     """Evicted, and where the disruption budget refuses that, as it does soon after another has gone,
     deleted.
     """
-    if said := evict(cluster, ordinal):
+    if said := try_to_evict(cluster, f"{NAME}-{ordinal}"):
         assert "disruption budget" in said, said
         kubectl("delete", "pod", f"{NAME}-{ordinal}", "-n", cluster.namespace, "--wait=false")
 

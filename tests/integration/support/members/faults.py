@@ -256,3 +256,15 @@ def replaced_by(source: pathlib.Path) -> t.Callable[[pathlib.Path], None]:
 def _run(words: list[str], text: str | None = None) -> None:
     done = subprocess.run(words, check=False, input=text, capture_output=True, text=True)
     assert done.returncode == 0, f"{' '.join(words)}: {done.stderr}"
+
+
+def try_to_evict(cluster: Cluster, pod: str) -> str:
+    """Evict a pod as a node drain does. Return the API server's refusal; empty if the pod is evicted."""
+    meta = {"name": pod, "namespace": cluster.namespace}
+    body = json.dumps({"apiVersion": "policy/v1", "kind": "Eviction", "metadata": meta})
+    path = f"/api/v1/namespaces/{cluster.namespace}/pods/{pod}/eviction"
+    try:
+        kubectl("create", "--raw", path, "-f", "-", text=body)
+    except AssertionError as refusal:
+        return str(refusal)
+    return ""

@@ -162,7 +162,7 @@ def test_every_mount_has_its_volume_and_nothing_else_is_mounted() -> None:
 
 def test_what_repetition_cannot_mend_ends_the_job() -> None:
     spec = jobs.job(MOVER, TASKS["storing"])["spec"]
-    final, evicted = spec["podFailurePolicy"]["rules"]
+    evicted, final = spec["podFailurePolicy"]["rules"]
     assert final["action"] == "FailJob" and final["onExitCodes"] == {
         "containerName": "restic",
         "operator": "In",

@@ -131,3 +131,23 @@ def test_a_program_that_needs_more_memory_is_not_tried_again(monkeypatch: pytest
     killed = pod("Failed", terminated={"exitCode": 137, "reason": "OOMKilled"})
     error, seconds, _said = ended(lambda _second: killed, monkeypatch)
     assert error.reason == "mover_killed" and seconds == 0 and "pc_mover_resources" in error.hint
+
+
+def stopped(*conditions: str) -> Object:
+    """A pod in deletion whose restic has exited with 1."""
+    found = pod("Failed", terminated={"exitCode": 1, "reason": "Error"})
+    found["metadata"]["deletionTimestamp"] = "2026-01-01T00:00:30Z"
+    found["status"]["conditions"] = [{"type": each, "status": "True"} for each in conditions]
+    return found
+
+
+def test_a_deleted_pod_is_not_a_failure_of_its_program(monkeypatch: pytest.MonkeyPatch) -> None:
+    assert ended(lambda _second: stopped(), monkeypatch)[0].reason == "mover_killed"
+
+
+def test_after_an_eviction_the_next_pod_decides(monkeypatch: pytest.MonkeyPatch) -> None:
+    wrong_password = pod("Failed", terminated={"exitCode": 12, "reason": "Error"})
+    error, seconds, _said = ended(
+        lambda s: stopped("DisruptionTarget") if s < 3 else wrong_password, monkeypatch
+    )
+    assert (error.reason, seconds) == ("repository_password", 3)
