@@ -64,6 +64,20 @@ def led_by(found: Object) -> int | None:
     return next((g["leader"] for g in found["groups"] if g["name"] == "metadata_0"), None)
 
 
+def elect(cluster: Cluster, winner: int, leader: int) -> None:
+    """Give a follower a longer log than the other one, and cut the leader off until one of them leads.
+
+    Each process draws its election timeout once, so chance alone may never elect a member. A stopped leader
+    would not do: its kernel still delivers the entry to the other follower.
+    """
+    (other,) = set(cluster.ordinals) - {winner, leader}
+    with contextlib.ExitStack() as leaderless:
+        with cut_off(cluster, other):
+            put(host(cluster, leader), "ahead", "of the other")
+            leaderless.enter_context(cut_off(cluster, leader))
+        until(lambda: any(cluster.raft(each)["metadata_0"]["state"] == "Leader" for each in (winner, other)))
+
+
 @pytest.mark.core
 def test_a_member_that_was_filled_by_an_empty_snapshot_is_told_and_healed(
     cluster: Cluster, operator: t.Callable[..., Operator]
@@ -124,16 +138,17 @@ def test_one_that_leads_without_them_is_the_odd_one_and_healed(cluster: Cluster)
     def ask(**options: t.Any) -> Object:
         return look(cluster.namespace, profile=cluster.profile, request_timeout=5, **options)
 
-    hollow, leader = frozen(cluster, until(ask, lambda found: bool(found["healthy"])))
+    hollow, _leader = frozen(cluster, until(ask, lambda found: bool(found["healthy"])))
     until(ask, lambda found: ("content_missing", hollow) in findings(found))
-    (other,) = set(cluster.ordinals) - {hollow, leader}
-    # Each process draws its election timeout once, so that chance may never elect it: the longer log does.
-    with contextlib.ExitStack() as leaderless:
-        with cut_off(cluster, other):
-            put(host(cluster, leader), "ahead", "of the other")
-            leaderless.enter_context(stopped(cluster, leader))
-        until(lambda: cluster.raft(hollow)["metadata_0"]["state"] == "Leader")
-    until(ask, lambda found: led_by(found) == hollow and all(m["content"] for m in found["members"]))
+
+    def is_settled(found: Object) -> bool:
+        return led_by(found) is not None and all(member["content"] for member in found["members"])
+
+    for _attempt in range(5):  # a member that reconnects can force another election
+        if (leader := led_by(until(ask, is_settled))) == hollow:
+            break
+        elect(cluster, hollow, leader)
+    other = min(set(cluster.ordinals) - {hollow})
 
     told = until(ask, lambda found: ("content_missing", hollow) in findings(found))
     lacks = {m["ordinal"]: m["content"]["missing"] for m in told["members"]}
