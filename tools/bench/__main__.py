@@ -20,7 +20,7 @@ import typing as t
 from tests.integration.support.cluster import GENERATIONS, Cluster
 from tests.integration.support.eventually import until
 from tests.integration.support.members.client_writer import Writer
-from tools.bench import all_volumes, backup, baseline, upgrade
+from tools.bench import all_volumes, backup, baseline, fleet, upgrade
 
 OTHERS = ("bench-update", "bench-gaps", "bench-backup", "bench-volumes")
 NAMES = ("bench-ours", "bench-kubectl", "bench-seven")
@@ -198,6 +198,7 @@ def main() -> None:
     good += compares(RECORDS)
     for namespace in (*NAMES, *OTHERS, RECORDS):
         remove(namespace)
+    good += fleet.measure(rounds)
     sys.exit(not all(good))
 
 
