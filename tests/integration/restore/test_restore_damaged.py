@@ -27,7 +27,7 @@ from tests.integration.support.playbooks.restore_runs import (
     restore,
     volumes,
 )
-from tests.integration.support.playbooks.upgrade_runs import until
+from tests.integration.support.playbooks.upgrade_runs import identity, until
 
 STATE = pathlib.Path(os.environ.get("PC_TESTBED_STATE", "/var/lib/robustmq-testbed")) / "csi"
 
@@ -37,7 +37,7 @@ class Before:
 
     def __init__(self, cluster: Cluster) -> None:
         self.cluster, self.bound, self.versions = cluster, bound(cluster), self._versions(cluster)
-        self.pods = self._pods()
+        self.pods = {identity(cluster, ordinal) for ordinal in cluster.ordinals}
 
     def _pods(self) -> set[str]:
         return {
@@ -54,7 +54,8 @@ class Before:
 
     def stands(self) -> None:
         until(lambda: self._versions(self.cluster) == self.versions, "everything as it was")
-        assert bound(self.cluster) == self.bound and self._pods() == self.pods
+        assert bound(self.cluster) == self.bound
+        until(lambda: self._pods() == self.pods, "the same members, and no pod of a Job")
         until(
             lambda: (
                 len(
