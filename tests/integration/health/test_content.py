@@ -6,7 +6,6 @@ a whole member's volume heals it.
 
 from __future__ import annotations
 
-import contextlib
 import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
@@ -16,8 +15,9 @@ from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import GENERATIONS, NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import until
 from tests.integration.support.members.client_writer import Writer
-from tests.integration.support.members.faults import cut_off, stopped
-from tests.integration.support.members.raw_grpc import Line, get, put
+from tests.integration.support.members.elections import make_leader
+from tests.integration.support.members.faults import stopped
+from tests.integration.support.members.raw_grpc import Line, get
 from tests.integration.support.playbooks.backup_runs import UNFROZEN, refused
 from tests.integration.support.playbooks.call_health import findings, look
 from tests.integration.support.playbooks.health_rows import host
@@ -62,20 +62,6 @@ def frozen(cluster: Cluster, first: Object) -> tuple[int, int]:
 def led_by(found: Object) -> int | None:
     """Who leads the group with the clients' keys."""
     return next((g["leader"] for g in found["groups"] if g["name"] == "metadata_0"), None)
-
-
-def elect(cluster: Cluster, winner: int, leader: int) -> None:
-    """Give a follower a longer log than the other one, and cut the leader off until one of them leads.
-
-    Each process draws its election timeout once, so chance alone may never elect a member. A stopped leader
-    would not do: its kernel still delivers the entry to the other follower.
-    """
-    (other,) = set(cluster.ordinals) - {winner, leader}
-    with contextlib.ExitStack() as leaderless:
-        with cut_off(cluster, other):
-            put(host(cluster, leader), "ahead", "of the other")
-            leaderless.enter_context(cut_off(cluster, leader))
-        until(lambda: any(cluster.raft(each)["metadata_0"]["state"] == "Leader" for each in (winner, other)))
 
 
 @pytest.mark.core
@@ -140,14 +126,8 @@ def test_one_that_leads_without_them_is_the_odd_one_and_healed(cluster: Cluster)
 
     hollow, _leader = frozen(cluster, until(ask, lambda found: bool(found["healthy"])))
     until(ask, lambda found: ("content_missing", hollow) in findings(found))
-
-    def is_settled(found: Object) -> bool:
-        return led_by(found) is not None and all(member["content"] for member in found["members"])
-
-    for _attempt in range(5):  # a member that reconnects can force another election
-        if (leader := led_by(until(ask, is_settled))) == hollow:
-            break
-        elect(cluster, hollow, leader)
+    make_leader(cluster, hollow)
+    until(ask, lambda found: led_by(found) == hollow and all(m["content"] for m in found["members"]))
     other = min(set(cluster.ordinals) - {hollow})
 
     told = until(ask, lambda found: ("content_missing", hollow) in findings(found))

@@ -7,13 +7,13 @@ It may lead afterwards, and is the odd one all the same; a copy of another's vol
 
 from __future__ import annotations
 
-import time
 import typing as t
 
 import pytest
 
 from tests.integration.support.cluster import GENERATIONS, Cluster, Object
 from tests.integration.support.eventually import until
+from tests.integration.support.members.elections import make_leader
 from tests.integration.support.members.faults import stopped
 from tests.integration.support.members.raw_grpc import OLD_KV, Line, delete, get
 from tests.integration.support.playbooks.backup_runs import UNFROZEN
@@ -23,7 +23,6 @@ from tests.integration.support.playbooks.replace_runs import replace
 
 SOON: Object = {"REFERENCE_SNAPSHOT_EVERY": "50", "REFERENCE_LOG_KEPT": "50"}
 MANY = 100  # values; whoever is more than 50 entries behind is filled by a snapshot
-ELECTION = 2  # seconds; the others wait for 0.3 s
 
 
 def write(address: str, word: str) -> None:
@@ -49,10 +48,6 @@ def test_what_a_leader_alone_holds_was_deleted_and_a_copy_of_another_heals_it(cl
     def ask(**options: t.Any) -> Object:
         return look(cluster.namespace, profile=cluster.profile, request_timeout=5, **options)
 
-    def leader() -> int:
-        found = until(ask, lambda said: said["groups"] and said["groups"][0]["leader"] is not None)
-        return int(found["groups"][0]["leader"])
-
     first = roles(whole(cluster, request_timeout=5))
     odd, address = first.follower, host(cluster, first.leader)
     write(address, "gone")
@@ -63,9 +58,7 @@ def test_what_a_leader_alone_holds_was_deleted_and_a_copy_of_another_heals_it(cl
         write(address, "new")
     until(ask, lambda found: ("content_surplus", odd) in findings(found))
 
-    while (leads := leader()) != odd:
-        with stopped(cluster, leads):
-            time.sleep(ELECTION)
+    make_leader(cluster, odd)
     told = until(ask, lambda found: findings(found) == {("content_surplus", odd)})
     assert [m["content"]["missing"] for m in told["members"]] == [0, 0, 0], "nobody lacks what was deleted"
 

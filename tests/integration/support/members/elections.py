@@ -1,17 +1,52 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Force elections until the raft groups have different leaders."""
+"""Force elections until a chosen member leads, or until the raft groups have different leaders."""
 
 from __future__ import annotations
+
+import contextlib
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import until
 from tests.integration.support.members import faults
-from tests.integration.support.playbooks.call_health import look
-from tests.integration.support.playbooks.health_rows import whole
+from tests.integration.support.members.raw_grpc import put
+from tests.integration.support.playbooks.call_health import codes, look
+from tests.integration.support.playbooks.health_rows import ELECTION, host, whole
 
 ATTEMPTS = 20  # each succeeds more often than not
 OPTIONS: Object = {"request_timeout": 2, "min_free_percent": 0}
+
+
+def make_leader(cluster: Cluster, winner: int) -> None:
+    """Make one of three members the leader of the group with the clients' keys. It need not be healthy.
+
+    Each process draws its election timeout once, so chance alone may never elect a member. The longer log
+    does. The old leader is cut off, because a stopped one's kernel would deliver the entry to both followers.
+    """
+
+    def wait_for_leader(*among: int) -> int:
+        return until(lambda: [each for each in among if _is_leader(cluster, each)], seconds=90)[0]
+
+    for _attempt in range(ATTEMPTS):  # a member that reconnects can force another election
+        until(
+            lambda: look(cluster.namespace, profile=cluster.profile, **OPTIONS),
+            lambda health: not codes(health) & ELECTION,
+            150,
+        )
+        if (leader := wait_for_leader(*cluster.ordinals)) == winner:
+            return
+        (other,) = set(cluster.ordinals) - {winner, leader}
+        with contextlib.ExitStack() as leaderless:
+            with faults.cut_off(cluster, other):
+                put(host(cluster, leader), "ahead", "of the other", service=cluster.service)
+                leaderless.enter_context(faults.cut_off(cluster, leader))
+            wait_for_leader(winner, other)
+    raise AssertionError(f"member {winner} did not win one of {ATTEMPTS} elections")
+
+
+def _is_leader(cluster: Cluster, ordinal: int) -> bool:
+    groups = cluster.raft(ordinal)
+    return bool(groups.get("metadata_0", next(iter(groups.values())))["state"] == "Leader")
 
 
 def split_leaders(cluster: Cluster) -> dict[str, int]:
