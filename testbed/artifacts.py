@@ -81,7 +81,7 @@ class Artifact:
 
 KUBE = Artifact(
     "kube",
-    f"Kubernetes {KUBERNETES_VERSION} (once, about 12 min on 2 cores)",
+    f"Kubernetes {KUBERNETES_VERSION} (once, about 20 min on 2 cores)",
     "builds/kube",
     _go(linker_flags=_KUBE_FLAGS),
 )
@@ -89,12 +89,12 @@ KUBE = Artifact(
 KUBECTL = Artifact(
     "kubectl", "kubectl", "builds/kube", _go("k8s.io/kubernetes/cmd/kubectl", linker_flags=_KUBE_FLAGS)
 )
-COREDNS = Artifact("coredns", "CoreDNS (once, about 1 min)", "builds/coredns", _go())
+COREDNS = Artifact("coredns", "CoreDNS (once, about 2 min)", "builds/coredns", _go())
 PAUSE = Artifact("pause", "the pause program", "builds/pause", _go())
 CSI_DRIVER = Artifact("csi-driver", "the volume driver", "csi", _go("./driver"))
 CSI_PROVISIONER = Artifact(
     "csi-provisioner",
-    "the volume provisioner (once, about 2 min)",
+    "the volume provisioner (once, about 7 min)",
     "csi",
     _go("github.com/kubernetes-csi/external-provisioner/v6/cmd/csi-provisioner"),
     only=("go.mod", "go.sum"),
@@ -129,7 +129,7 @@ SNAPSHOT_CRDS = Artifact(
 )
 RESTIC = Artifact(
     "restic",
-    f"restic {RESTIC_VERSION} (once, about 1 min)",
+    f"restic {RESTIC_VERSION} (once, about 3 min)",
     "builds/restic",
     _go("github.com/restic/restic/cmd/restic", "-tags=disable_grpc_modules"),
 )
@@ -153,7 +153,7 @@ FOR_NODES = (
 _CARGO_TARGET = paths.CACHE / "cargo-target"
 MEMBER = Artifact(
     "reference-member",
-    "the reference member (once, about 5 min)",
+    "the reference member (once, about 15 min)",
     "member",
     ("cargo", "build", "--release", "--locked"),
     env={"CARGO_TARGET_DIR": str(_CARGO_TARGET)},
@@ -163,7 +163,7 @@ MEMBER = Artifact(
 _UNOPTIMIZED_TARGET = paths.CACHE / "cargo-target-unoptimized"
 UNOPTIMIZED_MEMBER = Artifact(
     "unoptimized-member",
-    "the reference member, unoptimized (once, about 2 min)",
+    "the reference member, unoptimized (once, about 6 min)",
     "member",
     (*MEMBER.command, "--config", "profile.release.opt-level=0"),
     env={"CARGO_TARGET_DIR": str(_UNOPTIMIZED_TARGET)},
