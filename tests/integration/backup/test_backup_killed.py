@@ -157,10 +157,10 @@ def test_killed_at_every_action(
 def test_restics_pod_killed_while_it_stores(cluster: Cluster) -> None:
     deployed(cluster)
     wait_healthy(cluster)
-    repository(cluster)
-    bulk(cluster, 64)
+    repository(cluster, "2Gi")
     with Writer(cluster) as writer:
         for number in range(KILLS):
+            bulk(cluster, 64)  # without new data, restic would end before it can be killed
             run = start(cluster, playbook="backup", **RESTIC, **LATE)
             run.until(lambda: running(cluster, "-store"), "restic stores")
             time.sleep(random.uniform(0, 10))
