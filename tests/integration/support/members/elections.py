@@ -9,7 +9,7 @@ import contextlib
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.eventually import until
 from tests.integration.support.members import faults
-from tests.integration.support.members.raw_grpc import put
+from tests.integration.support.members.raw_grpc import old_metrics, put
 from tests.integration.support.playbooks.call_health import codes, look
 from tests.integration.support.playbooks.health_rows import ELECTION, host, whole
 
@@ -45,8 +45,11 @@ def make_leader(cluster: Cluster, winner: int) -> None:
 
 
 def _is_leader(cluster: Cluster, ordinal: int) -> bool:
-    groups = cluster.raft(ordinal)
-    return bool(groups.get("metadata_0", next(iter(groups.values())))["state"] == "Leader")
+    if cluster.profile == "v0_1":
+        (metrics,) = old_metrics(host(cluster, ordinal)).values()
+    else:
+        metrics = cluster.raft(ordinal)["metadata_0"]
+    return bool(metrics["state"] == "Leader")
 
 
 def split_leaders(cluster: Cluster) -> dict[str, int]:
