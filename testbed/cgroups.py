@@ -11,7 +11,7 @@ from testbed.settings import CGROUP
 
 _ROOT = Path("/sys/fs/cgroup")
 # Eight times the default, for cgroup v1 and v2. With the kernel's autogroups each Ansible task weighs as much
-# as all pods together, so that members would miss raft deadlines while tests run.
+# as all pods together, so that members would miss raft deadlines and the kubelet would fall behind.
 _CPU_WEIGHTS = {"cpu.shares": "8192", "cpu.weight": "800"}
 
 
@@ -34,11 +34,14 @@ def _tree(top: Path) -> Iterator[Path]:
     yield top
 
 
-def daemons_procs(cgroup: str) -> Path:
-    """Name the file a daemon writes its own pid to before it starts; its children inherit the group."""
+def daemons_procs(cgroup: str) -> list[Path]:
+    """Name the files a daemon writes its own pid to before it starts; its children inherit the groups.
+
+    With cgroup v1, one group is for finding the daemons, and another gives them the testbed's CPU weight.
+    """
     hierarchies = _hierarchies()
-    hierarchy = next((path for path in hierarchies if path.name == "pids"), hierarchies[0])
-    return hierarchy / cgroup / "daemons" / "cgroup.procs"
+    chosen = [path for path in hierarchies if {"pids", "cpu"} & set(path.name.split(","))] or hierarchies[:1]
+    return [hierarchy / cgroup / "daemons" / "cgroup.procs" for hierarchy in chosen]
 
 
 def create(cgroup: str = CGROUP) -> None:
@@ -56,7 +59,8 @@ def create(cgroup: str = CGROUP) -> None:
         controllers = group / "cgroup.controllers"
         if controllers.exists() and (names := controllers.read_text().split()):
             (group / "cgroup.subtree_control").write_text(" ".join(f"+{name}" for name in names))
-    daemons_procs(cgroup).parent.mkdir(exist_ok=True)
+    for procs in daemons_procs(cgroup):
+        procs.parent.mkdir(exist_ok=True)
 
 
 def processes(cgroup: str = CGROUP) -> set[int]:

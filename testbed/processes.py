@@ -78,10 +78,10 @@ def start(daemon: Daemon) -> bool:
     """Start the daemon unless it runs; tell whether it had to be started."""
     if running_pid(daemon):
         return False
-    enter_group = f'echo $$ > {cgroups.daemons_procs(daemon.cgroup)} && exec "$@"'
+    enter_groups = "".join(f"echo $$ > {procs} && " for procs in cgroups.daemons_procs(daemon.cgroup))
     with daemon.log.open("ab") as log:
         process = subprocess.Popen(
-            ["/bin/sh", "-c", enter_group, "sh", *daemon.command],
+            ["/bin/sh", "-c", f'{enter_groups}exec "$@"', "sh", *daemon.command],
             stdin=subprocess.DEVNULL,
             stdout=log,
             stderr=log,
