@@ -66,7 +66,9 @@ def comparable(
         close = behind is not None and behind <= snapshots.window
         if close and follows(m.id, view, leader, head):
             near.append(m)
-    return Comparable(leader, tuple(near), head.term == 1) if len(near) > 1 else None
+    if len(near) < 2 or leader not in {m.id for m in near}:  # a terminating leader still answers
+        return None
+    return Comparable(leader, tuple(near), head.term == 1)
 
 
 def apart(members: t.Sequence[Member], group: str) -> bool:

@@ -160,6 +160,14 @@ def test_members_are_compared_that_follow_one_leader_closely(seen: Observation, 
     assert pods(found) == wanted
 
 
+@pytest.mark.parametrize("terminating, wanted", [("Leader", 0), ("Follower", 2)])
+def test_followers_are_not_compared_with_a_terminating_leader(terminating: str, wanted: int) -> None:
+    members = list(three(EMPTY, None).members)
+    at = [m.raft["metadata_0"].state for m in members].index(terminating)
+    members[at] = dataclasses.replace(members[at], pod=dataclasses.replace(members[at].pod, terminating=True))
+    assert len(pods(content.comparable(members, "metadata_0", Snapshots(EMPTY, WINDOW)))) == wanted
+
+
 def test_a_young_cluster_is_compared_where_that_is_asked_for() -> None:
     found = content.comparable(recorded("whole").members, "metadata_0", Snapshots(), always=True)
     assert pods(found) == [1, 2, 3]
