@@ -10,6 +10,7 @@ import pytest
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
 from tests.integration.support.members.faults import set_fault
+from tests.integration.support.playbooks.call_health import look
 
 
 def codes(found: Object) -> set[str]:
@@ -59,9 +60,8 @@ def test_what_hurts_has_a_name(running: Cluster) -> None:
     set_fault(running, 2, "clear", "all")
     wait_healthy(running)
     set_fault(running, 2, "deadlock")
-    started = time.monotonic()
-    found = running.module("pc_health", request_timeout=3)
-    assert "no_answer" in codes(found) and time.monotonic() - started < 15
+    found = look(running.namespace, request_timeout=3)  # in this process, so Ansible's start is not counted
+    assert "no_answer" in codes(found) and found["seconds"] < 15
     kubectl("delete", "pod", f"{NAME}-2", "-n", running.namespace, "--grace-period=1")
 
 
