@@ -30,8 +30,8 @@ def fleet(tmp_path: pathlib.Path) -> t.Iterator[Fleet]:
 @pytest.mark.long
 def test_a_fleet_is_updated_in_waves_and_no_wave_begins_after_a_cluster_that_holds(fleet: Fleet) -> None:
     for playbook, variables in (("deploy", TINY), ("status", {})):
-        code, told, _seconds = fleet.play(playbook, **variables)
-        assert code == 0 and told[0].startswith(f"{COUNT} of {COUNT}"), told
+        code, lines, _seconds = fleet.play(playbook, **variables)
+        assert code == 0 and lines[0].startswith(f"{COUNT} of {COUNT}"), lines
     ill, wave = "c03", {"c01", "c02", "c03", "c04"}
     given: Object = {
         "pc_stable_seconds": 1,
@@ -45,11 +45,11 @@ def test_a_fleet_is_updated_in_waves_and_no_wave_begins_after_a_cluster_that_hol
             for name in fleet.clusters
         }
     )
-    code, told, _seconds = fleet.play("upgrade", **given)
-    assert code == 2 and told[1].startswith(f"{ill}  pod_crashing"), told
-    assert [line.split()[0] for line in told if NOT_REACHED in line] == sorted(
+    code, lines, _seconds = fleet.play("upgrade", **given)
+    assert code == 2 and lines[1].startswith(f"{ill}  pod_crashing"), lines
+    assert [line.split()[0] for line in lines if NOT_REACHED in line] == sorted(
         fleet.clusters.keys() - wave
-    ), told
+    ), lines
     versions = fleet.images()
     assert all(versions[name] == {"0.4.0"} for name in wave - {ill}) and versions[ill] == {
         "0.3.0",
@@ -58,5 +58,5 @@ def test_a_fleet_is_updated_in_waves_and_no_wave_begins_after_a_cluster_that_hol
     assert all(versions[name] == {"0.3.0"} for name in fleet.clusters.keys() - wave), versions
     assert fleet.play("rollback", ill, pc_stable_seconds=1, pc_wait_patience=5)[0] == 0
     fleet.facts({name: {"pc_image": IMAGE + "0.4.0"} for name in fleet.clusters})
-    code, told, _seconds = fleet.play("upgrade", **{**given, "pc_serial": "50%"})
-    assert code == 0 and set().union(*fleet.images().values()) == {"0.4.0"}, told
+    code, lines, _seconds = fleet.play("upgrade", **{**given, "pc_serial": "50%"})
+    assert code == 0 and set().union(*fleet.images().values()) == {"0.4.0"}, lines

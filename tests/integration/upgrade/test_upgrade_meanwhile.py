@@ -32,8 +32,8 @@ def taken_away(cluster: Cluster, ordinal: int) -> None:
     """Evicted, and where the disruption budget refuses that, as it does soon after another has gone,
     deleted.
     """
-    if said := try_to_evict(cluster, f"{NAME}-{ordinal}"):
-        assert "disruption budget" in said, said
+    if refusal := try_to_evict(cluster, f"{NAME}-{ordinal}"):
+        assert "disruption budget" in refusal, refusal
         kubectl("delete", "pod", f"{NAME}-{ordinal}", "-n", cluster.namespace, "--wait=false")
 
 
