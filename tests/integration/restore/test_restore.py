@@ -19,8 +19,10 @@ from tests.integration.support.playbooks.restore_runs import (
     KEPT,
     accounted,
     bound,
+    count_possible_extra_entries,
     destroyed,
     journal,
+    read_log_end,
     ready,
     restore,
     start,
@@ -35,11 +37,11 @@ RETAIN = "Retain"
 
 @pytest.mark.long
 def test_a_running_cluster_goes_back_to_its_backup_and_keeps_the_old_volumes(cluster: Cluster) -> None:
-    index = ready(cluster)
+    began = ready(cluster)
     with Writer(cluster) as writer:
         backup = made(cluster)
     policy = cluster.get("networkpolicy", NAME)["spec"]
-    before, written = bound(cluster), cluster.versions()
+    before, written, ended = bound(cluster), cluster.versions(), read_log_end(cluster)
     planned = restore(cluster, "latest", typed=False)
     assert planned.code == 0 and planned.changed == 0 and cluster.versions() == written, planned.screen
     plan = planned.last("pc_restore")
@@ -52,15 +54,13 @@ def test_a_running_cluster_goes_back_to_its_backup_and_keeps_the_old_volumes(clu
     assert run.code == 0, run.screen
     result, found = run.last("pc_restore"), manifest(cluster, backup["id"])
     wait_healthy(cluster)
-    accounted(cluster, writer, found, index)
+    accounted(cluster, writer, found, began)
     (lost,) = result["lost"]
-    assert lost == plan["lost"][0] and lost["entries"] == len(writer.acknowledged) - len(
-        there(cluster, writer)
-    )
-    assert (lost["first"], lost["last"]) == (
-        found["opened"]["metadata_0"]["last_log"] + 1,
-        index + len(writer.acknowledged) + 1,
-    )
+    assert lost == plan["lost"][0]
+    assert (lost["first"], lost["last"]) == (found["opened"]["metadata_0"]["last_log"] + 1, ended.last)
+    lost_writes = len(writer.acknowledged) - len(there(cluster, writer))
+    extra = count_possible_extra_entries(len(writer.timed_out), ended.term - began.term)
+    assert lost_writes <= lost["entries"] <= lost_writes + extra
     known = volumes()
     assert {k["volume"] for k in result["kept"]} == set(before.values()) and not set(
         bound(cluster).values()
@@ -86,21 +86,17 @@ def test_a_running_cluster_goes_back_to_its_backup_and_keeps_the_old_volumes(clu
 
 @pytest.mark.core
 def test_all_members_and_volumes_destroyed_under_load_come_back(cluster: Cluster) -> None:
-    index = ready(cluster)
+    began = ready(cluster)
     with Writer(cluster, FAST) as writer:
         backup = made(cluster, **UNFROZEN)
-        safe = list(writer.acknowledged)
         destroyed(cluster)
     assert bound(cluster) == {}
     run = restore(cluster, backup["id"])
     assert run.code == 0, run.screen
     wait_healthy(cluster)
     found = manifest(cluster, backup["id"])
-    accounted(cluster, writer, found, index)
-    fence = backup["fence"]["metadata_0"]
-    assert there(cluster, writer)[: fence - index - 1] == safe[: fence - index - 1], (
-        "all that was acknowledged before the fence"
-    )
+    accounted(cluster, writer, found, began)
+    assert found["opened"]["metadata_0"]["last_log"] >= backup["fence"]["metadata_0"]
     (lost,) = run.last("pc_restore")["lost"]
     assert (lost["first"], lost["last"]) == (found["opened"]["metadata_0"]["last_log"] + 1, None), (
         "nobody was left to tell the newest"
@@ -114,7 +110,7 @@ def test_a_namespace_that_was_deleted_is_restored_by_the_same_call(
 ) -> None:
     key = {"pc_backup_signing_key_file": str(tmp_path / "key")}
     (tmp_path / "key").write_text("0123456789abcdef")
-    index = ready(cluster)
+    began = ready(cluster)
     with Writer(cluster) as writer:
         backup = made(cluster, **key)
     found = json.loads(cluster.get("configmap", f"{NAME}-b-{backup['id']}")["data"]["manifest.json"])
@@ -127,7 +123,7 @@ def test_a_namespace_that_was_deleted_is_restored_by_the_same_call(
     run = restore(cluster, backup["id"], **key)
     assert run.code == 0, run.screen
     wait_healthy(cluster)
-    accounted(cluster, writer, found, index)
+    accounted(cluster, writer, found, began)
     assert cluster.get("statefulset", NAME)["spec"]["template"]["spec"] == image
     assert "StatefulSet/placement-center" in run.last("pc_restore")["made"]
     again = cluster.play("deploy")

@@ -17,6 +17,7 @@ from tests.integration.support.cluster import NAME, Cluster, wait_healthy
 from tests.integration.support.members.client_writer import Writer
 from tests.integration.support.playbooks.backup_runs import RESTIC, made, manifest, repository
 from tests.integration.support.playbooks.restore_runs import (
+    LogEnd,
     accounted,
     bound,
     destroyed,
@@ -28,12 +29,12 @@ from tests.integration.support.playbooks.restore_runs import (
 )
 
 
-def ends_right(cluster: Cluster, writer: Writer, backup: str, index: int) -> None:
+def ends_right(cluster: Cluster, writer: Writer, backup: str, began: LogEnd) -> None:
     """Restored, healthy, and every entry accounted for."""
     last = restore(cluster, backup)
     assert last.code == 0 and last.last("pc_restore")["state"] == "done", last.screen
     wait_healthy(cluster)
-    accounted(cluster, writer, manifest(cluster, backup), index)
+    accounted(cluster, writer, manifest(cluster, backup), began)
     assert leftovers(cluster) == [f"configmap/{NAME}-restore"]
 
 
@@ -63,19 +64,19 @@ PLACES: list[t.Callable[[Cluster], bool]] = [filling, compared, stopped, exchang
 
 @pytest.mark.long
 def test_killed_at_the_places_that_matter_it_goes_on(cluster: Cluster) -> None:
-    index = ready(cluster)
+    began = ready(cluster)
     with Writer(cluster) as writer:
         backup = made(cluster)["id"]
     for place in PLACES:
         run = start(cluster, backup)
         run.until(lambda place=place: place(cluster), place.__name__, 240)
         run.kill()
-    ends_right(cluster, writer, backup, index)
+    ends_right(cluster, writer, backup, began)
 
 
 @pytest.mark.long
 def test_killed_at_any_moment_a_lost_cluster_comes_back_all_the_same(cluster: Cluster) -> None:
-    index = ready(cluster)
+    began = ready(cluster)
     with Writer(cluster) as writer:
         backup = made(cluster)["id"]
         destroyed(cluster)
@@ -83,12 +84,12 @@ def test_killed_at_any_moment_a_lost_cluster_comes_back_all_the_same(cluster: Cl
         run = start(cluster, backup)
         time.sleep(random.uniform(3, 25))
         run.kill()
-    ends_right(cluster, writer, backup, index)
+    ends_right(cluster, writer, backup, began)
 
 
 @pytest.mark.long
 def test_a_repository_is_read_again_where_it_was_left_off(cluster: Cluster) -> None:
-    index = ready(cluster)
+    began = ready(cluster)
     repository(cluster)
     with Writer(cluster) as writer:
         backup = made(cluster, **RESTIC)["id"]
@@ -96,4 +97,4 @@ def test_a_repository_is_read_again_where_it_was_left_off(cluster: Cluster) -> N
     run = start(cluster, backup)
     run.until(lambda: filling(cluster), "a volume being filled", 180)
     run.kill()
-    ends_right(cluster, writer, backup, index)
+    ends_right(cluster, writer, backup, began)

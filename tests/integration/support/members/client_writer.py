@@ -29,6 +29,7 @@ class Writer(Background):
         self.lines: dict[str, Line] = {}  # open connections, by address
         self.first = 1  # of its numbers
         self.acknowledged: list[int] = []
+        self.timed_out: list[int] = []  # a number for each attempt that a member may still have stored
         self.gap = 0.0  # seconds, the longest without an acknowledgement
         self.stopped = 0.0  # seconds, the sum of all that were longer than a quarter of one
 
@@ -51,7 +52,9 @@ class Writer(Background):
                 if host not in self.lines:
                     self.lines[host] = Line(host, timeout=PATIENCE, service=self.cluster.service)
                 self.lines[host].put(f"w{number}", str(number))
-            except OSError:
+            except OSError as error:
+                if isinstance(error.__cause__, TimeoutError):
+                    self.timed_out.append(number)
                 hosts.append(hosts.pop(0))  # whoever accepts it stands first
                 continue
             return True

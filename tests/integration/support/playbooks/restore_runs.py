@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import json
+import math
 import typing as t
 
 from tests.integration.support.cluster import NAME, Cluster, Object, Run, kubectl, wait_healthy
@@ -91,11 +92,24 @@ def leftovers(
     return sorted(name.replace(".networking.k8s.io", "").replace(".batch", "") for name in found)
 
 
-def ready(cluster: Cluster) -> int:
-    """Three members, and the index of the last log entry that they have."""
+class LogEnd(t.NamedTuple):
+    """The last entry of the raft log, and the term at that time."""
+
+    last: int
+    term: int
+
+
+def read_log_end(cluster: Cluster) -> LogEnd:
+    """Return where the log of member 0 ends."""
+    group = cluster.raft(0)["metadata_0"]
+    return LogEnd(int(group["last_log_index"]), int(group["current_term"]))
+
+
+def ready(cluster: Cluster) -> LogEnd:
+    """Deploy three members and return where their log ends."""
     deployed(cluster)
     wait_healthy(cluster)
-    return int(cluster.raft(0)["metadata_0"]["last_log_index"])
+    return read_log_end(cluster)
 
 
 def there(cluster: Cluster, writer: Writer) -> list[int]:
@@ -105,14 +119,26 @@ def there(cluster: Cluster, writer: Writer) -> list[int]:
     return sorted(set(writer.acknowledged) - set(writer.find_missing(hosts)))
 
 
-def accounted(cluster: Cluster, writer: Writer, found: Object, before: int) -> None:
-    """Each entry after ``before`` is a write of the writer's or the backup's mark: what is there and what is
-    lost, to the entry.
+def count_possible_extra_entries(timeouts: int, elections: int) -> int:
+    """Return how many log entries may exist beyond one for each acknowledged write.
+
+    A write that timed out may have been stored. A new leader adds an empty entry, and may commit the write
+    that its predecessor refused.
     """
-    end = found["opened"]["metadata_0"]["last_log"]
+    return timeouts + 2 * elections
+
+
+def accounted(cluster: Cluster, writer: Writer, found: Object, before: LogEnd) -> None:
+    """Assert that the restored cluster has a write for every log entry of the backup, except its marker."""
     kept = there(cluster, writer)
-    assert kept == writer.acknowledged[: len(kept)], "what is there is all of the beginning"
-    assert len(kept) == end - before - 1, (len(kept), end, before)
+    assert kept == writer.acknowledged[: len(kept)], "the restored writes have a gap"
+    first_lost = min(writer.acknowledged[len(kept) :], default=math.inf)
+    extra = count_possible_extra_entries(
+        sum(number <= first_lost for number in writer.timed_out),
+        found["after"]["metadata_0"]["term"] - before.term,
+    )
+    entries = found["opened"]["metadata_0"]["last_log"] - before.last - 1
+    assert len(kept) <= entries <= len(kept) + extra, (len(kept), entries, extra)
 
 
 def left_by_drills(cluster: Cluster) -> list[str]:
