@@ -74,6 +74,13 @@ def decide(observation: Observation, verdict: Verdict, target: int) -> Action:
     if earlier and not _has_raft_data(newest) and not any(member.raft for member in earlier):
         return Scale(len(earlier))
 
+    if _cannot_repeat_join(earlier, newest):
+        text = (
+            f"the join of member {newest.ordinal} was interrupted. The leader cannot finish it without that"
+            " member, which exits because the leader rejects a second join"
+        )
+        return Wait(Reason("join_blocked", text, newest.ordinal), blocked=True)
+
     if against := _first_problem(observation, verdict):
         return _unfinished_join(observation, verdict, against) or Wait(against)
     if len(started) >= target:
@@ -88,6 +95,15 @@ def decide(observation: Observation, verdict: Verdict, target: int) -> Action:
 
 def _has_raft_data(member: Member) -> bool:
     return any(view.voters for view in (member.raft or {}).values())
+
+
+def _cannot_repeat_join(earlier: t.Sequence[Member], newest: Member) -> bool:
+    """Detect a membership change that needs the newest member, which crashes before it receives any data."""
+    if newest.pod is None or newest.pod.trouble != "pod_crashing" or _has_raft_data(newest):
+        return False
+    ids = {member.id for member in earlier}
+    views = (view for member in earlier for view in (member.raft or {}).values())
+    return any(len(view.voters) > 1 and not majorities(view.voters, ids) for view in views)
 
 
 def _first_problem(observation: Observation, verdict: Verdict) -> Reason | None:

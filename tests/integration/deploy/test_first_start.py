@@ -217,9 +217,10 @@ def test_a_first_member_that_crashes_at_a_random_moment_never_leads_to_two_clust
         crashed.result()
 
     run = deployed.result()
-    if run.code:  # an election between two voters can leave the groups with different leaders
+    if run.code:  # a crash can leave the groups with different leaders, or a join that cannot be repeated
         assert run.failure()["reason"] == "join_blocked", run.screen
-        assert voters(cluster, 1) >= voters(cluster, 2) >= {1}
+        first, second = voters(cluster, 1), voters(cluster, 2)
+        assert 1 in first and (not second or first >= second >= {1})
         print("one cluster, but the first start is blocked")
     else:
         until(lambda: voters(cluster, 1), seconds=60)

@@ -112,6 +112,16 @@ def test_no_member_starts_that_could_not_join() -> None:
     assert isinstance(action, Wait) and action.blocked and action.reason.code == "join_blocked"
 
 
+def test_a_join_that_was_interrupted_before_the_member_had_data_is_blocked() -> None:
+    joining = changed(ALONE, ["metadata_0"], voters=(frozenset({1}), frozenset({1, 2})))
+    starting = member(2, None, ready=False)
+    crashing = dataclasses.replace(starting, pod=dataclasses.replace(starting.pod, trouble="pod_crashing"))
+    action = decide(joining, crashing)
+    assert isinstance(action, Wait) and action.blocked and action.reason.code == "join_blocked"
+    assert not decide(joining, starting).blocked
+    assert not decide(ALONE, crashing).blocked
+
+
 def test_the_final_statefulset_is_the_one_without_a_bootstrap() -> None:
     final = manifests.stateful_set(cluster("v0_4"), DEFAULTS, "c", {})
     first = bootstrap.starting(final, None)
