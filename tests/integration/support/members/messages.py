@@ -172,7 +172,7 @@ class Messages:
 
     def shards(self) -> list[Shard]:
         """Return the placement as the leader of the metadata group lists it. :raises OSError: no leader."""
-        host = self._raft_leader()
+        host = _retry(self._raft_leader)
         topics = {}
         for record in call(host, f"{SHARDS}/ListShard").get(1, []):
             fields = _Bincode(record)
