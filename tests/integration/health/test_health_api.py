@@ -71,6 +71,9 @@ def a_node_in_need(cluster: Cluster) -> None:
     def measured_nothing(path: str, said: Object) -> None:
         for pod in said.get("pods", []) if path.endswith("/stats/summary") else []:
             pod.pop("volume", None)
+        # The pods must look new: after ten minutes without figures, a volume counts as unmeasurable.
+        for pod in said["items"] if said.get("kind") == "PodList" else []:
+            pod["status"]["startTime"] = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
 
     members = (0, 1, 2)
     for edit, code in (
