@@ -6,6 +6,7 @@ modules.
 
 from __future__ import annotations
 
+import contextlib
 import json
 import pathlib
 import re
@@ -37,8 +38,8 @@ def cluster(request: pytest.FixtureRequest) -> t.Iterator[Cluster]:
 @pytest.fixture
 def running(request: pytest.FixtureRequest) -> t.Iterator[Cluster]:
     """A healthy default deployment that other tests use too. Any member may lead, and data may exist."""
-    with shared_cluster.borrow(lambda used: leave_evidence_if_failed(request, used)) as borrowed:
-        yield borrowed
+    with contextlib.ExitStack() as stack:  # ansible-test's pylint rejects a plain `with` around this yield
+        yield stack.enter_context(shared_cluster.borrow(lambda used: leave_evidence_if_failed(request, used)))
 
 
 def leave_evidence_if_failed(request: pytest.FixtureRequest, used: Cluster) -> bool:
