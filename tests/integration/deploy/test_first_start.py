@@ -20,7 +20,7 @@ from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, QUICK, Cluster, Object, kubectl
 from tests.integration.support.eventually import until
 from tests.integration.support.members import member_processes
-from tests.integration.support.members.faults import stopped
+from tests.integration.support.members.faults import stopped, unable_to_call
 
 PUBLISHED = "ghcr.io/robustmq/robustmq:v0.4.11"
 DEFAULT = "robustmq/placement-center:0.3.0"
@@ -175,6 +175,22 @@ def test_a_member_that_reaches_no_peer_does_not_bootstrap_although_no_playbook_r
 
     result = apply_members(cluster, slow, wait_timeout=180, wait_patience=60)
     assert not result.get("failed") and not result["bootstrapping"], result
+    assert_complete(cluster, (1, 2, 3))
+
+
+def test_a_join_that_cannot_be_repeated_is_reported_and_the_advice_works(cluster: Cluster) -> None:
+    assert apply_members(cluster, {}, storage={}, config={}, wait_timeout=0)["bootstrapping"]
+    until(lambda: voters(cluster, 1), seconds=90)
+    with unable_to_call(cluster, 1, 1228):  # so member 2 receives no data
+        until(lambda: cluster.module("pc_apply", wait_timeout=1) and replicas(cluster) == 2, seconds=60)
+        until(lambda: 2 in voters(cluster, 1), seconds=90)
+        os.kill(member_processes.served_by(cluster, 2), signal.SIGKILL)
+        blocked = apply_members(cluster, {}, wait_timeout=180, wait_patience=3)
+    assert blocked["reason"] == "join_blocked" and "pc_destroy_claims" in blocked["hint"], blocked
+
+    assert cluster.play("destroy", pc_confirm=NAME, pc_destroy_claims=True).code == 0
+    run = cluster.play("deploy", pc_image=PUBLISHED)
+    assert run.code == 0, run.screen
     assert_complete(cluster, (1, 2, 3))
 
 

@@ -124,6 +124,12 @@ def refusing(
     return _filtered(cluster, [f"{NAME}-{ordinal}"], policy="accept", heard=heard, told="")
 
 
+def unable_to_call(cluster: Cluster, ordinal: int, port: int) -> contextlib.AbstractContextManager[None]:
+    """The member answers other pods, but its own connections to this port of theirs are refused."""
+    outgoing = f'oifname != "lo" tcp dport {port} reject with tcp reset'
+    return _filtered(cluster, [f"{NAME}-{ordinal}"], policy="accept", heard="", told=outgoing)
+
+
 def gone_away(cluster: Cluster, pod: str, port: int) -> contextlib.AbstractContextManager[None]:
     """Whoever is connected to a pod's port is cut off, and nobody gets there any more."""
     return _filtered(
