@@ -59,7 +59,8 @@ def run_parts(
     for part in parts:
         record = Record(folder / part.name, digest, keeps_earlier)
         result = _read_result(record)
-        if part.name in requested and result.status != PASSED:
+        may_have_new_tests = part.name in RESUMED_BY_TEST and result.is_from_earlier_files
+        if part.name in requested and (result.status != PASSED or may_have_new_tests):
             missing = find_missing_input(part.name)
             result = Result(part.name, why_not_run=missing) if missing else _run_part(part, record)
         results.append(result)

@@ -98,6 +98,13 @@ def test_passes_on_earlier_files_count_only_on_request_and_are_marked(folder, ru
     assert run_by_test("2") == ("ac", PASSED, 3, False)
 
 
+def test_a_new_test_runs_although_its_part_has_passed_on_earlier_files(folder, run_by_test):
+    assert run_by_test("1") == ("abc", PASSED, 3, False)
+    tests = folder / "test_many.py"
+    tests.write_text(tests.read_text().replace("'abc'", "'abcd'"))
+    assert run_by_test("2", keeps_earlier=True) == ("d", PASSED, 4, True)
+
+
 def test_a_part_without_its_input_does_not_pass(folder, monkeypatch):
     monkeypatch.delenv("SERVER", raising=False)
     results = test_all.run_parts([Stage("real", "good")], ["real"], folder, "a")
