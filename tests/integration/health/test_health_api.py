@@ -61,18 +61,18 @@ def a_node_in_need(cluster: Cluster) -> None:
     """What a real node cannot be made to say while others use it, the proxy says in its place."""
 
     def condition(kind: str, status: str) -> t.Callable[[str, Object], None]:
-        def edit(path: str, said: Object) -> None:
-            if said.get("kind") == "Node":
+        def edit(path: str, body: Object) -> None:
+            if body.get("kind") == "Node":
                 conditions = {"Ready": "True", kind: status}.items()
-                said["status"]["conditions"] = [{"type": name, "status": value} for name, value in conditions]
+                body["status"]["conditions"] = [{"type": name, "status": value} for name, value in conditions]
 
         return edit
 
-    def measured_nothing(path: str, said: Object) -> None:
-        for pod in said.get("pods", []) if path.endswith("/stats/summary") else []:
+    def measured_nothing(path: str, body: Object) -> None:
+        for pod in body.get("pods", []) if path.endswith("/stats/summary") else []:
             pod.pop("volume", None)
         # The pods must look new: after ten minutes without figures, a volume counts as unmeasurable.
-        for pod in said["items"] if said.get("kind") == "PodList" else []:
+        for pod in body["items"] if body.get("kind") == "PodList" else []:
             pod["status"]["startTime"] = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
 
     members = (0, 1, 2)

@@ -25,11 +25,11 @@ CHAINS = """
 table {table} {{
   chain input {{
     type filter hook input priority 0; policy {policy};
-    {heard}
+    {incoming}
   }}
   chain output {{
     type filter hook output priority 0; policy {policy};
-    {told}
+    {outgoing}
   }}
 }}
 """
@@ -103,13 +103,15 @@ def cut_off(
     """Packets of these members are dropped both ways, but for those of the addresses kept; it outlives their
     processes.
     """
-    heard, told = (f"ip {side} {{ {', '.join(keep)} }} accept" if keep else "" for side in ("saddr", "daddr"))
+    incoming, outgoing = (
+        f"ip {side} {{ {', '.join(keep)} }} accept" if keep else "" for side in ("saddr", "daddr")
+    )
     return _filtered(
         cluster,
         [f"{NAME}-{o}" for o in ordinals],
         policy="drop",
-        heard=f'iifname "lo" accept\n{heard}',
-        told=f'oifname "lo" accept\n{told}',
+        incoming=f'iifname "lo" accept\n{incoming}',
+        outgoing=f'oifname "lo" accept\n{outgoing}',
     )
 
 
@@ -120,20 +122,20 @@ def refusing(
     are made, and then cut.
     """
     numbers = ", ".join(map(str, ports))
-    heard = f"ip saddr {node_address()} tcp dport {{ {numbers} }} ct state {state} reject with tcp reset"
-    return _filtered(cluster, [f"{NAME}-{ordinal}"], policy="accept", heard=heard, told="")
+    incoming = f"ip saddr {node_address()} tcp dport {{ {numbers} }} ct state {state} reject with tcp reset"
+    return _filtered(cluster, [f"{NAME}-{ordinal}"], policy="accept", incoming=incoming, outgoing="")
 
 
 def unable_to_call(cluster: Cluster, ordinal: int, port: int) -> contextlib.AbstractContextManager[None]:
     """The member answers other pods, but its own connections to this port of theirs are refused."""
     outgoing = f'oifname != "lo" tcp dport {port} reject with tcp reset'
-    return _filtered(cluster, [f"{NAME}-{ordinal}"], policy="accept", heard="", told=outgoing)
+    return _filtered(cluster, [f"{NAME}-{ordinal}"], policy="accept", incoming="", outgoing=outgoing)
 
 
 def gone_away(cluster: Cluster, pod: str, port: int) -> contextlib.AbstractContextManager[None]:
     """Whoever is connected to a pod's port is cut off, and nobody gets there any more."""
     return _filtered(
-        cluster, [pod], policy="accept", heard=f"tcp dport {port} reject with tcp reset", told=""
+        cluster, [pod], policy="accept", incoming=f"tcp dport {port} reject with tcp reset", outgoing=""
     )
 
 
