@@ -1,187 +1,21 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How a module starts, says how it goes, and ends: the only AnsibleModule, exit_json and fail_json."""
+"""Starts and ends a module. This is the only file that uses AnsibleModule, exit_json and fail_json."""
 
 from __future__ import annotations
 
-import contextlib
-import fcntl
 import os
 import typing as t
-from dataclasses import dataclass
-from functools import cached_property
 
 from ansible.module_utils.basic import AnsibleModule
 
 from . import typed
-from .aliases import LOCK, Object, Options
-from .cluster import dress
-from .cluster.names import AUTO, choose_profile, controller_refusals
-from .errors import BadInput, Forbidden, PcError, raise_first
-from .k8s import auth, client
+from .aliases import Options
+from .connection import AUTH_SPEC
+from .context import CLUSTER_SPEC, ModuleContext
+from .errors import BadInput, PcError
+from .k8s import auth
 from .redact import Redactor, presentable, readable
-from .server.profiles import PROFILES, Profile
-
-# kubernetes.core's connection options, word for word (compared by tests/unit/test_contract.py).
-AUTH_SPEC: dict[str, t.Any] = {
-    "kubeconfig": {"type": "raw"},
-    "context": {},
-    "host": {},
-    "api_key": {"no_log": True},
-    "username": {},
-    "password": {"no_log": True},
-    "validate_certs": {"type": "bool", "aliases": ["verify_ssl"]},
-    "ca_cert": {"type": "path", "aliases": ["ssl_ca_cert"]},
-    "client_cert": {"type": "path", "aliases": ["cert_file"]},
-    "client_key": {"type": "path", "aliases": ["key_file"]},
-    "proxy": {"type": "str"},
-    "no_proxy": {"type": "str"},
-    "proxy_headers": {
-        "type": "dict",
-        "options": {
-            "proxy_basic_auth": {"type": "str", "no_log": True},
-            "basic_auth": {"type": "str", "no_log": True},
-            "user_agent": {"type": "str"},
-        },
-    },
-    "persist_config": {"type": "bool"},
-    "impersonate_user": {},
-    "impersonate_groups": {"type": "list", "elements": "str"},
-}
-
-
-CLUSTER_SPEC: dict[str, t.Any] = {
-    "namespace": {"type": "str", "default": "robustmq"},
-    "name": {"type": "str", "default": "placement-center"},
-    "profile": {"type": "str", "default": AUTO, "choices": [AUTO, *sorted(PROFILES)]},
-    "request_timeout": {"type": "int", "default": 5},
-}
-
-
-@dataclass(frozen=True)
-class Job:
-    """What a module's ``work`` is given."""
-
-    params: dict[str, t.Any]
-    check_mode: bool
-    read_only: bool = False  # the module does not change the StatefulSet or its members
-
-    @cached_property
-    def profile(self) -> Profile:
-        """The server's generation; asks for the StatefulSet, once.
-
-        :raises Refused: the set has another than the option says.
-        """
-        return self.profile_of(self.kube.get("StatefulSet", self.name, self.namespace))
-
-    def profile_of(self, set_object: Object | None) -> Profile:
-        """The same, of a set that was read already."""
-        return choose_profile(set_object, self.params["profile"])
-
-    @cached_property
-    def kube(self) -> client.Kube:
-        """The cluster; connected when first asked for, so that bad options are told before that."""
-        return self.own_kube()
-
-    def own_kube(self) -> client.Kube:
-        """Another connection, for somebody who must not wait for the first one's requests."""
-        options = {name: self.params[name] for name in AUTH_SPEC}
-        made = client.Kube(options, self.params["request_timeout"])
-        if dress.LABELS_SPEC.keys() <= self.params.keys():
-            made.dress = self._dressed
-        if not self.read_only:
-            made.check_read = self._reject_controlled
-        return made
-
-    def _reject_controlled(self, kind: str, found: Object) -> None:
-        """Reject a StatefulSet that another controller owns. Every module reads it before a write."""
-        meta = found["metadata"]
-        if (kind, meta.get("namespace"), meta["name"]) == ("StatefulSet", self.namespace, self.name):
-            raise_first(controller_refusals(found))
-
-    def _dressed(self, obj: Object) -> Object:
-        return self._as_the_set(obj)
-
-    @cached_property
-    def _as_the_set(self) -> t.Callable[[Object], Object]:
-        """Asks for the set when the first object is made, and never again."""
-        return self.dressing(self.kube.get("StatefulSet", self.name, self.namespace))
-
-    def dressing(self, set_object: Object | None) -> t.Callable[[Object], Object]:
-        """What gives an object all that the options say, and what this set has where they say nothing."""
-        worn = dress.like(set_object, dress.told(self.params), self._selectors(set_object))
-
-        def put_on(obj: Object) -> Object:
-            beside = set_object is not None and obj["kind"] in dress.RUNS  # else it shows what members may
-            return dress.put_on(obj, worn, self.namespace, self._ranges if beside else ())
-
-        return put_on
-
-    @cached_property
-    def _ranges(self) -> list[Object]:
-        """The namespace's LimitRanges; who may not know them hears of them when a pod is refused."""
-        with contextlib.suppress(Forbidden):
-            return self.kube.find("LimitRange", self.namespace).items
-        return []
-
-    def _selectors(self, set_object: Object | None) -> list[Object]:
-        """By which labels services find the members; asked only where a pod would carry some. Who may not
-        know runs none that could serve.
-        """
-        if set_object is None or not dress.extra(set_object):
-            return []
-        found = []
-        for name in sorted({self.name, str(set_object["spec"].get("serviceName") or self.name)}):
-            with contextlib.suppress(Forbidden):
-                service = self.kube.get("Service", name, self.namespace)
-                found.append((service or {}).get("spec", {}).get("selector") or {})
-        return found
-
-    @property
-    def namespace(self) -> str:
-        """Where the cluster lives."""
-        return str(self.params["namespace"])
-
-    @property
-    def name(self) -> str:
-        """The StatefulSet's name."""
-        return str(self.params["name"])
-
-
-class Progress:
-    """Says each line of a report when it is new or changed; silent without a file."""
-
-    def __init__(self, path: str | None) -> None:
-        self._path = path
-        self._said: list[str] = []
-        self._lock: int | None = None
-
-    def tell(self, lines: t.Sequence[str]) -> None:
-        """Append what differs from the last call, line by line."""
-        before = self._said
-        self._said = list(lines)
-        for line in lines:
-            if line not in before:
-                self.say(line)
-
-    def say(self, line: str) -> None:
-        """Append one line. A full disk, or a folder that was tidied away, ends no operation."""
-        if self._path:
-            with contextlib.suppress(OSError), open(self._path, "a", encoding="utf-8") as told:
-                told.write(f"{readable(line)}\n")
-
-    @property
-    def abandoned(self) -> bool:
-        """Has the ansible-playbook that started this ended, or given the task up (``task_timeout``)? Where
-        nobody reads there is nobody to ask, and the answer is no.
-        """
-        with contextlib.suppress(OSError):
-            if self._lock is None:  # kept open: the folder goes with a task that was given up
-                self._lock = os.open(f"{self._path}{LOCK}", os.O_RDONLY)
-            fcntl.flock(self._lock, fcntl.LOCK_SH | fcntl.LOCK_NB)
-            return True
-        return False
-
 
 CONTENT = "the content of a kubeconfig"  # what Ansible knows in place of it
 WRITTEN_BACK = {"template"}  # results that another task writes to the cluster, as they are
@@ -257,7 +91,7 @@ def no_negative(spec: t.Mapping[str, t.Any], given: t.Mapping[str, t.Any], above
 
 
 def run(
-    work: t.Callable[[Job], dict[str, t.Any]],
+    work: t.Callable[[ModuleContext], dict[str, t.Any]],
     spec: dict[str, t.Any],
     read_only: bool | t.Callable[[Options], bool] = False,
 ) -> None:
@@ -277,7 +111,7 @@ def run(
     try:
         no_negative(options, module.params)
         reads = read_only(module.params) if callable(read_only) else read_only
-        result = work(Job({**module.params, **contents}, module.check_mode, reads))
+        result = work(ModuleContext({**module.params, **contents}, module.check_mode, reads))
     except PcError as exc:
         said = {"msg": readable(exc.words), "hint": readable(exc.hint)}
         facts = presentable({"changed": False, **exc.partial})

@@ -178,6 +178,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     Observer,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.views import is_closed
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
     admin,
     apply,
@@ -204,7 +205,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.fact
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.tested_versions import (
     version_warnings,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.observe import unenforced
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import open_budget
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import (
@@ -250,7 +251,7 @@ class Planned:
         return None if self.facts.founding else self.changed
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Check the options, read, refuse or rehearse, then write what differs."""
     planned = _planned(job)
     if not job.check_mode:
@@ -262,7 +263,7 @@ def work(job: Job) -> dict[str, t.Any]:
     return {**result, "changed": result["changed"] or started}
 
 
-def _continues_bootstrap(job: Job, planned: Planned) -> bool:
+def _continues_bootstrap(job: ModuleContext, planned: Planned) -> bool:
     """Check whether this call starts the members; a call for only the class or the configuration does not."""
     want = job.params
     has_parts = any(want[part] for part in settings.PARTS_SPEC)
@@ -270,13 +271,13 @@ def _continues_bootstrap(job: Job, planned: Planned) -> bool:
     return concerned and want["wait_timeout"] > 0 and not job.check_mode
 
 
-def _planned(job: Job) -> Planned:
+def _planned(job: ModuleContext) -> Planned:
     """:raises Refused: something speaks against it; nothing is changed."""
     want, members = job.params, job.params["statefulset"]
     where = founding.cluster_of(job)
     named = settings.settle_image(members)
     manifests.check(where, want, named)
-    job.kube.dress = job.dressing(None)  # a deployment says what there is to be, whatever the set had
+    job.object_defaults.inherit_from(None)  # a deployment says what there is to be, whatever the set had
     facts = replace(apply.gather(job.kube, where, want), image_named=named)
     existing.settle_user(members, facts.namespace, None if facts.founding else facts.stateful_set)
     if not named:
@@ -296,7 +297,7 @@ def _planned(job: Job) -> Planned:
     return planned
 
 
-def _write(job: Job, planned: Planned) -> None:
+def _write(job: ModuleContext, planned: Planned) -> None:
     """Everything but a template that members run on."""
     anew = replace(planned.facts, namespace={})
     planned.steps = fresh.opened(
@@ -322,7 +323,7 @@ def _write(job: Job, planned: Planned) -> None:
         job.kube.merge("StatefulSet", job.namespace, job.name, patch)  # the rest of it is staged
 
 
-def _members_brought(job: Job, planned: Planned) -> list[dict[str, str]]:
+def _members_brought(job: ModuleContext, planned: Planned) -> list[dict[str, str]]:
     """Members that stand on a template that never worked, or were scaled away, come (back); the actions."""
     done: list[dict[str, str]] = []
     if planned.facts.founding:
@@ -332,7 +333,7 @@ def _members_brought(job: Job, planned: Planned) -> list[dict[str, str]]:
     return done
 
 
-def _finished(job: Job, planned: Planned, brought: list[dict[str, str]]) -> dict[str, t.Any]:
+def _finished(job: ModuleContext, planned: Planned, brought: list[dict[str, str]]) -> dict[str, t.Any]:
     """Take away what no revision names, record the claims; tell all that was done."""
     want, members = job.params, job.params["statefulset"]
     where, facts, moved = planned.where, planned.facts, planned.moved
@@ -378,7 +379,7 @@ def _finished(job: Job, planned: Planned, brought: list[dict[str, str]]) -> dict
     }
 
 
-def _server_version(job: Job) -> str:
+def _server_version(job: ModuleContext) -> str:
     """Return the API server's version; empty if this account may not read it."""
     try:
         return str(job.kube.version().get("gitVersion", ""))
@@ -386,7 +387,7 @@ def _server_version(job: Job) -> str:
         return ""
 
 
-def _broker(job: Job, planned: Planned) -> dict[str, t.Any]:
+def _broker(job: ModuleContext, planned: Planned) -> dict[str, t.Any]:
     """Return what a broker needs, as it is after this deployment."""
     where, facts, live = planned.where, planned.facts, planned.facts.stateful_set
     config = config_plan.member_config(where, job.params, facts)
@@ -396,7 +397,7 @@ def _broker(job: Job, planned: Planned) -> dict[str, t.Any]:
     return broker_access.describe(where.profile, config, policy, policy_known=True)
 
 
-def _recorded(job: Job, planned: Planned, starting: bool) -> tuple[Recorded, list[str], list[str]]:
+def _recorded(job: ModuleContext, planned: Planned, starting: bool) -> tuple[Recorded, list[str], list[str]]:
     """The claims, as the set that is there by now has them; those on which was noted what has written to
     them, and those that do not say it yet.
 
@@ -418,12 +419,12 @@ def _recorded(job: Job, planned: Planned, starting: bool) -> tuple[Recorded, lis
     )
 
 
-def _is_starting(job: Job) -> bool:
+def _is_starting(job: ModuleContext) -> bool:
     return bool(names.bootstrap_target(job.kube.get("StatefulSet", job.name, job.namespace) or {}))
 
 
 def _pruned(
-    job: Job,
+    job: ModuleContext,
     where: settings.Cluster,
     facts: plan.Facts,
     steps: list[plan.Step],
@@ -438,7 +439,9 @@ def _pruned(
     return [{"action": "delete", "kind": o["kind"], "name": o["metadata"]["name"]} for o in gone]
 
 
-def _rehearsed(job: Job, where: settings.Cluster, facts: plan.Facts) -> tuple[list[plan.Step], bool]:
+def _rehearsed(
+    job: ModuleContext, where: settings.Cluster, facts: plan.Facts
+) -> tuple[list[plan.Step], bool]:
     """What each write would make, and whether other field managers are overruled: where a set is adopted they
     are.
 

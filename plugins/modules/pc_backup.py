@@ -196,15 +196,16 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.methods import METHODS
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import Store
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import DRESS_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.copy import when_written
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import MOVER_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import raise_first
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, Progress
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run as module_run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import (
     LazyLease,
     unfinished_restore,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.progress import Progress
 
 SPEC: dict[str, t.Any] = {
     "method": {"type": "str", "choices": list(METHODS), "default": "snapshot"},
@@ -222,7 +223,7 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Finish or remove what was left, look, refuse; then copy, prove and seal."""
     want = job.params
     progress = Progress(want["progress_file"])

@@ -83,17 +83,19 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, manifest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import Store
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import DRESS_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import (
     MOVER_SPEC,
     mover_of,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.runner import Runner
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, Progress, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.progress import Progress
 
 SPEC = {**MOVER_SPEC, **DRESS_SPEC}
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Read, hold against hash and signature, tell."""
     store = Store(job.kube, job.namespace, job.name)
     known = store.keys(job.params["signing_key_file"])
@@ -105,7 +107,7 @@ def work(job: Job) -> dict[str, t.Any]:
     return {"changed": False, "backups": rows, "newest": newest, "unfinished": left, "signing_keys": ids}
 
 
-def _reader(job: Job) -> Runner:
+def _reader(job: ModuleContext) -> Runner:
     template = (
         (job.kube.get("StatefulSet", job.name, job.namespace) or {})
         .get("spec", {})

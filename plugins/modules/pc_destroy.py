@@ -98,13 +98,14 @@ reason:
 import contextlib
 import typing as t
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import destroy
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import (
     BadInput,
     Forbidden,
     raise_first,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import (
     Lease,
     unfinished_restore,
@@ -121,7 +122,7 @@ NO_LEASE_WARNING = (
 )
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Refuse without the typed name, or while others are at work; delete what is the cluster's."""
     if job.params["confirm"] != job.name:
         raise BadInput(

@@ -104,13 +104,15 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import gaps, manifest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import Store
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import DRESS_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import MOVER_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import raise_first
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, Progress, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import (
     Lease,
     unfinished_restore,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.progress import Progress
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import (
     belongings,
     drill,
@@ -130,7 +132,7 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Find the backup, refuse; then restore it elsewhere, prove it, remove it, sign it."""
     drills = Drills(job.namespace, job.name, job.params["scratch"])
     drill.check_place(job, drills)

@@ -124,12 +124,14 @@ from datetime import datetime
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils import files as files_
 from ansible_collections.robustmq.placement_center.plugins.module_utils.compat import UTC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.connection import AUTH_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, PcError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence import collect, oc, selection
 from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence.collect import (
     collect as collect_collect,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import AUTH_SPEC, Job, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import Redactor
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import Profile
 
@@ -141,7 +143,7 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Collect, redact, write."""
     want, now = job.params, datetime.now(UTC)
     if want["tail"] < 1:
@@ -186,7 +188,7 @@ def work(job: Job) -> dict[str, t.Any]:
     }
 
 
-def _profile(job: Job) -> Profile:
+def _profile(job: ModuleContext) -> Profile:
     """The cluster's; evidence of one that nobody can tell is collected all the same."""
     try:
         return job.profile
@@ -195,7 +197,7 @@ def _profile(job: Job) -> Profile:
 
 
 def _manifest(
-    job: Job, profile: Profile, now: datetime, files: dict[str, bytes], failed: list[dict[str, str]]
+    job: ModuleContext, profile: Profile, now: datetime, files: dict[str, bytes], failed: list[dict[str, str]]
 ) -> bytes:
     said = {
         "cluster": {"namespace": job.namespace, "name": job.name, "profile": profile.name},

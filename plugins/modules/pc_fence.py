@@ -75,8 +75,9 @@ kept:
 
 import typing as t
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.fence_run import Fence
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.run import SEED_SPEC
 
 SPEC: dict[str, t.Any] = {
@@ -86,7 +87,7 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Look, refuse; then fence, or lift."""
     return Fence(job).result()
 

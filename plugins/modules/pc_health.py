@@ -284,13 +284,15 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.shard_survey import (
     survey_shards,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import node_address
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.in_use import (
     read_broker_access,
     read_template_config,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, Progress, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.progress import Progress
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import readable
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import (
@@ -323,7 +325,7 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Look until it is healthy, hopeless or too late; report the last look."""
     want = job.params
     checks = Checks(want["checks"])

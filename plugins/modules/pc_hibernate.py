@@ -73,11 +73,12 @@ served:
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import LABELS_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.sleep_run import (
     Hibernation,
     Waking,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.stepper import WAIT_SPEC
 
 SPEC: dict[str, t.Any] = {
@@ -87,7 +88,7 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Look, refuse; then stop or start."""
     return Hibernation(job).result() if job.params["state"] == "asleep" else Waking(job).result()
 

@@ -128,13 +128,14 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import history
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import live_set
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
 SPEC: dict[str, t.Any] = {"show": {"type": "bool", "default": False}}
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Read the three at once and tell what they say together."""
     with ThreadPoolExecutor(max_workers=3) as pool:
         asked = pool.submit(live_set, job.kube, job.namespace, job.name)

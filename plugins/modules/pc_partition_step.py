@@ -144,9 +144,10 @@ import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import LABELS_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, after
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import live_set
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.resize_run import resized
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.run import (
     STEP_SPEC,
@@ -164,7 +165,7 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Find out how far to go, then go."""
     live = live_set(job.kube, job.namespace, job.name)
     leader_last = live["spec"].get("updateStrategy", {}).get("type") == "OnDelete"

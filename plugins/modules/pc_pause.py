@@ -60,22 +60,23 @@ reason:
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PREFIX, note
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import retry_conflicts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import live_set
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.sets import patch_beside_pods
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
 SPEC: dict[str, t.Any] = {"paused": {"type": "bool", "default": True}}
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Note it, on the version that was read: a set's status moves while its pods do, and each move is a new
     version.
     """
     return retry_conflicts(lambda: _noted(job))
 
 
-def _noted(job: Job) -> dict[str, t.Any]:
+def _noted(job: ModuleContext) -> dict[str, t.Any]:
     found = live_set(job.kube, job.namespace, job.name)
     wanted = _wanted(job.params["paused"], note(found, "state"))
     differing = {name: value for name, value in wanted.items() if (value or "") != note(found, name)}

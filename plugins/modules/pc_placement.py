@@ -86,8 +86,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     survey_shards,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import live_set
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import observe, outage
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import readable
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.costs import read_costs
@@ -99,7 +100,7 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Look at the nodes; at the members only where an outage is asked about."""
     live = live_set(job.kube, job.namespace, job.name)
     around = observe.at_a_glance(job.kube, live)
@@ -123,7 +124,7 @@ def work(job: Job) -> dict[str, t.Any]:
     }
 
 
-def _outages(job: Job, live: Object) -> tuple[list[outage.Outage], int]:
+def _outages(job: ModuleContext, live: Object) -> tuple[list[outage.Outage], int]:
     """Those that were asked about, and the milliseconds of an election."""
     profile = job.profile_of(live)
     observer = Observer(job.kube, job.namespace, job.name, profile, measure=False)

@@ -57,7 +57,8 @@ reason:
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import protection
 
 SPEC: dict[str, t.Any] = {
@@ -66,7 +67,7 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Make the policy, or take it away."""
     there = protection.find(job.kube, job.namespace, job.name)
     if job.params["state"] == "absent":

@@ -176,8 +176,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     LEAST_FREE,
     forgone,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import findings, report
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.observe import Storage
 
@@ -188,7 +189,7 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Look once; report."""
     given, former = job.params["min_free_percent"], job.params["previous"]
     least = LEAST_FREE if given is None else given

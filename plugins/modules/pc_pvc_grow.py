@@ -154,14 +154,16 @@ from dataclasses import replace
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import LABELS_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import LAG_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError, Refused, after
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import asked
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, Progress, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import (
     LazyLease,
     guard,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.reconcile import Loop
+from ansible_collections.robustmq.placement_center.plugins.module_utils.progress import Progress
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.run import restart_one
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import expand_act, expand_run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.expand import Goal
@@ -180,7 +182,7 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Grow; a member whose file system does not while it is mounted is restarted, and it goes on."""
     want = job.params
     size = asked.size("size", want["size"])
@@ -200,7 +202,7 @@ def work(job: Job) -> dict[str, t.Any]:
         goal = replace(goal, restarted=goal.restarted | {ordinal})
 
 
-def _grown(job: Job, goal: Goal) -> dict[str, t.Any]:
+def _grown(job: ModuleContext, goal: Goal) -> dict[str, t.Any]:
     """Finish what was begun, look, refuse; then grow."""
     progress = Progress(job.params["progress_file"])
     say = progress.say

@@ -105,11 +105,12 @@ entries:
 
 import typing as t
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import MOVER_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.gather_run import (
     GATHER_SPEC,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.recover.run import recovered
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.run import SEED_SPEC
 
@@ -124,7 +125,7 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Say what is left; with the operator's word, recover."""
     return recovered(job)
 

@@ -176,6 +176,7 @@ refusals:
 
 import typing as t
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import (
     BadInput,
 )
@@ -183,7 +184,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.membersh
     GATHER_SPEC,
     after_gathering,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import seed
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.run import (
     SEED_SPEC,
@@ -203,7 +204,7 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Look, refuse, rehearse; then replace."""
     want = job.params
     member = f"{job.name}-{want['ordinal']}"

@@ -118,8 +118,9 @@ import time
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils import files as files_
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report import files
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.facts import Operation, backup
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.page import Content
@@ -140,7 +141,7 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Read, draw, write what is not there yet."""
     library()  # told before a cluster is asked
     want = job.params
@@ -170,7 +171,7 @@ def work(job: Job) -> dict[str, t.Any]:
     }
 
 
-def _operations(job: Job) -> list[Operation]:
+def _operations(job: ModuleContext) -> list[Operation]:
     """Those that are asked for, the newest first."""
     want = job.params
     if len(want["files"]) + len(want["receipts"]) > files.MOST:

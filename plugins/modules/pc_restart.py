@@ -122,6 +122,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     Verdict,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import Limits
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import (
     BadInput,
     Refused,
@@ -129,10 +130,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
     raise_first,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import live_set
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, Progress, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import drain
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.observe import surroundings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import Lease
+from ansible_collections.robustmq.placement_center.plugins.module_utils.progress import Progress
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import (
     checks,
     forecast,
@@ -158,7 +160,7 @@ SPEC: dict[str, t.Any] = {
 STATES = {"restart": "restarting", "drain": "draining"}  # what the StatefulSet says meanwhile
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Look, then restart members, or those of some nodes."""
     want, progress = job.params, Progress(job.params["progress_file"])
     if want["nodes"] is not None and not want["nodes"]:
@@ -189,7 +191,7 @@ class Before(t.NamedTuple):
     verdict: Verdict
 
 
-def _restart(job: Job, before: Before, progress: Progress) -> dict[str, t.Any]:
+def _restart(job: ModuleContext, before: Before, progress: Progress) -> dict[str, t.Any]:
     seen, ordinal = before.seen, job.params["ordinal"]
     meant = restart.members_of(seen, ordinal)
     what = "all" if ordinal is None else str(ordinal)
@@ -202,7 +204,7 @@ def _restart(job: Job, before: Before, progress: Progress) -> dict[str, t.Any]:
     return _go(job, before, chosen, "restart", progress)
 
 
-def _drain(job: Job, before: Before, progress: Progress) -> dict[str, t.Any]:
+def _drain(job: ModuleContext, before: Before, progress: Progress) -> dict[str, t.Any]:
     """Restart who is on these nodes, which take nobody back."""
     seen, cordon = before.seen, job.params["cordon"]
     names = sorted(set(job.params["nodes"]))
@@ -226,7 +228,7 @@ def _drain(job: Job, before: Before, progress: Progress) -> dict[str, t.Any]:
     return done if job.check_mode else {**done, "free": _free(job, before.live, names, done, progress)}
 
 
-def _refusals(job: Job, before: Before, chosen: restart.Restart) -> list[Refused]:
+def _refusals(job: ModuleContext, before: Before, chosen: restart.Restart) -> list[Refused]:
     """Why a member that goes would not come back as it is, or the others could not do without it.
 
     What was begun may have a member away, and waits for it.
@@ -241,7 +243,7 @@ def _refusals(job: Job, before: Before, chosen: restart.Restart) -> list[Refused
 
 
 def _go(
-    job: Job, before: Before, chosen: restart.Restart, operation: str, progress: Progress
+    job: ModuleContext, before: Before, chosen: restart.Restart, operation: str, progress: Progress
 ) -> dict[str, t.Any]:
     """Say who goes and what it costs, and go."""
     seen, sts = before.seen, before.seen.set
@@ -264,7 +266,7 @@ def _go(
     return {**roll(job, lambda _first: aim, STATES[operation], operation, chosen), "plan": plan}
 
 
-def _cordon(job: Job, around: drain.Surroundings, names: t.Iterable[str]) -> bool:
+def _cordon(job: ModuleContext, around: drain.Surroundings, names: t.Iterable[str]) -> bool:
     """Let these nodes take no new pods; True where one of them did."""
     taking = [name for name in names if drain.takes_pods(around, name)]
     patch = {"spec": {"unschedulable": True}}
@@ -292,7 +294,7 @@ def _nobody_there(before: Before, names: list[str], cordoned: bool) -> dict[str,
     }
 
 
-def _free(job: Job, live: Object, names: list[str], done: Object, progress: Progress) -> list[str]:
+def _free(job: ModuleContext, live: Object, names: list[str], done: Object, progress: Progress) -> list[str]:
     """The nodes on which no member is now.
 
     :raises Refused: somebody has opened one that was free.

@@ -196,11 +196,12 @@ import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import Store
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import DRESS_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import MOVER_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, Progress
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run as module_run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import LazyLease
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.reconcile import Loop
+from ansible_collections.robustmq.placement_center.plugins.module_utils.progress import Progress
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import run
 
 SPEC: dict[str, t.Any] = {
@@ -221,7 +222,7 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Say what would be; with the operator's word, do it."""
     progress = Progress(job.params["progress_file"])
     run.check(job)

@@ -103,14 +103,16 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import history, views
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import LABELS_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import in_use, plan, settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import raise_first
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import live_set
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, Progress, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import (
     Lease,
     unfinished_restore,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.progress import Progress
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import versions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import stage
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.pull import bring_back
@@ -129,7 +131,7 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Find the revision, put its template back, bring the members back."""
     kube = job.kube
     live = live_set(kube, job.namespace, job.name)

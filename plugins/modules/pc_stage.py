@@ -170,6 +170,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import members, views
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import DRESS_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import LAG_SPEC, Limits
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
     config,
     in_use,
@@ -179,11 +180,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import plan as deploy_plan
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused, raise_first
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import live_set
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job, Progress, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import (
     Lease,
     unfinished_restore,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.progress import Progress
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import resize_run, stage
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import (
     template as upgrade_template,
@@ -218,7 +220,7 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: Job) -> dict[str, t.Any]:
+def work(job: ModuleContext) -> dict[str, t.Any]:
     """Check, look, rehearse, refuse; then bring the image and write."""
     want = job.params
     if want["image"]:
@@ -280,7 +282,7 @@ def work(job: Job) -> dict[str, t.Any]:
     }
 
 
-def _insurance(job: Job) -> list[Refused]:
+def _insurance(job: ModuleContext) -> list[Refused]:
     """Is there a backup to return to, as young and as proven as was asked for?"""
     want = job.params
     if not want["backup_max_age"] and not want["proof_max_age"]:
@@ -297,7 +299,7 @@ def _insurance(job: Job) -> list[Refused]:
 
 
 def _write(
-    job: Job,
+    job: ModuleContext,
     seen: t.Any,
     staged: stage.Staged,
     configs: list[Object],

@@ -21,8 +21,7 @@ from ansible_collections.robustmq.placement_center.plugins.doc_fragments import 
     auth,
     cluster,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils import module as module_
-from ansible_collections.robustmq.placement_center.plugins.module_utils import reasons
+from ansible_collections.robustmq.placement_center.plugins.module_utils import connection, context, reasons
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import output
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import pod_trouble
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import (
@@ -58,7 +57,7 @@ def test_connection_options_are_kubernetes_cores_own() -> None:
         name: {k: v for k, v in option.items() if name != "kubeconfig" or k != "no_log"}
         for name, option in AUTH_ARG_SPEC.items()
     }
-    assert theirs == module_.AUTH_SPEC
+    assert theirs == connection.AUTH_SPEC
 
 
 def agree(spec: Spec, documented: Spec) -> None:
@@ -96,8 +95,8 @@ def test_an_action_documents_exactly_its_options(action: str) -> None:
 
 
 def test_the_fragments_document_exactly_the_shared_options() -> None:
-    agree(module_.AUTH_SPEC, yaml.safe_load(auth.ModuleDocFragment.DOCUMENTATION)["options"])
-    agree(module_.CLUSTER_SPEC, yaml.safe_load(cluster.ModuleDocFragment.DOCUMENTATION)["options"])
+    agree(connection.AUTH_SPEC, yaml.safe_load(auth.ModuleDocFragment.DOCUMENTATION)["options"])
+    agree(context.CLUSTER_SPEC, yaml.safe_load(cluster.ModuleDocFragment.DOCUMENTATION)["options"])
 
 
 @pytest.mark.parametrize("role", ROLES)

@@ -10,6 +10,7 @@ from ..aliases import Object, Options
 from ..cluster.model import Reason
 from ..cluster.observe import Observer
 from ..cluster.raft import Limits
+from ..context import ModuleContext
 from ..copies.jobs import checked_repository
 from ..copies.options import mover_of
 from ..copies.runner import Runner
@@ -17,8 +18,8 @@ from ..errors import BadInput, PcError
 from ..k8s.client import live_set
 from ..k8s.objects import ordinals_of
 from ..k8s.snapshots import Snapshots
-from ..module import Job, Progress
 from ..operation.lease import LazyLease, guard
+from ..progress import Progress
 from ..server.calls import KeyValueClient
 from ..server.shard_calls import read_shards
 from ..server.shards import stores_messages
@@ -105,7 +106,7 @@ def _sizes_by_ordinal(previous: Object, ordinals: range) -> dict[int, int]:
 
 
 def maker_of(
-    job: Job,
+    job: ModuleContext,
     wish: BackupOptions,
     store: Store,
     keys: Keys | None,
@@ -182,7 +183,7 @@ def preview(maker: BackupRun, main: int) -> Object:
     }
 
 
-def result(job: Job, maker: BackupRun, facts: Object) -> Object:
+def result(job: ModuleContext, maker: BackupRun, facts: Object) -> Object:
     """Make it, and remove what the rules let go. :param facts: what was seen before."""
     want = job.params
     start = time.monotonic()

@@ -12,10 +12,10 @@ from dataclasses import replace
 from ..aliases import Object
 from ..cluster import names, views
 from ..cluster.raft import LAG_SPEC
+from ..context import ModuleContext
 from ..errors import BadInput, PcError
 from ..k8s.asked import pinned, resources
 from ..k8s.objects import USER, project_user, security_like
-from ..module import Job
 from .jobs import Mover, checked_ca, checked_repository
 
 RESTIC, RCLONE = "restic/restic:0.18.1", "rclone/rclone:1.76.0"
@@ -38,7 +38,7 @@ MOVER_SPEC: dict[str, t.Any] = {
 }
 
 
-def rclone_mover(job: Job, labels: t.Mapping[str, str], template: Object) -> Mover:
+def rclone_mover(job: ModuleContext, labels: t.Mapping[str, str], template: Object) -> Mover:
     """The movers of a module that knows no repository.
 
     :param template: the pod template's spec; movers run as the same user, or as the project's where OpenShift
@@ -58,7 +58,7 @@ def rclone_mover(job: Job, labels: t.Mapping[str, str], template: Object) -> Mov
     )
 
 
-def mover_of(job: Job, labels: t.Mapping[str, str], template: Object) -> Mover:
+def mover_of(job: ModuleContext, labels: t.Mapping[str, str], template: Object) -> Mover:
     """The same with restic and its repository."""
     want = job.params
     mover = rclone_mover(job, labels, template)

@@ -14,9 +14,10 @@ from ..cluster import verdict as cluster_verdict
 from ..cluster.model import Observation, Reason, SetView, Verdict
 from ..cluster.observe import Observer
 from ..cluster.raft import Limits
+from ..context import ModuleContext
 from ..errors import Conflict, PcError, Refused, Unreachable, retry_conflicts
 from ..k8s.client import Kube
-from ..module import Job, Progress
+from ..progress import Progress
 from ..server import calls, protocol
 from ..server.profiles import Profile
 from ..wait import Clock, Patience, until_stable
@@ -80,7 +81,7 @@ class State(t.NamedTuple):
     action: Action | None
 
 
-def start_members(job: Job) -> bool:
+def start_members(job: ModuleContext) -> bool:
     """Continue an unfinished bootstrap to its end; return whether anything was written.
 
     :raises Refused: a member is stuck, or the timeout has passed. The next run continues from there.
@@ -104,7 +105,7 @@ class Bootstrap:
     StatefulSet carries the version that its decision was based on.
     """
 
-    def __init__(self, job: Job, profile: Profile) -> None:
+    def __init__(self, job: ModuleContext, profile: Profile) -> None:
         self._job, self._profile = job, profile
         self._observer = Observer(job.kube, job.namespace, job.name, profile, measure=False)
         self._limits = Limits(quorum_ack_ms=profile.quorum_ack_stale_ms, min_free_percent=0)

@@ -16,12 +16,12 @@ from dataclasses import dataclass, field
 from ..aliases import Object
 from ..cluster import members, names
 from ..cluster.names import TEMPLATE
+from ..context import ModuleContext
 from ..errors import Conflict, Forbidden, PcError, Refused, TimedOut, attempt, raise_first, retry_conflicts
 from ..k8s.client import Kube
 from ..k8s.objects import keeping, owners, selects_others
 from ..k8s.snapshots import Snapshots
 from ..k8s.volumes import ClaimRef, claim_ref, is_for, patch_volume
-from ..module import Job
 from ..server.profiles import PROFILES, container, running
 from ..volumes import data_note, protection
 from ..volumes.claims import delete_claim, note_data, retain
@@ -302,7 +302,7 @@ def give_up(kube: Kube, namespace: str, volumes: t.Mapping[str, str], dry_run: b
     return marked
 
 
-def taken_down(job: Job, found: Found) -> dict[str, t.Any]:
+def taken_down(job: ModuleContext, found: Found) -> dict[str, t.Any]:
     """Delete it, or in check mode say what would go; the module's result.
 
     :raises Refused: claims are to stay and would not. :raises TimedOut: something is still there.
@@ -349,7 +349,7 @@ def taken_down(job: Job, found: Found) -> dict[str, t.Any]:
     return _given_up(job, found, facts)
 
 
-def _given_up(job: Job, found: Found, facts: dict[str, t.Any]) -> dict[str, t.Any]:
+def _given_up(job: ModuleContext, found: Found, facts: dict[str, t.Any]) -> dict[str, t.Any]:
     """The result, with the volumes that stay although their claims were deleted on purpose."""
     if not job.params["delete_claims"]:
         return facts
@@ -359,7 +359,7 @@ def _given_up(job: Job, found: Found, facts: dict[str, t.Any]) -> dict[str, t.An
     return {**facts, "changed": facts["changed"] or bool(marked), "actions": [*facts["actions"], *actions]}
 
 
-def _keep_claims(job: Job, found: Found, owner: Object | None) -> None:
+def _keep_claims(job: ModuleContext, found: Found, owner: Object | None) -> None:
     with contextlib.suppress(PcError):  # a later deployment is told less; that keeps no cluster alive
         note_data(job.kube, job.namespace, found.wrote)
     with contextlib.suppress(PcError):
@@ -368,7 +368,7 @@ def _keep_claims(job: Job, found: Found, owner: Object | None) -> None:
         retain(job.kube, owner, found.pods, job.params["wait_timeout"])
 
 
-def _record_settings(job: Job, found: Found) -> None:
+def _record_settings(job: ModuleContext, found: Found) -> None:
     """Record on the PVCs the settings that a later deployment must keep, because the ConfigMaps go."""
     if not found.claims:
         return
@@ -388,7 +388,7 @@ def _record_settings(job: Job, found: Found) -> None:
             job.kube.merge("PersistentVolumeClaim", job.namespace, pvc["metadata"]["name"], patch)
 
 
-def _delete(job: Job, found: Found, claims: list[Object]) -> list[str]:
+def _delete(job: ModuleContext, found: Found, claims: list[Object]) -> list[str]:
     """What does not go in time. Policies keep strangers away until the last pod is gone."""
     last = [obj for obj in found.objects if obj["kind"] in LAST]
     for obj in found.objects:
@@ -403,7 +403,7 @@ def _delete(job: Job, found: Found, claims: list[Object]) -> list[str]:
     return claims_left(job.kube, job.namespace, claims, job.params["wait_timeout"])
 
 
-def _not_removed(job: Job, copies: t.Sequence[Object]) -> list[str]:
+def _not_removed(job: ModuleContext, copies: t.Sequence[Object]) -> list[str]:
     """Remove temporary copies with their volumes; returns kind and name of those that stay."""
     snapshots = Snapshots(job.kube, job.namespace, lambda: None, job.params["wait_timeout"])
     left = []
@@ -419,7 +419,7 @@ def _actions(action: str, objects: list[Object]) -> list[dict[str, str]]:
     return [{"action": action, "kind": o["kind"], "name": o["metadata"]["name"]} for o in objects]
 
 
-def _kept(job: Job, found: Found, going: list[Object]) -> list[dict[str, str]]:
+def _kept(job: ModuleContext, found: Found, going: list[Object]) -> list[dict[str, str]]:
     """Claims that do not go, and volumes that have none any more."""
     left = left_behind(job.kube, job.namespace, job.name, found.templates)
     return kept([c for c in found.claims if c not in going], left)

@@ -18,10 +18,10 @@ from ..aliases import Object
 from ..cluster import names, views
 from ..cluster.history import template_of, without
 from ..cluster.names import AUTO, FIRST, TEMPLATE, claim_name, claim_ordinal, going
+from ..context import ModuleContext
 from ..errors import Conflict, Refused, TimedOut
 from ..k8s.client import Kube
 from ..k8s.objects import true_conditions
-from ..module import Job
 from ..operation.lease import Lease
 from ..server import versions
 from ..server.profiles import PROFILES, Profile, container
@@ -35,7 +35,7 @@ OBSERVED_SECONDS = 30.0
 NULL = (None,)  # as some API servers write a time that there is none of
 
 
-def cluster_of(job: Job) -> Cluster:
+def cluster_of(job: ModuleContext) -> Cluster:
     """Return names, size and profile.
 
     The profile can differ from the StatefulSet's; the plan rejects that unless no member has ever run.
@@ -73,7 +73,7 @@ def desired_profile(live: Object | None, asked: str, image: str) -> Profile:
     return PROFILES[named] if is_another_server else own
 
 
-def _members(job: Job, live: Object | None) -> int | None:
+def _members(job: ModuleContext, live: Object | None) -> int | None:
     if target := names.bootstrap_target(live or {}):
         return target
     return data_note.members_of(job.name, live, job.kube.find("PersistentVolumeClaim", job.namespace).items)

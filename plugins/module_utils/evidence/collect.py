@@ -18,8 +18,8 @@ from ..cluster import history, report
 from ..cluster import verdict as cluster_verdict
 from ..cluster.observe import Observer
 from ..cluster.raft import Limits
+from ..context import ModuleContext
 from ..errors import BadInput, Unreachable
-from ..module import Job
 from ..untrusted import parse
 from . import selection
 from .oc import Client
@@ -44,7 +44,7 @@ class Collected:
         return self.found.get(entry)
 
 
-def collect(job: Job, client: Client, tail: int) -> Collected:
+def collect(job: ModuleContext, client: Client, tail: int) -> Collected:
     """Everything about the job's cluster."""
     basket = Collected()
     with ThreadPoolExecutor(max_workers=AT_ONCE) as pool:
@@ -95,7 +95,7 @@ def _log(client: Client, log: selection.Log, tail: int) -> str:
     return client.ask("logs", f"pod/{log.pod}", *words)
 
 
-def _health(job: Job) -> Object:
+def _health(job: ModuleContext) -> Object:
     seen = Observer(job.kube, job.namespace, job.name, job.profile).look()
     limits = Limits(MAX_LAG, job.profile.quorum_ack_stale_ms, MIN_FREE_PERCENT)
     verdict = cluster_verdict.judge(seen, limits)

@@ -11,9 +11,9 @@ from ..cluster import names, shard_loss
 from ..cluster.members import find
 from ..cluster.model import Reason
 from ..cluster.shard_loss import Loss
+from ..context import ModuleContext
 from ..copies.jobs import Mover
 from ..copies.options import rclone_mover
-from ..module import Job
 from ..operation.stepper import Stepper
 from ..operation.steps import Action, Look
 from ..replace.act import find_message_loss
@@ -35,7 +35,7 @@ class Fence(Stepper):
     rights = (("patch", "StatefulSet"), ("create", "Pod"), ("delete", "Pod"))
     mover: Mover
 
-    def __init__(self, job: Job) -> None:
+    def __init__(self, job: ModuleContext) -> None:
         self.ordinal: int = job.params["ordinal"]
         self.fenced: bool = job.params["fenced"]
         self.operation = "fence" if self.fenced else "unfence"

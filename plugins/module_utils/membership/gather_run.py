@@ -10,10 +10,10 @@ from ..aliases import Object
 from ..cluster import names, shard_loss
 from ..cluster.model import Reason
 from ..cluster.shard_loss import Loss
+from ..context import ModuleContext
 from ..deploy import fresh
 from ..errors import Refused, after
 from ..k8s.client import live_set
-from ..module import Job
 from ..operation.stepper import Stepper, confirmed
 from ..operation.steps import Action, Create, Look
 from ..replace.act import find_message_loss
@@ -72,7 +72,7 @@ class Gathering(Stepper):
         return action
 
 
-def gathered(job: Job, not_on: t.Sequence[int] = ()) -> Object:
+def gathered(job: ModuleContext, not_on: t.Sequence[int] = ()) -> Object:
     """The result of ``pc_gather``. :raises PcError: it is refused, or holds."""
     live = live_set(job.kube, job.namespace, job.name)
     begun = names.replacement_under_way(live["metadata"].get("annotations") or {})
@@ -98,7 +98,7 @@ def gathered(job: Job, not_on: t.Sequence[int] = ()) -> Object:
         reseed = gathering.reseed.ordinal
 
 
-def after_gathering(job: Job, going: t.Sequence[int], operation: t.Callable[[], Object]) -> Object:
+def after_gathering(job: ModuleContext, going: t.Sequence[int], operation: t.Callable[[], Object]) -> Object:
     """An operation's result; where only its leaders speak against it they are gathered, if that is asked for.
 
     :param going: ordinals that are to leave.

@@ -13,13 +13,13 @@ from ..cluster.names import ReplacementNote
 from ..cluster.observe import NOT_STARTED
 from ..cluster.shard_loss import Loss
 from ..cluster.shard_survey import read_placement, survey_shards
+from ..context import ModuleContext
 from ..deploy import fresh
 from ..deploy.settings import odd
 from ..errors import Conflict, raise_first, retry_conflicts
 from ..k8s.client import live_set
 from ..k8s.limits import claims_need, exceeded_quotas
 from ..k8s.objects import ordinals_of, quantity, removal
-from ..module import Job
 from ..operation import notes
 from ..operation.reconcile import Pass
 from ..operation.stepper import Stepper
@@ -49,7 +49,7 @@ class Scale(Stepper):
         ("delete", "Pod"),
     )
 
-    def __init__(self, job: Job, replicas: int) -> None:
+    def __init__(self, job: ModuleContext, replicas: int) -> None:
         super().__init__(job)
         self.wanted = Goal(replicas)
         self.shards = ShardState(confirmed=parse_discard_messages(job))
@@ -176,7 +176,7 @@ class Scale(Stepper):
         self._patch(live, {"metadata": {"annotations": noted}, "spec": {}})
 
 
-def scaled(job: Job) -> Object:
+def scaled(job: ModuleContext) -> Object:
     """The result of ``pc_scale``. :raises PcError: it is refused, or holds."""
     asked = job.params["replicas"]
     if asked is not None:

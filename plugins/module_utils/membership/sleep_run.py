@@ -8,8 +8,8 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster.model import Reason
+from ..context import ModuleContext
 from ..k8s.facts import known_servers
-from ..module import Job
 from ..operation.stepper import Stepper
 from ..operation.steps import Action, Look
 from . import sleep
@@ -47,7 +47,7 @@ class Waking(Stepper):
     own = ("asleep",)
     rights = (("patch", "StatefulSet"), ("create", "Pod"))
 
-    def __init__(self, job: Job) -> None:
+    def __init__(self, job: ModuleContext) -> None:
         super().__init__(job)
         self._servers = known_servers(job.kube) or ()
 

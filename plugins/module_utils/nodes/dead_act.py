@@ -14,13 +14,14 @@ from ..cluster.model import Observation
 from ..cluster.observe import Observer
 from ..cluster.places import OUT_OF_SERVICE, out_of_service
 from ..cluster.verdict import judge
+from ..context import ModuleContext
 from ..errors import PcError, Refused
 from ..k8s.client import live_set
-from ..module import Job, Progress
 from ..operation import model, reconcile
 from ..operation.lease import LazyLease
 from ..operation.model import Hold, Stability, Wait
 from ..operation.reconcile import End, Loop, Operation, Pass
+from ..progress import Progress
 from . import dead
 from .dead import Done, Evict, Goal, State, Taint
 from .observe import surroundings
@@ -35,7 +36,7 @@ class Departure(Operation[State]):
     pause = 1.0
     goal: Goal
 
-    def __init__(self, job: Job, goal: Goal) -> None:
+    def __init__(self, job: ModuleContext, goal: Goal) -> None:
         self.job = job
         self.goal = goal
         self._observer = Observer(job.kube, job.namespace, job.name, job.profile, measure=False)
@@ -98,7 +99,7 @@ class Left(t.NamedTuple):
     needs_volume: bool = False
 
 
-def leave(job: Job, goal: Goal, check_messages: t.Callable[[Observation], list[Object]]) -> Left:
+def leave(job: ModuleContext, goal: Goal, check_messages: t.Callable[[Observation], list[Object]]) -> Left:
     """Have the member leave the node.
 
     :param check_messages: called before any write if the member cannot keep its volume. It returns plan

@@ -18,9 +18,10 @@ import typing as t
 
 from ..aliases import Object, Say
 from ..cluster import names
+from ..context import ModuleContext
 from ..errors import Conflict, Forbidden, PcError, Refused, Unreachable, raise_first
 from ..k8s.client import Kube
-from ..module import Job, Progress
+from ..progress import Progress
 from . import budget
 from .lease_rules import (
     DURATION,
@@ -266,7 +267,7 @@ class LazyLease:
     """The Lease, taken when the first write is due."""
 
     def __init__(
-        self, job: Job, operation: str, stack: contextlib.ExitStack, say: Say, closes: bool = False
+        self, job: ModuleContext, operation: str, stack: contextlib.ExitStack, say: Say, closes: bool = False
     ) -> None:
         """:param closes: the disruption budget, so that nobody else evicts a member meanwhile."""
         self._closes = closes

@@ -16,8 +16,8 @@ from dataclasses import dataclass
 
 from ..aliases import Map
 from ..cluster.model import Reason
+from ..context import ModuleContext
 from ..errors import Conflict, PcError, Refused, Unauthorized, Unreachable, Unserved
-from ..module import Job
 from ..wait import away_line, observe_or_wait
 from . import records
 from .lease import LeaseHolder
@@ -284,7 +284,7 @@ class End(t.NamedTuple):
         return cls(operation, began, ended, state, text)
 
 
-def record(job: Job, end: End, facts: Map) -> tuple[str, list[Reason]]:
+def record(job: ModuleContext, end: End, facts: Map) -> tuple[str, list[Reason]]:
     """Leaves the receipt and the Event; the receipt's path, and what could not be kept."""
     receipt = Receipt(
         end.operation,
@@ -301,7 +301,7 @@ def record(job: Job, end: End, facts: Map) -> tuple[str, list[Reason]]:
     return path, [*concerns, *_tell(job, end)]
 
 
-def _tell(job: Job, end: End) -> list[Reason]:
+def _tell(job: ModuleContext, end: End) -> list[Reason]:
     """The Event; a failure to write it hides no other."""
     try:
         live = job.kube.get("StatefulSet", job.name, job.namespace)

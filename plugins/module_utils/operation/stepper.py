@@ -16,12 +16,13 @@ from ..cluster.model import Reason
 from ..cluster.observe import Observer
 from ..cluster.raft import LAG_SPEC, Limits
 from ..cluster.verdict import judge, without_reasons
+from ..context import ModuleContext
 from ..errors import BadInput, PcError, Refused, Unreachable, raise_first
 from ..k8s import rest
 from ..k8s.client import Kube, live_set
 from ..k8s.sets import patch_beside_pods
 from ..k8s.volumes import patch_volume
-from ..module import Job, Progress
+from ..progress import Progress
 from ..reasons import rule_of
 from ..server import calls
 from ..server.profiles import Profile
@@ -43,7 +44,7 @@ WAIT_SPEC: dict[str, t.Any] = {
 STARTING = ("pod_not_ready", "port_closed", "not_in_service", "leaders_differ", "lagging")  # of one just back
 
 
-def times_of(job: Job) -> Times:
+def times_of(job: ModuleContext) -> Times:
     """What the options of ``WAIT_SPEC`` mean."""
     want, profile = job.params, job.profile
     lasting = model.lasting(want["step_timeout"], profile.cut_off_seconds, want["stable_seconds"])
@@ -51,7 +52,7 @@ def times_of(job: Job) -> Times:
     return Times(want["stable_seconds"], lasting, want["wait_patience"], limits)
 
 
-def confirmed(job: Job) -> bool:
+def confirmed(job: ModuleContext) -> bool:
     """Has the operator typed the cluster's name? :raises BadInput: another one."""
     typed = job.params["confirm"]
     if typed not in ("", job.name):
@@ -87,7 +88,7 @@ class Stepper(Operation[Look]):
     own: tuple[str, ...] = ()  # codes that speak against health by its own doing
     rights: tuple[tuple[str, str], ...] = ()  # verb and kind, asked for before the first write
 
-    def __init__(self, job: Job) -> None:
+    def __init__(self, job: ModuleContext) -> None:
         self.job = job
         self.goal = times_of(job)
         self.progress = Progress(job.params["progress_file"])

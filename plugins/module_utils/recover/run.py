@@ -20,6 +20,7 @@ from ..backup.store import Store
 from ..cluster import names, shard_loss
 from ..cluster.model import Reason
 from ..cluster.shard_survey import survey_shards
+from ..context import ModuleContext
 from ..deploy import remains, settings
 from ..deploy.in_use import has_shard_failover
 from ..errors import Refused, after, raise_first
@@ -28,10 +29,10 @@ from ..k8s.objects import freeing, quantity, reserve
 from ..k8s.volumes import ClaimRef, is_for, patch_volume
 from ..membership import peers
 from ..membership.gather_run import after_gathering
-from ..module import Job, Progress
 from ..operation.lease import unfinished_restore
 from ..operation.stepper import Stepper, confirmed
 from ..operation.steps import CLAIM, VOLUME, Action, Look
+from ..progress import Progress
 from ..replace.run import goal_of, parse_discard_messages, replace_member
 from ..replace.seed import AUTO
 from ..server.shards import stores_messages
@@ -45,7 +46,7 @@ SNAPSHOT = BackupOptions("snapshot", "snapshot", grade_c=False, ordinal=None, al
 NOTHING_FOLLOWS: Object = {"then": [], "id": "", "entries": []}
 
 
-def recovered(job: Job) -> Object:
+def recovered(job: ModuleContext) -> Object:
     """The result of ``pc_recover``. :raises PcError: it is refused, or holds."""
     if job.params["replicas"] is not None:
         settings.odd(job.params["replicas"])
@@ -70,12 +71,12 @@ def recovered(job: Job) -> Object:
     return {**NOTHING_FOLLOWS, **done}
 
 
-def _handed_on(job: Job, plan: list[str], *then: str, **facts: t.Any) -> Object:
+def _handed_on(job: ModuleContext, plan: list[str], *then: str, **facts: t.Any) -> Object:
     Progress(job.params["progress_file"]).tell([f"plan: {line}" for line in plan])
     return {"changed": False, "state": "done", "summary": plan[0], "plan": plan, "then": list(then), **facts}
 
 
-def _being_restored(job: Job) -> str:
+def _being_restored(job: ModuleContext) -> str:
     """The survivor's copy whose restore has not ended. :raises Refused: that of another backup has not."""
     backup = names.unfinished_restore(job.kube.get("ConfigMap", names.restore_note(job.name), job.namespace))
     papers = Store(job.kube, job.namespace, job.name).here() if backup else []
@@ -84,7 +85,7 @@ def _being_restored(job: Job) -> str:
     return backup
 
 
-def _without_set(job: Job) -> Object:
+def _without_set(job: ModuleContext) -> Object:
     """Volumes whose claims are gone wait for new ones, and a deployment meets them."""
     kube = job.kube
     claims = {each["metadata"]["name"]: each for each in kube.find(CLAIM, job.namespace).items}

@@ -16,6 +16,7 @@ from ..cluster.members import find, leaving
 from ..cluster.model import Observation
 from ..cluster.observe import Observer
 from ..cluster.shard_loss import Loss
+from ..context import ModuleContext
 from ..copies.options import RCLONE_SPEC, rclone_mover
 from ..deploy import destroy
 from ..errors import (
@@ -25,13 +26,13 @@ from ..errors import (
     after,
     raise_first,
 )
-from ..module import Job, Progress
 from ..nodes import dead, dead_act
 from ..operation import reconcile
 from ..operation.lease import LazyLease, guard, unfinished_restore
 from ..operation.model import Hold
 from ..operation.reconcile import End, Ended, Loop
 from ..operation.stepper import WAIT_SPEC, times_of
+from ..progress import Progress
 from ..untrusted import natural
 from ..volumes import data_note_act
 from . import checks, decide, interlock, messages, seed
@@ -50,7 +51,7 @@ SEED_SPEC: dict[str, t.Any] = {
 }
 
 
-def parse_discard_messages(job: Job) -> frozenset[int]:
+def parse_discard_messages(job: ModuleContext) -> frozenset[int]:
     """Return the ordinals of the members whose messages the user gives up.
 
     :raises BadInput: an entry is not the name of a pod of this StatefulSet.
@@ -65,7 +66,7 @@ def parse_discard_messages(job: Job) -> frozenset[int]:
     return frozenset(ordinals)
 
 
-def goal_of(job: Job, ordinal: int, discard: bool, source: int | None = None) -> Goal:
+def goal_of(job: ModuleContext, ordinal: int, discard: bool, source: int | None = None) -> Goal:
     """The goal that the options of ``SEED_SPEC`` mean for a member."""
     times, profile = times_of(job), job.profile
     return Goal(
@@ -87,7 +88,7 @@ def goal_of(job: Job, ordinal: int, discard: bool, source: int | None = None) ->
 
 
 def copier_of(
-    job: Job, observer: Observer, live: Object | None, say: Say, check_lease: t.Callable[[], None]
+    job: ModuleContext, observer: Observer, live: Object | None, say: Say, check_lease: t.Callable[[], None]
 ) -> VolumeCopier:
     """Who makes seeds by those options. :param live: the StatefulSet."""
     want = job.params
@@ -97,7 +98,7 @@ def copier_of(
     )
 
 
-def replace_member(job: Job, goal: Goal, fill: str) -> dict[str, t.Any]:
+def replace_member(job: ModuleContext, goal: Goal, fill: str) -> dict[str, t.Any]:
     """The result of ``pc_replace_member``.
 
     :param fill: one of ``seed.FILLS``. :raises PcError: it was refused, or holds.
@@ -141,7 +142,9 @@ def _measured(replacement: Replacement) -> State:
     return look
 
 
-def _replaced(job: Job, loop: Loop[State], replacement: Replacement, live: Object | None) -> dict[str, t.Any]:
+def _replaced(
+    job: ModuleContext, loop: Loop[State], replacement: Replacement, live: Object | None
+) -> dict[str, t.Any]:
     """The replacement itself, from the first look on."""
     look = _measured(replacement)
     goal = replacement.goal
@@ -196,7 +199,7 @@ def _assess_messages(observer: Observer, seen: Observation, goal: Goal) -> tuple
     return loss, [Refused(reason.code, reason.message) for reason in reasons]
 
 
-def _left(job: Job, look: State, goal: Goal) -> list[str]:
+def _left(job: ModuleContext, look: State, goal: Goal) -> list[str]:
     """Volumes that replacements before have set aside: those that a note names, and those that still name the
     member's claim.
     """
@@ -219,7 +222,7 @@ def _facts(look: State, goal: Goal, before: list[str]) -> Object:
 
 
 def _told(
-    job: Job, ended: Ended[State], began: float, goal: Goal, facts: Object, before: list[str]
+    job: ModuleContext, ended: Ended[State], began: float, goal: Goal, facts: Object, before: list[str]
 ) -> dict[str, t.Any]:
     """The result; a hold is a failure."""
     facts = {**facts, **_facts(ended.state, goal, before), "changed": ended.writes > 0}
@@ -245,7 +248,7 @@ def _told(
     return {**facts, "state": state, "summary": text}
 
 
-def from_dead_node(job: Job, goal: Goal, fill: str) -> dict[str, t.Any]:
+def from_dead_node(job: ModuleContext, goal: Goal, fill: str) -> dict[str, t.Any]:
     """The result of ``pc_replace_member`` with ``node_off``: a new volume only where its own will not do."""
     wanted = dead.Goal(
         goal.ordinal,

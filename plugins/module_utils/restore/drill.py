@@ -18,6 +18,7 @@ from ..cluster.model import Reason
 from ..cluster.names import data_template
 from ..cluster.observe import Observer
 from ..cluster.raft import Limits
+from ..context import ModuleContext
 from ..copies.copy import asking
 from ..copies.runner import Runner
 from ..deploy import admin_secret
@@ -26,9 +27,9 @@ from ..errors import BadInput, Forbidden, PcError, Refused, retry_conflicts
 from ..k8s.client import Kube
 from ..k8s.objects import ordinals_of, reserve
 from ..k8s.volumes import ClaimRef, is_for, patch_volume
-from ..module import Job, Progress
 from ..operation.lease import Lease, guard
 from ..operation.model import UNWATCHED
+from ..progress import Progress
 from ..server.calls import KeyValueClient, contents
 from ..server.profiles import Profile
 from ..server.protocol import MalformedReply
@@ -244,7 +245,7 @@ class Driller:
         return found
 
 
-def check_place(job: Job, drills: Drills) -> None:
+def check_place(job: ModuleContext, drills: Drills) -> None:
     """:raises BadInput: the copies cannot run in the namespace that is given."""
     if not drills.prepared:
         return
@@ -256,14 +257,14 @@ def check_place(job: Job, drills: Drills) -> None:
         raise BadInput("scratch", drills.prepared, "is no namespace that there is", hint)
 
 
-def check_volumes(job: Job, stored: Stored) -> None:
+def check_volumes(job: ModuleContext, stored: Stored) -> None:
     """:raises Refused: one of the backup's VolumeSnapshots is gone."""
     if stored.lost and manifest.has_all_volumes(stored.paper):
         text = f"Cannot test backup {stored.id} of {job.namespace}/{job.name}: one of its snapshots is gone"
         raise Refused("snapshot_gone", text)
 
 
-def privileged(job: Job, stored: Stored) -> list[Refused]:
+def privileged(job: ModuleContext, stored: Stored) -> list[Refused]:
     """Why no copies are started: their pods could do what the members cannot."""
     sts = belongings.set_of(stored.paper)
     if sts is None:
@@ -273,7 +274,7 @@ def privileged(job: Job, stored: Stored) -> list[Refused]:
 
 
 def drilled(
-    job: Job, drills: Drills, profile: Profile, stored: Stored, lease: Lease, progress: Progress
+    job: ModuleContext, drills: Drills, profile: Profile, stored: Stored, lease: Lease, progress: Progress
 ) -> tuple[str, list[str]]:
     """When it was proven, and what had been left before; what was made is removed, however it ends."""
     want, paper = job.params, stored.paper

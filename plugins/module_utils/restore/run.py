@@ -20,16 +20,17 @@ from ..cluster import names
 from ..cluster.model import Observation, Reason
 from ..cluster.observe import Observer
 from ..cluster.raft import Limits
+from ..context import ModuleContext
 from ..copies.runner import Runner
 from ..deploy import admin_secret, settings
 from ..errors import BadInput, Conflict, PcError, Refused, raise_first
 from ..k8s.facts import known_servers
 from ..k8s.objects import ordinals_of
-from ..module import Job, Progress
 from ..operation import reconcile
 from ..operation.lease import LazyLease, guard
 from ..operation.model import Hold
 from ..operation.reconcile import End, Ended, Loop
+from ..progress import Progress
 from ..server.calls import KeyValueClient
 from ..server.profiles import Profile
 from ..server.shard_calls import read_shards
@@ -62,7 +63,7 @@ class Plan:
     concerns: tuple[Reason, ...] = ()
 
 
-def check(job: Job) -> None:
+def check(job: ModuleContext) -> None:
     """:raises BadInput: options that cannot work."""
     want = job.params
     if want["confirm_name"] and want["confirm_name"] != job.name:
@@ -82,7 +83,7 @@ def check(job: Job) -> None:
         )
 
 
-def _confirmed(job: Job, backup: str) -> bool:
+def _confirmed(job: ModuleContext, backup: str) -> bool:
     """Has the operator typed both? :raises BadInput: another id was."""
     want = job.params
     if want["confirm_id"] and want["confirm_id"] != backup:
@@ -96,7 +97,7 @@ def _confirmed(job: Job, backup: str) -> bool:
     return bool(want["confirm_name"] and want["confirm_id"]) and not job.check_mode
 
 
-def _known(job: Job, keys: Keys | None) -> tuple[Journal | None, Seal]:
+def _known(job: ModuleContext, keys: Keys | None) -> tuple[Journal | None, Seal]:
     """The journal that is there, and what proves it.
 
     :raises Refused: it is not to be believed.
@@ -111,7 +112,7 @@ def _known(job: Job, keys: Keys | None) -> tuple[Journal | None, Seal]:
     return journal, seal
 
 
-def make_plan(job: Job, keys: Keys | None, progress: Progress) -> Plan:
+def make_plan(job: ModuleContext, keys: Keys | None, progress: Progress) -> Plan:
     """The plan of a restore, told.
 
     :raises Refused: it may not be.
@@ -165,7 +166,7 @@ def _same(known: Journal, wanted: str) -> None:
 
 
 def _filled(
-    job: Job, stored: Stored, paper: Object, journal: Journal, known: Journal | None, seal: Seal
+    job: ModuleContext, stored: Stored, paper: Object, journal: Journal, known: Journal | None, seal: Seal
 ) -> Plan:
     """What is there beside what would be. :param paper: the backup's, with what it cannot have."""
     eye = _eye(job, paper, seal)
@@ -223,7 +224,7 @@ def _looked(eye: RestoreObserver, back: bool) -> State:
     return look
 
 
-def make_rollback_plan(job: Job, keys: Keys | None, progress: Progress) -> Plan:
+def make_rollback_plan(job: ModuleContext, keys: Keys | None, progress: Progress) -> Plan:
     """The plan of the way back, told.
 
     :raises Refused: there is none.
@@ -245,7 +246,7 @@ def make_rollback_plan(job: Job, keys: Keys | None, progress: Progress) -> Plan:
     return Plan({}, known, seal, tuple(lines), confirmed=_confirmed(job, known.backup))
 
 
-def new_journal(job: Job, paper: Object, sts: Object) -> Journal:
+def new_journal(job: ModuleContext, paper: Object, sts: Object) -> Journal:
     """The journal of a restore that has not begun; what was there before comes with the first look."""
     template = names.data_template(sts)
     return Journal(
@@ -262,12 +263,12 @@ def new_journal(job: Job, paper: Object, sts: Object) -> Journal:
     )
 
 
-def _profile(job: Job, paper: Object) -> Profile:
+def _profile(job: ModuleContext, paper: Object) -> Profile:
     """The backup's; that of the set which is there on the way back, which reads no backup."""
     return restore_plan.profile(paper, job.params["profile"]) if paper else job.profile
 
 
-def _eye(job: Job, paper: Object, seal: Seal) -> RestoreObserver:
+def _eye(job: ModuleContext, paper: Object, seal: Seal) -> RestoreObserver:
     profile = _profile(job, paper)
     observer = Observer(job.kube, job.namespace, job.name, profile, measure=False)
     limits = Limits(job.params["max_lag"], profile.quorum_ack_stale_ms, min_free_percent=0)
@@ -275,14 +276,14 @@ def _eye(job: Job, paper: Object, seal: Seal) -> RestoreObserver:
     return RestoreObserver(job.kube, observer, limits, marker, paper, seal)
 
 
-def ensure_namespace(job: Job) -> None:
+def ensure_namespace(job: ModuleContext) -> None:
     """Whatever comes next needs its namespace, the Lease too."""
     if job.kube.get("Namespace", job.namespace) is None:
         with contextlib.suppress(Conflict):
             job.kube.create({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": job.namespace}})
 
 
-def restoration(job: Job, plan: Plan, lease: LazyLease, progress: Progress) -> Restoration:
+def restoration(job: ModuleContext, plan: Plan, lease: LazyLease, progress: Progress) -> Restoration:
     """All parts of it."""
     want = job.params
     kube = job.kube
@@ -326,7 +327,7 @@ def planned_result(plan: Plan) -> Object:
     }
 
 
-def perform(job: Job, plan: Plan, loop: Loop[State], restoration: Restoration) -> Object:
+def perform(job: ModuleContext, plan: Plan, loop: Loop[State], restoration: Restoration) -> Object:
     """Do it, and tell how it ended.
 
     :raises Refused: it holds, or was undone because of a failure.
@@ -365,7 +366,7 @@ def perform(job: Job, plan: Plan, loop: Loop[State], restoration: Restoration) -
     return {**facts, "state": DONE, "summary": text}
 
 
-def _undone(job: Job, journal: Journal, ended: Ended[State], began: float, facts: Object) -> Object:
+def _undone(job: ModuleContext, journal: Journal, ended: Ended[State], began: float, facts: Object) -> Object:
     facts = {**facts, "state": ROLLED_BACK, "lost": [], "kept": [], "members": journal.before or 0}
     at = ended.state.at
     cause = ended.cause
@@ -380,7 +381,7 @@ def _undone(job: Job, journal: Journal, ended: Ended[State], began: float, facts
     raise Refused(cause.reason, why, cause.hint, facts)
 
 
-def _record(job: Job, end: End, facts: Object) -> None:
+def _record(job: ModuleContext, end: End, facts: Object) -> None:
     """The receipt's path and what could not be kept go into ``facts``."""
     kept = {name: facts[name] for name in ("backup", "plan", "lost", "kept", "made")}
     path, concerns = reconcile.record(job, end, kept)
@@ -412,7 +413,7 @@ def _told(reasons: t.Iterable[Reason]) -> list[Object]:
     return [r.row("code", "message") for r in reasons]
 
 
-def _keep_paper(job: Job, plan: Plan) -> tuple[Reason, ...]:
+def _keep_paper(job: ModuleContext, plan: Plan) -> tuple[Reason, ...]:
     """A backup whose namespace was lost is known there again."""
     stored = plan.stored
     if stored is None or stored.where == "cluster":

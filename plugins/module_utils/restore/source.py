@@ -20,6 +20,7 @@ from ..backup import catalog, manifest, methods
 from ..backup.manifest import Keys, Stored
 from ..backup.store import Store
 from ..cluster.names import data_template
+from ..context import ModuleContext
 from ..copies import jobs, output
 from ..copies.jobs import Mover, Task
 from ..copies.options import mover_of
@@ -29,7 +30,7 @@ from ..errors import Conflict, Refused
 from ..k8s.client import Kube
 from ..k8s.objects import reclaim
 from ..k8s.volumes import ClaimRef, patch_volume
-from ..module import Job, Progress
+from ..progress import Progress
 from ..reasons import rule_of
 from ..server.profiles import Profile
 from . import belongings, objects, verify
@@ -42,7 +43,7 @@ SEPARATOR = "\n-- next file --\n"
 
 
 def find(
-    job: Job, wanted: str, keys: Keys | None, accept_unsigned: bool, progress: Progress
+    job: ModuleContext, wanted: str, keys: Keys | None, accept_unsigned: bool, progress: Progress
 ) -> tuple[Stored, str]:
     """The backup that is meant, and the code of what is wrong with it. ``latest`` is the newest with which
     nothing is.
@@ -99,13 +100,13 @@ def _unbelieved(backup: Stored, keys: Keys | None) -> bool:
     return rule_of(catalog.reason(backup, keys)).unbelieved
 
 
-def _reader(job: Job, progress: Progress, paper: Object | None = None) -> Runner:
+def _reader(job: ModuleContext, progress: Progress, paper: Object | None = None) -> Runner:
     """Runs the Jobs that only read; the next backup removes what a killed one leaves."""
     mover = mover_for(job, manifest.labels(job.name, "info"), paper)
     return Runner(job.kube, mover, progress.say, lambda: None, job.params["step_timeout"])
 
 
-def mover_for(job: Job, labels: t.Mapping[str, str], paper: Object | None) -> Mover:
+def mover_for(job: ModuleContext, labels: t.Mapping[str, str], paper: Object | None) -> Mover:
     """Movers as the manifest would have them, if there is one: its user, and its repository unless another
     was named.
     """
@@ -113,7 +114,7 @@ def mover_for(job: Job, labels: t.Mapping[str, str], paper: Object | None) -> Mo
     template = (sts or {}).get("spec", {}).get("template", {})
     if sts:  # the set may be gone, and then what is made is dressed as it was
         live = job.kube.get("StatefulSet", job.name, job.namespace)
-        job.kube.dress = job.dressing(live or sts)
+        job.object_defaults.inherit_from(live or sts)
 
     mover = mover_of(job, labels, template.get("spec", {}))
     if mover.repository:
@@ -122,7 +123,7 @@ def mover_for(job: Job, labels: t.Mapping[str, str], paper: Object | None) -> Mo
     return replace(mover, repository=where.get("repository", ""))
 
 
-def gather(job: Job, paper: Object, progress: Progress, going_on: bool) -> Facts:
+def gather(job: ModuleContext, paper: Object, progress: Progress, going_on: bool) -> Facts:
     """Everything that the refusals stand on. :param going_on: a restore is under way, so what it has made is
     there already.
     """

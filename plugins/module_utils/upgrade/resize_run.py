@@ -9,9 +9,9 @@ import typing as t
 from ..aliases import Object
 from ..cluster import history, views
 from ..cluster.model import Reason
+from ..context import ModuleContext
 from ..errors import PcError, Unreachable
 from ..k8s.objects import true_conditions
-from ..module import Job
 from ..operation.pods import REVISION
 from ..operation.stepper import Stepper
 from ..operation.steps import Action, Look, Write
@@ -21,7 +21,7 @@ from .resize import Resize
 PLAN = "only CPU and memory change: each pod is resized as it runs; nobody restarts, and no write waits"
 
 
-def notes(job: Job, live: Object, template: Object) -> list[str]:
+def notes(job: ModuleContext, live: Object, template: Object) -> list[str]:
     """What a plan says of it; nothing where more changes than resources."""
     old = live["spec"]["template"]
     if not resize.only_resources(old, template):
@@ -32,7 +32,7 @@ def notes(job: Job, live: Object, template: Object) -> list[str]:
     return [f"{PLAN}; the forecast is for a canary, and for pc_in_place=false"]
 
 
-def resized(job: Job, live: Object) -> Object:
+def resized(job: ModuleContext, live: Object) -> Object:
     """Resize whoever differs from the staged template in nothing else; a module's result, or nothing."""
     template = live["spec"]["template"]
     if not views.is_staged(live) or not history.unfinished(live):
@@ -55,11 +55,11 @@ def resized(job: Job, live: Object) -> Object:
     return resizing.run(resizing.observe(None), "")
 
 
-def _pods(job: Job, live: Object) -> list[Object]:
+def _pods(job: ModuleContext, live: Object) -> list[Object]:
     return list(views.owned(job.kube.find("Pod", job.namespace).items, live).values())
 
 
-def _refused(job: Job, pods: t.Iterable[Object], template: Object) -> str:
+def _refused(job: ModuleContext, pods: t.Iterable[Object], template: Object) -> str:
     """Why not, in the API server's words: an older one, another class of service, a quota, a right."""
     for pod in pods:
         if "Ready" not in true_conditions(pod):
@@ -74,7 +74,7 @@ def _refused(job: Job, pods: t.Iterable[Object], template: Object) -> str:
     return ""
 
 
-def _ask(job: Job, pod: Object, wanted: Object, dry_run: bool = False) -> None:
+def _ask(job: ModuleContext, pod: Object, wanted: Object, dry_run: bool = False) -> None:
     meta = {} if dry_run else {"resourceVersion": pod["metadata"]["resourceVersion"]}
     patch = {
         "metadata": meta,
@@ -88,7 +88,7 @@ class Resizing(Stepper):
 
     operation = "resize"
 
-    def __init__(self, job: Job, template: str, pods: t.Container[str]) -> None:
+    def __init__(self, job: ModuleContext, template: str, pods: t.Container[str]) -> None:
         super().__init__(job)
         self._template = template
         self._pods = pods

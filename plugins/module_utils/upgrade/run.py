@@ -16,16 +16,17 @@ from ..cluster.model import Observation, Reason, Verdict
 from ..cluster.names import STAGED
 from ..cluster.observe import Observer
 from ..cluster.raft import LAG_SPEC, Limits
+from ..context import ModuleContext
 from ..deploy.in_use import close_unused_engine_ports
 from ..errors import BadInput, PcError, Refused, attempt, raise_first
 from ..k8s.client import live_set
-from ..module import Job, Progress
 from ..operation import away, model, receipt, records
 from ..operation.canary import CanaryWriter
 from ..operation.lease import LazyLease, unfinished_restore
 from ..operation.model import Hold, Stability
 from ..operation.receipt import Receipt
 from ..operation.reconcile import Ended, Loop, refusal
+from ..progress import Progress
 from ..volumes.claims import note_data
 from ..volumes.data_note import of_members
 from . import stage
@@ -55,7 +56,7 @@ STEP_SPEC: dict[str, t.Any] = {
 NO_RESTART = Restart()
 
 
-def goal_of(job: Job, leader_last: bool, most: int | None, back: bool = False) -> Goal:
+def goal_of(job: ModuleContext, leader_last: bool, most: int | None, back: bool = False) -> Goal:
     """The goal that a module's options mean."""
     want = job.params
     return Goal(
@@ -70,7 +71,7 @@ def goal_of(job: Job, leader_last: bool, most: int | None, back: bool = False) -
     )
 
 
-def check_times(job: Job) -> None:
+def check_times(job: ModuleContext) -> None:
     """:raises BadInput: the stable window does not fit into a step."""
     stable, step = job.params["stable_seconds"], job.params["step_timeout"]
     if not 0 <= stable < step:
@@ -78,7 +79,7 @@ def check_times(job: Job) -> None:
         raise BadInput("stable_seconds", stable, problem, "give ``step_timeout`` (``pc_step_timeout``) more")
 
 
-def _for_this(job: Job, seen: Observation, aim: Goal) -> Goal:
+def _for_this(job: ModuleContext, seen: Observation, aim: Goal) -> Goal:
     """With what only the cluster says: how many members a partition guards, where it is to guard any; and for
     how long one may be away, where that matters.
     """
@@ -92,7 +93,7 @@ def _for_this(job: Job, seen: Observation, aim: Goal) -> Goal:
     return replace(aim, away=away.limits(expected, known))
 
 
-def left_alone(job: Job) -> dict[str, t.Any]:
+def left_alone(job: ModuleContext) -> dict[str, t.Any]:
     """Nothing is taken back; how the members are is told all the same."""
     nothing = Reason(
         "nothing_unfinished", "nothing unfinished: the last update has come to its end, or there was none"
@@ -114,7 +115,7 @@ def left_alone(job: Job) -> dict[str, t.Any]:
 
 
 def would_do(
-    job: Job, goal: t.Callable[[Observation], Goal], restart: Restart = NO_RESTART
+    job: ModuleContext, goal: t.Callable[[Observation], Goal], restart: Restart = NO_RESTART
 ) -> dict[str, t.Any]:
     """Check mode: what would be done first, now."""
     observer, limits = _looking(job, restart)
@@ -148,7 +149,7 @@ def would_do(
 
 
 def roll(
-    job: Job,
+    job: ModuleContext,
     goal: t.Callable[[Observation], Goal],
     state: str,
     operation: str,
@@ -195,7 +196,7 @@ def roll(
     return {**result, "changed": result["changed"] or closed}
 
 
-def restart_one(job: Job, ordinal: int) -> None:
+def restart_one(job: ModuleContext, ordinal: int) -> None:
     """For a module that has only some of ``STEP_SPEC``. :raises Refused: a gate is shut."""
     usual = {name: option.get("default") for name, option in STEP_SPEC.items()}
     job = replace(job, params=usual | job.params)
@@ -207,7 +208,7 @@ def restart_one(job: Job, ordinal: int) -> None:
     roll(job, lambda _first: goal, "restarting", "restart", begin(seen, str(ordinal), [ordinal]))
 
 
-def _looking(job: Job, restart: Restart) -> tuple[Observer, Limits]:
+def _looking(job: ModuleContext, restart: Restart) -> tuple[Observer, Limits]:
     want = job.params
     observer = Observer(
         job.kube,
@@ -251,7 +252,7 @@ class UpgradeRecorder:
     """Records a receipt of the upgrade and runs the canary writer during it."""
 
     def __init__(
-        self, job: Job, operation: str, first: Observation, goal: Goal, stack: contextlib.ExitStack
+        self, job: ModuleContext, operation: str, first: Observation, goal: Goal, stack: contextlib.ExitStack
     ) -> None:
         self._job = job
         self._goal = goal
@@ -362,7 +363,7 @@ class UpgradeRecorder:
 
         if job.params["write_probe"]:
             writer = CanaryWriter(
-                job.own_kube(), job.namespace, job.profile, self._pods, self._receipt.operation
+                job.new_client(), job.namespace, job.profile, self._pods, self._receipt.operation
             )
             self._writer = writer.start()
             self._stack.callback(writer.stop)

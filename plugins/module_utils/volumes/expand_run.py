@@ -10,9 +10,9 @@ from ..aliases import Object, Say
 from ..cluster.model import Reason, Usage
 from ..cluster.observe import PURGED, Observer
 from ..cluster.raft import Limits
+from ..context import ModuleContext
 from ..errors import Conflict, PcError, Refused, Unreachable, attempt, raise_first
 from ..k8s.objects import quantity
-from ..module import Job
 from ..operation import reconcile
 from ..operation.lease import unfinished_restore
 from ..operation.model import Hold
@@ -26,7 +26,7 @@ from .observe import Storage
 SETTLE_SECONDS = 60.0  # a set that was made again finds its pods within seconds
 
 
-def expansion(job: Job, goal: Goal, say: Say, check_lease: t.Callable[[], None]) -> Expansion:
+def expansion(job: ModuleContext, goal: Goal, say: Say, check_lease: t.Callable[[], None]) -> Expansion:
     """What the loop is to carry out."""
     observer = Observer(job.kube, job.namespace, job.name, job.profile, measure=False)
     limits = Limits(job.params["max_lag"], job.profile.quorum_ack_stale_ms, 0)
@@ -34,7 +34,7 @@ def expansion(job: Job, goal: Goal, say: Say, check_lease: t.Callable[[], None])
     return Expansion(job.kube, storage, observer, limits, goal, say, check_lease)
 
 
-def grown(job: Job, loop: Loop[State], expansion: Expansion, repaired: bool) -> dict[str, t.Any]:
+def grown(job: ModuleContext, loop: Loop[State], expansion: Expansion, repaired: bool) -> dict[str, t.Any]:
     """The growth itself, from the first look on."""
     goal = expansion.goal
     for _attempt in attempts(SETTLE_SECONDS if repaired and not job.check_mode else 0.0, 1.0):
@@ -73,13 +73,13 @@ def grown(job: Job, loop: Loop[State], expansion: Expansion, repaired: bool) -> 
     return _told(job, ended, began, facts)
 
 
-def _first(job: Job, expansion: Expansion) -> tuple[State, list[Refused]]:
+def _first(job: ModuleContext, expansion: Expansion) -> tuple[State, list[Refused]]:
     look = expansion.look(Memory(), False)
     quotas = job.kube.find("ResourceQuota", job.namespace).items
     return look, expand_plan.refusals(look, expansion.goal, quotas)
 
 
-def _rehearsed(job: Job, template: str, goal: Goal) -> list[Refused]:
+def _rehearsed(job: ModuleContext, template: str, goal: Goal) -> list[Refused]:
     """What the API server would say to the set's deletion and to the new one."""
     live = job.kube.get("StatefulSet", job.name, job.namespace)
     if live is None:
@@ -108,7 +108,7 @@ def _claims(look: State, seconds: t.Mapping[str, float]) -> list[Object]:
     return rows
 
 
-def _told(job: Job, ended: Ended[State], began: float, facts: Object) -> dict[str, t.Any]:
+def _told(job: ModuleContext, ended: Ended[State], began: float, facts: Object) -> dict[str, t.Any]:
     """The result; a hold is a failure."""
     text = f"every claim has {facts['template']['to']}"
     if ended.writes:
@@ -123,7 +123,7 @@ def _told(job: Job, ended: Ended[State], began: float, facts: Object) -> dict[st
     return {**facts, "state": "done", "summary": text}
 
 
-def _recorded(job: Job) -> list[str]:
+def _recorded(job: ModuleContext) -> list[str]:
     """Record which claims the members stand on, now that all are there; why that failed undoes no growth."""
     observer = Observer(job.kube, job.namespace, job.name, job.profile, measure=False, content=PURGED)
     found = attempt(Reason, record_act.record_claims, observer, job.check_mode)

@@ -15,12 +15,12 @@ import stat
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import EVIDENCE, Right
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import (
-    AUTH_SPEC,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.connection import AUTH_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import (
     CLUSTER_SPEC,
-    Job,
+    ModuleContext,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import EVIDENCE, Right
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_evidence
 
 from tests.integration.support.access.operator_account import Operator, less
@@ -58,7 +58,7 @@ def collect(cluster: Cluster, dest: pathlib.Path, **options: t.Any) -> Object:
         for name, option in spec.items()
     }
     return pc_evidence.work(
-        Job({**defaults, "namespace": cluster.namespace, "dest": str(dest), **options}, False)
+        ModuleContext({**defaults, "namespace": cluster.namespace, "dest": str(dest), **options}, False)
     )
 
 

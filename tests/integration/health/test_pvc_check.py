@@ -11,8 +11,8 @@ import pathlib
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_pvc_check
 
 from tests.integration.support.access.operator_account import Operator
@@ -30,7 +30,9 @@ def check(cluster: Cluster, **options: t.Any) -> Object:
     """One answer without the seconds that Ansible takes to start; an error as ``run`` would tell it."""
     mine = {name: option.get("default") for name, option in pc_pvc_check.SPEC.items()}
     try:
-        return pc_pvc_check.work(Job({**DEFAULTS, **mine, "namespace": cluster.namespace, **options}, False))
+        return pc_pvc_check.work(
+            ModuleContext({**DEFAULTS, **mine, "namespace": cluster.namespace, **options}, False)
+        )
     except PcError as exc:
         return {"reason": exc.reason, **exc.partial}
 

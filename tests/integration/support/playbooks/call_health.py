@@ -9,12 +9,12 @@ from __future__ import annotations
 import time
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import (
-    AUTH_SPEC,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.connection import AUTH_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import (
     CLUSTER_SPEC,
-    Job,
+    ModuleContext,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_health
 
 from tests.integration.support.cluster import Object
@@ -31,13 +31,13 @@ def look(namespace: str, **options: t.Any) -> Object:
     return again(job(namespace, **options))
 
 
-def job(namespace: str, **options: t.Any) -> Job:
+def job(namespace: str, **options: t.Any) -> ModuleContext:
     """What a module's ``work`` is given; its connections stay open between two answers."""
     params = {**DEFAULTS, "namespace": namespace, **options}
-    return Job(params, False)
+    return ModuleContext(params, False)
 
 
-def again(given: Job) -> Object:
+def again(given: ModuleContext) -> Object:
     """One answer; an error of the collection is told as ``run`` would tell it. ``seconds`` is how long it
     took.
     """

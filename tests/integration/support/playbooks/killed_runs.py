@@ -20,13 +20,13 @@ import sys
 import typing as t
 from unittest import mock
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils.connection import AUTH_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import (
+    CLUSTER_SPEC,
+    ModuleContext,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import (
-    AUTH_SPEC,
-    CLUSTER_SPEC,
-    Job,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.stepper import Stepper
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.act import Replacement
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import WriteNote
@@ -123,7 +123,7 @@ def main(name: str, given: str, *died: str) -> None:
     """One run."""
     module = importlib.import_module(f"ansible_collections.{COLLECTION}.plugins.modules.{name}")
     usual = {key: option.get("default") for key, option in (AUTH_SPEC | CLUSTER_SPEC | module.SPEC).items()}
-    job = Job({**usual, **json.loads(given)}, False)
+    job = ModuleContext({**usual, **json.loads(given)}, False)
     with dying(died):
         try:
             module.work(job)

@@ -12,7 +12,7 @@ import typing as t
 import pytest
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.testing import patch_module_args
-from ansible_collections.robustmq.placement_center.plugins.module_utils import module, typed
+from ansible_collections.robustmq.placement_center.plugins.module_utils import context, module, typed
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
 
 Object = dict[str, t.Any]
@@ -23,7 +23,7 @@ CONFIG: Object = {
 
 
 def answered(
-    capsys: pytest.CaptureFixture[str], work: t.Callable[[module.Job], Object], **options: t.Any
+    capsys: pytest.CaptureFixture[str], work: t.Callable[[context.ModuleContext], Object], **options: t.Any
 ) -> Object:
     with patch_module_args(options), pytest.raises(SystemExit):
         module.run(work, {})
@@ -52,7 +52,7 @@ def test_a_secret_within_an_option_is_in_no_log_and_no_answer_and_reaches_the_wo
     spec = {"members": {"type": "dict"}}
     options = {"members": members, "proxy": "http://me:marlin77@p:1"}
 
-    def work(job: module.Job) -> Object:
+    def work(job: context.ModuleContext) -> Object:
         return {"same": job.params["members"] == members and job.params["proxy"] == options["proxy"]}
 
     with patch_module_args(options), pytest.raises(SystemExit):
@@ -80,7 +80,7 @@ def test_a_command_reaches_the_cluster_that_it_is_about(
     monkeypatch.setenv("K8S_AUTH_CONTEXT", "prod eu")
     command = "kubectl scale statefulset pc -n n --replicas=3"
 
-    def refuse(_job: module.Job) -> Object:
+    def refuse(_job: context.ModuleContext) -> Object:
         raise Refused("template_changed", "no", f"``{command}``", {"kept": [{"remove": command}]})
 
     said = answered(capsys, refuse, kubeconfig="/etc/kc")
@@ -97,7 +97,7 @@ def test_a_command_names_a_file_that_a_shell_finds(monkeypatch: pytest.MonkeyPat
 def test_an_answer_can_only_be_read(capsys: pytest.CaptureFixture[str]) -> None:
     hostile = "held by h\x1b[2K\x1b]52;c;ZXZpbA==\x07\u202e"
 
-    def refuse(_job: module.Job) -> Object:
+    def refuse(_job: context.ModuleContext) -> Object:
         raise Refused("bad_input", f"{hostile}\nok: all well", partial={"who": hostile})
 
     for said in (answered(capsys, refuse), answered(capsys, lambda _job: {"who": {hostile: [hostile]}})):

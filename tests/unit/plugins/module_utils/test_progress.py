@@ -9,7 +9,7 @@ import pathlib
 import shutil
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import LOCK
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Progress
+from ansible_collections.robustmq.placement_center.plugins.module_utils.progress import Progress
 
 
 def test_a_line_is_said_when_it_is_new(tmp_path: pathlib.Path) -> None:

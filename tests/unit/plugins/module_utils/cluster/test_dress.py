@@ -9,10 +9,11 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import dress
+from ansible_collections.robustmq.placement_center.plugins.module_utils.connection import AUTH_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import fresh
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found, Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import AUTH_SPEC, Job
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 Object = dict[str, t.Any]
@@ -280,10 +281,12 @@ def test_a_module_asks_for_the_set_once_it_makes_something(
     monkeypatch.setattr(Kube, "find", find)
     monkeypatch.setattr(Kube, "_json", lambda _kube, _method, _path, _doing, body, **_more: sent.append(body))
     given = {**dict.fromkeys(AUTH_SPEC), "host": "http://127.0.0.1:9", "api_key": "k", "request_timeout": 1}
-    job = Job({**given, "namespace": "n", "name": "pc", "labels": {"told": 1}, "annotations": {}}, False)
+    job = ModuleContext(
+        {**given, "namespace": "n", "name": "pc", "labels": {"told": 1}, "annotations": {}}, False
+    )
     assert job.kube and not asked
     job.kube.create(pod())
-    job.own_kube().create(pod())
+    job.new_client().create(pod())
     assert asked == ["StatefulSet/pc", "Service/pc", "LimitRange"] and sent[0] == sent[1]
     labels = sent[0]["metadata"]["labels"]
     assert labels["told"] == "1" and labels["owner"] == "a" and ("cost" in labels) is not may_see_all

@@ -31,8 +31,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     read_replacement,
     replacement_patch,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
     Gain,
@@ -494,7 +494,7 @@ def test_the_plan_has_the_steps_that_are_left() -> None:
 
 def test_a_name_that_is_not_the_members_is_refused_before_anything_is_read() -> None:
     params = {name: option.get("default") for name, option in pc_replace_member.SPEC.items()}
-    job = Job({**params, "namespace": "n", "name": "pc", "ordinal": 1, "discard": "pc-0"}, False)
+    job = ModuleContext({**params, "namespace": "n", "name": "pc", "ordinal": 1, "discard": "pc-0"}, False)
     with pytest.raises(BadInput, check=lambda error: mentions(error, "discard", "pc-0", "pc-1")) as refused:
         pc_replace_member.work(job)
     assert refused.value.reason == "not_confirmed"

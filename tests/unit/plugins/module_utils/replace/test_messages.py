@@ -13,8 +13,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     Loss,
     Placement,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import Job
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold, Wait
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import messages
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import decide
@@ -74,12 +74,12 @@ def test_the_refusal_says_when_an_intact_volume_cannot_be_repaired() -> None:
 
 
 def test_the_confirmation_is_a_list_of_pod_names() -> None:
-    job = Job({"name": "pc", "discard_messages": ["pc-4", " pc-5", ""]}, False)
+    job = ModuleContext({"name": "pc", "discard_messages": ["pc-4", " pc-5", ""]}, False)
     assert parse_discard_messages(job) == {4, 5}
 
 
 @pytest.mark.parametrize("typed", ["true", "pc", "1", "other-1", "pc-01", "pc--1"])
 def test_anything_else_confirms_nothing(typed: str) -> None:
     with pytest.raises(BadInput) as raised:
-        parse_discard_messages(Job({"name": "pc", "discard_messages": [typed]}, False))
+        parse_discard_messages(ModuleContext({"name": "pc", "discard_messages": [typed]}, False))
     assert raised.value.reason == "not_confirmed"

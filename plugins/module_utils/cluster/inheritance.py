@@ -1,0 +1,70 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Applies the object defaults of one cluster: the options first, then what its StatefulSet has."""
+
+from __future__ import annotations
+
+import contextlib
+from functools import cached_property
+
+from ..aliases import Object, Options
+from ..errors import Forbidden
+from ..k8s.client import Kube
+from . import dress
+
+
+class DefaultsInjector:
+    """Adds labels, annotations and pod settings to each object before it is created."""
+
+    def __init__(self, kube: Kube, params: Options) -> None:
+        self._kube = kube
+        self._params = params
+        self._namespace = str(params["namespace"])
+        self._name = str(params["name"])
+
+    @cached_property
+    def _statefulset(self) -> Object | None:
+        """Read when the first object is created, and never again."""
+        return self._kube.get("StatefulSet", self._name, self._namespace)
+
+    def inherit_from(self, statefulset: Object | None) -> None:
+        """Use this StatefulSet instead of the one in the cluster. With None, only the options apply."""
+        self._statefulset = statefulset
+        self._defaults = self._build_defaults()
+
+    def inject(self, obj: Object) -> Object:
+        """Return a copy of the object with the defaults."""
+        defaults = self._defaults
+        # Without a StatefulSet, a pod is only created as a dry run that shows what a member is allowed.
+        is_helper_pod = self._statefulset is not None and obj["kind"] in dress.RUNS
+        return dress.put_on(obj, defaults, self._namespace, self._limit_ranges if is_helper_pod else ())
+
+    @cached_property
+    def _defaults(self) -> dress.Dress:
+        return self._build_defaults()
+
+    def _build_defaults(self) -> dress.Dress:
+        return dress.like(self._statefulset, dress.told(self._params), self._read_service_selectors())
+
+    @cached_property
+    def _limit_ranges(self) -> list[Object]:
+        """Empty for an account that may not list them. It then learns of them when a pod is rejected."""
+        with contextlib.suppress(Forbidden):
+            return self._kube.find("LimitRange", self._namespace).items
+        return []
+
+    def _read_service_selectors(self) -> list[Object]:
+        """Return the selectors of the members' Services, if a helper pod would inherit any labels.
+
+        An account that may not read Services creates no pod that could serve clients.
+        """
+        statefulset = self._statefulset
+        if statefulset is None or not dress.extra(statefulset):
+            return []
+
+        selectors = []
+        for name in sorted({self._name, str(statefulset["spec"].get("serviceName") or self._name)}):
+            with contextlib.suppress(Forbidden):
+                service = self._kube.get("Service", name, self._namespace)
+                selectors.append((service or {}).get("spec", {}).get("selector") or {})
+        return selectors

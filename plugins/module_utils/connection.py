@@ -1,0 +1,58 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The connection options of every module, and the API client that they describe."""
+
+from __future__ import annotations
+
+import typing as t
+
+from .aliases import Object, Options
+from .cluster.names import controller_refusals
+from .errors import raise_first
+from .k8s.client import Kube
+
+# kubernetes.core's connection options, word for word (compared by tests/unit/test_contract.py).
+AUTH_SPEC: dict[str, t.Any] = {
+    "kubeconfig": {"type": "raw"},
+    "context": {},
+    "host": {},
+    "api_key": {"no_log": True},
+    "username": {},
+    "password": {"no_log": True},
+    "validate_certs": {"type": "bool", "aliases": ["verify_ssl"]},
+    "ca_cert": {"type": "path", "aliases": ["ssl_ca_cert"]},
+    "client_cert": {"type": "path", "aliases": ["cert_file"]},
+    "client_key": {"type": "path", "aliases": ["key_file"]},
+    "proxy": {"type": "str"},
+    "no_proxy": {"type": "str"},
+    "proxy_headers": {
+        "type": "dict",
+        "options": {
+            "proxy_basic_auth": {"type": "str", "no_log": True},
+            "basic_auth": {"type": "str", "no_log": True},
+            "user_agent": {"type": "str"},
+        },
+    },
+    "persist_config": {"type": "bool"},
+    "impersonate_user": {},
+    "impersonate_groups": {"type": "list", "elements": "str"},
+}
+
+
+def connect(params: Options, read_only: bool) -> Kube:
+    """Return a new API client.
+
+    :param read_only: if False, reading the StatefulSet raises Refused when another controller owns it. Every
+        module reads the StatefulSet before its first write.
+    """
+    kube = Kube({name: params[name] for name in AUTH_SPEC}, params["request_timeout"])
+    managed = ("StatefulSet", params["namespace"], params["name"])
+
+    def reject_controlled(kind: str, obj: Object) -> None:
+        meta = obj["metadata"]
+        if (kind, meta.get("namespace"), meta["name"]) == managed:
+            raise_first(controller_refusals(obj))
+
+    if not read_only:
+        kube.check_read = reject_controlled
+    return kube

@@ -1,0 +1,94 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The context that every module's ``work`` function receives."""
+
+from __future__ import annotations
+
+import typing as t
+from dataclasses import dataclass
+from functools import cached_property
+
+from .aliases import Object
+from .cluster.dress import LABELS_SPEC
+from .cluster.inheritance import DefaultsInjector
+from .cluster.names import AUTO, choose_profile
+from .cluster.observe import Observer
+from .cluster.raft import Limits
+from .connection import connect
+from .k8s.client import Kube
+from .progress import Progress
+from .server.profiles import PROFILES, Profile
+
+CLUSTER_SPEC: dict[str, t.Any] = {
+    "namespace": {"type": "str", "default": "robustmq"},
+    "name": {"type": "str", "default": "placement-center"},
+    "profile": {"type": "str", "default": AUTO, "choices": [AUTO, *sorted(PROFILES)]},
+    "request_timeout": {"type": "int", "default": 5},
+}
+
+
+@dataclass(frozen=True)
+class ModuleContext:
+    """A module's parameters, and lazy access to the cluster that they name."""
+
+    params: dict[str, t.Any]
+    check_mode: bool
+    read_only: bool = False  # the module does not change the StatefulSet or its members
+
+    @property
+    def namespace(self) -> str:
+        """The cluster's namespace."""
+        return str(self.params["namespace"])
+
+    @property
+    def name(self) -> str:
+        """The StatefulSet's name."""
+        return str(self.params["name"])
+
+    @cached_property
+    def progress(self) -> Progress:
+        """Where progress lines go."""
+        return Progress(self.params.get("progress_file"))
+
+    @cached_property
+    def kube(self) -> Kube:
+        """The API client. It connects on first use, so that invalid options are reported first."""
+        return self.new_client()
+
+    def new_client(self) -> Kube:
+        """Return a client with its own connections, for a thread that must not wait for other requests."""
+        kube = connect(self.params, self.read_only)
+        if LABELS_SPEC.keys() <= self.params.keys():
+            kube.dress = self._inject_defaults
+        return kube
+
+    def _inject_defaults(self, obj: Object) -> Object:
+        return self.object_defaults.inject(obj)
+
+    @cached_property
+    def object_defaults(self) -> DefaultsInjector:
+        """The labels, annotations and pod settings of every object that the module creates."""
+        return DefaultsInjector(self.kube, self.params)
+
+    @cached_property
+    def profile(self) -> Profile:
+        """The server profile. Reads the StatefulSet once.
+
+        :raises Refused: the StatefulSet records another profile than the option names.
+        """
+        return self.profile_of(self.kube.get("StatefulSet", self.name, self.namespace))
+
+    def profile_of(self, statefulset: Object | None) -> Profile:
+        """Return the server profile for a StatefulSet that was already read."""
+        return choose_profile(statefulset, self.params["profile"])
+
+    def new_observer(self, profile: Profile | None = None, **settings: t.Any) -> Observer:
+        """Return an observer of the cluster. It reads no volume statistics unless ``measure`` is set."""
+        settings.setdefault("measure", False)
+        return Observer(self.kube, self.namespace, self.name, profile or self.profile, **settings)
+
+    def health_limits(self, profile: Profile | None = None) -> Limits:
+        """Return the limits from ``max_lag`` and ``min_free_percent``, if the module has them."""
+        max_lag = self.params.get("max_lag", Limits.max_lag)
+        min_free_percent = self.params.get("min_free_percent") or 0
+        return Limits(max_lag, (profile or self.profile).quorum_ack_stale_ms, min_free_percent)
