@@ -1,25 +1,32 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Install the Debian packages that a list names, where that is possible."""
+"""Install the Debian packages that a file lists."""
 
 import os
 import shutil
 from pathlib import Path
 
 from testbed import paths
-from tools.progress import Problem, run_quietly, say
+from tools.progress import ToolError, log_progress, run_quietly
 
 
 def install(names_file: Path) -> None:
-    """Install every package of the list; say which, when this user cannot."""
+    """Install every package in the file with apt-get.
+
+    :raises ToolError: the user is not root, or apt-get is missing. The message lists the packages.
+    """
     lines = (line.partition("#")[0].strip() for line in names_file.read_text().splitlines())
     names = [line for line in lines if line]
     if os.geteuid() != 0 or not shutil.which("apt-get"):
-        raise Problem(f"please install: {' '.join(names)}")
-    say(f"installing from Debian: {' '.join(names)}")
+        raise ToolError(
+            f"Cannot install packages without root and apt-get. Install these yourself: {' '.join(names)}"
+        )
+    log_progress(f"installing from Debian: {' '.join(names)}")
     paths.CACHE.mkdir(parents=True, exist_ok=True)
-    log = paths.CACHE / "apt.log"
-    run_quietly(["apt-get", "update"], "package lists", log)
+    log_file = paths.CACHE / "apt.log"
+    run_quietly(["apt-get", "update"], "updating the package lists", log_file)
     apt = ["env", "DEBIAN_FRONTEND=noninteractive", "apt-get"]
-    run_quietly([*apt, "install", "-y", "--no-install-recommends", *names], "Debian packages", log)
+    run_quietly(
+        [*apt, "install", "-y", "--no-install-recommends", *names], "installing Debian packages", log_file
+    )

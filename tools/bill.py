@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What stands beside an archive: its checksum, and its bill of materials (CycloneDX 1.6).
+"""Write the checksum and the bill of materials (CycloneDX 1.6) of the collection archive.
 
-The archive holds no code of others. The bill names what it needs where it runs, in the releases that it was
-tried with, and which others it takes.
+The archive contains no third-party code. The bill lists the runtime dependencies, with their tested versions
+and their accepted version ranges.
 """
 
 import hashlib
@@ -15,23 +15,23 @@ import yaml
 
 from tools.environment import REQUIREMENTS, ROOT
 
-Table = dict[str, object]
+JsonObject = dict[str, object]
 
 
-def write(archive: Path) -> None:
-    """Write both files into the archive's folder."""
+def write_checksum_and_sbom(archive: Path) -> None:
+    """Write the ``.sha256`` and ``.cdx.json`` files next to the archive."""
     digest = hashlib.sha256(archive.read_bytes()).hexdigest()
     archive.with_name(f"{archive.name}.sha256").write_text(f"{digest}  {archive.name}\n")
-    archive.with_name(f"{archive.name}.cdx.json").write_text(json.dumps(materials(digest), indent=2) + "\n")
+    archive.with_name(f"{archive.name}.cdx.json").write_text(json.dumps(build_sbom(digest), indent=2) + "\n")
 
 
-def materials(digest: str) -> Table:
-    """The bill. The same archive has the same one: it tells no time."""
+def build_sbom(digest: str) -> JsonObject:
+    """Return the bill of materials. It has no timestamp, so the same archive always gives the same bill."""
     galaxy = yaml.safe_load((ROOT / "galaxy.yml").read_text())
     name = f"{galaxy['namespace']}.{galaxy['name']}"
-    itself = f"pkg:generic/{name}@{galaxy['version']}"
-    needed = [_package(*each) for each in _packages()]
-    needed += [_collection(*each) for each in galaxy["dependencies"].items()]
+    collection_purl = f"pkg:generic/{name}@{galaxy['version']}"
+    components = [_build_package_component(*dependency) for dependency in _list_python_dependencies()]
+    components += [_build_collection_component(*dependency) for dependency in galaxy["dependencies"].items()]
     return {
         "bomFormat": "CycloneDX",
         "specVersion": "1.6",
@@ -39,36 +39,38 @@ def materials(digest: str) -> Table:
         "metadata": {
             "component": {
                 "type": "library",
-                "bom-ref": itself,
-                "purl": itself,
+                "bom-ref": collection_purl,
+                "purl": collection_purl,
                 "name": name,
                 "version": galaxy["version"],
-                "licenses": [{"license": {"id": each}} for each in galaxy["license"]],
+                "licenses": [{"license": {"id": spdx_id}} for spdx_id in galaxy["license"]],
                 "hashes": [{"alg": "SHA-256", "content": digest}],
             }
         },
-        "components": needed,
-        "dependencies": [{"ref": itself, "dependsOn": [each["bom-ref"] for each in needed]}],
+        "components": components,
+        "dependencies": [
+            {"ref": collection_purl, "dependsOn": [dependency["bom-ref"] for dependency in components]}
+        ],
     }
 
 
-def _packages() -> list[tuple[str, str, str]]:
-    """Name, taken releases and the tried one of each Python package."""
+def _list_python_dependencies() -> list[tuple[str, str, str]]:
+    """Return the name, accepted version range and tested version of each Python dependency."""
     pinned = (REQUIREMENTS / "python312.txt").read_text()
     pins = dict(re.findall(r"^([\w-]+)==([\w.]+)", pinned, re.MULTILINE))
     lines = re.findall(r"^([\w-]+)(>=\S+)$", (ROOT / "meta/ee-requirements.txt").read_text(), re.MULTILINE)
-    return [(name, taken, pins[name.lower()]) for name, taken in lines]
+    return [(name, version_range, pins[name.lower()]) for name, version_range in lines]
 
 
-def _package(name: str, taken: str, tried: str) -> Table:
-    purl = f"pkg:pypi/{name.lower()}@{tried}"
-    return {**_component(purl, name, taken), "version": tried}
+def _build_package_component(name: str, version_range: str, tested_version: str) -> JsonObject:
+    purl = f"pkg:pypi/{name.lower()}@{tested_version}"
+    return {**_build_component(purl, name, version_range), "version": tested_version}
 
 
-def _collection(name: str, taken: str) -> Table:
-    return _component(f"pkg:generic/{name}", name, taken)
+def _build_collection_component(name: str, version_range: str) -> JsonObject:
+    return _build_component(f"pkg:generic/{name}", name, version_range)
 
 
-def _component(purl: str, name: str, taken: str) -> Table:
-    properties = [{"name": "robustmq:taken", "value": taken}]
+def _build_component(purl: str, name: str, version_range: str) -> JsonObject:
+    properties = [{"name": "robustmq:taken", "value": version_range}]
     return {"type": "library", "bom-ref": purl, "purl": purl, "name": name, "properties": properties}

@@ -1,13 +1,13 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Remove what checks leave in the checkout."""
+"""Remove build output, test logs and tool caches from the checkout."""
 
 import shutil
 
 from tools.environment import ROOT
 
-LEFT_OVERS = (
+GENERATED_FOLDERS = (
     ".hypothesis",
     ".mypy_cache",
     ".pytest_cache",
@@ -18,9 +18,9 @@ LEFT_OVERS = (
 )
 
 if __name__ == "__main__":
-    folders = [ROOT / name for name in LEFT_OVERS]
-    for room in ("plugins", "testbed", "tests", "tools"):
-        folders += (ROOT / room).rglob("__pycache__")
+    folders = [ROOT / name for name in GENERATED_FOLDERS]
+    for source_folder in ("plugins", "testbed", "tests", "tools"):
+        folders += (ROOT / source_folder).rglob("__pycache__")
     for folder in folders:
         shutil.rmtree(folder, ignore_errors=True)
     for archive in ROOT.glob("*.tar.gz"):

@@ -1,12 +1,11 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Build the site of the documentation: `python -m tools.docs`; a warning is a failure, and what is built
-already is left alone.
+"""Build the documentation site: `python -m tools.docs`.
 
-First it writes what is a copy of the code (`tools.reference`).
-antsibull-docs checks the pages and the documentation of modules and roles and writes one page for each;
-Sphinx makes the site.
+First the pages that are generated from the code are updated (`tools.reference`). Then antsibull-docs checks
+the documentation and writes a page for each module and role, and Sphinx builds the site. Any warning fails
+the build. The build is skipped if no source has changed.
 """
 
 import hashlib
@@ -19,14 +18,14 @@ from pathlib import Path
 
 from tools import reason_page, reference
 from tools.environment import COLLECTION, ROOT, collections_folder
-from tools.progress import Problem, run_quietly, say
+from tools.progress import ToolError, log_progress, run_quietly
 
-SETTINGS = ROOT / "tools" / "docsite"
+CONFIG_FOLDER = ROOT / "tools" / "docsite"
 BUILD = ROOT / "build" / "docs"
 PAGES = BUILD / "rst"  # what Sphinx reads
 SITE = BUILD / "html"
-COMPLETE = BUILD / "complete"  # the digest of all that the site was made of; written last
-# What the site is made of: files, and folders of which those with a suffix below count.
+DIGEST_FILE = BUILD / "complete"  # the digest of the site's sources; written last
+# The site's source files and folders. In a folder, only files with one of SOURCE_SUFFIXES count.
 SOURCES = (
     "docs",
     "README.md",
@@ -42,39 +41,37 @@ SOURCES = (
     "tools/docsite",
     "requirements",
 )
-# Places in Ansible's own documentation: label and page.
-ELSEWHERE = {
+# Link targets in Ansible's documentation: label -> page.
+ANSIBLE_DOC_PAGES = {
     "action_plugins": "plugins/action.html",
     "callback_plugins": "plugins/callback.html",
     "common_return_values": "reference_appendices/common_return_values.html",
 }
-# What the theme shows beside a page, and what the first page lists.
-TWICE = re.compile(
+# Tables of contents that repeat the theme's sidebar or the front page.
+REDUNDANT_CONTENTS = re.compile(
     r"^\.\. contents::\n(?: +:.*\n)+|^.+\n-+\n\n\.\. toctree::\n(?: +:.*\n)+\n(?: +docsite/.*\n)+",
     re.MULTILINE,
 )
-SUFFIXES = {".rst", ".md", ".yml", ".py", ".cfg", ".txt"}
+SOURCE_SUFFIXES = {".rst", ".md", ".yml", ".py", ".cfg", ".txt"}
 
 
 def main() -> None:
-    """Write the generated texts; build the site, unless it is there and nothing has changed, or only tables
-    are asked for.
-    """
-    reference.write()
-    reason_page.write()
+    """Update the generated pages, then build the site unless it is up to date or ``--tables`` is given."""
+    reference.write_generated_files()
+    reason_page.update_page()
     if "--tables" in sys.argv[1:]:
         return
-    digest = of_sources()
-    if COMPLETE.exists() and COMPLETE.read_text() == digest:
-        say(f"nothing has changed: {SITE / 'index.html'}")
+    digest = hash_sources()
+    if DIGEST_FILE.exists() and DIGEST_FILE.read_text() == digest:
+        log_progress(f"the site is up to date: {SITE / 'index.html'}")
         return
     shutil.rmtree(BUILD, ignore_errors=True)
     PAGES.mkdir(parents=True)
-    step("documentation of modules and roles, and the pages' form", lint())
-    step("a page for each module and role", pages())
-    gather()
-    step(
-        "the site",
+    run_step("linting the pages and the documentation of modules and roles", build_lint_command())
+    run_step("generating a page for each module and role", prepare_pages_command())
+    prepare_sphinx_sources()
+    run_step(
+        "building the site",
         [
             "sphinx-build",
             "-M",
@@ -82,7 +79,7 @@ def main() -> None:
             str(PAGES),
             str(BUILD),
             "-c",
-            str(SETTINGS),
+            str(CONFIG_FOLDER),
             "-W",
             "--keep-going",
             "-q",
@@ -90,43 +87,49 @@ def main() -> None:
             str(BUILD / "doctrees"),
         ],
     )
-    COMPLETE.write_text(digest)
-    say(f"built {sum(1 for _page in SITE.rglob('*.html'))} pages: {SITE / 'index.html'}")
+    DIGEST_FILE.write_text(digest)
+    log_progress(f"built {sum(1 for _page in SITE.rglob('*.html'))} pages: {SITE / 'index.html'}")
 
 
-def of_sources() -> str:
-    """A digest of every file that the site is made of."""
-    found = hashlib.sha256()
-    for path in sorted(sources()):
-        found.update(f"{path.relative_to(ROOT)}\0".encode() + path.read_bytes() + b"\0")
-    return found.hexdigest()
+def hash_sources() -> str:
+    """Return a digest of the site's source files."""
+    digest = hashlib.sha256()
+    for path in sorted(list_sources()):
+        digest.update(f"{path.relative_to(ROOT)}\0".encode() + path.read_bytes() + b"\0")
+    return digest.hexdigest()
 
 
-def sources() -> Iterator[Path]:
-    """Every file that the site is made of."""
+def list_sources() -> Iterator[Path]:
+    """Yield every source file of the site."""
     for name in SOURCES:
         path = ROOT / name
         yield from (
-            (p for p in path.rglob("*") if p.is_file() and p.suffix in SUFFIXES) if path.is_dir() else [path]
+            (p for p in path.rglob("*") if p.is_file() and p.suffix in SOURCE_SUFFIXES)
+            if path.is_dir()
+            else [path]
         )
 
 
-def step(what: str, command: list[str]) -> None:
-    """Run one program; its words are shown only when it fails."""
-    say(what)
-    run_quietly(command, what, BUILD / "log.txt")
+def run_step(description: str, command: list[str]) -> None:
+    """Run one build command. Its output is shown only if it fails."""
+    log_progress(description)
+    run_quietly(command, description, BUILD / "log.txt")
 
 
-def lint() -> list[str]:
-    """The check of what is written by hand and what antsibull-docs makes of the plugins; it wants to see a
-    collection's folder.
+def build_lint_command() -> list[str]:
+    """Return the antsibull-docs command that lints the pages and the plugin documentation.
+
+    antsibull-docs needs a path of the form ``ansible_collections/NAMESPACE/NAME``.
     """
-    where = collections_folder() / "ansible_collections" / Path(*COLLECTION.split("."))
-    return ["antsibull-docs", "lint-collection-docs", "--plugin-docs", str(where)]
+    collection_path = collections_folder() / "ansible_collections" / Path(*COLLECTION.split("."))
+    return ["antsibull-docs", "lint-collection-docs", "--plugin-docs", str(collection_path)]
 
 
-def pages() -> list[str]:
-    """Write the pages of modules and roles, beside a copy of those that are written by hand."""
+def prepare_pages_command() -> list[str]:
+    """Create the output folder, and return the antsibull-docs command that writes the collection's pages.
+
+    The command generates the module and role pages, and copies the other pages.
+    """
     options = [
         "--use-current",
         "--squash-hierarchy",
@@ -138,42 +141,42 @@ def pages() -> list[str]:
     return [
         "antsibull-docs",
         "--config-file",
-        str(SETTINGS / "antsibull-docs.cfg"),
+        str(CONFIG_FOLDER / "antsibull-docs.cfg"),
         "collection",
         *options,
         COLLECTION,
     ]
 
 
-def gather() -> None:
-    """Put beside them the first page and the files that pages show."""
-    (PAGES / "collection" / "environment_variables.rst").unlink()  # of which plugins read none
+def prepare_sphinx_sources() -> None:
+    """Tidy the generated pages, and add the front page, the included files and the intersphinx inventory."""
+    (PAGES / "collection" / "environment_variables.rst").unlink()  # the plugins read no such variables
     for page in (PAGES / "collection").glob("*.rst"):
-        page.write_text(TWICE.sub("", page.read_text()))
+        page.write_text(REDUNDANT_CONTENTS.sub("", page.read_text()))
     index = PAGES / "collection" / "index.rst"
     index.write_text(
         re.sub(r"^    (\w+)_(module|role)$", r"    \1 (\2) <\1_\2>", index.read_text(), flags=re.MULTILINE)
     )
-    shutil.copy2(SETTINGS / "index.rst", PAGES / "index.rst")
+    shutil.copy2(CONFIG_FOLDER / "index.rst", PAGES / "index.rst")
     shutil.copytree(ROOT / "docs" / "permissions", PAGES / "permissions")
-    (BUILD / "ansible.inv").write_bytes(inventory())
+    (BUILD / "ansible.inv").write_bytes(build_intersphinx_inventory())
 
 
-def inventory() -> bytes:
-    """What Sphinx would fetch of Ansible's site, as far as it is needed."""
-    head = (
+def build_intersphinx_inventory() -> bytes:
+    """Return an intersphinx inventory with only the needed link targets in Ansible's documentation."""
+    header = (
         "# Sphinx inventory version 2\n# Project: Ansible\n# Version: \n# The remainder of this file is"
         " compressed using zlib.\n"
     )
     lines = "".join(
         f"{label} std:label -1 {page}#{label.replace('_', '-')} {label.replace('_', ' ')}\n"
-        for label, page in ELSEWHERE.items()
+        for label, page in ANSIBLE_DOC_PAGES.items()
     )
-    return head.encode() + zlib.compress(lines.encode())
+    return header.encode() + zlib.compress(lines.encode())
 
 
 if __name__ == "__main__":
     try:
         main()
-    except Problem as problem:
+    except ToolError as problem:
         sys.exit(f"docs: {problem}")

@@ -1,11 +1,11 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The Python environment of this checkout: made once, then printed as exports or entered by a command.
+"""Create this checkout's Python environment if necessary, then print its variables or run a command in it.
 
-python3 -m tools.environment exports        lines for `eval`
-python3 -m tools.environment run CMD...     run CMD inside
-python3 -m tools.environment oldest CMD...  the same with the oldest supported Python and ansible-core
+python3 -m tools.environment exports        print export lines for `eval`
+python3 -m tools.environment run CMD...     run CMD in the environment
+python3 -m tools.environment oldest CMD...  run CMD with the oldest supported Python and ansible-core
 """
 
 import fcntl
@@ -23,65 +23,63 @@ from pathlib import Path
 from testbed import paths
 from tools import apt, interpreters
 from tools.interpreters import Interpreter
-from tools.progress import Problem, run_quietly, say
+from tools.progress import ToolError, log_progress, run_quietly
 
 ROOT = Path(__file__).resolve().parent.parent
 COLLECTION = "robustmq.placement_center"
 REQUIREMENTS = ROOT / "requirements"
 ENVIRONMENTS = paths.CACHE / "python"
-IN_USE_SECONDS = 6 * 3600  # longer than any run; each begins by touching its environment
+IN_USE_SECONDS = 6 * 3600  # longer than any run; each run first updates its environment's mtime
 KEEP_ENVIRONMENTS = 2
-PYTHONS = {"run": interpreters.newest, "oldest": interpreters.oldest}  # by the command that enters them
-# Written last: a folder without it was left by a killed set-up and is made anew.
-COMPLETE = "complete"
+PYTHON_FINDERS = {"run": interpreters.find_newest, "oldest": interpreters.find_oldest}  # by subcommand
+# This file is written last. A folder without it is left from an interrupted setup and is recreated.
+COMPLETE_MARKER = "complete"
 
 
 def main(arguments: list[str]) -> int:
-    """Serve the command line."""
+    """Run the subcommand in the arguments, and return the exit code."""
     if arguments == ["exports"]:
-        for name, value in variables(ensure()).items():
+        for name, value in build_shell_variables(ensure_environment()).items():
             print(f"export {name}={shlex.quote(value)}")
         return 0
-    if len(arguments) > 1 and arguments[0] in PYTHONS:
-        return enter(arguments[1:], ensure(PYTHONS[arguments[0]]))
+    if len(arguments) > 1 and arguments[0] in PYTHON_FINDERS:
+        return exec_in_environment(arguments[1:], ensure_environment(PYTHON_FINDERS[arguments[0]]))
     print(__doc__, file=sys.stderr)
     return 2
 
 
-def enter(command: list[str], folder: Path) -> int:
-    """Become the command, inside an environment."""
-    environment = inherited() | variables(folder)
+def exec_in_environment(command: list[str], folder: Path) -> int:
+    """Replace this process with the command, running in the Python environment in ``folder``."""
+    environment = get_inherited_variables() | build_shell_variables(folder)
     sys.stdout.flush()
     try:
         os.execvpe(command[0], command, environment)
     except FileNotFoundError as error:
-        raise Problem(f"no program {command[0]} in the environment") from error
+        raise ToolError(f"Cannot find the command {command[0]} in the Python environment.") from error
 
 
-def inherited() -> dict[str, str]:
-    """This process' variables, for a make inside: not with the flags and job slots of the make outside."""
-    of_make = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL")
-    return {name: value for name, value in os.environ.items() if name not in of_make}
+def get_inherited_variables() -> dict[str, str]:
+    """Return the environment variables without those that pass flags and job slots to a nested make."""
+    make_variables = ("MAKEFLAGS", "MFLAGS", "MAKELEVEL")
+    return {name: value for name, value in os.environ.items() if name not in make_variables}
 
 
-def programs(folder: Path) -> dict[str, str]:
-    """The variables by which an environment's programs are found first."""
+def build_venv_variables(folder: Path) -> dict[str, str]:
+    """Return the PATH and VIRTUAL_ENV that activate a virtual environment."""
     path = os.environ.get("PATH", os.defpath)
     return {"PATH": f"{folder / 'bin'}{os.pathsep}{path}", "VIRTUAL_ENV": str(folder)}
 
 
-def variables(folder: Path) -> dict[str, str]:
-    """Return what a shell needs to have the environment's programs, the collection and the testbed's
-    cluster.
-    """
-    wanted = [str(folder / "bin"), str(paths.BIN), *os.environ.get("PATH", os.defpath).split(os.pathsep)]
+def build_shell_variables(folder: Path) -> dict[str, str]:
+    """Return the variables that give a shell the Python environment, the collection and the test cluster."""
+    search_path = [str(folder / "bin"), str(paths.BIN), *os.environ.get("PATH", os.defpath).split(os.pathsep)]
     kubeconfig = str(paths.ADMIN_KUBECONFIG)
     return {
-        "PATH": os.pathsep.join(dict.fromkeys(wanted)),
+        "PATH": os.pathsep.join(dict.fromkeys(search_path)),
         "VIRTUAL_ENV": str(folder),
         "KUBECONFIG": kubeconfig,
         "K8S_AUTH_KUBECONFIG": kubeconfig,
-        # openshift-client looks for `oc`; kubectl answers the same verbs.
+        # openshift-client looks for `oc`; kubectl accepts the same subcommands.
         "OPENSHIFT_CLIENT_PYTHON_DEFAULT_OC_PATH": str(paths.BIN / "kubectl"),
         "ANSIBLE_COLLECTIONS_PATH": str(collections_folder()),
         # Modules need the environment's libraries, so discovery would find the wrong Python.
@@ -102,7 +100,7 @@ def list_checkout_files() -> list[str]:
 
 
 def collections_folder() -> Path:
-    """Return a folder that Ansible searches for collections and in which this checkout is one."""
+    """Return a folder for ANSIBLE_COLLECTIONS_PATH that contains a link to this checkout."""
     key = hashlib.sha256(str(ROOT).encode()).hexdigest()[:12]
     folder = paths.CACHE / "collections" / key
     link = folder / "ansible_collections" / Path(*COLLECTION.split("."))
@@ -112,99 +110,109 @@ def collections_folder() -> Path:
     return folder
 
 
-def ensure(find: Callable[[], Interpreter | None] = interpreters.newest) -> Path:
-    """Return the folder of a Python's environment; make the environment when it is not there yet."""
+def ensure_environment(find: Callable[[], Interpreter | None] = interpreters.find_newest) -> Path:
+    """Return the folder of the environment for the Python that ``find`` selects. Create it if necessary."""
     python = find_python(find)
-    return of_pins(python, requirements_for(python), ENVIRONMENTS)
+    return ensure_pinned_environment(python, choose_requirements_file(python), ENVIRONMENTS)
 
 
-def of_pins(python: Interpreter, pins: Path, home: Path) -> Path:
-    """Return the folder of an environment with exactly these packages; ``home`` is shared with its earlier
-    versions alone.
+def ensure_pinned_environment(python: Interpreter, pins: Path, parent_folder: Path) -> Path:
+    """Return the folder of an environment with exactly the pinned packages. Create it if necessary.
+
+    :param parent_folder: must contain only versions of this environment, because old ones are removed.
     """
     key = hashlib.sha256(pins.read_bytes() + python.version.encode()).hexdigest()[:12]
-    folder = home / f"{python.version}-{key}"
-    if not (folder / COMPLETE).exists():
+    folder = parent_folder / f"{python.version}-{key}"
+    if not (folder / COMPLETE_MARKER).exists():
         with only_one(folder):
-            if not (folder / COMPLETE).exists():
-                make(python, pins, folder)
+            if not (folder / COMPLETE_MARKER).exists():
+                create_environment(python, pins, folder)
     os.utime(folder)
     return folder
 
 
 def find_python(find: Callable[[], Interpreter | None]) -> Interpreter:
-    """Return the Python that is asked for; where none can make environments, have Debian's completed."""
+    """Return the Python that ``find`` selects. If there is none, install Debian's packages and try again."""
     python = find()
     if python is None:
         apt.install(REQUIREMENTS / "debian-packages.txt")
         python = find()
     if python is None:
-        raise Problem(
-            f"no Python between 3.{interpreters.OLDEST_MINOR} and 3.{interpreters.NEWEST_MINOR} with venv and"
-            " ensurepip was found"
+        raise ToolError(
+            f"Cannot find a Python between 3.{interpreters.OLDEST_MINOR} and 3.{interpreters.NEWEST_MINOR}"
+            " that has venv and ensurepip."
         )
     return python
 
 
-def requirements_for(python: Interpreter) -> Path:
-    """Return the pinned list that fits a Python."""
+def choose_requirements_file(python: Interpreter) -> Path:
+    """Return the pinned requirements file for this Python version."""
     return REQUIREMENTS / ("python311.txt" if python.minor == 11 else "python312.txt")
 
 
 @contextmanager
 def only_one(folder: Path) -> Iterator[None]:
-    """Let one process make an environment while others wait for it."""
+    """Hold an exclusive file lock for a folder while the block runs. Other processes wait for the lock."""
     folder.parent.mkdir(parents=True, exist_ok=True)
     with open(folder.parent / f".{folder.name}.lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         yield
 
 
-def make(python: Interpreter, pins: Path, folder: Path) -> None:
-    """Make an environment in place: its programs hold its path, so it cannot be renamed afterwards."""
+def create_environment(python: Interpreter, pins: Path, folder: Path) -> None:
+    """Create a virtual environment at its final path. It cannot be moved, as its scripts contain the path."""
     shutil.rmtree(folder, ignore_errors=True)
-    say(f"making the Python environment with Python {python.version} and {pins.name} (once, about a minute)")
-    log = folder.parent / f"{folder.name}.log"
-    run_quietly([python.path, "-m", "venv", str(folder)], "virtual environment", log)
-    inside = [str(folder / "bin" / "python"), "-m"]
+    log_progress(
+        f"creating the Python environment with Python {python.version} and {pins.name} (once, about a minute)"
+    )
+    log_file = folder.parent / f"{folder.name}.log"
+    run_quietly([python.path, "-m", "venv", str(folder)], "creating the virtual environment", log_file)
+    run_module = [str(folder / "bin" / "python"), "-m"]
     # Everything is pinned, so there is nothing to resolve. Most of the files belong to collections that are
     # never used.
     install = ["pip", "install", "--no-deps", "--no-compile", "--require-hashes", "-r", str(pins)]
-    run_quietly([*inside, *install], "Python packages", log)
+    run_quietly([*run_module, *install], "installing Python packages", log_file)
     (packages,) = folder.glob("lib/python3*/site-packages")
-    used = [
+    used_collections = [
         path
         for name in ("kubernetes", "ansible/posix")
         if (path := packages / "ansible_collections" / name).is_dir()
     ]
     run_quietly(
-        [*inside, "compileall", "-q", "-j", "0", "-x", "ansible_collections|/tests?/", str(packages)],
-        "byte code",
-        log,
+        [*run_module, "compileall", "-q", "-j", "0", "-x", "ansible_collections|/tests?/", str(packages)],
+        "compiling byte code",
+        log_file,
     )
-    if used:
-        run_quietly([*inside, "compileall", "-q", *map(str, used)], "byte code of the collections", log)
-    (folder / COMPLETE).touch()
-    prune(folder)
-    say(f"the Python environment is ready in {folder}")
+    if used_collections:
+        run_quietly(
+            [*run_module, "compileall", "-q", *map(str, used_collections)],
+            "compiling the collections",
+            log_file,
+        )
+    (folder / COMPLETE_MARKER).touch()
+    remove_old_environments(folder)
+    log_progress(f"the Python environment is ready in {folder}")
 
 
-def prune(current: Path) -> None:
-    """Remove all but the environments used last; the current one always stays, and so does what another
-    checkout may be using now.
+def remove_old_environments(current: Path) -> None:
+    """Remove all but the most recently used environments.
+
+    The current environment always stays, and so does any that another checkout may still be using.
     """
-    others = [path for path in current.parent.iterdir() if (path / COMPLETE).exists() and path != current]
+    others = [
+        path for path in current.parent.iterdir() if (path / COMPLETE_MARKER).exists() and path != current
+    ]
     others.sort(key=lambda path: path.stat().st_mtime, reverse=True)
     for old in others[KEEP_ENVIRONMENTS - 1 :]:
         if time.time() - old.stat().st_mtime < IN_USE_SECONDS:
             continue
-        say(f"removing the old environment {old.name}")
-        (old / COMPLETE).unlink()
+        log_progress(f"removing the old environment {old.name}")
+        (old / COMPLETE_MARKER).unlink()
         shutil.rmtree(old)
 
 
 if __name__ == "__main__":
     try:
         sys.exit(main(sys.argv[1:]))
-    except Problem as problem:
+    except ToolError as problem:
         sys.exit(f"environment: {problem}")

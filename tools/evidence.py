@@ -1,9 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the cluster shows after a failed run, kept in tests/output: objects, events, logs and health of every
-member, by namespace.
-"""
+"""Save diagnostics in tests/output after a failed run: each member's objects, events, logs and health."""
 
 import json
 import sys
@@ -15,12 +13,12 @@ OUTPUT = Path(__file__).resolve().parent.parent / "tests" / "output"
 
 
 def main() -> int:
-    """Leave a folder for each namespace that has members."""
+    """Write the node descriptions, and a folder of diagnostics for each namespace that has a StatefulSet."""
     (OUTPUT / "nodes.txt").write_text(kubectl("describe", "nodes", check=False))
-    sets = json.loads(kubectl("get", "statefulsets", "-A", "-o", "json", check=False) or '{"items": []}')[
-        "items"
-    ]
-    for namespace in sorted({s["metadata"]["namespace"] for s in sets}):
+    statefulsets = json.loads(
+        kubectl("get", "statefulsets", "-A", "-o", "json", check=False) or '{"items": []}'
+    )["items"]
+    for namespace in sorted({statefulset["metadata"]["namespace"] for statefulset in statefulsets}):
         Cluster(namespace).leave_evidence(OUTPUT / namespace)
     return 0
 

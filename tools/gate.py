@@ -3,7 +3,7 @@
 
 """`make test`: the checks that every change must pass. No test is retried, and a skipped test fails the gate.
 
-If no cluster ran before, none runs afterwards.
+The test cluster is removed afterwards, unless it was already running.
 """
 
 import shutil
@@ -16,7 +16,7 @@ from pathlib import Path
 
 from tools import stages, test_all
 from tools.environment import ROOT
-from tools.progress import clock
+from tools.progress import format_duration
 from tools.stages import OUTPUT, PASSED, Result, Stage
 
 Lane = tuple[Stage, ...]
@@ -54,14 +54,14 @@ def main() -> int:
 
     print("", *stages.format_table(results), "", sep="\n")
     print(f"Not in this gate, but in `make test-all`: {test_all.BEYOND_THE_GATE}.")
-    verdict = "passed" if have_passed(results) else f"FAILED; see {OUTPUT.relative_to(ROOT)}"
-    print(f"make test {verdict} ({clock(time.monotonic() - started)})")
+    outcome = "passed" if have_passed(results) else f"FAILED; see {OUTPUT.relative_to(ROOT)}"
+    print(f"make test {outcome} ({format_duration(time.monotonic() - started)})")
     return 0 if have_passed(results) else 1
 
 
 def have_passed(results: Sequence[Result]) -> bool:
     """Return whether every stage ran completely and without a failure."""
-    return all(each.status == PASSED for each in results)
+    return all(result.status == PASSED for result in results)
 
 
 def run_phases(phases: Sequence[Sequence[Lane]], folder: Path = OUTPUT) -> list[Result]:

@@ -23,12 +23,12 @@ from tools.environment import COLLECTION, ROOT
 RELEASES = ROOT / "tests/compatibility/releases"
 PLUGIN_FOLDERS = ("modules", "filter", "lookup", "callback")
 VARIABLE = re.compile(r"(?<![\w.])pc_\w+")  # after a dot it is a module
-SHARED = "pc_shared_"  # the playbooks' own intermediate variables
+SHARED_PREFIX = "pc_shared_"  # the playbooks' own intermediate variables
 KEY_PREFIX = "placement-center.robustmq.io/"
 # The three ways in which the source spells a label, an annotation or a finalizer.
 KEY = re.compile(rf"(?:{re.escape(KEY_PREFIX)}|\{{(?:\w+\.)?PREFIX\}}/?)([a-z][a-z-]*)")
 KEY_LIST = re.compile(r"PREFIX \+ \w+ for \w+ in \(([^)]*)\)")
-REASON_TABLES = ("reasons.py", "_hints.py")  # these files list codes, and report none
+REASON_TABLES = ("reasons.py", "_hints.py")  # these files list the codes but never report them
 
 # Section -> public name -> its constraints (``type``, ``choices``, ``required``), where the name has any.
 Names = dict[str, dict[str, Any]]
@@ -43,7 +43,7 @@ def read_interface(root: pathlib.Path) -> Interface:
     playbooks = _read_text(root, "playbooks/**/*.yml")
     sections = {
         "playbooks": [path.stem for path in root.glob("playbooks/*.yml")],
-        "variables": [name for name in VARIABLE.findall(playbooks) if not name.startswith(SHARED)],
+        "variables": [name for name in VARIABLE.findall(playbooks) if not name.startswith(SHARED_PREFIX)],
         "variables passed to roles": list(_list_variable_uses(root)),
         "roles": list(roles),
         "role results": [
@@ -67,7 +67,7 @@ def read_interface(root: pathlib.Path) -> Interface:
         ],
         "reason codes": _list_reason_codes(root),
         "labels and annotations": list(_list_metadata_keys(root)),
-        "rights": list(_list_rights(root)),
+        "rights": list(_list_permissions(root)),
     }
     interface: Interface = {section: {name: {} for name in names} for section, names in sections.items()}
     interface["plugin options"] = {}
@@ -96,10 +96,10 @@ def _list_variable_uses(root: pathlib.Path) -> Iterator[str]:
 
     def list_inputs(name: str) -> Iterator[str]:
         for used in VARIABLE.findall(str(expressions[name])):
-            yield from list_inputs(used) if used.startswith(SHARED) else [used]
+            yield from list_inputs(used) if used.startswith(SHARED_PREFIX) else [used]
 
     for option in expressions:
-        if not option.startswith(SHARED):
+        if not option.startswith(SHARED_PREFIX):
             yield from (f"{variable}: {option}" for variable in list_inputs(option))
 
 
@@ -137,10 +137,12 @@ def _read_plugins(root: pathlib.Path) -> Iterator[tuple[str, tuple[dict[str, Any
     for folder in PLUGIN_FOLDERS:
         for path in sorted(root.glob(f"plugins/{folder}/[!_]*.py")):
             constants = _read_constants(path)
-            manual = _load_yaml(constants["DOCUMENTATION"])
-            parts = [fragments.get(name, {}) for name in manual.get("extends_documentation_fragment", ())]
+            documentation = _load_yaml(constants["DOCUMENTATION"])
+            parts = [
+                fragments.get(name, {}) for name in documentation.get("extends_documentation_fragment", ())
+            ]
             options: dict[str, Any] = {}
-            for part in (*parts, manual):
+            for part in (*parts, documentation):
                 for name, option in (part.get("options") or {}).items():
                     options[name] = {**options.get(name, {}), **option}
             yield f"{folder}/{path.stem}", (options, _load_yaml(constants.get("RETURN", "")) or {})
@@ -180,7 +182,7 @@ def _list_metadata_keys(root: pathlib.Path) -> Iterator[str]:
         yield from (KEY_PREFIX + word for word in (*KEY.findall(text), *listed))
 
 
-def _list_rights(root: pathlib.Path) -> Iterator[str]:
+def _list_permissions(root: pathlib.Path) -> Iterator[str]:
     """Yield each verb on each resource of the documented Roles, as ``FILE: SCOPE VERB RESOURCE``."""
     for path in root.glob("docs/permissions/*.yml"):
         document = _load_yaml(path.read_text())

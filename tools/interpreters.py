@@ -11,15 +11,15 @@ from pathlib import Path
 from typing import NamedTuple
 
 OLDEST_MINOR, NEWEST_MINOR = 11, 14
-SYSTEM = Path("/usr/bin")  # Debian's own, which pyenv's shims hide
+SYSTEM_BIN = Path("/usr/bin")  # contains Debian's Python, which pyenv's shims hide
 
-# A Debian Python without python3-venv lacks ensurepip; a pyenv shim of a version not chosen does not run at
-# all.
-_PROBE = "import ensurepip, sys, venv; print('{}.{}.{}'.format(*sys.version_info))"
+# The script fails for an unusable Python: Debian's has no ensurepip without python3-venv, and the pyenv shim
+# of an inactive version does not run at all.
+_VERSION_SCRIPT = "import ensurepip, sys, venv; print('{}.{}.{}'.format(*sys.version_info))"
 
 
 class Interpreter(NamedTuple):
-    """A Python that was run and can make virtual environments."""
+    """A working Python interpreter that can create virtual environments."""
 
     path: str
     version: str
@@ -30,54 +30,61 @@ class Interpreter(NamedTuple):
         return int(self.version.split(".")[1])
 
 
-def newest() -> Interpreter | None:
+def find_newest() -> Interpreter | None:
     """Return the newest supported Python that works, or None."""
     for minor in range(NEWEST_MINOR, OLDEST_MINOR - 1, -1):
-        found = of_minor(minor)
-        if found:
-            return found
+        python = find_by_minor(minor)
+        if python:
+            return python
     return None
 
 
-def of_minor(minor: int) -> Interpreter | None:
+def find_by_minor(minor: int) -> Interpreter | None:
     """Return a working Python 3.MINOR, or None."""
-    return next(_working(minor), None)
+    return next(_list_working_interpreters(minor), None)
 
 
-def oldest_of(minor: int) -> Interpreter | None:
-    """Return the oldest release of Python 3.MINOR that works, or None: what fits it fits the later ones."""
+def find_oldest_patch_release(minor: int) -> Interpreter | None:
+    """Return the oldest working release of Python 3.MINOR, or None.
+
+    Packages that install on this release also install on the later ones.
+    """
     return min(
-        _working(minor), key=lambda each: [int(part) for part in each.version.split(".")], default=None
+        _list_working_interpreters(minor),
+        key=lambda python: [int(part) for part in python.version.split(".")],
+        default=None,
     )
 
 
-def oldest() -> Interpreter | None:
+def find_oldest() -> Interpreter | None:
     """Return the oldest supported Python that works, or None."""
-    found = map(oldest_of, range(OLDEST_MINOR, NEWEST_MINOR + 1))
-    return next(filter(None, found), None)
+    pythons = map(find_oldest_patch_release, range(OLDEST_MINOR, NEWEST_MINOR + 1))
+    return next(filter(None, pythons), None)
 
 
-def _working(minor: int) -> Iterator[Interpreter]:
-    for path in _candidates(minor):
-        version = _probe(path)
+def _list_working_interpreters(minor: int) -> Iterator[Interpreter]:
+    for path in _list_candidate_paths(minor):
+        version = _read_version(path)
         if version.startswith(f"3.{minor}."):
             yield Interpreter(path, version)
 
 
-def _candidates(minor: int) -> Iterator[str]:
-    """Name the places where a Python 3.MINOR may be: pyenv's own folders first, since its shims are slow."""
+def _list_candidate_paths(minor: int) -> Iterator[str]:
+    """Yield the possible paths of Python 3.MINOR. pyenv's folders come first, because its shims are slow."""
     pyenv = Path(os.environ.get("PYENV_ROOT") or Path.home() / ".pyenv")
     yield from (str(path) for path in sorted(pyenv.glob(f"versions/3.{minor}.*/bin/python3"), reverse=True))
     on_path = shutil.which(f"python3.{minor}")
     if on_path:
         yield on_path
-    yield str(SYSTEM / f"python3.{minor}")
+    yield str(SYSTEM_BIN / f"python3.{minor}")
 
 
-def _probe(path: str) -> str:
-    """Run a Python; return its version, or nothing when it cannot serve."""
+def _read_version(path: str) -> str:
+    """Return an interpreter's version, or an empty string if it cannot create virtual environments."""
     try:
-        done = subprocess.run([path, "-c", _PROBE], capture_output=True, text=True, timeout=30, check=False)
+        process = subprocess.run(
+            [path, "-c", _VERSION_SCRIPT], capture_output=True, text=True, timeout=30, check=False
+        )
     except (OSError, subprocess.TimeoutExpired):
         return ""
-    return done.stdout.strip() if done.returncode == 0 else ""
+    return process.stdout.strip() if process.returncode == 0 else ""

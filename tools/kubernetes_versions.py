@@ -16,7 +16,7 @@ from xml.etree import ElementTree
 from testbed import conda, programs
 from testbed.progress import Failure
 from tools.environment import ROOT
-from tools.progress import say
+from tools.progress import log_progress
 
 CONTROL_PLANE_UPGRADE = "1.33-1.34"
 DEFAULT_RUNS = ("1.29", "1.32", "1.34", CONTROL_PLANE_UPGRADE)
@@ -42,7 +42,7 @@ def read_row(report: Path, steps: Sequence[str], exit_code: int) -> Row:
     A step that the test did not reach is "not run", and fails the result.
     """
     properties = ElementTree.parse(report).iter("property") if report.exists() else ()
-    recorded = {each.attrib["name"]: each.attrib["value"] for each in properties}
+    recorded = {element.attrib["name"]: element.attrib["value"] for element in properties}
     row = {step: recorded.get(step, NOT_RUN) for step in steps}
     has_passed = exit_code == 0 and set(row.values()) == {PASSED}
     return {**row, "result": PASSED if has_passed else FAILED}
@@ -67,7 +67,7 @@ def _run_test(name: str) -> Row:
         test, steps = "test_control_plane_upgrade.py", CONTROL_PLANE_STEPS
     report = REPORTS / f"{name}.xml"
     report.unlink(missing_ok=True)
-    say(f"testing Kubernetes {name}")
+    log_progress(f"testing Kubernetes {name}")
     # Only the older JUnit format allows properties on a test case.
     options = ["-q", f"--junitxml={report}", "-o", "junit_family=xunit1"]
     command = [sys.executable, "-m", "pytest", *options, f"tests/versions/{test}"]
@@ -76,19 +76,19 @@ def _run_test(name: str) -> Row:
 
 def main(arguments: Sequence[str]) -> int:
     """Return 0 if every step of every run has passed."""
-    offered = [*conda.kubernetes_versions(), CONTROL_PLANE_UPGRADE]
+    available_runs = [*conda.kubernetes_versions(), CONTROL_PLANE_UPGRADE]
     parser = argparse.ArgumentParser(prog="python -m tools.kubernetes_versions", description=__doc__)
     parser.add_argument("runs", nargs="*", metavar="VERSION", help=f"default: {' '.join(DEFAULT_RUNS)}")
     runs = parser.parse_args(arguments).runs or DEFAULT_RUNS
-    if unknown := [name for name in runs if name not in offered]:
-        parser.error(f"unknown version {', '.join(unknown)}; choose from {', '.join(offered)}")
+    if unknown := [name for name in runs if name not in available_runs]:
+        parser.error(f"unknown version {', '.join(unknown)}; choose from {', '.join(available_runs)}")
     if not conda.has_micromamba():
         raise Failure(
-            "cannot test older Kubernetes versions: they come from conda-forge, and micromamba is not on the"
+            "Cannot test older Kubernetes versions: they come from conda-forge, and micromamba is not on the"
             " PATH. Install micromamba and run again."
         )
 
-    # Here, rather than in a test, the progress of downloads and builds is visible.
+    # Download and build before the tests start, because pytest would hide the progress.
     for version in sorted({version for name in runs for version in name.split("-")}):
         programs.older(version)
     try:

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run every linter, show each with its time, and fail at the end if one of them did."""
+"""Run every linter and print its result and duration. Fail at the end if any linter failed."""
 
 import os
 import subprocess
@@ -9,9 +9,9 @@ import sys
 import time
 
 from tools.environment import COLLECTION, ROOT, collections_folder
-from tools.progress import say
+from tools.progress import log_progress
 
-# Plugins import each other by their collection's name, so mypy looks at them from the collections folder.
+# Plugins import each other by their collection's name, so mypy runs in the collections folder.
 LINTERS: list[tuple[str, list[str], str]] = [
     ("ruff check", ["ruff", "check", "--quiet", "."], str(ROOT)),
     ("ruff format", ["ruff", "format", "--quiet", "--check", "."], str(ROOT)),
@@ -35,13 +35,15 @@ LINTERS: list[tuple[str, list[str], str]] = [
 
 
 def main() -> int:
-    """Return how many linters found something."""
+    """Run the linters, and return how many failed."""
     failed = 0
     for name, command, folder in LINTERS:
         started = time.monotonic()
-        done = subprocess.run(command, cwd=folder, env={**os.environ, "PWD": folder}, check=False)
-        say(f"{'ok    ' if done.returncode == 0 else 'FAILED'} {name} ({time.monotonic() - started:.1f} s)")
-        failed += done.returncode != 0
+        process = subprocess.run(command, cwd=folder, env={**os.environ, "PWD": folder}, check=False)
+        log_progress(
+            f"{'ok    ' if process.returncode == 0 else 'FAILED'} {name} ({time.monotonic() - started:.1f} s)"
+        )
+        failed += process.returncode != 0
     return failed
 
 

@@ -1,12 +1,11 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""`make matrix`: the built archive under every supported ansible-core, with the oldest and the newest of what
-it stands on.
+"""`make matrix`: test the built archive with every supported ansible-core, and old and new dependencies.
 
-Each row has an environment of its own under the cache folder. kubernetes.core is taken out of a release of
-the Python package ansible, which would otherwise bring a hundred collections along. `python -m
-tools.matrix 2.20` takes that row alone.
+Each row of the matrix has its own environment in the cache folder. kubernetes.core is extracted from a
+release of the Python package ansible, because installing that package would add a hundred collections.
+`python -m tools.matrix 2.20` runs only that row.
 """
 
 import json
@@ -23,78 +22,86 @@ from typing import NamedTuple
 from testbed import paths
 from tools import environment, interpreters, package
 from tools.environment import REQUIREMENTS, ROOT
-from tools.progress import Problem, run_quietly, say
+from tools.progress import ToolError, log_progress, run_quietly
 
-HOME = paths.CACHE / "matrix"
-# Releases of the package ansible: the oldest and the newest that count.
-BUNDLED = REQUIREMENTS / "matrix-collections.txt"
+CACHE_FOLDER = paths.CACHE / "matrix"
+# Pins the releases of the package ansible that contain the oldest and newest supported kubernetes.core.
+ANSIBLE_RELEASES_FILE = REQUIREMENTS / "matrix-collections.txt"
 
 
 class Row(NamedTuple):
-    """One ansible-core, on one Python, with one end of what else is supported."""
+    """One tested combination of ansible-core, Python, and the oldest or newest dependencies."""
 
     core: str
-    minor: int  # of Python 3
-    newest: bool  # of kubernetes.core and of the client; else the oldest
+    minor: int  # the N of Python 3.N
+    newest: bool  # True for the newest kubernetes.core and Kubernetes client, False for the oldest
 
     @property
-    def pins(self) -> str:
-        """The name of its pinned list."""
+    def requirements_name(self) -> str:
+        """The name of the row's pinned requirements file, without a suffix."""
         return f"matrix-{self.core}"
 
 
 ROWS = (Row("2.19", 11, False), Row("2.20", 12, True), Row("2.21", 13, True), Row("2.22", 13, True))
 
 
-def main(wanted: Sequence[str]) -> int:
-    """Return how many rows failed; every one is tried."""
-    if unknown := set(wanted) - {row.core for row in ROWS}:
-        raise Problem(f"no row {', '.join(sorted(unknown))}; there are {', '.join(row.core for row in ROWS)}")
+def main(requested: Sequence[str]) -> int:
+    """Test the requested rows, or all rows, even after a failure. Return how many failed."""
+    if unknown := set(requested) - {row.core for row in ROWS}:
+        raise ToolError(
+            f"Unknown ansible-core version {', '.join(sorted(unknown))}."
+            f" Choose from {', '.join(row.core for row in ROWS)}."
+        )
     shutil.rmtree(package.BUILD, ignore_errors=True)
     package.BUILD.mkdir(parents=True)
     archive = package.build(package.BUILD)
-    failed = [row.core for row in ROWS if (not wanted or row.core in wanted) and not passes(row, archive)]
-    say(f"FAILED: {', '.join(failed)}" if failed else "all rows passed")
+    failed = [
+        row.core
+        for row in ROWS
+        if (not requested or row.core in requested) and not run_and_report_row(row, archive)
+    ]
+    log_progress(f"FAILED: {', '.join(failed)}" if failed else "all rows passed")
     return len(failed)
 
 
-def passes(row: Row, archive: Path) -> bool:
-    """Try one row; tell what it was and how it went."""
+def run_and_report_row(row: Row, archive: Path) -> bool:
+    """Test one row, print its result, and return whether it passed."""
     started = time.monotonic()
     try:
-        told = tried(row, archive)
-    except Problem as problem:
-        say(f"FAILED ansible-core {row.core}: {problem}")
+        versions = run_row(row, archive)
+    except ToolError as problem:
+        log_progress(f"FAILED ansible-core {row.core}: {problem}")
         return False
-    say(f"ok     {told} ({time.monotonic() - started:.0f} s)")
+    log_progress(f"ok     {versions} ({time.monotonic() - started:.0f} s)")
     return True
 
 
-def tried(row: Row, archive: Path) -> str:
-    """Install, use by full names, run the plugins' unit tests; what was used."""
-    python = interpreters.of_minor(row.minor)
+def run_row(row: Row, archive: Path) -> str:
+    """Install and check the archive, and run the plugins' unit tests. Return the versions used."""
+    python = interpreters.find_by_minor(row.minor)
     if python is None:
-        raise Problem(f"no Python 3.{row.minor} was found")
-    pins = REQUIREMENTS / f"{row.pins}.txt"
-    folder = environment.of_pins(python, pins, HOME / row.core)
-    theirs = kubernetes_core(list(bundled())[-1 if row.newest else 0], folder)
+        raise ToolError(f"Cannot find Python 3.{row.minor}.")
+    pins_file = REQUIREMENTS / f"{row.requirements_name}.txt"
+    folder = environment.ensure_pinned_environment(python, pins_file, CACHE_FOLDER / row.core)
+    dependency_folder = fetch_kubernetes_core(list(read_ansible_releases())[-1 if row.newest else 0], folder)
     with tempfile.TemporaryDirectory() as scratch:
-        env = {**os.environ, **environment.programs(folder), "HOME": scratch}
+        env = {**os.environ, **environment.build_venv_variables(folder), "HOME": scratch}
         env["ANSIBLE_PYTHON_INTERPRETER"] = str(folder / "bin" / "python")
-        beside = Path(scratch, "collections", "ansible_collections", "kubernetes")
-        beside.parent.mkdir(parents=True)
-        beside.symlink_to(theirs / "ansible_collections" / "kubernetes")
-        unit_tests(folder, package.used_from(archive, env, Path(scratch)), env, row)
+        link = Path(scratch, "collections", "ansible_collections", "kubernetes")
+        link.parent.mkdir(parents=True)
+        link.symlink_to(dependency_folder / "ansible_collections" / "kubernetes")
+        run_unit_tests(folder, package.install_and_check(archive, env, Path(scratch)), env, row)
     return (
-        f"ansible-core {pinned(pins, 'ansible-core')}, Python {python.version}, kubernetes.core"
-        f" {theirs.name}, client {pinned(pins, 'kubernetes')}"
+        f"ansible-core {read_pinned_version(pins_file, 'ansible-core')}, Python {python.version},"
+        " kubernetes.core"
+        f" {dependency_folder.name}, client {read_pinned_version(pins_file, 'kubernetes')}"
     )
 
 
-def unit_tests(folder: Path, collections: Path, env: dict[str, str], row: Row) -> None:
-    """The plugins' own tests and that of their contract, against what was installed."""
-    what = f"unit tests under ansible-core {row.core}"
-    say(what)
+def run_unit_tests(folder: Path, collections: Path, env: dict[str, str], row: Row) -> None:
+    """Run the plugins' unit tests and the contract test against the installed collection."""
+    description = f"unit tests under ansible-core {row.core}"
+    log_progress(description)
     env = {**env, "ANSIBLE_COLLECTIONS_PATH": str(collections)}
     command = [
         str(folder / "bin" / "python"),
@@ -103,29 +110,29 @@ def unit_tests(folder: Path, collections: Path, env: dict[str, str], row: Row) -
         "-q",
         "-p",
         "no:cacheprovider",
-        # Minutes of pure decisions, to which no release of Ansible makes a difference.
+        # These tests take minutes and do not depend on the Ansible version.
         "-k",
         "not test_simulation and not test_histories",
         "tests/unit/plugins",
         "tests/unit/test_contract.py",
     ]
-    run_quietly(command, what, package.BUILD / f"unit-{row.core}.log", ROOT, env)
+    run_quietly(command, description, package.BUILD / f"unit-{row.core}.log", ROOT, env)
 
 
-def bundled() -> dict[str, str]:
-    """Releases of the package ansible, oldest first, each with its line in the pinned list."""
-    lines = BUNDLED.read_text().splitlines()
+def read_ansible_releases() -> dict[str, str]:
+    """Map each pinned release of the package ansible to its requirements line, oldest first."""
+    lines = ANSIBLE_RELEASES_FILE.read_text().splitlines()
     return {line.split()[0]: line for line in lines if line and not line.startswith("#")}
 
 
-def kubernetes_core(release: str, folder: Path) -> Path:
-    """kubernetes.core out of a release of the package ansible; the folder is named by its version."""
-    kept = HOME / "collections" / release
-    if not kept.is_dir():
-        unfinished = kept.with_name(f".{release}.{os.getpid()}")
+def fetch_kubernetes_core(release: str, folder: Path) -> Path:
+    """Return a cached folder, named by version, with kubernetes.core from this ansible package release."""
+    cached = CACHE_FOLDER / "collections" / release
+    if not cached.is_dir():
+        unfinished = cached.with_name(f".{release}.{os.getpid()}")
         with tempfile.TemporaryDirectory() as scratch:
-            wanted = Path(scratch, "requirements.txt")
-            wanted.write_text(bundled()[release])
+            requirements_file = Path(scratch, "requirements.txt")
+            requirements_file.write_text(read_ansible_releases()[release])
             download = [
                 str(folder / "bin" / "python"),
                 "-m",
@@ -138,39 +145,39 @@ def kubernetes_core(release: str, folder: Path) -> Path:
                 "-d",
                 scratch,
                 "-r",
-                str(wanted),
+                str(requirements_file),
             ]
             run_quietly(download, release, package.BUILD / "download.log")
             (wheel,) = Path(scratch).glob("ansible-*.whl")
-            extract(wheel, unfinished)
-        unfinished.rename(kept)
-    (found,) = kept.iterdir()
-    return found
+            extract_kubernetes_core(wheel, unfinished)
+        unfinished.rename(cached)
+    (version_folder,) = cached.iterdir()
+    return version_folder
 
 
-def extract(wheel: Path, folder: Path) -> None:
-    """Take the one collection out."""
-    with zipfile.ZipFile(wheel) as opened:
-        inside = [
-            name for name in opened.namelist() if name.startswith("ansible_collections/kubernetes/core/")
+def extract_kubernetes_core(wheel: Path, folder: Path) -> None:
+    """Extract only kubernetes.core from an ansible wheel, into a subfolder named by its version."""
+    with zipfile.ZipFile(wheel) as archive:
+        members = [
+            name for name in archive.namelist() if name.startswith("ansible_collections/kubernetes/core/")
         ]
-        version = version_of(opened.read("ansible_collections/kubernetes/core/MANIFEST.json"))
-        opened.extractall(folder / version, inside)
+        version = parse_collection_version(archive.read("ansible_collections/kubernetes/core/MANIFEST.json"))
+        archive.extractall(folder / version, members)
 
 
-def version_of(manifest: bytes) -> str:
-    """A collection's version, by its manifest."""
+def parse_collection_version(manifest: bytes) -> str:
+    """Return the version in a collection's MANIFEST.json."""
     return str(json.loads(manifest)["collection_info"]["version"])
 
 
-def pinned(pins: Path, name: str) -> str:
-    """The version of a package in a pinned list."""
-    (line,) = (line for line in pins.read_text().splitlines() if line.startswith(f"{name}=="))
+def read_pinned_version(pins_file: Path, name: str) -> str:
+    """Return the version of a package in a pinned requirements file."""
+    (line,) = (line for line in pins_file.read_text().splitlines() if line.startswith(f"{name}=="))
     return line.partition("==")[2].removesuffix(" \\")
 
 
 if __name__ == "__main__":
     try:
         sys.exit(main(sys.argv[1:]))
-    except Problem as problem:
+    except ToolError as problem:
         sys.exit(f"matrix: {problem}")

@@ -1,11 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""`make package`: build the archive, look at what is in it, let Galaxy's own importer judge it, and use it
-from an empty folder.
+"""`make package`: build the archive, check its contents, run galaxy-importer, and test an installation.
 
-The archive stays in build/package, with its checksum and a list of what it needs (CycloneDX). Nothing is
-asked of Galaxy: kubernetes.core comes with the Python package ansible.
+The archive stays in build/package, with its checksum and its bill of materials (CycloneDX). Ansible Galaxy is
+never contacted: kubernetes.core comes with the Python package ansible.
 """
 
 import configparser
@@ -23,12 +22,12 @@ from pathlib import Path
 from testbed import paths
 from tools import bill, environment, interpreters
 from tools.environment import COLLECTION, REQUIREMENTS, ROOT
-from tools.progress import Problem, say
+from tools.progress import ToolError, log_progress
 
 BUILD = ROOT / "build" / "package"
-# What the archive has at its top: anything new is shipped knowingly, or named in galaxy.yml's build_ignore.
-ROOMS = {"LICENSES", "changelogs", "docs", "meta", "playbooks", "plugins", "roles"}
-FILES = {
+# The allowed top-level entries of the archive. Add a new one here, or to build_ignore in galaxy.yml.
+SHIPPED_FOLDERS = {"LICENSES", "changelogs", "docs", "meta", "playbooks", "plugins", "roles"}
+SHIPPED_FILES = {
     "CHANGELOG.md",
     "CODE_OF_CONDUCT.md",
     "CONTRIBUTING.md",
@@ -40,9 +39,9 @@ FILES = {
     "REUSE.toml",
     "SECURITY.md",
 }
-# The importer's steps that need no network and no container; ansible-lint and ansible-test are steps of their
-# own in `make test`.
-IMPORTER = {
+# Enable only the importer's steps that need no network and no container. `make test` runs ansible-lint and
+# ansible-test separately.
+IMPORTER_SETTINGS = {
     "log_level_main": "INFO",
     "run_ansible_doc": "True",
     "run_ansible_lint": "False",
@@ -53,83 +52,84 @@ IMPORTER = {
     "offline_ansible_lint": "True",
 }
 EXAMPLE = re.compile(r"^```yaml\n(.*?)^```$", re.MULTILINE | re.DOTALL)
-COMPLAINTS = ("WARNING", "ERROR", "CRITICAL")
+FAILING_LOG_LEVELS = ("WARNING", "ERROR", "CRITICAL")
 
 
 def main() -> None:
-    """Take every step; the first that fails ends it."""
+    """Build and check the archive. Stop at the first step that fails."""
     shutil.rmtree(BUILD, ignore_errors=True)
     BUILD.mkdir(parents=True)
     archive = build(BUILD)
-    if strange := strangers(shipped(archive)):
-        raise Problem(f"the archive holds what nobody needs: {', '.join(strange)}")
-    judged(archive)
+    if unexpected := strangers(shipped(archive)):
+        raise ToolError(f"The archive contains files that must not be shipped: {', '.join(unexpected)}.")
+    run_galaxy_importer(archive)
     with tempfile.TemporaryDirectory() as scratch:
-        used_from(archive, dict(os.environ), Path(scratch))
-    bill.write(archive)
-    say(f"{archive.relative_to(ROOT)} ({archive.stat().st_size // 1024} KiB)")
+        install_and_check(archive, dict(os.environ), Path(scratch))
+    bill.write_checksum_and_sbom(archive)
+    log_progress(f"{archive.relative_to(ROOT)} ({archive.stat().st_size // 1024} KiB)")
 
 
 def build(folder: Path) -> Path:
-    """Make the archive in a folder."""
+    """Build the collection archive in a folder, and return its path."""
     command = ["ansible-galaxy", "collection", "build", str(ROOT), "--output-path", str(folder)]
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
-    if done.returncode:
-        raise Problem(f"the archive could not be built: {done.stderr}")
+    process = subprocess.run(command, capture_output=True, text=True, check=False)
+    if process.returncode:
+        raise ToolError(f"Cannot build the archive: {process.stderr}")
     (archive,) = folder.glob("robustmq-placement_center-*.tar.gz")
     return archive
 
 
 def shipped(archive: Path) -> list[str]:
-    """The files in the archive."""
-    with tarfile.open(archive) as opened:
-        return [member.name for member in opened.getmembers() if member.isfile()]
+    """Return the names of the files in the archive."""
+    with tarfile.open(archive) as tar:
+        return [member.name for member in tar.getmembers() if member.isfile()]
 
 
-def strangers(names: Iterable[str]) -> list[str]:
-    """The files that do not belong: of the workshop, caches, hidden ones."""
-    return [name for name in names if _strange(name.split("/"))]
+def strangers(list_qualified_names: Iterable[str]) -> list[str]:
+    """Return the files that must not be shipped: development files, caches and hidden files."""
+    return [name for name in list_qualified_names if _is_unexpected(name.split("/"))]
 
 
-def _strange(parts: list[str]) -> bool:
-    known = parts[0] in (ROOMS if len(parts) > 1 else FILES)
-    return not known or "__pycache__" in parts or any(part.startswith(".") for part in parts)
+def _is_unexpected(parts: list[str]) -> bool:
+    is_allowed = parts[0] in (SHIPPED_FOLDERS if len(parts) > 1 else SHIPPED_FILES)
+    return not is_allowed or "__pycache__" in parts or any(part.startswith(".") for part in parts)
 
 
-def judged(archive: Path) -> None:
-    """Let galaxy-importer read it, in an environment of its own: its dependencies contradict ours."""
-    say("galaxy-importer")
-    folder = environment.of_pins(
-        environment.find_python(interpreters.oldest),
+def run_galaxy_importer(archive: Path) -> None:
+    """Check the archive with galaxy-importer, in a separate environment because its dependencies conflict."""
+    log_progress("galaxy-importer")
+    folder = environment.ensure_pinned_environment(
+        environment.find_python(interpreters.find_oldest),
         REQUIREMENTS / "package.txt",
         paths.CACHE / "python-package",
     )
     with tempfile.TemporaryDirectory() as scratch:
         settings = configparser.ConfigParser()
-        settings["galaxy-importer"] = IMPORTER
+        settings["galaxy-importer"] = IMPORTER_SETTINGS
         with open(Path(scratch, "galaxy-importer.cfg"), "w") as file:
             settings.write(file)
         env = {
             **os.environ,
-            **environment.programs(folder),
+            **environment.build_venv_variables(folder),
             "GALAXY_IMPORTER_CONFIG": str(Path(scratch, "galaxy-importer.cfg")),
             "HOME": scratch,
         }
         command = [str(folder / "bin" / "python"), "-m", "galaxy_importer.main", str(archive)]
-        done = subprocess.run(command, cwd=scratch, env=env, capture_output=True, text=True, check=False)
-    said = done.stdout + done.stderr
-    (BUILD / "importer.log").write_text(said)
-    complaints = [line for line in said.splitlines() if line.startswith(COMPLAINTS)]
-    if done.returncode or complaints:
-        raise Problem("galaxy-importer: " + ("\n".join(complaints) or said[-2000:]))
+        process = subprocess.run(command, cwd=scratch, env=env, capture_output=True, text=True, check=False)
+    output = process.stdout + process.stderr
+    (BUILD / "importer.log").write_text(output)
+    problems = [line for line in output.splitlines() if line.startswith(FAILING_LOG_LEVELS)]
+    if process.returncode or problems:
+        raise ToolError("galaxy-importer reported problems: " + ("\n".join(problems) or output[-2000:]))
 
 
-def used_from(archive: Path, env: Mapping[str, str], folder: Path) -> Path:
-    """Install the archive into a folder as a user would, and use it there: every playbook parses by its full
-    name, every manual can be read.
+def install_and_check(archive: Path, env: Mapping[str, str], folder: Path) -> Path:
+    """Install the archive as a user would, check the installation, and return its collections folder.
 
-    :param env: has the programs. :returns: where the collections are; nothing of the checkout is within
-        reach.
+    Every playbook must pass a syntax check under its fully qualified name, and ansible-doc must read every
+    module and role. The checkout is not on the collections path.
+
+    :param env: environment variables whose PATH contains the Ansible commands.
     """
     collections = folder / "collections"
     collections.mkdir(exist_ok=True)
@@ -139,7 +139,7 @@ def used_from(archive: Path, env: Mapping[str, str], folder: Path) -> Path:
         "ANSIBLE_LOCALHOST_WARNING": "False",
         "PWD": str(folder),
     }
-    _run(
+    _run_command(
         [
             "ansible-galaxy",
             "collection",
@@ -153,42 +153,52 @@ def used_from(archive: Path, env: Mapping[str, str], folder: Path) -> Path:
         env,
         folder,
     )
-    playbooks, told = names("playbooks/*.yml"), examples(collections, folder)
-    say(f"--syntax-check of {len(playbooks)} playbooks and the examples of {len(told)} roles")
-    _run(["ansible-playbook", "--syntax-check", *playbooks, *told], env, folder)
-    for kind, plugins in (("module", names("plugins/modules/pc_*.py")), ("role", names("roles/*"))):
-        say(f"ansible-doc of {len(plugins)} {kind}s")
-        told = json.loads(_run(["ansible-doc", "--json", "-t", kind, *plugins], env, folder))
-        if silent := [name for name in plugins if not told.get(name) or "error" in told[name]]:
-            raise Problem(f"ansible-doc says nothing of {', '.join(silent)}")
+    playbooks, role_examples = (
+        list_qualified_names("playbooks/*.yml"),
+        write_role_examples(collections, folder),
+    )
+    log_progress(
+        f"--syntax-check of {len(playbooks)} playbooks and the examples of {len(role_examples)} roles"
+    )
+    _run_command(["ansible-playbook", "--syntax-check", *playbooks, *role_examples], env, folder)
+    for kind, plugins in (
+        ("module", list_qualified_names("plugins/modules/pc_*.py")),
+        ("role", list_qualified_names("roles/*")),
+    ):
+        log_progress(f"ansible-doc of {len(plugins)} {kind}s")
+        documentation = json.loads(_run_command(["ansible-doc", "--json", "-t", kind, *plugins], env, folder))
+        if undocumented := [
+            name for name in plugins if not documentation.get(name) or "error" in documentation[name]
+        ]:
+            raise ToolError(f"ansible-doc returned no documentation for {', '.join(undocumented)}.")
     return collections
 
 
-def examples(collections: Path, folder: Path) -> list[str]:
-    """The playbook in each role's README, as a file."""
-    made = []
+def write_role_examples(collections: Path, folder: Path) -> list[str]:
+    """Write the example playbook of each role's README to a file, and return the paths."""
+    example_paths = []
     for readme in sorted(collections.glob("ansible_collections/robustmq/placement_center/roles/*/README.md")):
         (text,) = EXAMPLE.findall(readme.read_text())
         path = folder / f"{readme.parent.name}.yml"
         path.write_text(text)
-        made.append(str(path))
-    return made
+        example_paths.append(str(path))
+    return example_paths
 
 
-def names(pattern: str) -> list[str]:
-    """What the checkout has of a kind, by full names."""
+def list_qualified_names(pattern: str) -> list[str]:
+    """Return the fully qualified collection name of each path in the checkout that matches the pattern."""
     return [f"{COLLECTION}.{path.stem}" for path in sorted(ROOT.glob(pattern))]
 
 
-def _run(command: list[str], env: Mapping[str, str], folder: Path) -> str:
-    done = subprocess.run(command, cwd=folder, env=env, capture_output=True, text=True, check=False)
-    if done.returncode:
-        raise Problem(f"{command[0]} failed:\n{done.stdout}{done.stderr}")
-    return done.stdout
+def _run_command(command: list[str], env: Mapping[str, str], folder: Path) -> str:
+    process = subprocess.run(command, cwd=folder, env=env, capture_output=True, text=True, check=False)
+    if process.returncode:
+        raise ToolError(f"{command[0]} failed:\n{process.stdout}{process.stderr}")
+    return process.stdout
 
 
 if __name__ == "__main__":
     try:
         main()
-    except Problem as problem:
+    except ToolError as problem:
         sys.exit(f"package: {problem}")

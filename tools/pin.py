@@ -1,8 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Resolve requirements/*.in anew and write the pinned lists: `python3 -m tools.pin [LIST...]`, on a machine
-with every Python that they name.
+"""Resolve requirements/*.in and write the pinned requirements files: `python3 -m tools.pin [LIST...]`.
+
+The machine must have every Python version that those files are for.
 """
 
 import functools
@@ -14,9 +15,9 @@ from pathlib import Path
 
 from tools import interpreters, matrix
 from tools.environment import REQUIREMENTS
-from tools.progress import Problem, run_quietly, say
+from tools.progress import ToolError, log_progress, run_quietly
 
-UV = "uv==0.13.15"
+UV_REQUIREMENT = "uv==0.13.15"
 HEADER = """\
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
@@ -25,39 +26,51 @@ HEADER = """\
 """
 
 
-def main(wanted: list[str]) -> None:
-    """Pin those that are named, else all: Python 3.11 has a list of its own, every later one shares the
-    other.
-    """
-    oldest = functools.partial(interpreters.oldest_of, interpreters.OLDEST_MINOR)
+def main(requested: list[str]) -> None:
+    """Pin the requested files, or all files. Python 3.11 has its own file; later versions share python312."""
+    oldest = functools.partial(interpreters.find_oldest_patch_release, interpreters.OLDEST_MINOR)
     pythons: dict[str, Callable[[], interpreters.Interpreter | None]] = {
         "python311": oldest,
-        "python312": interpreters.newest,
+        "python312": interpreters.find_newest,
         "package": oldest,
-        **{row.pins: functools.partial(interpreters.of_minor, row.minor) for row in matrix.ROWS},
+        **{
+            row.requirements_name: functools.partial(interpreters.find_by_minor, row.minor)
+            for row in matrix.ROWS
+        },
     }
-    for name in wanted or pythons:
-        pin(pythons[name](), name)
+    for name in requested or pythons:
+        pin_requirements(pythons[name](), name)
 
 
-def pin(python: interpreters.Interpreter | None, name: str) -> None:
-    """Have uv resolve the names, and write down what came with the hashes of its files."""
+def pin_requirements(python: interpreters.Interpreter | None, name: str) -> None:
+    """Resolve NAME.in with uv, and write the versions and file hashes to NAME.txt."""
     if python is None:
-        raise Problem(f"no Python for {name} was found")
-    say(f"resolving {name}.in with Python {python.version}")
+        raise ToolError(f"Cannot find the Python version that {name}.in needs.")
+    log_progress(f"resolving {name}.in with Python {python.version}")
     with tempfile.TemporaryDirectory() as scratch:
-        inside = str(Path(scratch, "venv", "bin", "python"))
+        venv_python = str(Path(scratch, "venv", "bin", "python"))
         run_quietly(
             [python.path, "-m", "venv", str(Path(scratch, "venv"))],
-            "virtual environment",
+            "creating the virtual environment",
             Path(scratch, "venv.log"),
         )
-        run_quietly([inside, "-m", "pip", "install", UV], UV, Path(scratch, "pip.log"))
-        found = Path(scratch, "found.txt")
-        resolve = [inside, "-m", "uv", "pip", "compile", "--generate-hashes", "--no-annotate", "--no-header"]
-        resolve += ["--python", python.path, str(REQUIREMENTS / f"{name}.in"), "-o", str(found)]
-        run_quietly(resolve, f"packages of {name}", Path(scratch, "uv.log"))
-        pinned = found.read_text()
+        run_quietly(
+            [venv_python, "-m", "pip", "install", UV_REQUIREMENT], UV_REQUIREMENT, Path(scratch, "pip.log")
+        )
+        output_file = Path(scratch, "found.txt")
+        resolve = [
+            venv_python,
+            "-m",
+            "uv",
+            "pip",
+            "compile",
+            "--generate-hashes",
+            "--no-annotate",
+            "--no-header",
+        ]
+        resolve += ["--python", python.path, str(REQUIREMENTS / f"{name}.in"), "-o", str(output_file)]
+        run_quietly(resolve, f"resolving {name}.in", Path(scratch, "uv.log"))
+        pinned = output_file.read_text()
     included = re.findall(r"^-r (\S+)$", (REQUIREMENTS / f"{name}.in").read_text(), re.MULTILINE)
     (REQUIREMENTS / f"{name}.txt").write_text(
         HEADER.format(source=" and ".join([f"{name}.in", *included])) + pinned
@@ -67,5 +80,5 @@ def pin(python: interpreters.Interpreter | None, name: str) -> None:
 if __name__ == "__main__":
     try:
         main(sys.argv[1:])
-    except Problem as problem:
+    except ToolError as problem:
         sys.exit(f"pin: {problem}")

@@ -1,11 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""`make real SERVER=PATH [NEXT=PATH]`: real servers packed as images, and the tests of `tests/real` on three
-members of them.
+"""`make real SERVER=PATH [NEXT=PATH]`: run `tests/real` on three members of a real RobustMQ server.
 
-A path is a program, an xz archive of one, or an archive of an image. Everything is looked at before
-anything is changed: what cannot be used is one line. Without SERVER nothing runs, and that is no failure.
+Each path is a binary, an xz-compressed binary or an image archive. Both paths are validated before anything
+is changed, and an unusable path is reported in one line. Without SERVER, nothing runs and the exit code is 0.
 """
 
 import argparse
@@ -20,107 +19,113 @@ from testbed.progress import Failure
 from tests.real.support.servers import Server, told
 from tools import real_images
 from tools.environment import ROOT
-from tools.real_images import Found
+from tools.real_images import ServerFile
 
-OUT_OF_TIME = 124  # no exit code of pytest
-TESTS = ("tests/real", "tests/integration/membership")
-NO_SERVER = "real: no server is given, so nothing ran: make real SERVER=PATH [NEXT=PATH]"
+TIMEOUT_EXIT_CODE = 124  # pytest never uses this exit code
+TEST_FOLDERS = ("tests/real", "tests/integration/membership")
+NO_SERVER_MESSAGE = "real: No tests ran, because SERVER is not set. Run: make real SERVER=PATH [NEXT=PATH]"
 
 
 @dataclass(frozen=True)
-class Chosen:
-    """A server and the one after it, each with the release that its image is tagged with; without a next, its
-    own image once more.
+class ServerSelection:
+    """The server to test and the server to upgrade to, each with the release that its image is tagged with.
+
+    If ``next`` is None, the tests upgrade to the same image under another tag.
     """
 
-    server: Found
+    server: ServerFile
     release: str
-    next: Found | None
+    next: ServerFile | None
     next_release: str
 
 
-def choose(server: Path, following: Path | None) -> Chosen:
-    """Look at both paths, changing nothing.
+def choose(server: Path, next_path: Path | None) -> ServerSelection:
+    """Validate the server and the optional upgrade target, without changing the cluster.
 
-    :raises Failure: one line, which tells why they cannot be used.
+    :raises Failure: a path cannot be used. The message is one line.
     """
-    first = real_images.examine(server)
-    release = first.release or "v" + ".".join(map(str, first.generation.newest))
-    if not first.release:
-        print(f"real: no name tells the release of {server}: taken as {release}", flush=True)
-    if following is None:
-        return Chosen(first, release, None, "")
-    second = real_images.examine(following)
-    if second.generation != first.generation:
+    current = real_images.inspect_server_file(server)
+    release = current.release or "v" + ".".join(map(str, current.generation.newest_release))
+    if not current.release:
+        print(f"real: The name of {server} contains no release number. Assuming {release}.", flush=True)
+    if next_path is None:
+        return ServerSelection(current, release, None, "")
+    target = real_images.inspect_server_file(next_path)
+    if target.generation != current.generation:
         raise Failure(
-            f"{following} is of the profile {second.generation.profile}, {server} of"
-            f" {first.generation.profile}: one cannot follow the other"
+            f"Cannot upgrade from {server} (profile {current.generation.profile}) to {next_path} (profile"
+            f" {target.generation.profile}): the profiles differ."
         )
-    if real_images.same_content(first.path, second.path):
-        return Chosen(first, release, None, "")
-    next_release = second.release or real_images.after(release)
+    if real_images.has_same_content(current.path, target.path):
+        return ServerSelection(current, release, None, "")
+    next_release = target.release or real_images.format_next_release(release)
     if next_release == release:
         raise Failure(
-            f"{following} and {server} are both called {release}, and differ: name the release of each in its"
-            " file's or folder's name"
+            f"{next_path} and {server} differ, but both are named as release {release}. Put the correct"
+            " release number in the name of each file or its folder."
         )
-    return Chosen(first, release, second, next_release)
+    return ServerSelection(current, release, target, next_release)
 
 
-def load(chosen: Chosen) -> Server:
-    """Give the cluster both images."""
-    image = real_images.load(chosen.server, chosen.release)
-    following = (
-        real_images.load(chosen.next, chosen.next_release) if chosen.next else real_images.again(image)
+def load(selection: ServerSelection) -> Server:
+    """Import the images of the server and its upgrade target into the test cluster."""
+    image = real_images.import_image(selection.server, selection.release)
+    next_image = (
+        real_images.import_image(selection.next, selection.next_release)
+        if selection.next
+        else real_images.add_second_tag(image)
     )
-    program = "" if chosen.server.is_archive else str(chosen.server.path.resolve())
-    return Server(image.profile, image.name, following.name, program)
+    binary = "" if selection.server.is_archive else str(selection.server.path.resolve())
+    return Server(image.profile, image.name, next_image.name, binary)
 
 
-def run(server: Server, words: list[str], core: bool, seconds: float | None = None) -> int:
-    """Run the tests on a server; return pytest's exit code.
+def run_tests(
+    server: Server, pytest_arguments: list[str], core_only: bool, timeout_seconds: float | None = None
+) -> int:
+    """Run the tests on a server, and return pytest's exit code.
 
-    :param core: only that, two files at a time; all of them run one by one, since they measure.
-    :param seconds: after which they are interrupted: ``OUT_OF_TIME``.
+    :param core_only: run only the core tests, two files at a time. The full suite runs serially, because it
+        takes measurements.
+    :param timeout_seconds: stop the tests after this time and return ``TIMEOUT_EXIT_CODE``.
     """
-    which = ["-m", "core", "-n", "2", "--dist", "loadfile"] if core else ["-v"]
-    command = [sys.executable, "-m", "pytest", "-q", *which, *words, *TESTS]
+    mode_options = ["-m", "core", "-n", "2", "--dist", "loadfile"] if core_only else ["-v"]
+    command = [sys.executable, "-m", "pytest", "-q", *mode_options, *pytest_arguments, *TEST_FOLDERS]
     with subprocess.Popen(command, cwd=ROOT, env={**os.environ, **told(server)}) as process:
         try:
-            return process.wait(seconds)
+            return process.wait(timeout_seconds)
         except subprocess.TimeoutExpired:
-            print(f"real: stopped after {seconds:.0f} s: the time is used up", flush=True)
+            print(f"real: The tests timed out after {timeout_seconds:.0f} s.", flush=True)
             process.terminate()
             process.wait()
-            return OUT_OF_TIME
+            return TIMEOUT_EXIT_CODE
 
 
-def _parser() -> argparse.ArgumentParser:
+def _build_parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="python3 -m tools.real", description=__doc__)
     parser.add_argument(
-        "--running", action="store_true", help="take the cluster as it runs, whichever checkout made it"
+        "--running", action="store_true", help="use the running cluster, even if another checkout created it"
     )
-    parser.add_argument("--core", action="store_true", help="only the tests that a build server runs too")
-    parser.add_argument("words", nargs="*", help="for pytest, after --")
+    parser.add_argument("--core", action="store_true", help="run only the core tests, as a build server does")
+    parser.add_argument("words", nargs="*", help="arguments for pytest, after --")
     return parser
 
 
 def main() -> int:
-    """Pack, load, run; return the exit code."""
-    options = _parser().parse_args()
-    wanted, following = os.environ.get("SERVER", ""), os.environ.get("NEXT", "")
-    if not wanted:
-        print(NO_SERVER)
+    """Build and import the server images, run the tests, and return the exit code."""
+    options = _build_parser().parse_args()
+    server_path, next_path = os.environ.get("SERVER", ""), os.environ.get("NEXT", "")
+    if not server_path:
+        print(NO_SERVER_MESSAGE)
         return 0
     try:
-        chosen = choose(Path(wanted), Path(following) if following else None)
+        selection = choose(Path(server_path), Path(next_path) if next_path else None)
         if not options.running:
             cluster.up()
-        server = load(chosen)
+        server = load(selection)
     except Failure as error:
         print(f"real: {error}", file=sys.stderr)
         return 2
-    return run(server, options.words, options.core)
+    return run_tests(server, options.words, options.core)
 
 
 if __name__ == "__main__":

@@ -16,16 +16,17 @@ from pathlib import Path
 from testbed import cleanup, cluster, paths
 from testbed.progress import Failure
 from tools import real
-from tools.progress import clock
+from tools.progress import format_duration
 from tools.stages import is_cluster_running
 
-FOLDER = paths.CACHE / "servers"
+SERVERS_FOLDER = paths.CACHE / "servers"
 # Each server, and the optional release that the tests upgrade it to.
 SERVERS = {"broker-server-v0.4.11": "broker-server-next", "placement-center-v0.1.28": ""}
 SUFFIXES = ("", ".xz", ".tar")  # a binary, a compressed binary, an image archive
-LIMIT = 90 * 60  # seconds, of the whole build
-SHARE = 0.5  # of the time that was used so far, which says how slow the machine is: a core takes less
-MARGIN = 5 * 60  # for taking the cluster down
+BUILD_LIMIT_SECONDS = 90 * 60
+# The core tests take less than this fraction of the build time so far, which reflects the machine's speed.
+CORE_TIME_FRACTION = 0.5
+TEARDOWN_SECONDS = 5 * 60
 
 
 def find_file(folder: Path, name: str) -> Path | None:
@@ -37,57 +38,67 @@ def find_file(folder: Path, name: str) -> Path | None:
 
 def select_servers(folder: Path, used_seconds: float) -> tuple[list[tuple[Path, Path | None]], list[str]]:
     """Return each server to test with its next release, and a report line for everything that is left out."""
-    found = {name: path for name in SERVERS if (path := find_file(folder, name))}
+    available = {name: path for name in SERVERS if (path := find_file(folder, name))}
     advice = 'See "Real servers" in CONTRIBUTING.md.'
-    if not found:
+    if not available:
         return [], [f"LEFT OUT: {folder} contains no server ({' or '.join(SERVERS)}). {advice}"]
-    if used_seconds * (1 + SHARE) > LIMIT - MARGIN:
-        return [], [f"LEFT OUT: {used_seconds / 60:.0f} minutes are used, and the limit is {LIMIT // 60}."]
-    pairs = [(path, find_file(folder, SERVERS[name])) for name, path in found.items()]
-    report = [f"{name} LEFT OUT: it is not in {folder}. {advice}" for name in SERVERS if name not in found]
+    if used_seconds * (1 + CORE_TIME_FRACTION) > BUILD_LIMIT_SECONDS - TEARDOWN_SECONDS:
+        return [], [
+            f"LEFT OUT: the build has used {used_seconds / 60:.0f} minutes of {BUILD_LIMIT_SECONDS // 60}."
+        ]
+    pairs = [(path, find_file(folder, SERVERS[name])) for name, path in available.items()]
+    report = [
+        f"{name} LEFT OUT: it is not in {folder}. {advice}" for name in SERVERS if name not in available
+    ]
     report += [
         f"{name} is upgraded only to itself: {SERVERS[name]} is not in {folder}."
-        for name in found
+        for name in available
         if SERVERS[name] and not find_file(folder, SERVERS[name])
     ]
     return pairs, report
 
 
 def main() -> int:
-    """Run the core on each server; return the exit code of the whole."""
-    used, started = float(sys.argv[1]), time.monotonic()
-    pairs, report = select_servers(FOLDER, used)
+    """Run the core tests on each available server. Return 1 if any run failed, otherwise 0."""
+    used_seconds, started = float(sys.argv[1]), time.monotonic()
+    pairs, report = select_servers(SERVERS_FOLDER, used_seconds)
     for line in report:
         print(f"\n=== real servers: {line}", flush=True)
     if not pairs:
         return 0
-    was_up = is_cluster_running()
+    was_running = is_cluster_running()
     try:
-        chosen = [real.choose(server, following) for server, following in pairs]
+        selections = [real.choose(server, next_path) for server, next_path in pairs]
         cluster.up()
-        told = [_run(each, LIMIT - MARGIN - used - (time.monotonic() - started)) for each in chosen]
+        outcomes = [
+            _run_core_tests(
+                selection,
+                BUILD_LIMIT_SECONDS - TEARDOWN_SECONDS - used_seconds - (time.monotonic() - started),
+            )
+            for selection in selections
+        ]
     except Failure as error:
         print(f"\n=== real servers: FAILED: {error}", flush=True)
         return 1
     finally:
-        if not was_up and is_cluster_running():
-            _down()
-    for line in [*report, *(line for line, _code in told)]:
+        if not was_running and is_cluster_running():
+            _remove_cluster()
+    for line in [*report, *(line for line, _code in outcomes)]:
         print(f"=== real servers: {line}", flush=True)
-    return 1 if any(code for _line, code in told) else 0
+    return 1 if any(code for _line, code in outcomes) else 0
 
 
-def _run(chosen: real.Chosen, seconds: float) -> tuple[str, int]:
-    """One server: a line of how it ended, and the exit code."""
-    began = time.monotonic()
-    print(f"\n=== real servers: {chosen.release}", flush=True)
-    server = real.load(chosen)
-    code = real.run(server, [], True, seconds)
-    ended = {0: "passed", real.OUT_OF_TIME: "FAILED: the time is used up"}.get(code, f"FAILED ({code})")
-    return f"{chosen.release} {ended} in {clock(time.monotonic() - began)}", code
+def _run_core_tests(selection: real.ServerSelection, timeout_seconds: float) -> tuple[str, int]:
+    """Test one server, and return a summary line and the exit code."""
+    started = time.monotonic()
+    print(f"\n=== real servers: {selection.release}", flush=True)
+    server = real.load(selection)
+    code = real.run_tests(server, [], True, timeout_seconds)
+    outcome = {0: "passed", real.TIMEOUT_EXIT_CODE: "FAILED: timed out"}.get(code, f"FAILED ({code})")
+    return f"{selection.release} {outcome} in {format_duration(time.monotonic() - started)}", code
 
 
-def _down() -> None:
+def _remove_cluster() -> None:
     with cluster.alone():
         cleanup.down()
 

@@ -1,12 +1,12 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Real servers as images: a program packed with its libraries in the published layout, or an archive that
-holds one.
+"""Build container images from real RobustMQ servers, and import them into the test cluster.
 
-Which generation a program is of, it says itself: its help names the file that it reads without ``--conf``.
-Of which release it is, it does not say (its ``--version`` counts a library), so that is read from the name
-of its file or folder.
+A binary is packed with its libraries in the layout of the published image. An image archive is only renamed.
+
+A binary's generation is detected from the default configuration file in its ``--help`` output. Its release is
+read from the name of its file or folder, because ``--version`` prints the version of a library.
 """
 
 import hashlib
@@ -25,29 +25,27 @@ from testbed import images, oci, paths
 from testbed.progress import Failure, say
 from tools import image_archive
 
-LAYOUT = "1"  # another number where the same program would be packed otherwise
-KEPT = 8  # folders of the cache: an unpacked program and an image for each of two servers, twice
-ARCHIVE = "image.tar"
+LAYOUT_VERSION = "1"  # increase this whenever the same binary would be packed differently
+MAX_CACHE_FOLDERS = 8  # an unpacked binary and an image for each of two servers, twice over
+ARCHIVE_NAME = "image.tar"
 _REGISTRY = "real.testbed"
-_NUMBERS = re.compile(r"v?(\d+)\.(\d+)\.(\d+)")
-# A system account, as useradd -r makes it: not the number that the members run as by default.
+_RELEASE_PATTERN = re.compile(r"v?(\d+)\.(\d+)\.(\d+)")
+# A system account, as useradd -r creates it. Its UID differs from the one that members run as by default.
 _PASSWD = b"root:x:0:0:root:/:/bin/sh\nrobustmq:x:999:999:robustmq:/robustmq:/bin/sh\n"
 _GROUP = b"root:x:0:\nrobustmq:x:999:\n"
-_SHELL = Path("/bin/sh")  # the published image has one, and the older generation is stopped by it
+_SHELL = Path("/bin/sh")  # the published image has a shell, which is used to stop the older generation
 
 Release = tuple[int, int, int]
 
 
 @dataclass(frozen=True)
 class Generation:
-    """What tells one generation of the server: its profile, its program, the configuration that it asks for,
-    and its newest release.
-    """
+    """A server generation: its profile, binary path, default configuration file and newest release."""
 
     profile: str
-    program: str
-    config: str
-    newest: Release
+    binary: str
+    default_config: str
+    newest_release: Release
 
 
 GENERATIONS = (
@@ -57,8 +55,8 @@ GENERATIONS = (
 
 
 @dataclass(frozen=True)
-class Found:
-    """What a path holds: a program or an archive of one, and its release where a name tells it."""
+class ServerFile:
+    """A server binary or image archive. ``release`` is empty if no name or tag contains a release number."""
 
     path: Path
     generation: Generation
@@ -68,198 +66,200 @@ class Found:
 
 @dataclass(frozen=True)
 class Image:
-    """An image in the cluster: its name there, and the profile that it is deployed with."""
+    """An image in the test cluster, and the profile to deploy it with."""
 
     name: str
     profile: str
 
 
-def release_of(path: Path) -> str:
-    """The release that the name of a file, or of its folder, tells; empty where neither does."""
+def parse_release(path: Path) -> str:
+    """Return the release in the name of the file or its folder, or an empty string if neither has one."""
     for name in (path.name, path.parent.name):
-        if found := _NUMBERS.search(name):
-            return "v" + found[0].removeprefix("v")
+        if match := _RELEASE_PATTERN.search(name):
+            return "v" + match[0].removeprefix("v")
     return ""
 
 
-def after(release: str) -> str:
-    """The release that is to come after one: what has no number of its own is newer than what has."""
-    major, minor, patch = (int(number) for number in _NUMBERS.fullmatch(release).groups())  # type: ignore[union-attr]
+def format_next_release(release: str) -> str:
+    """Return a release name that is newer than ``release``, for a build that has no number of its own."""
+    major, minor, patch = (int(number) for number in _RELEASE_PATTERN.fullmatch(release).groups())  # type: ignore[union-attr]
     return f"v{major}.{minor}.{patch + 1}-next"
 
 
-def examine(path: Path) -> Found:
-    """Tell what a path holds, without changing anything.
+def inspect_server_file(path: Path) -> ServerFile:
+    """Identify the server in a file, without changing the cluster.
 
-    :raises Failure: one line, which tells why it cannot be used.
+    :raises Failure: the file cannot be used. The message is one line.
     """
     if not path.is_file():
-        raise Failure(f"{path}: there is no such file")
+        raise Failure(f"The file {path} does not exist.")
     if path.suffix == ".xz":
-        path = unpacked(path)
+        path = decompress_to_cache(path)
     with path.open("rb") as file:
-        is_program = file.read(4) == b"\x7fELF"
-    if is_program:
-        return Found(path, _generation_of(path), release_of(path), is_archive=False)
-    held = image_archive.read(path, [generation.program for generation in GENERATIONS])
-    (generation,) = (each for each in GENERATIONS if each.program == held.program)
-    return Found(path, generation, release_of(Path(held.tag)) or release_of(path), is_archive=True)
+        is_binary = file.read(4) == b"\x7fELF"
+    if is_binary:
+        return ServerFile(path, _detect_generation(path), parse_release(path), is_archive=False)
+    contents = image_archive.inspect_archive(path, [generation.binary for generation in GENERATIONS])
+    (generation,) = (candidate for candidate in GENERATIONS if candidate.binary == contents.binary)
+    return ServerFile(
+        path, generation, parse_release(Path(contents.tag)) or parse_release(path), is_archive=True
+    )
 
 
-def _generation_of(program: Path) -> Generation:
-    """Ask a program for its help; it has to run here to be asked."""
-    libraries(program)
+def _detect_generation(binary: Path) -> Generation:
+    """Detect a binary's generation from its ``--help`` output. The binary must run on this machine."""
+    list_libraries(binary)
     try:
-        done = subprocess.run(
-            [program.resolve(), "--help"], capture_output=True, text=True, timeout=30, check=False
+        process = subprocess.run(
+            [binary.resolve(), "--help"], capture_output=True, text=True, timeout=30, check=False
         )
     except (OSError, subprocess.TimeoutExpired) as error:
         raise Failure(
-            f"{program} does not run here: {getattr(error, 'strerror', None) or 'it does not answer --help'}"
+            f"Cannot run {binary} on this machine: {getattr(error, 'strerror', None) or '--help timed out.'}"
         ) from None
-    if done.returncode:
-        said = (done.stderr or done.stdout).strip().splitlines()
+    if process.returncode:
+        output = (process.stderr or process.stdout).strip().splitlines()
         raise Failure(
-            f"{program} does not run here: it ended with {done.returncode}{f': {said[-1]}' if said else ''}"
+            f"Cannot run {binary} on this machine: it exited with"
+            f" {process.returncode}{f': {output[-1]}' if output else ''}"
         )
     for generation in GENERATIONS:
-        if f"default: {generation.config}]" in done.stdout:
+        if f"default: {generation.default_config}]" in process.stdout:
             return generation
-    wanted = " nor ".join(each.program.rpartition("/")[2] for each in GENERATIONS)
-    raise Failure(f"{program} is neither {wanted}: its help names no configuration file of theirs")
+    known_names = " nor ".join(known.binary.rpartition("/")[2] for known in GENERATIONS)
+    raise Failure(f"{binary} is neither {known_names}: its --help names neither configuration file.")
 
 
-def libraries(program: Path) -> list[Path]:
-    """The libraries that a program is linked to, and its loader.
+def list_libraries(binary: Path) -> list[Path]:
+    """Return the shared libraries and the loader that a binary is linked to.
 
-    :raises Failure: one is not there.
+    :raises Failure: a library is missing.
     """
-    said = subprocess.run(["ldd", program.resolve()], capture_output=True, text=True, check=False).stdout
-    if missing := re.findall(r"(\S+) => not found", said):
-        raise Failure(f"{program} does not run here: it needs {', '.join(missing)}")
-    return [Path(found) for found in re.findall(r"(/\S+) \(0x", said)]
+    output = subprocess.run(["ldd", binary.resolve()], capture_output=True, text=True, check=False).stdout
+    if missing := re.findall(r"(\S+) => not found", output):
+        raise Failure(f"Cannot run {binary} on this machine: missing libraries {', '.join(missing)}.")
+    return [Path(path) for path in re.findall(r"(/\S+) \(0x", output)]
 
 
-def unpacked(compressed: Path) -> Path:
-    """The file in an xz archive, kept in the cache under the archive's content; its folder has the archive's
-    name.
+def decompress_to_cache(compressed: Path) -> Path:
+    """Decompress an xz file into the cache, keyed by its content, and return the path.
+
+    The new file and its folder are both named after the xz file.
     """
 
     def unpack(folder: Path) -> None:
         say(f"unpacking {compressed.name}")
-        inner = folder / compressed.stem / compressed.stem
-        inner.parent.mkdir()
+        target = folder / compressed.stem / compressed.stem
+        target.parent.mkdir()
         try:
-            with lzma.open(compressed) as packed, inner.open("wb") as out:
-                shutil.copyfileobj(packed, out, 1 << 20)
+            with lzma.open(compressed) as source, target.open("wb") as out:
+                shutil.copyfileobj(source, out, 1 << 20)
         except (lzma.LZMAError, EOFError):
-            raise Failure(f"{compressed} is no whole xz archive") from None
-        inner.chmod(0o755)
+            raise Failure(f"{compressed} is not a complete xz archive.") from None
+        target.chmod(0o755)
 
-    return _cached(_digest_of(compressed), unpack) / compressed.stem / compressed.stem
+    return _ensure_cache_folder(_hash_file(compressed), unpack) / compressed.stem / compressed.stem
 
 
-def _digest_of(path: Path) -> str:
+def _hash_file(path: Path) -> str:
     with path.open("rb") as file:
         return hashlib.file_digest(file, "sha256").hexdigest()
 
 
-def _cached(content: str, make: Callable[[Path], None]) -> Path:
-    """The cache's folder for this content; made beside and renamed, so that a killed one leaves nothing half
-    made.
+def _ensure_cache_folder(digest: str, populate: Callable[[Path], None]) -> Path:
+    """Return the cache folder for a digest, and create it with ``populate`` if it is missing.
+
+    The folder is filled under a temporary name and then renamed, so an interrupted run leaves no partial
+    entry.
     """
-    folder = paths.CACHE / f"real-{content[:16]}"
+    folder = paths.CACHE / f"real-{digest[:16]}"
     if not folder.exists():
         paths.CACHE.mkdir(parents=True, exist_ok=True)
         partial = Path(tempfile.mkdtemp(prefix=".partial-real-", dir=paths.CACHE))
         try:
-            make(partial)
+            populate(partial)
             if not folder.exists():
                 partial.rename(folder)
         finally:
             shutil.rmtree(partial, ignore_errors=True)
     os.utime(folder)
-    _prune()
+    _prune_cache()
     return folder
 
 
-def _prune() -> None:
-    made = sorted(paths.CACHE.glob("real-*"), key=lambda path: path.stat().st_mtime, reverse=True)
-    for old in made[KEPT:]:
+def _prune_cache() -> None:
+    folders = sorted(paths.CACHE.glob("real-*"), key=lambda path: path.stat().st_mtime, reverse=True)
+    for old in folders[MAX_CACHE_FOLDERS:]:
         shutil.rmtree(old, ignore_errors=True)
 
 
-def name_of(generation: Generation, release: str) -> str:
-    """The image's name in the cluster: no registry has it, and no image of the reference member is called
-    so.
-    """
-    return f"{_REGISTRY}/{generation.program.rpartition('/')[2]}:{release}"
+def format_image_name(generation: Generation, release: str) -> str:
+    """Return the image's name in the cluster. No registry and no reference member image uses this name."""
+    return f"{_REGISTRY}/{generation.binary.rpartition('/')[2]}:{release}"
 
 
-def packed(found: Found, name: str) -> tuple[Path, str]:
-    """An archive of the image in the cache, and the image's digest."""
-    content = [LAYOUT, name, _digest_of(found.path)]
-    if not found.is_archive:
-        content += [_digest_of(library) for library in _all_libraries(found.path)]
+def build_cached_archive(server: ServerFile, name: str) -> tuple[Path, str]:
+    """Return the path of the cached image archive and the image's digest. Build the archive if necessary."""
+    key_parts = [LAYOUT_VERSION, name, _hash_file(server.path)]
+    if not server.is_archive:
+        key_parts += [_hash_file(library) for library in _list_image_libraries(server.path)]
 
-    def make(folder: Path) -> None:
-        say(f"packing {found.path} as {name}")
-        archive = folder / ARCHIVE
+    def write_archive(folder: Path) -> None:
+        say(f"packing {server.path} as {name}")
+        archive = folder / ARCHIVE_NAME
         digest = (
-            image_archive.rename(found.path, archive, name)
-            if found.is_archive
-            else _pack(found, archive, name)
+            image_archive.copy_with_image_name(server.path, archive, name)
+            if server.is_archive
+            else _pack_binary(server, archive, name)
         )
         (folder / "image.json").write_text(json.dumps({"digest": digest}))
 
-    folder = _cached(hashlib.sha256("\n".join(content).encode()).hexdigest(), make)
-    return folder / ARCHIVE, str(json.loads((folder / "image.json").read_text())["digest"])
+    folder = _ensure_cache_folder(hashlib.sha256("\n".join(key_parts).encode()).hexdigest(), write_archive)
+    return folder / ARCHIVE_NAME, str(json.loads((folder / "image.json").read_text())["digest"])
 
 
-def _all_libraries(program: Path) -> list[Path]:
-    return [*dict.fromkeys([*libraries(program), *libraries(_SHELL)])]
+def _list_image_libraries(binary: Path) -> list[Path]:
+    return [*dict.fromkeys([*list_libraries(binary), *list_libraries(_SHELL)])]
 
 
-def _pack(found: Found, archive: Path, name: str) -> str:
-    """Pack a program as the published image has it: the makers' folders, but neither data nor logs."""
-    files = {str(library).lstrip("/"): library.read_bytes() for library in _all_libraries(found.path)}
+def _pack_binary(server: ServerFile, archive: Path, name: str) -> str:
+    """Pack a binary in the published image's layout, without data or log folders. Return the image digest."""
+    files = {str(library).lstrip("/"): library.read_bytes() for library in _list_image_libraries(server.path)}
     files |= {
-        found.generation.program: found.path.read_bytes(),
+        server.generation.binary: server.path.read_bytes(),
         "bin/sh": _SHELL.read_bytes(),
         "etc/passwd": _PASSWD,
         "etc/group": _GROUP,
     }
-    entrypoint = (f"./{found.generation.program.removeprefix('robustmq/')}",)
+    entrypoint = (f"./{server.generation.binary.removeprefix('robustmq/')}",)
     spec = oci.Spec(name, oci.pack_layer(files, {}), entrypoint, user="robustmq", working_dir="/robustmq")
     archive.write_bytes(oci.pack([spec]))
     return oci.digest(spec)
 
 
-def load(found: Found, release: str) -> Image:
-    """Give the cluster the image of a server; nothing is copied where it has that content already."""
-    name = name_of(found.generation, release)
-    archive, digest = packed(found, name)
-    if _held().get(name) != digest:
+def import_image(server: ServerFile, release: str) -> Image:
+    """Import a server's image into the test cluster, unless it is already there with the same digest."""
+    name = format_image_name(server.generation, release)
+    archive, digest = build_cached_archive(server, name)
+    if _read_cluster_image_digests().get(name) != digest:
         images.ctr("images", "import", str(archive))
         say(f"imported {name}")
-    return Image(name, found.generation.profile)
+    return Image(name, server.generation.profile)
 
 
-def again(image: Image) -> Image:
-    """The same image under another tag, whose release is the same: an update that changes nothing but the
-    pods.
-    """
+def add_second_tag(image: Image) -> Image:
+    """Tag the image again under the same release, for an upgrade that only replaces the pods."""
     name = f"{image.name}-again"
-    held = _held()
-    if held.get(name) != held.get(image.name):
+    digests = _read_cluster_image_digests()
+    if digests.get(name) != digests.get(image.name):
         images.ctr("images", "tag", "--force", image.name, name)
     return Image(name, image.profile)
 
 
-def _held() -> dict[str, str]:
+def _read_cluster_image_digests() -> dict[str, str]:
     return images.parse_listing(images.ctr("images", "ls"))
 
 
-def same_content(one: Path, other: Path) -> bool:
-    """Whether two paths hold the same bytes."""
-    return _digest_of(one) == _digest_of(other)
+def has_same_content(first: Path, second: Path) -> bool:
+    """Return whether two files contain the same bytes."""
+    return _hash_file(first) == _hash_file(second)

@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Write the line "What to do" of each code on the page of reason codes from the table that screens take it
-from.
+"""Update the "What to do" lines on the page of reason codes from the table in ``reasons.py``.
 
-A code without a next step in the table keeps what is written by hand: there each refusal has its own words.
+The playbooks print their hints from the same table. A code without a hint in the table keeps its line on the
+page, because each error with that code has its own hint.
 """
 
 import re
@@ -12,36 +12,36 @@ import runpy
 from collections.abc import Mapping
 
 from tools.environment import ROOT
-from tools.progress import Problem
+from tools.progress import ToolError
 
 PAGE = ROOT / "docs" / "docsite" / "rst" / "reason_codes.rst"
-TABLE = ROOT / "plugins" / "module_utils" / "reasons.py"
-# A code's entry up to its line; further lines of the paragraph say more, and stay.
+REASONS_FILE = ROOT / "plugins" / "module_utils" / "reasons.py"
+# Matches a code's entry through its "What to do" line. Later lines of that paragraph are left unchanged.
 ENTRY = re.compile(
     r"^(?P<before>``(?P<code>[a-z_]+)``\n(?:(?!``).*\n)*?    \*What to do:\* )(?P<step>.*)$", re.MULTILINE
 )
 
 
-def write() -> None:
-    """Bring the page up to the table."""
+def update_page() -> None:
+    """Rewrite the page of reason codes if it differs from the table."""
     page = PAGE.read_text()
-    written = rewritten(page, next_steps())
-    if written != page:
-        PAGE.write_text(written)
+    updated = replace_next_steps(page, next_steps())
+    if updated != page:
+        PAGE.write_text(updated)
 
 
 def next_steps() -> dict[str, str]:
-    """Code -> next step, of every row that has one. The table is read alone, without the collection."""
-    rules = runpy.run_path(str(TABLE))["RULES"]
+    """Map each reason code that has a hint to that hint, without importing the collection."""
+    rules = runpy.run_path(str(REASONS_FILE))["RULES"]
     return {code: rule.next for code, rule in rules.items() if rule.next}
 
 
-def rewritten(page: str, steps: Mapping[str, str]) -> str:
-    """The page with each step in place of the line that it has.
+def replace_next_steps(page: str, steps: Mapping[str, str]) -> str:
+    """Return the page with the "What to do" line of each code replaced by its entry in ``steps``.
 
-    :raises Problem: a code of the table has no entry with such a line.
+    :raises ToolError: a code in ``steps`` has no such line on the page.
     """
     entries = {entry["code"] for entry in ENTRY.finditer(page)}
     if missing := sorted(steps.keys() - entries):
-        raise Problem(f"{PAGE.name} has no entry with a line *What to do:* for {', '.join(missing)}")
+        raise ToolError(f"{PAGE.name} has no *What to do:* line for {', '.join(missing)}.")
     return ENTRY.sub(lambda entry: entry["before"] + steps.get(entry["code"], entry["step"]), page)

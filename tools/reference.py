@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The parts of the documentation that are copies of what the code says, written by `make docs`.
+"""Generate the reference documentation from the code, for `make docs`.
 
-They are checked in, so that they can be read without a build; a unit test compares them with the code. These
-are the tables of the roles' READMEs, the page of variables and the page of options.
+This covers the tables in the roles' READMEs, the variables page and the options page. The output is
+committed, so that it can be read without a build. A unit test checks that it is up to date.
 """
 
 import json
@@ -19,12 +19,12 @@ from tools.environment import ROOT
 from tools.role_options import ROLES, defaults, module_options, options
 
 PAGES = ROOT / "docs/docsite/rst"
-HEADING = "\n## Variables\n"
-PARTS = dict.fromkeys(("preflight", "storage", "config", "statefulset"), "deploy")  # of one playbook
-INNER = "pc_shared_"  # of names.yml itself
+VARIABLES_HEADING = "\n## Variables\n"
+PLAYBOOK_BY_ROLE = dict.fromkeys(("preflight", "storage", "config", "statefulset"), "deploy")
+SHARED_PREFIX = "pc_shared_"  # marks the intermediate variables in names.yml
 VARIABLE = re.compile(r"(?<![\w.])pc_\w+")
 
-# Variables that the plays or names.yml read themselves, or of which more than one makes a role's variable.
+# Variables that the plays or names.yml read directly, or that are combined into one role variable.
 RUNNING = "deploy, upgrade, backup, restore, drill, replace_member, scale, gather, hibernate, fence, recover"
 MAKING = f"{RUNNING}, rollback, restart, drain, expand, wake"
 BY_HAND = {
@@ -87,14 +87,14 @@ BY_HAND = {
     ),
 }
 
-HEAD = """..
+PAGE_HEADER = """..
   SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
   SPDX-License-Identifier: GPL-3.0-or-later
 
   Written by make docs; change the specifications of roles and modules instead.
 
 """
-OF_VARIABLES = """.. _ansible_collections.robustmq.placement_center.docsite.variables:
+VARIABLES_INTRO = """.. _ansible_collections.robustmq.placement_center.docsite.variables:
 
 Variables
 =========
@@ -104,7 +104,7 @@ not. A name that begins with ``pc_`` and is not on this page is refused. The con
 ``K8S_AUTH_KUBECONFIG``, ``K8S_AUTH_HOST`` and ``K8S_AUTH_API_KEY``.
 
 """
-OF_OPTIONS = """.. _ansible_collections.robustmq.placement_center.docsite.options:
+OPTIONS_INTRO = """.. _ansible_collections.robustmq.placement_center.docsite.options:
 
 Options
 =======
@@ -116,140 +116,157 @@ what it means there. Each that asks a cluster has the connection's options of ``
 
 
 class Meaning(NamedTuple):
-    """What a variable is to some playbooks."""
+    """The default and the description that a variable has in one or more playbooks."""
 
     default: str
-    says: str
+    description: str
 
 
-def write() -> None:
-    """Bring every generated text up to date."""
+def write_generated_files() -> None:
+    """Write every generated file."""
     for path, text in texts().items():
         path.write_text(text)
 
 
 def texts() -> dict[Path, str]:
-    """By file, what it has to be."""
+    """Map the path of each generated file to its expected content."""
     return {
-        **{ROOT / f"roles/{role}/README.md": readme(role) for role in ROLES},
-        PAGES / "variables.rst": variables_page(),
-        PAGES / "options.rst": options_page(),
+        **{ROOT / f"roles/{role}/README.md": render_readme(role) for role in ROLES},
+        PAGES / "variables.rst": render_variables_page(),
+        PAGES / "options.rst": render_options_page(),
     }
 
 
-def readme(role: str) -> str:
-    """The role's README: what is written by hand, then the table of its variables."""
-    by_hand = (ROOT / f"roles/{role}/README.md").read_text().partition(HEADING)[0]
-    known = defaults(role)
+def render_readme(role: str) -> str:
+    """Return a role's README: the existing introduction, followed by a generated table of its variables."""
+    introduction = (ROOT / f"roles/{role}/README.md").read_text().partition(VARIABLES_HEADING)[0]
+    role_defaults = defaults(role)
     rows = "".join(
-        f"| `{name}` | {in_code(written(known.get(name)), '`')} | {markdown(says(option))} |\n"
+        f"| `{name}` | {format_as_code(format_readme_default(role_defaults.get(name)), '`')}"
+        f" | {convert_to_markdown(format_description(option))} |\n"
         for name, option in options(role).items()
     )
-    return f"{by_hand}{HEADING}\n| variable | default | meaning |\n|---|---|---|\n{rows}"
+    return f"{introduction}{VARIABLES_HEADING}\n| variable | default | meaning |\n|---|---|---|\n{rows}"
 
 
-def variables_page() -> str:
-    """Each variable of the playbooks, with what it is to which of them."""
+def render_variables_page() -> str:
+    """Return the page that lists each playbook variable with its default, playbooks and meaning."""
     rows = [
-        row for name, meanings in sorted(meanings_of_variables().items()) for row in rows_of(name, meanings)
+        row
+        for name, meanings in sorted(collect_variable_meanings().items())
+        for row in build_variable_rows(name, meanings)
     ]
-    by_hand = [(f"``{name}``", in_code(default, "``"), *rest) for name, (default, *rest) in BY_HAND.items()]
+    static_rows = [
+        (f"``{name}``", format_as_code(default, "``"), *rest) for name, (default, *rest) in BY_HAND.items()
+    ]
     return (
-        HEAD
-        + OF_VARIABLES
-        + table(("Variable", "Default", "Playbooks", "Meaning"), sorted([*rows, *by_hand]))
+        PAGE_HEADER
+        + VARIABLES_INTRO
+        + format_rst_table(("Variable", "Default", "Playbooks", "Meaning"), sorted([*rows, *static_rows]))
     )
 
 
-def rows_of(name: str, meanings: Mapping[Meaning, list[str]]) -> Iterator[tuple[str, ...]]:
-    """A row for each meaning of one variable."""
+def build_variable_rows(name: str, meanings: Mapping[Meaning, list[str]]) -> Iterator[tuple[str, ...]]:
+    """Yield a table row for each meaning of one variable."""
     for meaning, playbooks in meanings.items():
-        yield f"``{name}``", in_code(meaning.default, "``"), ", ".join(playbooks), meaning.says
+        yield f"``{name}``", format_as_code(meaning.default, "``"), ", ".join(playbooks), meaning.description
 
 
-def meanings_of_variables() -> dict[str, dict[Meaning, list[str]]]:
-    """By variable, its meanings, each with the playbooks for which it has that one."""
-    mapped: dict[str, str] = yaml.safe_load((ROOT / "playbooks/vars/names.yml").read_text())
-    found: dict[str, dict[Meaning, list[str]]] = {}
+def collect_variable_meanings() -> dict[str, dict[Meaning, list[str]]]:
+    """Map each playbook variable to its meanings, and each meaning to the playbooks where it applies."""
+    expressions: dict[str, str] = yaml.safe_load((ROOT / "playbooks/vars/names.yml").read_text())
+    meanings: dict[str, dict[Meaning, list[str]]] = {}
     for role in ROLES:
-        known = defaults(role)
-        for own, option in options(role).items():
-            meaning = Meaning(shown(known.get(own)), restructured(says(option)))
-            for variable in sorted(behind(str(mapped.get(own, "")), mapped) - BY_HAND.keys()):
-                if own.endswith("_rest_partition"):
-                    continue  # pc_replicas says what pc_guard makes of it
-                playbooks = found.setdefault(variable, {}).setdefault(meaning, [])
-                if PARTS.get(role, role) not in playbooks:
-                    playbooks.append(PARTS.get(role, role))
-    return found
+        role_defaults = defaults(role)
+        for role_variable, option in options(role).items():
+            meaning = Meaning(
+                format_default(role_defaults.get(role_variable)), convert_to_rst(format_description(option))
+            )
+            for variable in sorted(
+                behind(str(expressions.get(role_variable, "")), expressions) - BY_HAND.keys()
+            ):
+                if role_variable.endswith("_rest_partition"):
+                    continue  # this is derived from pc_replicas and pc_guard
+                playbooks = meanings.setdefault(variable, {}).setdefault(meaning, [])
+                if PLAYBOOK_BY_ROLE.get(role, role) not in playbooks:
+                    playbooks.append(PLAYBOOK_BY_ROLE.get(role, role))
+    return meanings
 
 
-def behind(expression: str, mapped: Mapping[str, Any]) -> set[str]:
-    """The variables of the user's that an expression depends on."""
-    found: set[str] = set()
+def behind(expression: str, expressions: Mapping[str, Any]) -> set[str]:
+    """Return the user-facing variables that a Jinja expression depends on, directly or indirectly."""
+    variables: set[str] = set()
     for name in VARIABLE.findall(expression):
-        found |= behind(str(mapped[name]), mapped) if name.startswith(INNER) else {name}
-    return found
+        variables |= behind(str(expressions[name]), expressions) if name.startswith(SHARED_PREFIX) else {name}
+    return variables
 
 
-def options_page() -> str:
-    """Each option of the modules by name, type and default."""
-    found: dict[tuple[str, ...], list[str]] = {}
+def render_options_page() -> str:
+    """Return the page that lists each module option with its type, default, choices and modules."""
+    modules_by_row: dict[tuple[str, ...], list[str]] = {}
     for path in sorted((ROOT / "plugins/modules").glob("pc_*.py")):
         if path.stem == "pc_variables":
-            continue  # an action plugin, whose only option is its own
-        for row in option_rows(module_options(path.stem)):
-            found.setdefault(row, []).append(f"``{path.stem}``")
-    rows = [(*row, ", ".join(modules)) for row, modules in sorted(found.items())]
-    return HEAD + OF_OPTIONS + table(("Option", "Type", "Default", "Choices", "Modules"), rows)
+            continue  # an action plugin; it shares no option with the modules
+        for row in build_option_rows(module_options(path.stem)):
+            modules_by_row.setdefault(row, []).append(f"``{path.stem}``")
+    rows = [(*row, ", ".join(modules)) for row, modules in sorted(modules_by_row.items())]
+    return (
+        PAGE_HEADER
+        + OPTIONS_INTRO
+        + format_rst_table(("Option", "Type", "Default", "Choices", "Modules"), rows)
+    )
 
 
-def option_rows(known: Mapping[str, Any], above: str = "") -> Iterator[tuple[str, ...]]:
-    """A row for each option, and for each of its own options."""
-    for name, option in known.items():
+def build_option_rows(option_specs: Mapping[str, Any], prefix: str = "") -> Iterator[tuple[str, ...]]:
+    """Yield a table row for each option and each of its suboptions."""
+    for name, option in option_specs.items():
         choices = ", ".join(map(str, option.get("choices") or []))
         kind = f"list of {option['elements']}" if "elements" in option else option.get("type", "str")
-        default = "required" if option.get("required") else in_code(shown(option.get("default")), "``")
-        yield f"``{above}{name}``", kind, default, choices
-        yield from option_rows(option.get("options", {}), f"{above}{name}.")
+        default = (
+            "required"
+            if option.get("required")
+            else format_as_code(format_default(option.get("default")), "``")
+        )
+        yield f"``{prefix}{name}``", kind, default, choices
+        yield from build_option_rows(option.get("options", {}), f"{prefix}{name}.")
 
 
-def table(head: tuple[str, ...], rows: list[tuple[str, ...]]) -> str:
-    """A table in reStructuredText."""
+def format_rst_table(header: tuple[str, ...], rows: list[tuple[str, ...]]) -> str:
+    """Return the header and rows as a reStructuredText list-table."""
     lines = [".. list-table::", "   :header-rows: 1", ""]
-    for row in (head, *rows):
-        lines += [f"   {'*' if at == 0 else ' '} - {cell}".rstrip() for at, cell in enumerate(row)]
+    for row in (header, *rows):
+        lines += [f"   {'*' if index == 0 else ' '} - {cell}".rstrip() for index, cell in enumerate(row)]
     return "\n".join(lines) + "\n"
 
 
-def says(option: Mapping[str, Any]) -> str:
-    """An option's description in one line."""
-    words = option["description"]
-    return " ".join(words) if isinstance(words, list) else str(words)
+def format_description(option: Mapping[str, Any]) -> str:
+    """Return an option's description as one line."""
+    description = option["description"]
+    return " ".join(description) if isinstance(description, list) else str(description)
 
 
-def shown(value: Any) -> str:
-    """A default as one would write it; nothing where there is none."""
+def format_default(value: Any) -> str:
+    """Return a default value as a user would type it. None and an empty string give an empty string."""
     if value is None or value == "":
         return ""
     return value if isinstance(value, str) else json.dumps(value)
 
 
-def written(value: Any) -> str:
-    """A default as it stands in a file, where an empty text is not the same as none."""
-    return '""' if value == "" else shown(value)
+def format_readme_default(value: Any) -> str:
+    """Return a default value for a README table, where an empty string is shown as a pair of quotes."""
+    return '""' if value == "" else format_default(value)
 
 
-def in_code(text: str, mark: str) -> str:
-    """The text as code, unless it is empty."""
-    return f"{mark}{text}{mark}" if text else ""
+def format_as_code(text: str, delimiter: str) -> str:
+    """Wrap the text in code delimiters, unless it is empty."""
+    return f"{delimiter}{text}{delimiter}" if text else ""
 
 
-def markdown(text: str) -> str:
-    """Ansible's markup of code as Markdown, for a cell of a table."""
+def convert_to_markdown(text: str) -> str:
+    """Convert Ansible's ``C(...)`` markup to Markdown, and escape the text for a table cell."""
     return re.sub(r"C\(([^)]*)\)", r"`\1`", text).replace("|", r"\|")
 
 
-def restructured(text: str) -> str:
-    """Ansible's markup of code as reStructuredText."""
+def convert_to_rst(text: str) -> str:
+    """Convert Ansible's ``C(...)`` markup to reStructuredText."""
     return re.sub(r"C\(([^)]*)\)", r"``\1``", text)

@@ -16,11 +16,11 @@ VARIABLE = "TEST_RECORD"
 
 @dataclass(frozen=True)
 class Record:
-    """The tests of one part, and those that have passed."""
+    """The on-disk record of which tests a part of `make test-all` has, and which of them have passed."""
 
     stem: Path  # the files' path without a suffix
-    digest: str  # of the checkout now
-    keeps_earlier: bool  # whether a pass on other files counts
+    digest: str  # the digest of the current checkout
+    keeps_earlier: bool  # whether a pass on an earlier version of the checkout counts
 
     @classmethod
     def from_environment(cls) -> "Record | None":
@@ -43,7 +43,7 @@ class Record:
         return set(self._read_lines(".tests"))
 
     def add_pass(self, test: str) -> None:
-        """Record that a test has passed on the present files."""
+        """Record that a test has passed on the current checkout."""
         with self.stem.with_suffix(".passed").open("a") as file:
             file.write(f"{self.digest} {test}\n")
 

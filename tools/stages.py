@@ -14,8 +14,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from xml.etree import ElementTree
 
-from tools.environment import ROOT, inherited
-from tools.progress import clock
+from tools.environment import ROOT, get_inherited_variables
+from tools.progress import format_duration
 
 OUTPUT = ROOT / "tests" / "output"
 PASSED, FAILED, NOT_RUN = "passed", "FAILED", "NOT RUN"
@@ -28,7 +28,7 @@ class Stage(t.NamedTuple):
     """A `make` command, so that every stage can also be run alone."""
 
     name: str
-    arguments: str = ""  # of make; empty means the name is the target
+    arguments: str = ""  # the arguments for make; empty means the name is the target
 
     @property
     def command(self) -> list[str]:
@@ -52,7 +52,7 @@ class Result:
 
     @property
     def status(self) -> str:
-        """A skipped test keeps its stage from passing."""
+        """PASSED, FAILED or NOT_RUN. A stage with a skipped test counts as NOT_RUN."""
         if self.exit_code or self.failed:
             return FAILED
         return NOT_RUN if self.exit_code is None or self.skipped or self.why_not_run else PASSED
@@ -64,7 +64,7 @@ def run(stage: Stage, folder: Path, variables: Mapping[str, str]) -> Result:
     log, report = folder / f"{stage.name}.log", folder / f"{stage.name}.xml"
     report.unlink(missing_ok=True)
     options = shlex.join([f"--junitxml={report}", "--durations=20"])
-    environment = {**inherited(), "PYTEST_ADDOPTS": "", **variables}
+    environment = {**get_inherited_variables(), "PYTEST_ADDOPTS": "", **variables}
     environment["PYTEST_ADDOPTS"] += f" {options}"
 
     announce(f"{stage.name}: {shlex.join(stage.command)}")
@@ -87,7 +87,9 @@ def run(stage: Stage, folder: Path, variables: Mapping[str, str]) -> Result:
         result.passed, result.failed, result.skipped = parse_junit(report.read_text())
     if result.status != PASSED:
         print("\n".join(_read_last_lines(log, LOG_LINES_SHOWN)), flush=True)
-    announce(f"{stage.name}: {result.status} in {clock(seconds)}; the log is {log.relative_to(ROOT)}")
+    announce(
+        f"{stage.name}: {result.status} in {format_duration(seconds)}; the log is {log.relative_to(ROOT)}"
+    )
     return result
 
 
@@ -96,7 +98,7 @@ def _read_last_lines(log: Path, count: int) -> list[str]:
 
 
 def read_machine_cpu_seconds() -> float:
-    """Return for how long the machine's processors have been busy, together."""
+    """Return the total busy time of all the machine's CPUs since boot."""
     user, nice, system = Path("/proc/stat").read_text().split()[1:4]
     return (int(user) + int(nice) + int(system)) / os.sysconf("SC_CLK_TCK")
 
@@ -119,16 +121,20 @@ def format_table(results: Iterable[Result]) -> list[str]:
     """Return a row for each stage, then a line for everything that failed or did not run."""
     row = "{:<24} {:<8} {:>6} {:>6} {:>7} {:>7} {:>8}".format
     rows, details = [row("stage", "result", "time", "CPU", "passed", "failed", "skipped")], []
-    for each in results:
-        counts = [each.passed, len(each.failed), len(each.skipped)]
-        times = [clock(each.seconds), clock(each.machine_cpu_seconds)] if each.seconds else ["", ""]
-        rows.append(row(each.name, each.status, *times, *(counts if any(counts) else [""] * 3)).rstrip())
-        details += [f"{FAILED}: {name}" for name in each.failed]
-        details += [f"{NOT_RUN}: {name}" for name in each.skipped]
-        if each.why_not_run:
-            details.append(f"{NOT_RUN}: {each.name} ({each.why_not_run})")
-        if each.is_from_earlier_files:
-            details.append(f"KEPT: {each.name} (files have changed since some of its checks ran)")
+    for result in results:
+        counts = [result.passed, len(result.failed), len(result.skipped)]
+        times = (
+            [format_duration(result.seconds), format_duration(result.machine_cpu_seconds)]
+            if result.seconds
+            else ["", ""]
+        )
+        rows.append(row(result.name, result.status, *times, *(counts if any(counts) else [""] * 3)).rstrip())
+        details += [f"{FAILED}: {name}" for name in result.failed]
+        details += [f"{NOT_RUN}: {name}" for name in result.skipped]
+        if result.why_not_run:
+            details.append(f"{NOT_RUN}: {result.name} ({result.why_not_run})")
+        if result.is_from_earlier_files:
+            details.append(f"KEPT: {result.name} (files have changed since some of its checks ran)")
     return [*rows, *details]
 
 
@@ -139,5 +145,5 @@ def is_cluster_running() -> bool:
 
 
 def announce(text: str) -> None:
-    """Print a line that stands out, with the time since the start."""
-    print(f"=== {clock(time.monotonic() - STARTED)}  {text}", flush=True)
+    """Print a highlighted progress line with the time since the start."""
+    print(f"=== {format_duration(time.monotonic() - STARTED)}  {text}", flush=True)

@@ -51,7 +51,7 @@ STEPS: dict[str, tuple[str, Object]] = {
 
 
 def parse_watch(text: str) -> Iterator[Object]:
-    """Yield the objects that ``kubectl get --watch -o json`` printed; a cut last one is dropped."""
+    """Yield the objects that ``kubectl get --watch -o json`` printed; drop a truncated last object."""
     for document in re.findall(r"(?ms)^\{$.*?^\}$", text):
         yield json.loads(document)
 

@@ -1,11 +1,11 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""`make test-all [PARTS="NAME ..."] [KEEP=1]`: every check, in parts.
+"""`make test-all [PARTS="NAME ..."] [KEEP=1]`: run every check, in parts.
 
-What has passed on the same files is not run again, so repeating the command resumes it. With KEEP, what has
-passed on earlier files is not run again either, and the table says so. The exit code is 1 if a requested part
-failed, and 2 if one of them, or a test in it, did not run.
+Checks that have passed on the same files are not run again, so repeating the command resumes it. With KEEP,
+checks that passed before the files changed are also skipped, and the table marks them. The exit code is 1 if
+a requested part failed, and 2 if a requested part, or a test in it, did not run.
 """
 
 import dataclasses
@@ -96,18 +96,18 @@ def _count_recorded_tests(result: Result, record: Record) -> Result:
         return result
     passed = tests & record.read_passes()
     on_present_files = dataclasses.replace(record, keeps_earlier=False).read_passes()
-    left = len(tests - passed) - len(result.failed) - len(result.skipped)
+    not_run_count = len(tests - passed) - len(result.failed) - len(result.skipped)
     return dataclasses.replace(
         result,
         passed=len(passed),
-        why_not_run=f"{left} of its {len(tests)} tests" if left > 0 else result.why_not_run,
+        why_not_run=f"{not_run_count} of its {len(tests)} tests" if not_run_count > 0 else result.why_not_run,
         is_from_earlier_files=not passed <= on_present_files,
     )
 
 
 def choose_exit_code(results: Sequence[Result], requested: Sequence[str]) -> int:
     """Return 0 only if every requested part has passed."""
-    statuses = {each.status for each in results if each.name in requested}
+    statuses = {result.status for result in results if result.name in requested}
     if FAILED in statuses:
         return 1
     return 0 if statuses == {PASSED} else 2

@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the collection's operations cost, as ratios of two things measured side by side in one run; never
-absolute times.
+"""`make bench`: measure the cost of the collection's operations.
+
+Times are compared as ratios of two measurements from the same run, never as absolute values.
 """
 
 from __future__ import annotations
@@ -22,59 +23,74 @@ from tests.integration.support.eventually import until
 from tests.integration.support.members.client_writer import Writer
 from tools.bench import all_volumes, backup, baseline, fleet, upgrade
 
-OTHERS = ("bench-update", "bench-gaps", "bench-backup", "bench-volumes")
-NAMES = ("bench-ours", "bench-kubectl", "bench-seven")
-RECORDS = "bench-records"
-WRITES = 1200  # more than the log keeps: from then on members are compared by what they hold
+OPERATION_NAMESPACES = ("bench-update", "bench-gaps", "bench-backup", "bench-volumes")
+DEPLOY_NAMESPACES = ("bench-ours", "bench-kubectl", "bench-seven")
+RECORDS_NAMESPACE = "bench-records"
+RECORD_WRITE_COUNT = 1200  # more than the raft log keeps, so pc_health compares the members' records
 PROBES = {"preset": "basic", "readiness": {"initialDelaySeconds": 5, "periodSeconds": 2}}
 RESOURCES = {"requests": {"cpu": "20m", "memory": "32Mi"}, "limits": {"cpu": "1000m", "memory": "256Mi"}}
-VARIABLES = {"pc_probes": PROBES, "pc_resources": RESOURCES, "pc_storage_size": "1Gi", "pc_stable_seconds": 0}
-PLAYBOOK = "robustmq.placement_center.deploy"
-LIMITS = {"deploy": 1.5, "pc_health": 2.0, "pc_health of 7 members": 1.3, "pc_health that compares": 2.0}
-BY_HAND = 8.0  # at least so many times slower
-HEALTH = "robustmq.placement_center.pc_health"
+DEPLOY_VARIABLES = {
+    "pc_probes": PROBES,
+    "pc_resources": RESOURCES,
+    "pc_storage_size": "1Gi",
+    "pc_stable_seconds": 0,
+}
+DEPLOY_PLAYBOOK = "robustmq.placement_center.deploy"
+MAX_TIME_RATIOS = {
+    "deploy": 1.5,
+    "pc_health": 2.0,
+    "pc_health of 7 members": 1.3,
+    "pc_health comparing records": 2.0,
+}
+MIN_MANUAL_TIME_RATIO = 8.0  # the equivalent manual tasks must take this many times as long
+HEALTH_MODULE = "robustmq.placement_center.pc_health"
 
 
-def sh(*words: str, text: str | None = None, check: bool = True, **env: str) -> str:
-    """A command's output."""
-    done = subprocess.run(
-        words, input=text, capture_output=True, text=True, env={**os.environ, **env}, check=False
+def run_command(*command: str, text: str | None = None, check: bool = True, **env: str) -> str:
+    """Run a command and return its stdout. If it fails and ``check`` is true, exit with its output."""
+    process = subprocess.run(
+        command, input=text, capture_output=True, text=True, env={**os.environ, **env}, check=False
     )
-    if check and done.returncode:
-        sys.exit(f"{' '.join(words)}\n{done.stdout}{done.stderr}")
-    return done.stdout
+    if check and process.returncode:
+        sys.exit(f"{' '.join(command)}\n{process.stdout}{process.stderr}")
+    return process.stdout
 
 
-def timed(action: t.Callable[..., object], *given: object) -> float:
-    """Seconds that it took."""
+def time_call(action: t.Callable[..., object], *arguments: object) -> float:
+    """Call a function and return how many seconds it took."""
     start = time.monotonic()
-    action(*given)
+    action(*arguments)
     return time.monotonic() - start
 
 
-def remove(namespace: str) -> None:
-    """The namespace and its volumes, and what was granted for it; returns when it is gone."""
-    baseline.clear(namespace)
+def delete_namespace(namespace: str) -> None:
+    """Delete the namespace with its volumes and ClusterRoleBinding, and wait until it is gone."""
+    baseline.delete_role_binding(namespace)
     Cluster(namespace).remove()
-    sh("kubectl", "wait", "--for=delete", f"namespace/{namespace}", "--timeout=300s")
+    run_command("kubectl", "wait", "--for=delete", f"namespace/{namespace}", "--timeout=300s")
 
 
-def ours(namespace: str, **more: object) -> None:
-    """The playbook, from nothing to the proof of health."""
-    sh("ansible-playbook", PLAYBOOK, "-e", json.dumps({**VARIABLES, "pc_namespace": namespace, **more}))
+def deploy_with_playbook(namespace: str, **extra_variables: object) -> None:
+    """Deploy a cluster with the ``deploy`` playbook, including its final health check."""
+    run_command(
+        "ansible-playbook",
+        DEPLOY_PLAYBOOK,
+        "-e",
+        json.dumps({**DEPLOY_VARIABLES, "pc_namespace": namespace, **extra_variables}),
+    )
 
 
-def rendered(namespace: str, folder: pathlib.Path) -> pathlib.Path:
-    """The objects that a deployment made, as a file for kubectl."""
+def export_manifests(namespace: str, folder: pathlib.Path) -> pathlib.Path:
+    """Write the deployed objects to a file for ``kubectl apply``, and return its path."""
     kinds = "configmap,service,pdb,networkpolicy,statefulset"
-    items = json.loads(sh("kubectl", "get", kinds, "-n", namespace, "-l", "app=robustmq", "-o", "json"))[
-        "items"
-    ]
+    items = json.loads(
+        run_command("kubectl", "get", kinds, "-n", namespace, "-l", "app=robustmq", "-o", "json")
+    )["items"]
     for item in items:
         item.pop("status", None)
         item["metadata"] = {
             "name": item["metadata"]["name"],
-            "namespace": NAMES[1],
+            "namespace": DEPLOY_NAMESPACES[1],
             "labels": item["metadata"]["labels"],
         }
         if item["kind"] == "Service":
@@ -84,37 +100,48 @@ def rendered(namespace: str, folder: pathlib.Path) -> pathlib.Path:
                 if k in ("ports", "selector", "publishNotReadyAddresses")
             } | ({"clusterIP": "None"} if item["spec"]["clusterIP"] == "None" else {})
     text = json.dumps({"apiVersion": "v1", "kind": "List", "items": items}).replace(
-        f".{namespace}.svc", f".{NAMES[1]}.svc"
+        f".{namespace}.svc", f".{DEPLOY_NAMESPACES[1]}.svc"
     )
     path = folder / "objects.json"
     path.write_text(text)
     return path
 
 
-def by_kubectl(path: pathlib.Path) -> None:
-    """The same objects, applied, and kubectl's own wait."""
-    sh("kubectl", "create", "namespace", NAMES[1])
-    sh("kubectl", "apply", "-f", str(path))
-    sh("kubectl", "rollout", "status", "statefulset/placement-center", "-n", NAMES[1], "--timeout=300s")
+def deploy_with_kubectl(path: pathlib.Path) -> None:
+    """Apply the exported manifests and wait with ``kubectl rollout status``."""
+    run_command("kubectl", "create", "namespace", DEPLOY_NAMESPACES[1])
+    run_command("kubectl", "apply", "-f", str(path))
+    run_command(
+        "kubectl",
+        "rollout",
+        "status",
+        "statefulset/placement-center",
+        "-n",
+        DEPLOY_NAMESPACES[1],
+        "--timeout=300s",
+    )
 
 
-def deploys(rounds: int) -> tuple[float, float]:
-    """Medians of both ways, in turn."""
-    mine, theirs = [], []
+def measure_deploy_seconds(rounds: int) -> tuple[float, float]:
+    """Deploy with the playbook and with kubectl in turn, and return the median seconds of each."""
+    playbook_seconds, kubectl_seconds = [], []
     with tempfile.TemporaryDirectory() as folder:
         for _ in range(rounds):
-            mine.append(timed(ours, NAMES[0]))
-            path = rendered(NAMES[0], pathlib.Path(folder))
-            remove(NAMES[0])
-            theirs.append(timed(by_kubectl, path))
-            remove(NAMES[1])
-    return statistics.median(mine), statistics.median(theirs)
+            playbook_seconds.append(time_call(deploy_with_playbook, DEPLOY_NAMESPACES[0]))
+            path = export_manifests(DEPLOY_NAMESPACES[0], pathlib.Path(folder))
+            delete_namespace(DEPLOY_NAMESPACES[0])
+            kubectl_seconds.append(time_call(deploy_with_kubectl, path))
+            delete_namespace(DEPLOY_NAMESPACES[1])
+    return statistics.median(playbook_seconds), statistics.median(kubectl_seconds)
 
 
-def seconds(rounds: int, tasks: list[baseline.Task]) -> dict[str, float]:
-    """Medians over the rounds of one play: for each name of tasks, the seconds of all that have it."""
+def measure_task_seconds(rounds: int, tasks: list[baseline.Task]) -> dict[str, float]:
+    """Repeat the tasks in one play, and return the median seconds per round for each task name.
+
+    The times of tasks that share a name are added up.
+    """
     play = {"hosts": "localhost", "connection": "local", "gather_facts": False, "tasks": tasks * (rounds + 1)}
-    out = sh(
+    output = run_command(
         "ansible-playbook",
         "/dev/stdin",
         text=json.dumps([play]),
@@ -123,83 +150,117 @@ def seconds(rounds: int, tasks: list[baseline.Task]) -> dict[str, float]:
         PROFILE_TASKS_SORT_ORDER="none",
         ANSIBLE_NOCOLOR="1",
     )
-    lines = re.findall(r"^(\S+) -+ ([0-9.]+)s$", out, re.MULTILINE)
-    found = {}
+    lines = re.findall(r"^(\S+) -+ ([0-9.]+)s$", output, re.MULTILINE)
+    medians = {}
     for name in {task["name"] for task in tasks}:
-        times = [float(seconds) for task, seconds in lines if task == name]
-        each = len(times) // (rounds + 1)
+        times = [float(duration) for task, duration in lines if task == name]
+        per_round = len(times) // (rounds + 1)
         # The first round warms up.
-        found[name] = statistics.median(sum(times[i : i + each]) for i in range(each, len(times), each))
-    return found
-
-
-def health(name: str, namespace: str) -> baseline.Task:
-    """A pc_health task."""
-    return {"name": name, HEALTH: {"namespace": namespace}}
-
-
-def looks(rounds: int) -> t.Iterator[bool]:
-    """A pc_health beside a ping, beside the same questions by hand, and of seven members beside three."""
-    one, _two, seven = NAMES
-    ours(one)
-    ours(seven, pc_replicas=7)
-    took = seconds(
-        10, [{"name": "ping", "ansible.builtin.ping": {}}, health("pc_health", one), health("seven", seven)]
-    )
-    yield tell("pc_health", took["pc_health"], took["ping"], "a ping task")
-    yield tell("pc_health of 7 members", took["seven"], took["pc_health"], "3 members")
-    with tempfile.TemporaryDirectory() as folder:
-        took = seconds(
-            rounds, [health("pc_health", one), *baseline.tasks("hand", one, 3, pathlib.Path(folder))]
+        medians[name] = statistics.median(
+            sum(times[i : i + per_round]) for i in range(per_round, len(times), per_round)
         )
-    ratio = took["hand"] / took["pc_health"]
-    good = ratio >= BY_HAND
-    print(
-        f"the same facts by hand: {ratio:.1f}x of pc_health (at least {BY_HAND}x; here {took['hand']:.2f} s"
-        f" and {took['pc_health']:.2f} s){_end(good)}"
+    return medians
+
+
+def build_health_task(name: str, namespace: str) -> baseline.Task:
+    """Return a pc_health task for the namespace."""
+    return {"name": name, HEALTH_MODULE: {"namespace": namespace}}
+
+
+def benchmark_health_check(rounds: int) -> t.Iterator[bool]:
+    """Compare pc_health with a ping task and with manual tasks, and seven members with three.
+
+    Yield whether each ratio is within its limit.
+    """
+    three_members, _kubectl, seven_members = DEPLOY_NAMESPACES
+    deploy_with_playbook(three_members)
+    deploy_with_playbook(seven_members, pc_replicas=7)
+    task_seconds = measure_task_seconds(
+        10,
+        [
+            {"name": "ping", "ansible.builtin.ping": {}},
+            build_health_task("pc_health", three_members),
+            build_health_task("seven", seven_members),
+        ],
     )
-    yield good
-
-
-def compares(namespace: str) -> t.Iterator[bool]:
-    """A pc_health that compares what the members hold, beside a ping."""
-    profile, image, _groups = GENERATIONS[-1]
-    ours(namespace, pc_profile=profile, pc_image=image)
-    with Writer(Cluster(namespace), 0) as writer:
-        until(lambda: len(writer.acknowledged), lambda count: count >= WRITES, 120)
-    took = seconds(10, [{"name": "ping", "ansible.builtin.ping": {}}, health("pc_health", namespace)])
-    yield tell("pc_health that compares", took["pc_health"], took["ping"], "a ping task")
-
-
-def tell(name: str, mine: float, other: float, than: str) -> bool:
-    """One line; false past the limit."""
-    ratio = mine / other
-    good = ratio <= LIMITS[name]
+    yield report_ratio("pc_health", task_seconds["pc_health"], task_seconds["ping"], "a ping task")
+    yield report_ratio(
+        "pc_health of 7 members", task_seconds["seven"], task_seconds["pc_health"], "3 members"
+    )
+    with tempfile.TemporaryDirectory() as folder:
+        task_seconds = measure_task_seconds(
+            rounds,
+            [
+                build_health_task("pc_health", three_members),
+                *baseline.build_tasks("hand", three_members, 3, pathlib.Path(folder)),
+            ],
+        )
+    ratio = task_seconds["hand"] / task_seconds["pc_health"]
+    is_within_limit = ratio >= MIN_MANUAL_TIME_RATIO
     print(
-        f"{name}: {ratio:.2f}x of {than} (limit {LIMITS[name]}x; here {mine:.2f} s and {other:.2f}"
-        f" s){_end(good)}",
+        f"equivalent manual tasks: {ratio:.1f}x of pc_health (at least {MIN_MANUAL_TIME_RATIO}x;"
+        f" here {task_seconds['hand']:.2f} s"
+        f" and {task_seconds['pc_health']:.2f} s){_format_limit_marker(is_within_limit)}"
+    )
+    yield is_within_limit
+
+
+def benchmark_record_comparison(namespace: str) -> t.Iterator[bool]:
+    """Yield whether a pc_health task that compares the members' records is fast enough, relative to ping."""
+    profile, image, _groups = GENERATIONS[-1]
+    deploy_with_playbook(namespace, pc_profile=profile, pc_image=image)
+    with Writer(Cluster(namespace), 0) as writer:
+        until(lambda: len(writer.acknowledged), lambda count: count >= RECORD_WRITE_COUNT, 120)
+    task_seconds = measure_task_seconds(
+        10, [{"name": "ping", "ansible.builtin.ping": {}}, build_health_task("pc_health", namespace)]
+    )
+    yield report_ratio(
+        "pc_health comparing records", task_seconds["pc_health"], task_seconds["ping"], "a ping task"
+    )
+
+
+def report_ratio(name: str, seconds: float, baseline_seconds: float, baseline_name: str) -> bool:
+    """Print the ratio of two times, and return whether it is within its limit."""
+    ratio = seconds / baseline_seconds
+    is_within_limit = ratio <= MAX_TIME_RATIOS[name]
+    print(
+        f"{name}: {ratio:.2f}x of {baseline_name} (limit {MAX_TIME_RATIOS[name]}x;"
+        f" here {seconds:.2f} s and {baseline_seconds:.2f}"
+        f" s){_format_limit_marker(is_within_limit)}",
         flush=True,
     )
-    return good
+    return is_within_limit
 
 
-def _end(good: bool) -> str:
-    return "" if good else "  TOO SLOW"
+def _format_limit_marker(is_within_limit: bool) -> str:
+    return "" if is_within_limit else "  TOO SLOW"
 
 
 def main() -> None:
-    """Print every ratio; fail past a limit."""
+    """Run all benchmarks and print their ratios. Exit with 1 if any misses its limit."""
     rounds = int(os.environ.get("ROUNDS", "3"))
-    for namespace in (*NAMES, *OTHERS, RECORDS):
-        remove(namespace)
-    good = [tell("deploy", *deploys(rounds), "kubectl apply and rollout status"), *looks(rounds)]
-    parts = (upgrade.cost, upgrade.gaps, backup.measure, all_volumes.measure)
-    good += [line for part, namespace in zip(parts, OTHERS, strict=True) for line in part(namespace, rounds)]
-    good += compares(RECORDS)
-    for namespace in (*NAMES, *OTHERS, RECORDS):
-        remove(namespace)
-    good += fleet.measure(rounds)
-    sys.exit(not all(good))
+    for namespace in (*DEPLOY_NAMESPACES, *OPERATION_NAMESPACES, RECORDS_NAMESPACE):
+        delete_namespace(namespace)
+    results = [
+        report_ratio("deploy", *measure_deploy_seconds(rounds), "kubectl apply and rollout status"),
+        *benchmark_health_check(rounds),
+    ]
+    benchmarks = (
+        upgrade.benchmark_upgrade_cost,
+        upgrade.benchmark_write_gaps,
+        backup.measure,
+        all_volumes.measure,
+    )
+    results += [
+        result
+        for benchmark, namespace in zip(benchmarks, OPERATION_NAMESPACES, strict=True)
+        for result in benchmark(namespace, rounds)
+    ]
+    results += benchmark_record_comparison(RECORDS_NAMESPACE)
+    for namespace in (*DEPLOY_NAMESPACES, *OPERATION_NAMESPACES, RECORDS_NAMESPACE):
+        delete_namespace(namespace)
+    results += fleet.measure(rounds)
+    sys.exit(not all(results))
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What backing up and restoring all volumes costs, compared with the release that copied one volume."""
+"""Benchmark backup and restore of all volumes against the release that copied only one volume."""
 
 import os
 import pathlib
@@ -12,9 +12,9 @@ import typing as t
 from tests.integration.support.cluster import GENERATIONS, Cluster
 from tests.integration.support.playbooks import backup_runs, releases
 from tests.integration.support.playbooks.restore_runs import restore
-from tools.bench.upgrade import say
+from tools.bench.upgrade import report_result
 
-LIMITS = {"backup": 1.5, "restore": 1.2}
+MAX_TIME_RATIOS = {"backup": 1.5, "restore": 1.2}
 
 
 def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
@@ -28,20 +28,24 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
     current = {"ANSIBLE_COLLECTIONS_PATH": os.environ["ANSIBLE_COLLECTIONS_PATH"]}
     with tempfile.TemporaryDirectory() as folder:
         earlier = releases.install_release(releases.BACKS_UP_ONE_VOLUME, pathlib.Path(folder))
-        pairs = [[_time_both(Cluster(namespace, env)) for env in (current, earlier)] for _ in range(rounds)]
+        pairs = [
+            [_time_backup_and_restore(Cluster(namespace, env)) for env in (current, earlier)]
+            for _ in range(rounds)
+        ]
 
-    for operation, limit in LIMITS.items():
-        now, before = (
+    for operation, limit in MAX_TIME_RATIOS.items():
+        current_seconds, earlier_seconds = (
             statistics.median(times[operation] for times in side) for side in zip(*pairs, strict=True)
         )
-        yield say(
-            f"{operation} of all volumes: {now / before:.2f}x of one volume (limit {limit}x; {now:.1f} s and"
-            f" {before:.1f} s)",
-            now <= limit * before,
+        yield report_result(
+            f"{operation} of all volumes: {current_seconds / earlier_seconds:.2f}x of one volume"
+            f" (limit {limit}x; {current_seconds:.1f} s and"
+            f" {earlier_seconds:.1f} s)",
+            current_seconds <= limit * earlier_seconds,
         )
 
 
-def _time_both(cluster: Cluster) -> dict[str, float]:
+def _time_backup_and_restore(cluster: Cluster) -> dict[str, float]:
     start = time.monotonic()
     backup = backup_runs.made(cluster)
     backed_up = time.monotonic()

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a backup of one GiB costs beside a bare VolumeSnapshot, and beside restic that a person runs in a pod
-on the same data.
-"""
+"""Benchmark a 1 GiB backup against a plain VolumeSnapshot, and against restic run manually in a pod."""
 
 from __future__ import annotations
 
@@ -16,92 +14,114 @@ from testbed import topology
 from tests.integration.support.background import Peak
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl
 from tests.integration.support.playbooks import backup_runs
-from tools.bench.upgrade import say
+from tools.bench.upgrade import report_result
 
-MEMBER = 2  # whom a backup copies while it leads nothing
-MIB = 1024
-SIZE = "3Gi"  # of a member's volume
-RESTIC = "restic/restic:0.18.1"
-SNAPSHOT, SPEED, MEMORY = 1.3, 0.9, 64  # limits: times, share, MiB
-MODULES = (b"AnsiballZ_pc_backup", b"pc_backup.py")
+COPIED_ORDINAL = 2  # the member that a backup copies, as long as it leads no raft group
+DATA_MIB = 1024
+VOLUME_SIZE = "3Gi"
+RESTIC_IMAGE = "restic/restic:0.18.1"
+MAX_SNAPSHOT_TIME_RATIO, MIN_SPEED_RATIO, MAX_MEMORY_GROWTH_MIB = 1.3, 0.9, 64
+MODULE_PROCESS_PATTERNS = (b"AnsiballZ_pc_backup", b"pc_backup.py")
 
 
 def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
-    """Every number of backups."""
+    """Run the backup benchmarks, and yield whether each result is within its limit."""
     cluster = Cluster(namespace)
-    run = cluster.play("deploy", pc_storage_size=SIZE)
+    run = cluster.play("deploy", pc_storage_size=VOLUME_SIZE)
     assert run.code == 0, run.screen
     backup_runs.repository(cluster, "40Gi")
-    with Peak(*MODULES, field="VmHWM") as small:
+    with Peak(*MODULE_PROCESS_PATTERNS, field="VmHWM") as empty_peak:
         backup_runs.made(cluster)
-    fill(cluster)
-    pairs = [(snapshot_of_ours(cluster), bare_snapshot(cluster, number)) for number in range(rounds)]
-    mine, bare = (statistics.median(times) for times in zip(*pairs, strict=True))
-    yield say(
-        f"snapshot of 1 GiB until it is ready: {mine / bare:.2f}x of a bare one (limit {SNAPSHOT}x;"
-        f" {mine:.2f} s and {bare:.2f} s)",
-        mine <= SNAPSHOT * bare,
+    write_random_data(cluster)
+    pairs = [
+        (time_module_snapshot(cluster), time_kubectl_snapshot(cluster, round_number))
+        for round_number in range(rounds)
+    ]
+    ours, plain = (statistics.median(times) for times in zip(*pairs, strict=True))
+    yield report_result(
+        f"snapshot of 1 GiB until it is ready: {ours / plain:.2f}x of a plain VolumeSnapshot"
+        f" (limit {MAX_SNAPSHOT_TIME_RATIO}x;"
+        f" {ours:.2f} s and {plain:.2f} s)",
+        ours <= MAX_SNAPSHOT_TIME_RATIO * plain,
     )
-    with Peak(*MODULES, field="VmHWM") as large:
+    with Peak(*MODULE_PROCESS_PATTERNS, field="VmHWM") as filled_peak:
         speeds = [
-            (restic_of_ours(cluster, number), restic_by_hand(cluster, number)) for number in range(rounds)
+            (
+                measure_job_backup_speed(cluster, round_number),
+                measure_manual_backup_speed(cluster, round_number),
+            )
+            for round_number in range(rounds)
         ]
-    mine, hand = (statistics.median(each) for each in zip(*speeds, strict=True))
-    yield say(
-        f"restic: {mine / hand:.2f}x of the speed by hand (at least {SPEED}x; {mine:.0f} and {hand:.0f}"
+    ours, manual = (statistics.median(samples) for samples in zip(*speeds, strict=True))
+    yield report_result(
+        f"restic backup: {ours / manual:.2f}x of the manual speed (at least {MIN_SPEED_RATIO}x;"
+        f" {ours:.0f} and {manual:.0f}"
         " MiB/s)",
-        mine >= SPEED * hand,
+        ours >= MIN_SPEED_RATIO * manual,
     )
     speeds = [
-        (restore_of_ours(cluster, number), restore_by_hand(cluster, number))
-        for number in range(rounds, 2 * rounds)
+        (
+            measure_job_restore_speed(cluster, round_number),
+            measure_manual_restore_speed(cluster, round_number),
+        )
+        for round_number in range(rounds, 2 * rounds)
     ]
-    mine, hand = (statistics.median(each) for each in zip(*speeds, strict=True))
-    yield say(
-        f"restic, giving back: {mine / hand:.2f}x of the speed by hand (at least {SPEED}x; {mine:.0f} and"
-        f" {hand:.0f} MiB/s)",
-        mine >= SPEED * hand,
+    ours, manual = (statistics.median(samples) for samples in zip(*speeds, strict=True))
+    yield report_result(
+        f"restic restore: {ours / manual:.2f}x of the manual speed (at least {MIN_SPEED_RATIO}x;"
+        f" {ours:.0f} and"
+        f" {manual:.0f} MiB/s)",
+        ours >= MIN_SPEED_RATIO * manual,
     )
-    grown = large.mib - small.mib
-    yield say(
-        f"memory of the module: {small.mib:.0f} MiB with an empty volume, {large.mib:.0f} MiB with 1 GiB"
-        f" (limit +{MEMORY} MiB)",
-        grown < MEMORY,
+    growth_mib = filled_peak.mib - empty_peak.mib
+    yield report_result(
+        f"memory of the module: {empty_peak.mib:.0f} MiB with an empty volume,"
+        f" {filled_peak.mib:.0f} MiB with 1 GiB"
+        f" (limit +{MAX_MEMORY_GROWTH_MIB} MiB)",
+        growth_mib < MAX_MEMORY_GROWTH_MIB,
     )
 
 
-def fill(cluster: Cluster) -> None:
-    """A file of noise in the volume, through the node's mount of it."""
-    uid = cluster.get("pod", f"{NAME}-{MEMBER}")["metadata"]["uid"]
+def write_random_data(cluster: Cluster) -> None:
+    """Write 1 GiB of random data to the member's volume, through its mount on the node."""
+    uid = cluster.get("pod", f"{NAME}-{COPIED_ORDINAL}")["metadata"]["uid"]
     folder = next((topology.MACHINE.kubelet / "pods" / uid / "volumes").glob("*/*/mount/storage"))
     subprocess.run(
-        ["dd", "if=/dev/urandom", f"of={folder}/noise", "bs=1M", f"count={MIB}", "conv=fsync", "status=none"],
+        [
+            "dd",
+            "if=/dev/urandom",
+            f"of={folder}/noise",
+            "bs=1M",
+            f"count={DATA_MIB}",
+            "conv=fsync",
+            "status=none",
+        ],
         check=True,
     )
     (folder / "noise").chmod(0o644)
 
 
-def snapshot_of_ours(cluster: Cluster) -> float:
-    """Seconds from the module's start until the snapshot could be used."""
-    made: float = backup_runs.made(cluster, pc_backup_verify=False, pc_keep_last=1)["seconds"]["ready"]
-    return made
+def time_module_snapshot(cluster: Cluster) -> float:
+    """Return the seconds from the start of the backup module until its snapshot is ready to use."""
+    seconds: float = backup_runs.made(cluster, pc_backup_verify=False, pc_keep_last=1)["seconds"]["ready"]
+    return seconds
 
 
-def bare_snapshot(cluster: Cluster, number: int) -> float:
-    """The same by kubectl."""
-    name = f"bare-{number}"
+def time_kubectl_snapshot(cluster: Cluster, round_number: int) -> float:
+    """Create a VolumeSnapshot with kubectl, and return the seconds until it is ready to use."""
+    name = f"bare-{round_number}"
     spec = {
         "volumeSnapshotClassName": "ebs-snapshots",
-        "source": {"persistentVolumeClaimName": f"data-{NAME}-{MEMBER}"},
+        "source": {"persistentVolumeClaimName": f"data-{NAME}-{COPIED_ORDINAL}"},
     }
-    made = {
+    snapshot = {
         "apiVersion": "snapshot.storage.k8s.io/v1",
         "kind": "VolumeSnapshot",
         "metadata": {"name": name},
         "spec": spec,
     }
     start = time.monotonic()
-    kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(made))
+    kubectl("apply", "-n", cluster.namespace, "-f", "-", text=json.dumps(snapshot))
     kubectl(
         "wait",
         "volumesnapshot",
@@ -114,39 +134,37 @@ def bare_snapshot(cluster: Cluster, number: int) -> float:
     return time.monotonic() - start
 
 
-def restic_of_ours(cluster: Cluster, number: int) -> float:
-    """MiB a second of our Job, from its creation to its end."""
-    made = backup_runs.made(
+def measure_job_backup_speed(cluster: Cluster, round_number: int) -> float:
+    """Return the MiB per second of the collection's restic backup Job, from creation to completion."""
+    backup = backup_runs.made(
         cluster,
         pc_backup_method="restic",
-        pc_backup_repository=f"pvc:repository/ours{number}",
+        pc_backup_repository=f"pvc:repository/ours{round_number}",
         pc_backup_verify=False,
     )
-    speed: float = made["bytes"] / 2**20 / made["seconds"]["restic"]
-    return speed
+    mib_per_second: float = backup["bytes"] / 2**20 / backup["seconds"]["restic"]
+    return mib_per_second
 
 
-def restore_of_ours(cluster: Cluster, number: int) -> float:
-    """The same of the Job that gives back what has just been stored in a new repository, into a new
-    volume.
-    """
-    made = backup_runs.made(
-        cluster, pc_backup_method="restic", pc_backup_repository=f"pvc:repository/ours{number}"
+def measure_job_restore_speed(cluster: Cluster, round_number: int) -> float:
+    """Back up to a new repository, and return the MiB per second of the Job that restores to a new volume."""
+    backup = backup_runs.made(
+        cluster, pc_backup_method="restic", pc_backup_repository=f"pvc:repository/ours{round_number}"
     )
-    speed: float = made["bytes"] / 2**20 / made["seconds"]["fill"]
-    return speed
+    mib_per_second: float = backup["bytes"] / 2**20 / backup["seconds"]["fill"]
+    return mib_per_second
 
 
-def restic_by_hand(cluster: Cluster, number: int) -> float:
-    """The same of a pod that a person starts, on a claim made of the bare snapshot."""
-    source = {"apiGroup": "snapshot.storage.k8s.io", "kind": "VolumeSnapshot", "name": f"bare-{number}"}
-    backup_runs.claim(cluster, f"hand-{number}", SIZE, dataSource=source)
-    by_hand(cluster, f"hand-init-{number}", number, "", "init")
-    return MIB / by_hand(
+def measure_manual_backup_speed(cluster: Cluster, round_number: int) -> float:
+    """Return the MiB per second of a manual restic pod that backs up a PVC made from the plain snapshot."""
+    source = {"apiGroup": "snapshot.storage.k8s.io", "kind": "VolumeSnapshot", "name": f"bare-{round_number}"}
+    backup_runs.claim(cluster, f"hand-{round_number}", VOLUME_SIZE, dataSource=source)
+    time_restic_pod(cluster, f"hand-init-{round_number}", round_number, "", "init")
+    return DATA_MIB / time_restic_pod(
         cluster,
-        f"hand-{number}",
-        number,
-        f"hand-{number}",
+        f"hand-{round_number}",
+        round_number,
+        f"hand-{round_number}",
         "backup",
         "--exclude",
         "/data/lost+found",
@@ -154,30 +172,45 @@ def restic_by_hand(cluster: Cluster, number: int) -> float:
     )
 
 
-def restore_by_hand(cluster: Cluster, number: int) -> float:
-    """The same of a pod that gives it back into a new volume, and as ours right after it was stored: the disk
-    is still at work on that.
+def measure_manual_restore_speed(cluster: Cluster, round_number: int) -> float:
+    """Return the MiB per second of a manual restic pod that restores to a new volume.
+
+    Like the collection's Job, the pod runs right after the backup, while the disk is still busy with it.
     """
-    bare_snapshot(cluster, number)
-    restic_by_hand(cluster, number)
-    backup_runs.claim(cluster, f"back-{number}", SIZE)
-    return MIB / by_hand(
-        cluster, f"back-{number}", number, f"back-{number}", "restore", "latest:/data", "--target", "/data"
+    time_kubectl_snapshot(cluster, round_number)
+    measure_manual_backup_speed(cluster, round_number)
+    backup_runs.claim(cluster, f"back-{round_number}", VOLUME_SIZE)
+    return DATA_MIB / time_restic_pod(
+        cluster,
+        f"back-{round_number}",
+        round_number,
+        f"back-{round_number}",
+        "restore",
+        "latest:/data",
+        "--target",
+        "/data",
     )
 
 
-def by_hand(cluster: Cluster, name: str, number: int, data: str, *words: str) -> float:
-    """Seconds of a pod that runs restic; ``data`` is the claim that it reads or fills, if any."""
-    claims = {"repository": "repository", **({"data": data} if data else {})}
-    env = {"RESTIC_REPOSITORY": f"/repository/hand{number}", "HOME": "/tmp", "RESTIC_CACHE_DIR": "/tmp/cache"}
+def time_restic_pod(cluster: Cluster, name: str, round_number: int, data_pvc: str, *arguments: str) -> float:
+    """Run restic in a pod, and return the seconds until the pod has succeeded.
+
+    :param data_pvc: the PVC to back up or restore to; empty for none.
+    """
+    pvcs = {"repository": "repository", **({"data": data_pvc} if data_pvc else {})}
+    env = {
+        "RESTIC_REPOSITORY": f"/repository/hand{round_number}",
+        "HOME": "/tmp",
+        "RESTIC_CACHE_DIR": "/tmp/cache",
+    }
     container = {
         "name": "restic",
-        "image": RESTIC,
+        "image": RESTIC_IMAGE,
         "imagePullPolicy": "IfNotPresent",
-        "args": list(words),
+        "args": list(arguments),
         "env": [{"name": k, "value": v} for k, v in env.items()],
         "envFrom": [{"secretRef": {"name": f"{NAME}-backup"}}],
-        "volumeMounts": [{"name": each, "mountPath": f"/{each}"} for each in claims],
+        "volumeMounts": [{"name": volume, "mountPath": f"/{volume}"} for volume in pvcs],
     }
     spec: Object = {
         "restartPolicy": "Never",
@@ -189,7 +222,7 @@ def by_hand(cluster: Cluster, name: str, number: int, data: str, *words: str) ->
         },
         "containers": [container],
         "volumes": [
-            {"name": each, "persistentVolumeClaim": {"claimName": claim}} for each, claim in claims.items()
+            {"name": volume, "persistentVolumeClaim": {"claimName": pvc}} for volume, pvc in pvcs.items()
         ],
     }
     pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name}, "spec": spec}

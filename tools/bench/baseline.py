@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The facts of one pc_health, asked for as a playbook would without this collection: kubernetes.core and uri
-tasks.
-"""
+"""The benchmark baseline: kubernetes.core and uri tasks that collect the same facts as one pc_health task."""
 
 from __future__ import annotations
 
@@ -24,31 +22,38 @@ KINDS = {
     "Event": "v1",
     "Node": "v1",
 }
-STATUS = ":1228/proxy/meta.service.common.MetaServiceService/ClusterStatus"
+CLUSTER_STATUS_PATH = ":1228/proxy/meta.service.common.MetaServiceService/ClusterStatus"
 
 
-def tasks(name: str, namespace: str, members: int, folder: pathlib.Path) -> list[Task]:
-    """Tasks of one name, one a question; ``folder`` must stay until they have run."""
-    ask = _asker(namespace, folder)
+def build_tasks(name: str, namespace: str, members: int, folder: pathlib.Path) -> list[Task]:
+    """Return one task per request, all with the same name. ``folder`` must exist until they have run."""
+    build_uri_task = _create_uri_task_builder(namespace, folder)
     frame = folder / "empty-message"
     frame.write_bytes(b"\0\0\0\0\0")
     node = json.loads(kubectl("get", "nodes", "-o", "json"))["items"][0]["metadata"]["name"]
-    found: list[Task] = [
+    requests: list[Task] = [
         {"kubernetes.core.k8s_info": {"kind": kind, "api_version": version, "namespace": namespace}}
         for kind, version in KINDS.items()
     ]
-    found.append(ask(f"nodes/{node}/proxy/stats/summary"))
+    requests.append(build_uri_task(f"nodes/{node}/proxy/stats/summary"))
     for ordinal in range(members):
         pod = f"namespaces/{namespace}/pods/{NAME}-{ordinal}"
-        found += [ask(f"{pod}:1227/proxy/health/ready"), ask(f"{pod}:1227/proxy/health/alive")]
-        found.append(
-            ask(pod + STATUS, frame, **{"Content-Type": "application/grpc-web+proto", "X-Grpc-Web": "1"})
+        requests += [
+            build_uri_task(f"{pod}:1227/proxy/health/ready"),
+            build_uri_task(f"{pod}:1227/proxy/health/alive"),
+        ]
+        requests.append(
+            build_uri_task(
+                pod + CLUSTER_STATUS_PATH,
+                frame,
+                **{"Content-Type": "application/grpc-web+proto", "X-Grpc-Web": "1"},
+            )
         )
-    return [{"name": name, **task} for task in found]
+    return [{"name": name, **task} for task in requests]
 
 
-def _asker(namespace: str, folder: pathlib.Path) -> t.Callable[..., Task]:
-    """Makes uri tasks that ask the API server as a service account who may do everything."""
+def _create_uri_task_builder(namespace: str, folder: pathlib.Path) -> t.Callable[..., Task]:
+    """Create a cluster-admin ServiceAccount, and return a function that builds uri tasks with its token."""
     kubectl("create", "serviceaccount", "by-hand", "-n", namespace)
     kubectl(
         "create",
@@ -61,27 +66,27 @@ def _asker(namespace: str, folder: pathlib.Path) -> t.Callable[..., Task]:
     cluster = json.loads(kubectl("config", "view", "--raw", "--minify", "-o", "json"))["clusters"][0][
         "cluster"
     ]
-    authority = folder / "ca.crt"
-    authority.write_bytes(base64.b64decode(cluster["certificate-authority-data"]))
+    ca_file = folder / "ca.crt"
+    ca_file.write_bytes(base64.b64decode(cluster["certificate-authority-data"]))
 
-    def ask(path: str, body: pathlib.Path | None = None, **headers: str) -> Task:
+    def build_uri_task(path: str, body: pathlib.Path | None = None, **headers: str) -> Task:
         options = {
             "url": f"{cluster['server']}/api/v1/{path}",
-            "ca_path": str(authority),
+            "ca_path": str(ca_file),
             "return_content": not body,
         }
-        sent = {"method": "POST", "src": str(body), "remote_src": True} if body else {}
+        post_options = {"method": "POST", "src": str(body), "remote_src": True} if body else {}
         return {
             "ansible.builtin.uri": {
                 **options,
-                **sent,
+                **post_options,
                 "headers": {"Authorization": f"Bearer {token}", **headers},
             }
         }
 
-    return ask
+    return build_uri_task
 
 
-def clear(namespace: str) -> None:
-    """The right that the questions needed."""
+def delete_role_binding(namespace: str) -> None:
+    """Delete the ClusterRoleBinding that the baseline tasks needed."""
     kubectl("delete", "clusterrolebinding", f"{namespace}-by-hand", "--ignore-not-found")

@@ -1,11 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A cluster under a writer, hurt at random again and again, then updated by runs that are killed at random
-moments.
+"""Inject random faults into a cluster under write load, then kill upgrades at random moments.
 
-It must become healthy each time, each update must end, and every acknowledged write must be there at the end.
-ROUNDS and KILLS say how often.
+The cluster must become healthy after each fault, each upgrade must complete, and every acknowledged write
+must exist at the end. The environment variables ROUNDS and KILLS set the number of faults and kills.
 """
 
 import os
@@ -19,7 +18,7 @@ from tests.integration.support.playbooks.upgrade_runs import Running, down, imag
 
 ROUNDS = int(os.environ.get("ROUNDS", "15"))
 KILLS = int(os.environ.get("KILLS", "30"))
-HURTS = (
+FAULTS = (
     "delete one pod",
     "delete all pods",
     "kill one process",
@@ -30,14 +29,18 @@ HURTS = (
 VERSIONS = ("0.4.0", "0.4.1")
 
 
-def hurt(cluster: Cluster, how: str) -> None:
-    """Do it, and take a fault back after a moment."""
-    victims = [random.randrange(3)] if "one" in how or how in ("full disk", "lost peers") else [0, 1, 2]
-    pods = [f"{NAME}-{v}" for v in victims]
-    if how.startswith("delete"):
+def inject_fault(cluster: Cluster, fault_name: str) -> None:
+    """Inject one of ``FAULTS``. Faults inside a member end by themselves after three seconds."""
+    ordinals = (
+        [random.randrange(3)]
+        if "one" in fault_name or fault_name in ("full disk", "lost peers")
+        else [0, 1, 2]
+    )
+    pods = [f"{NAME}-{ordinal}" for ordinal in ordinals]
+    if fault_name.startswith("delete"):
         kubectl("delete", "pod", *pods, "-n", cluster.namespace, "--wait=false")
         return
-    fault = {"full disk": "disk_full", "lost peers": "peers_lost"}.get(how, "crash")
+    fault = {"full disk": "disk_full", "lost peers": "peers_lost"}.get(fault_name, "crash")
     for pod in pods:
         kubectl(
             "exec",
@@ -54,62 +57,64 @@ def hurt(cluster: Cluster, how: str) -> None:
         )
 
 
-def hurt_again_and_again(cluster: Cluster, writer: Writer) -> bool:
-    """Did it always become healthy?"""
+def survives_random_faults(cluster: Cluster, writer: Writer) -> bool:
+    """Inject ``ROUNDS`` random faults, and return whether the cluster became healthy after each one."""
     for turn in range(ROUNDS):
-        how = random.choice(HURTS)
+        fault_name = random.choice(FAULTS)
         time.sleep(random.uniform(0.5, 2.0))
-        hurt(cluster, how)
+        inject_fault(cluster, fault_name)
         time.sleep(1)
-        found = cluster.module(
+        health = cluster.module(
             "pc_health", wait_timeout=300, stable_seconds=2, wait_patience=300, must_pass=True
         )
         print(
-            f"{turn + 1}/{ROUNDS} {how}: {found.get('summary')} ({len(writer.acknowledged)} writes"
+            f"{turn + 1}/{ROUNDS} {fault_name}: {health.get('summary')} ({len(writer.acknowledged)} writes"
             " acknowledged)",
             flush=True,
         )
-        if not found.get("healthy"):
-            print(found.get("msg"), file=sys.stderr)
+        if not health.get("healthy"):
+            print(health.get("msg"), file=sys.stderr)
             return False
     return True
 
 
-def kill_again_and_again(cluster: Cluster, writer: Writer) -> bool:
-    """Did every update that was killed go on when it was run again, with at most one member away, and end?"""
-    turn, ended = 0, 0
-    while turn < KILLS:
-        version, order = VERSIONS[ended % 2], random.choice(("ordinal", "leader_last"))
+def survives_killed_upgrades(cluster: Cluster, writer: Writer) -> bool:
+    """Return whether every killed upgrade resumed and completed, with at most one member unavailable."""
+    kills, completed = 0, 0
+    while kills < KILLS:
+        version, order = VERSIONS[completed % 2], random.choice(("ordinal", "leader_last"))
         for _kill in range(random.randint(1, 3)):
             run = start(cluster, version, pc_allow_downgrade=True, pc_order=order, pc_stable_seconds=2)
-            some_time(run)
-            finished = run.process.poll()
-            said, away = run.kill(), down(cluster)
-            turn += finished is None
+            sleep_until_random_moment(run)
+            exit_code = run.process.poll()
+            last_phase, unavailable = run.kill(), down(cluster)
+            kills += exit_code is None
             print(
-                f"{turn}/{KILLS} to {version}, {order}: {'killed' if finished is None else 'ended'},"
-                f" {said or 'before it moved a member'}",
+                f"{kills}/{KILLS} to {version}, {order}: {'killed' if exit_code is None else 'ended'},"
+                f" {last_phase or 'before it restarted a member'}",
                 flush=True,
             )
-            if len(away) > 1 or finished not in (None, 0):
-                print(f"away: {away}\n{run.screen}", file=sys.stderr)
+            if len(unavailable) > 1 or exit_code not in (None, 0):
+                print(f"unavailable members: {unavailable}\n{run.screen}", file=sys.stderr)
                 return False
-        last = upgrade(cluster, version, pc_allow_downgrade=True, pc_order=order)
-        ended += 1
+        final_run = upgrade(cluster, version, pc_allow_downgrade=True, pc_order=order)
+        completed += 1
         print(
             f"to {version}: {images(cluster)} ({len(writer.acknowledged)} writes acknowledged, longest gap"
             f" {writer.gap:.1f} s)",
             flush=True,
         )
-        if last.code or images(cluster) != [version] * 3:
-            print(last.screen, file=sys.stderr)
+        if final_run.code or images(cluster) != [version] * 3:
+            print(final_run.screen, file=sys.stderr)
             return False
     return True
 
 
-def some_time(run: Running) -> None:
-    """A random moment: one time in three from the start, else from when a member moves, since a run after a
-    kill first waits for its Lease.
+def sleep_until_random_moment(run: Running) -> None:
+    """Sleep for a random time during an upgrade run.
+
+    One time in three, the delay counts from the start of the run. Otherwise it counts from when the run
+    starts to update a member, because a run that follows a kill first waits for its Lease.
     """
     if random.random() > 1 / 3:
         while run.process.poll() is None and not run.last:
@@ -120,15 +125,15 @@ def some_time(run: Running) -> None:
 
 
 def main() -> int:
-    """Return 0 if nothing was lost and it always became healthy again."""
+    """Return 0 if no write was lost and the cluster always recovered, otherwise 1."""
     cluster = Cluster("chaos")
     cluster.remove()
     kubectl("wait", "--for=delete", "namespace/chaos", "--timeout=60s", check=False)
     if cluster.play("deploy").code:
         return 1
     with Writer(cluster, FAST) as writer:
-        sound = hurt_again_and_again(cluster, writer) and kill_again_and_again(cluster, writer)
-    if not sound:
+        has_survived = survives_random_faults(cluster, writer) and survives_killed_upgrades(cluster, writer)
+    if not has_survived:
         return 1
     lost = writer.missing()
     print(f"{len(writer.acknowledged)} acknowledged writes, {len(lost)} missing on some member", flush=True)

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an update costs beside Kubernetes' own rolling update of the same template: its time, its requests,
-and how long writes wait.
-"""
+"""Benchmark ``upgrade`` against a plain rolling update: duration, API requests and write gaps."""
 
 from __future__ import annotations
 
@@ -18,16 +16,24 @@ from tests.integration.support.members.client_writer import FAST, Writer
 from tests.integration.support.members.faults import set_fault
 
 IMAGES = ("robustmq/placement-center:0.4.0", "robustmq/placement-center:0.4.1")
-REAL = {"heartbeat_interval_ms": 500, "election_timeout_min_ms": 10000, "election_timeout_max_ms": 20000}
-QUICK = {"heartbeat_interval_ms": 250, "election_timeout_min_ms": 1000, "election_timeout_max_ms": 2000}
-# A member is Ready at the kubelet's next question: each second one, for what is compared must not be chance.
-# The delay is a third of the lightest preset's.
+REAL_RAFT_TIMEOUTS = {
+    "heartbeat_interval_ms": 500,
+    "election_timeout_min_ms": 10000,
+    "election_timeout_max_ms": 20000,
+}
+SHORT_RAFT_TIMEOUTS = {
+    "heartbeat_interval_ms": 250,
+    "election_timeout_min_ms": 1000,
+    "election_timeout_max_ms": 2000,
+}
+# A member becomes Ready at the next readiness probe. Probe every second, so that the comparison does not
+# depend on chance. The initial delay is a third of that in the lightest preset.
 PROBES = {"preset": "basic", "readiness": {"initialDelaySeconds": 10, "periodSeconds": 1}}
 SLOW_START = {"REFERENCE_FAULT": "slow_start=5"}  # so that elections of 1-2 s are quicker than a restart
-# updates before the first that counts: a forecast stands on those that were measured, and a kubelet's tick
-# makes them differ
-WARM = 3
-FIELDS = (
+# Upgrades that run before the measured ones. The forecast is based on earlier upgrades, and their times vary
+# with the kubelet's sync interval.
+WARM_UP_UPGRADES = 3
+POD_JSONPATHS = (
     "{.metadata.name}",
     "{.metadata.deletionTimestamp}",
     "{.status.containerStatuses[0].ready}",
@@ -35,14 +41,15 @@ FIELDS = (
 )
 
 
-class Watch(threading.Thread):
-    """When each member's pod began to end, ran again, and was Ready again, by the clock of this process; as a
-    context.
+class PodWatcher(threading.Thread):
+    """A context manager that records when each pod starts terminating, runs again and is Ready again.
+
+    All times come from the monotonic clock of this process.
     """
 
     def __init__(self, namespace: str) -> None:
         super().__init__(daemon=True)
-        words = [
+        command = [
             "kubectl",
             "get",
             "pods",
@@ -50,14 +57,14 @@ class Watch(threading.Thread):
             namespace,
             "-w",
             "-o",
-            f"jsonpath={'|'.join(FIELDS)}{{'\\n'}}",
+            f"jsonpath={'|'.join(POD_JSONPATHS)}{{'\\n'}}",
         ]
-        self.process = subprocess.Popen(words, stdout=subprocess.PIPE, text=True)
-        self.ends: dict[str, float] = {}
-        self.runs: dict[str, float] = {}
-        self.ready: dict[str, float] = {}
+        self.process = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
+        self.terminating_at: dict[str, float] = {}
+        self.running_at: dict[str, float] = {}
+        self.ready_at: dict[str, float] = {}
 
-    def __enter__(self) -> Watch:
+    def __enter__(self) -> PodWatcher:
         self.start()
         return self
 
@@ -68,82 +75,91 @@ class Watch(threading.Thread):
 
     def run(self) -> None:
         for line in self.process.stdout or ():
-            name, ending, ready, running = line.rstrip("\n").split("|")
-            if ending:
-                self.ends.setdefault(name, time.monotonic())
-            elif name in self.ends:
-                for found, when in ((running, self.runs), (ready == "true", self.ready)):
-                    if found:
-                        when.setdefault(name, time.monotonic())
+            name, deleted_at, ready, running = line.rstrip("\n").split("|")
+            if deleted_at:
+                self.terminating_at.setdefault(name, time.monotonic())
+            elif name in self.terminating_at:
+                for has_happened, times in ((running, self.running_at), (ready == "true", self.ready_at)):
+                    if has_happened:
+                        times.setdefault(name, time.monotonic())
 
-    def absence(self, ordinal: int) -> float:
-        """Seconds from the first sign that a member ends until its container ran again."""
+    def downtime_seconds(self, ordinal: int) -> float:
+        """Return the seconds from when a member's pod started terminating until its container ran again."""
         name = f"{NAME}-{ordinal}"
-        return self.runs[name] - self.ends[name]
+        return self.running_at[name] - self.terminating_at[name]
 
-    def gate_to_write(self) -> float:
-        """Seconds from Ready to the first sign that the next member ends, the longest: an upper bound of our
-        part of it.
+    def max_seconds_between_members(self) -> float:
+        """Return the longest time from one member being Ready until the next one starts terminating.
+
+        This is an upper bound for the delay that the collection adds.
         """
-        order = sorted(self.ends, key=lambda name: self.ends[name])
-        return max(self.ends[after] - self.ready[name] for name, after in itertools.pairwise(order))
+        order = sorted(self.terminating_at, key=lambda name: self.terminating_at[name])
+        return max(
+            self.terminating_at[next_name] - self.ready_at[name]
+            for name, next_name in itertools.pairwise(order)
+        )
 
 
-class Update(t.NamedTuple):
-    """One update under a writer; ``receipt`` is empty for Kubernetes' own."""
+class UpgradeMeasurement(t.NamedTuple):
+    """The measurements of one upgrade under write load. ``receipt`` is empty for a plain rolling update."""
 
     leader: int
     seconds: float
-    stopped: float
-    lost: int
-    pods: Watch
+    write_gap_seconds: float
+    lost_writes: int
+    pods: PodWatcher
     receipt: Object
 
 
-def next_image(cluster: Cluster) -> str:
-    """The one of the two that does not run."""
-    now = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]["containers"][0]["image"]
-    return IMAGES[now == IMAGES[0]]
+def choose_next_image(cluster: Cluster) -> str:
+    """Return the image in ``IMAGES`` that the StatefulSet does not use now."""
+    current_image = cluster.get("statefulset", NAME)["spec"]["template"]["spec"]["containers"][0]["image"]
+    return IMAGES[current_image == IMAGES[0]]
 
 
-def plain(cluster: Cluster) -> Object:
-    """Kubernetes' own rolling update."""
-    kubectl("set", "image", f"statefulset/{NAME}", f"{NAME}={next_image(cluster)}", "-n", cluster.namespace)
+def upgrade_with_kubectl(cluster: Cluster) -> Object:
+    """Run a plain rolling update with kubectl, and return an empty receipt."""
+    kubectl(
+        "set", "image", f"statefulset/{NAME}", f"{NAME}={choose_next_image(cluster)}", "-n", cluster.namespace
+    )
     kubectl("rollout", "status", f"statefulset/{NAME}", "-n", cluster.namespace, "--timeout=110s")
     return {}
 
 
-def ours(order: str) -> t.Callable[[Cluster], Object]:
-    """The playbook without a stable window: kubectl waits for none."""
+def build_playbook_upgrade(order: str) -> t.Callable[[Cluster], Object]:
+    """Return a function that runs the ``upgrade`` playbook and returns its receipt.
+
+    The stability window is 0, because kubectl does not wait for one either.
+    """
 
     def update(cluster: Cluster) -> Object:
-        given = {
-            "pc_image": next_image(cluster),
+        variables = {
+            "pc_image": choose_next_image(cluster),
             "pc_stable_seconds": 0,
             "pc_allow_downgrade": True,
             "pc_order": order,
         }
-        run = cluster.play("upgrade", quick=False, **given)
+        run = cluster.play("upgrade", quick=False, **variables)
         assert run.code == 0, run.screen
         return t.cast(Object, run.last("pc_partition_step")["receipt"])
 
     return update
 
 
-def observed(cluster: Cluster, update: t.Callable[[Cluster], Object]) -> Update:
-    """Do it under a writer and a watch."""
+def measure_upgrade(cluster: Cluster, update: t.Callable[[Cluster], Object]) -> UpgradeMeasurement:
+    """Run an upgrade while a client writes and the pods are watched, and return the measurements."""
     leader = int(cluster.module("pc_health", wait_timeout=60)["groups"][0]["leader"])
-    with Watch(cluster.namespace) as pods, Writer(cluster, FAST) as writer:
+    with PodWatcher(cluster.namespace) as pods, Writer(cluster, FAST) as writer:
         time.sleep(1)
         start = time.monotonic()
         receipt = update(cluster)
         seconds = time.monotonic() - start
         time.sleep(1)
-    return Update(leader, seconds, writer.stopped, len(writer.missing()), pods, receipt)
+    return UpgradeMeasurement(leader, seconds, writer.stopped, len(writer.missing()), pods, receipt)
 
 
-def lead_by(cluster: Cluster, ordinal: int) -> None:
-    """Depose leaders until this member leads."""
+def force_leader(cluster: Cluster, ordinal: int) -> None:
+    """Make each leader step down until the member with this ordinal is the leader."""
     while (
         leader := cluster.module("pc_health", wait_timeout=60, must_pass=True)["groups"][0]["leader"]
     ) != ordinal:
@@ -152,94 +168,112 @@ def lead_by(cluster: Cluster, ordinal: int) -> None:
 
 
 def deploy(cluster: Cluster, **variables: t.Any) -> None:
-    """Three members."""
+    """Deploy three members without a stability window."""
     run = cluster.play("deploy", pc_stable_seconds=0, **variables)
     assert run.code == 0, run.screen
 
 
-def gaps(namespace: str, rounds: int) -> t.Iterator[bool]:
-    """How long writes wait, with real election times and with quick ones."""
+def benchmark_write_gaps(namespace: str, rounds: int) -> t.Iterator[bool]:
+    """Measure write gaps with real and short election timeouts. Yield whether each limit is met."""
     cluster = Cluster(namespace)
-    deploy(cluster, pc_config={"raft": REAL})
-    for _ in range(WARM):
-        observed(cluster, ours("ordinal"))
+    deploy(cluster, pc_config={"raft": REAL_RAFT_TIMEOUTS})
+    for _ in range(WARM_UP_UPGRADES):
+        measure_upgrade(cluster, build_playbook_upgrade("ordinal"))
     for order in ("ordinal", "leader_last"):
-        runs = [observed(cluster, ours(order)) for _ in range(rounds)]
-        over = statistics.median(r.stopped - r.pods.absence(r.leader) for r in runs)
-        elections = [r.receipt["measured"]["elections"] for r in runs]
-        yield say(
-            f"write gap, real elections, {order}: leader's absence {over:+.2f} s (limit +0.5 s), elections"
-            f" {elections} (limit 0)",
-            over <= 0.5 and not any(elections),
+        runs = [measure_upgrade(cluster, build_playbook_upgrade(order)) for _ in range(rounds)]
+        excess_seconds = statistics.median(
+            run.write_gap_seconds - run.pods.downtime_seconds(run.leader) for run in runs
         )
-        yield _forecast(order, runs)
-        yield _lost(runs)
+        elections = [run.receipt["measured"]["elections"] for run in runs]
+        yield report_result(
+            f"write gap, real election timeouts, {order}: leader's downtime {excess_seconds:+.2f} s"
+            " (limit +0.5 s), elections"
+            f" {elections} (limit 0)",
+            excess_seconds <= 0.5 and not any(elections),
+        )
+        yield _report_forecast_error(order, runs)
+        yield _report_lost_writes(runs)
     cluster.remove()
     kubectl("wait", "--for=delete", f"namespace/{namespace}", "--timeout=110s")
-    deploy(cluster, pc_config={"raft": QUICK}, pc_env=SLOW_START)
-    observed(cluster, ours("ordinal"))
-    yield from _quick(cluster, rounds)
+    deploy(cluster, pc_config={"raft": SHORT_RAFT_TIMEOUTS}, pc_env=SLOW_START)
+    measure_upgrade(cluster, build_playbook_upgrade("ordinal"))
+    yield from _benchmark_short_elections(cluster, rounds)
 
 
-def _quick(cluster: Cluster, rounds: int) -> t.Iterator[bool]:
-    mine: list[Update] = []
-    theirs: list[Update] = []
+def _benchmark_short_elections(cluster: Cluster, rounds: int) -> t.Iterator[bool]:
+    playbook_runs: list[UpgradeMeasurement] = []
+    kubectl_runs: list[UpgradeMeasurement] = []
     for _ in range(rounds):
-        for runs, update in ((mine, ours("leader_last")), (theirs, plain)):
-            lead_by(cluster, 2)
-            runs.append(observed(cluster, update))
-    ratio = statistics.median(r.stopped for r in mine) / statistics.median(r.stopped for r in theirs)
-    elections = [r.receipt["measured"]["elections"] for r in mine]
-    yield say(
-        f"write gap, quick elections, leader_last: {ratio:.2f}x of a plain rolling update (limit 0.6x),"
+        for runs, update in (
+            (playbook_runs, build_playbook_upgrade("leader_last")),
+            (kubectl_runs, upgrade_with_kubectl),
+        ):
+            force_leader(cluster, 2)
+            runs.append(measure_upgrade(cluster, update))
+    ratio = statistics.median(run.write_gap_seconds for run in playbook_runs) / statistics.median(
+        run.write_gap_seconds for run in kubectl_runs
+    )
+    elections = [run.receipt["measured"]["elections"] for run in playbook_runs]
+    yield report_result(
+        f"write gap, short election timeouts, leader_last: {ratio:.2f}x of a plain rolling update"
+        " (limit 0.6x),"
         f" elections {elections} (limit 1)",
         ratio <= 0.6 and set(elections) == {1},
     )
-    yield _forecast("leader_last", mine)
-    yield _lost([*mine, *theirs])
+    yield _report_forecast_error("leader_last", playbook_runs)
+    yield _report_lost_writes([*playbook_runs, *kubectl_runs])
 
 
-def _forecast(order: str, runs: list[Update]) -> bool:
-    off = statistics.median(
-        abs(r.receipt["forecast"]["write_gap_ms"] / 1000 - r.stopped) / r.stopped for r in runs
+def _report_forecast_error(order: str, runs: list[UpgradeMeasurement]) -> bool:
+    relative_error = statistics.median(
+        abs(run.receipt["forecast"]["write_gap_ms"] / 1000 - run.write_gap_seconds) / run.write_gap_seconds
+        for run in runs
     )
-    return say(
-        f"  forecast against the writer's figure, {order}: {100 * off:.0f} % off (limit 25 %)", off <= 0.25
+    return report_result(
+        f"  forecast against the measured write gap, {order}: {100 * relative_error:.0f} % off (limit 25 %)",
+        relative_error <= 0.25,
     )
 
 
-def _lost(runs: list[Update]) -> bool:
-    lost = sum(r.lost for r in runs)
-    return say(f"  acknowledged writes lost: {lost}", not lost)
+def _report_lost_writes(runs: list[UpgradeMeasurement]) -> bool:
+    lost = sum(run.lost_writes for run in runs)
+    return report_result(f"  acknowledged writes lost: {lost}", not lost)
 
 
-def cost(namespace: str, rounds: int) -> t.Iterator[bool]:
-    """Time, requests and the way from gate to write."""
+def benchmark_upgrade_cost(namespace: str, rounds: int) -> t.Iterator[bool]:
+    """Measure duration, API requests and the delay between members. Yield whether each limit is met."""
     cluster = Cluster(namespace)
     deploy(cluster, pc_probes=PROBES)
-    mine: list[Update] = []
-    theirs: list[Update] = []
+    playbook_runs: list[UpgradeMeasurement] = []
+    kubectl_runs: list[UpgradeMeasurement] = []
     for _ in range(rounds):
-        mine.append(observed(cluster, ours("ordinal")))
-        theirs.append(observed(cluster, plain))
-    ratio = statistics.median(r.seconds for r in mine) / statistics.median(r.seconds for r in theirs)
-    yield say(
-        f"update: {ratio:.2f}x of kubectl set image and rollout status (limit 1.15x), {_seconds(mine)} and"
-        f" {_seconds(theirs)}",
+        playbook_runs.append(measure_upgrade(cluster, build_playbook_upgrade("ordinal")))
+        kubectl_runs.append(measure_upgrade(cluster, upgrade_with_kubectl))
+    ratio = statistics.median(run.seconds for run in playbook_runs) / statistics.median(
+        run.seconds for run in kubectl_runs
+    )
+    yield report_result(
+        f"update: {ratio:.2f}x of kubectl set image and rollout status (limit 1.15x),"
+        f" {_format_durations(playbook_runs)} and"
+        f" {_format_durations(kubectl_runs)}",
         ratio <= 1.15,
     )
-    requests = statistics.median(r.receipt["requests"] / len(r.receipt["steps"]) for r in mine)
-    yield say(f"requests of a step: {requests:.0f} (limit 60; the canary's are not counted)", requests <= 60)
-    wait = statistics.median(r.pods.gate_to_write() for r in mine)
-    yield say(f"from Ready to the end of the next member: {wait:.2f} s (limit 2 s)", wait <= 2)
-    yield _lost([*mine, *theirs])
+    requests = statistics.median(run.receipt["requests"] / len(run.receipt["steps"]) for run in playbook_runs)
+    yield report_result(
+        f"API requests per step: {requests:.0f} (limit 60; excludes the write probe)", requests <= 60
+    )
+    delay_seconds = statistics.median(run.pods.max_seconds_between_members() for run in playbook_runs)
+    yield report_result(
+        f"from Ready until the next pod terminates: {delay_seconds:.2f} s (limit 2 s)", delay_seconds <= 2
+    )
+    yield _report_lost_writes([*playbook_runs, *kubectl_runs])
 
 
-def _seconds(runs: list[Update]) -> str:
-    return "/".join(f"{r.seconds:.1f}" for r in runs) + " s"
+def _format_durations(runs: list[UpgradeMeasurement]) -> str:
+    return "/".join(f"{run.seconds:.1f}" for run in runs) + " s"
 
 
-def say(line: str, good: bool) -> bool:
-    """One line; ``good`` as it came."""
-    print(f"{line}{'' if good else '  MISSED'}", flush=True)
-    return good
+def report_result(line: str, is_within_limit: bool) -> bool:
+    """Print a result line, marked MISSED if it is outside its limit, and return ``is_within_limit``."""
+    print(f"{line}{'' if is_within_limit else '  MISSED'}", flush=True)
+    return is_within_limit

@@ -1,19 +1,19 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How Sphinx builds the site of the documentation; `tools/docs.py` calls it."""
+"""The Sphinx configuration of the documentation site, which `tools/docs.py` builds."""
 
 project = "robustmq.placement_center"
 author = "The robustmq.placement_center developers"
 project_copyright = f"2026 {author}"
 
 extensions = ["sphinx.ext.intersphinx", "sphinx_antsibull_ext"]
-# The few places in Ansible's own documentation that pages of modules point to; `tools/docs.py` writes the
-# list, so that no network is needed.
+# Module pages link to a few pages of Ansible's documentation. `tools/docs.py` writes the inventory of those
+# pages, so that the build needs no network.
 intersphinx_mapping = {"ansible": ("https://docs.ansible.com/ansible/latest/", "../ansible.inv")}
 highlight_language = "text"
 default_role = "any"
-# A reference to what is not there is a warning, and a warning ends the build.
+# A broken reference is a warning, and any warning fails the build.
 nitpicky = True
 
 html_title = "placement-center on Kubernetes"

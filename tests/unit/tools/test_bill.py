@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Beside the archive stand its checksum and what it needs."""
+"""Tests for the checksum and the bill of materials that are written next to the archive."""
 
 import json
 import subprocess
@@ -9,15 +9,15 @@ from pathlib import Path
 from tools import bill
 
 
-def test_the_checksum_is_the_archives_and_the_bill_names_all_that_it_needs(tmp_path: Path) -> None:
+def test_checksum_matches_the_archive_and_sbom_lists_all_dependencies(tmp_path: Path) -> None:
     archive = tmp_path / "a.tar.gz"
     archive.write_bytes(b"content")
-    bill.write(archive)
+    bill.write_checksum_and_sbom(archive)
     subprocess.run(["sha256sum", "--check", "a.tar.gz.sha256"], cwd=tmp_path, check=True)
 
-    said = json.loads((tmp_path / "a.tar.gz.cdx.json").read_text())
+    sbom = json.loads((tmp_path / "a.tar.gz.cdx.json").read_text())
     digest = (tmp_path / "a.tar.gz.sha256").read_text().split()[0]
-    assert said["metadata"]["component"]["hashes"] == [{"alg": "SHA-256", "content": digest}]
-    needed = {each["name"]: each for each in said["components"]}
-    assert needed.keys() >= {"kubernetes", "urllib3", "kubernetes.core"}
-    assert said["dependencies"][0]["dependsOn"] == [each["bom-ref"] for each in said["components"]]
+    assert sbom["metadata"]["component"]["hashes"] == [{"alg": "SHA-256", "content": digest}]
+    components = {component["name"]: component for component in sbom["components"]}
+    assert components.keys() >= {"kubernetes", "urllib3", "kubernetes.core"}
+    assert sbom["dependencies"][0]["dependsOn"] == [component["bom-ref"] for component in sbom["components"]]

@@ -48,7 +48,7 @@ def test_rows_with_the_same_steps_share_a_heading():
     ]
 
 
-def test_it_fails_without_micromamba(tmp_path, monkeypatch):
+def test_main_fails_without_micromamba(tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(tmp_path))
     with pytest.raises(Failure, match="micromamba"):
         kubernetes_versions.main([])

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The page of reason codes has the next steps of the table; ``make docs`` writes them."""
+"""Tests for updating the page of reason codes from the table of hints, as ``make docs`` does."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils import reasons
 
 from tools import reason_page
-from tools.progress import Problem
+from tools.progress import ToolError
 
 ENTRIES = """\
 Health
@@ -29,22 +29,22 @@ Health
 """
 
 
-def test_the_page_is_as_the_table_has_it() -> None:
+def test_reason_code_page_is_up_to_date() -> None:
     page = reason_page.PAGE.read_text()
-    assert reason_page.rewritten(page, reason_page.next_steps()) == page, "run: make docs"
+    assert reason_page.replace_next_steps(page, reason_page.next_steps()) == page, "run: make docs"
 
 
-def test_the_table_is_read_as_it_stands() -> None:
+def test_next_steps_match_the_imported_reason_table() -> None:
     assert reason_page.next_steps() == {code: rule.next for code, rule in reasons.RULES.items() if rule.next}
 
 
-def test_only_the_line_of_a_code_that_the_table_has_is_written() -> None:
+def test_only_the_what_to_do_line_of_a_listed_code_is_replaced() -> None:
     step = r"Run ``sed 's/\r$//'``."
-    assert reason_page.rewritten(ENTRIES, {"one": step}) == ENTRIES.replace("Wait.", step)
+    assert reason_page.replace_next_steps(ENTRIES, {"one": step}) == ENTRIES.replace("Wait.", step)
 
 
 @pytest.mark.parametrize("page", [ENTRIES, ENTRIES.replace("*What to do:* Wait.", "Wait.")])
-def test_a_code_that_has_no_such_line_is_a_problem(page: str) -> None:
+def test_code_without_a_what_to_do_line_raises_an_error(page: str) -> None:
     steps = {"one": "Go."} if page != ENTRIES else {"three": "Go."}
-    with pytest.raises(Problem, match="one" if page != ENTRIES else "three"):
-        reason_page.rewritten(page, steps)
+    with pytest.raises(ToolError, match="one" if page != ENTRIES else "three"):
+        reason_page.replace_next_steps(page, steps)

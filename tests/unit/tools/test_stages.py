@@ -13,33 +13,33 @@ from tools import gate, stages, test_all
 from tools.environment import ROOT
 from tools.stages import FAILED, NOT_RUN, PASSED, Stage
 
-BODIES = {"good": "pass", "bad": "assert False", "skipping": "pytest.skip('no reason')"}
+TEST_BODIES = {"good": "pass", "bad": "assert False", "skipping": "pytest.skip('no reason')"}
 
 
 @pytest.fixture
 def folder(tmp_path, monkeypatch):
-    """A project whose Makefile has a target for each of ``BODIES``. Each run appends to the file ``ran``."""
-    for name, body in BODIES.items():
+    """Create a project with a make target for each test body. Each run appends to the file ``ran``."""
+    for name, body in TEST_BODIES.items():
         (tmp_path / f"test_{name}.py").write_text(f"import pytest\ndef test_it():\n    {body}\n")
     pytest_command = f"PYTEST_DISABLE_PLUGIN_AUTOLOAD=1 {sys.executable} -m pytest"
     (tmp_path / "Makefile").write_text(
-        f"{' '.join(BODIES)}:\n\techo $@ >> ran\n\t{pytest_command} test_$@.py\n"
+        f"{' '.join(TEST_BODIES)}:\n\techo $@ >> ran\n\t{pytest_command} test_$@.py\n"
     )
     monkeypatch.setattr(stages, "ROOT", tmp_path)
     return tmp_path
 
 
 def test_a_failed_or_skipped_test_fails_the_gate_without_a_retry(folder):
-    first = (tuple(map(Stage, BODIES)),)
+    first = (tuple(map(Stage, TEST_BODIES)),)
     results = gate.run_phases([first, ((Stage("later", "good"),),)], folder)
-    assert [(each.name, each.status) for each in results] == [
+    assert [(result.name, result.status) for result in results] == [
         ("good", PASSED),
         ("bad", FAILED),
         ("skipping", NOT_RUN),
         ("later", NOT_RUN),
     ]
-    assert (folder / "ran").read_text().split() == list(BODIES)
-    assert [gate.have_passed([each]) for each in results] == [True, False, False, False]
+    assert (folder / "ran").read_text().split() == list(TEST_BODIES)
+    assert [gate.have_passed([result]) for result in results] == [True, False, False, False]
     details = "\n".join(stages.format_table(results)[1 + len(results) :])
     assert all(name in details for name in ("test_bad::test_it", "test_skipping::test_it", "later"))
 
@@ -49,7 +49,7 @@ def test_all_parts_are_resumed_until_the_files_change(folder):
 
     def run(requested, digest):
         results = test_all.run_parts(parts, requested, folder, digest)
-        return [each.status for each in results], test_all.choose_exit_code(results, requested)
+        return [result.status for result in results], test_all.choose_exit_code(results, requested)
 
     assert run(["good"], "a") == ([PASSED, NOT_RUN], 0)
     assert run(["good", "bad"], "a") == ([PASSED, FAILED], 1)
@@ -60,7 +60,7 @@ def test_all_parts_are_resumed_until_the_files_change(folder):
 
 @pytest.fixture
 def run_by_test(folder):
-    """Run a part of the tests a, b and c, in which b fails if the file ``broken`` exists."""
+    """Return a function that runs a part with the tests a, b and c. b fails if the file ``broken`` exists."""
     (folder / "test_many.py").write_text(
         "import os, pytest\n"
         "@pytest.mark.parametrize('name', 'abc')\n"
@@ -118,9 +118,9 @@ def test_the_gate_names_a_playbook_that_no_test_completed(tmp_path):
     assert result.status == FAILED and [line.split()[-1] for line in result.failed] == ["wake"]
 
 
-def test_a_test_on_the_cluster_imports_no_other_test() -> None:
+def test_cluster_tests_do_not_import_other_test_modules() -> None:
     folders = (ROOT / "tests/integration", ROOT / "tests/real")
     tests = [path for folder in folders for path in folder.rglob("*.py")]
     imports = re.compile(r"^(?:from|import) .*\btest_\w+", re.MULTILINE)
-    guilty = [f"{path.name}: {line}" for path in tests for line in imports.findall(path.read_text())]
-    assert len(tests) > 60 and guilty == []
+    violations = [f"{path.name}: {line}" for path in tests for line in imports.findall(path.read_text())]
+    assert len(tests) > 60 and violations == []

@@ -1,9 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What is said to be supported is what `make matrix` tries: its oldest row is the floor that every file
-names.
-"""
+"""Check that every documented minimum version matches the oldest row of `make matrix`."""
 
 import re
 import zipfile
@@ -19,49 +17,49 @@ REQUIREMENTS = ROOT / "requirements"
 OLDEST = matrix.ROWS[0]
 
 
-def pinned(row: matrix.Row, name: str) -> str:
-    """The version of a package in a row."""
-    return matrix.pinned(REQUIREMENTS / f"{row.pins}.txt", name)
+def read_row_version(row: matrix.Row, name: str) -> str:
+    """Return the version of a package that a matrix row pins."""
+    return matrix.read_pinned_version(REQUIREMENTS / f"{row.requirements_name}.txt", name)
 
 
-def numbers(version: str) -> tuple[int, ...]:
-    """The first two parts, to compare by."""
+def parse_major_minor(version: str) -> tuple[int, ...]:
+    """Return the major and minor numbers of a version."""
     return tuple(int(part) for part in re.findall(r"\d+", version)[:2])
 
 
 @pytest.mark.parametrize("row", matrix.ROWS, ids=[row.core for row in matrix.ROWS])
-def test_a_row_is_what_it_is_called(row: matrix.Row) -> None:
-    """And its Python is one that the tools find."""
-    assert pinned(row, "ansible-core").startswith(f"{row.core}.")
+def test_row_pins_its_ansible_core_and_uses_a_supported_python(row: matrix.Row) -> None:
+    assert read_row_version(row, "ansible-core").startswith(f"{row.core}.")
     assert interpreters.OLDEST_MINOR <= row.minor <= interpreters.NEWEST_MINOR
 
 
-def test_the_oldest_ansible_core_is_the_one_that_is_required() -> None:
-    """`meta/runtime.yml` refuses anything older."""
+def test_required_ansible_core_is_the_oldest_tested_version() -> None:
     assert yaml.safe_load((ROOT / "meta/runtime.yml").read_text())["requires_ansible"] == f">={OLDEST.core}.0"
     for path in ROOT.glob("roles/*/meta/main.yml"):
         assert yaml.safe_load(path.read_text())["galaxy_info"]["min_ansible_version"] == OLDEST.core, path
 
 
-def test_the_oldest_kubernetes_core_is_the_one_that_is_required() -> None:
-    """The pinned list says which release of the package ansible has which version of it."""
-    told = dict(
+def test_required_kubernetes_core_is_the_oldest_tested_version() -> None:
+    """Comments in the pinned file give the kubernetes.core version in each release of the package ansible."""
+    core_versions = dict(
         re.findall(
-            r"^(ansible==[\d.]+) .*  # kubernetes\.core ([\d.]+)$", matrix.BUNDLED.read_text(), re.MULTILINE
+            r"^(ansible==[\d.]+) .*  # kubernetes\.core ([\d.]+)$",
+            matrix.ANSIBLE_RELEASES_FILE.read_text(),
+            re.MULTILINE,
         )
     )
-    assert list(told) == list(matrix.bundled())
-    floor = yaml.safe_load((ROOT / "galaxy.yml").read_text())["dependencies"]["kubernetes.core"]
-    assert floor.partition(",")[0] == f">={told[next(iter(matrix.bundled()))]}"
+    assert list(core_versions) == list(matrix.read_ansible_releases())
+    requirement = yaml.safe_load((ROOT / "galaxy.yml").read_text())["dependencies"]["kubernetes.core"]
+    assert requirement.partition(",")[0] == f">={core_versions[next(iter(matrix.read_ansible_releases()))]}"
 
 
-def test_the_oldest_client_and_python_are_those_that_are_documented() -> None:
-    """In the requirements of execution environments, in every manual, on the page of dependencies."""
-    client = pinned(OLDEST, "kubernetes")
-    (asked,) = re.findall(
+def test_documented_client_and_python_are_the_oldest_tested_versions() -> None:
+    """Check the execution environment requirements, the module documentation and the version checks."""
+    client = read_row_version(OLDEST, "kubernetes")
+    (required,) = re.findall(
         r"^kubernetes>=(.+)$", (ROOT / "meta/ee-requirements.txt").read_text(), re.MULTILINE
     )
-    assert numbers(asked) == numbers(client)
+    assert parse_major_minor(required) == parse_major_minor(client)
     assert f"kubernetes >= {client}" in (ROOT / "plugins/doc_fragments/attributes.py").read_text()
     assert f"python >= 3.{OLDEST.minor}" in (ROOT / "plugins/doc_fragments/attributes.py").read_text()
     assert f"need Python 3.{OLDEST.minor} or newer" in (ROOT / "plugins/module_utils/compat.py").read_text()
@@ -71,28 +69,31 @@ def test_the_oldest_client_and_python_are_those_that_are_documented() -> None:
     )
 
 
-def test_the_newest_are_those_of_the_other_checks() -> None:
-    """A row that takes the newest has what `make pins` has found."""
-    main = REQUIREMENTS / "python312.txt"
-    assert list(matrix.bundled())[-1] == f"ansible=={matrix.pinned(main, 'ansible')}"
+def test_newest_rows_use_the_same_versions_as_the_main_environment() -> None:
+    main_pins = REQUIREMENTS / "python312.txt"
+    assert (
+        list(matrix.read_ansible_releases())[-1]
+        == f"ansible=={matrix.read_pinned_version(main_pins, 'ansible')}"
+    )
     for row in matrix.ROWS:
-        assert not row.newest or pinned(row, "kubernetes") == matrix.pinned(main, "kubernetes")
+        assert not row.newest or read_row_version(row, "kubernetes") == matrix.read_pinned_version(
+            main_pins, "kubernetes"
+        )
 
 
-def test_the_matrix_is_too_heavy_for_every_test() -> None:
-    """It makes an environment for each row."""
+def test_gate_runs_package_but_not_matrix() -> None:
+    """The matrix is too slow for the gate, because it creates an environment for each row."""
     names = {stage.name for lanes in gate.PHASES for lane in lanes for stage in lane}
     assert "matrix" not in names and "package" in names
 
 
-def test_a_collection_is_taken_out_of_a_release_alone(tmp_path: Path) -> None:
-    """The rest of the release stays in its archive."""
-    with zipfile.ZipFile(tmp_path / "ansible-1.whl", "w") as made:
-        made.writestr(
+def test_only_kubernetes_core_is_extracted_from_the_ansible_wheel(tmp_path: Path) -> None:
+    with zipfile.ZipFile(tmp_path / "ansible-1.whl", "w") as wheel:
+        wheel.writestr(
             "ansible_collections/kubernetes/core/MANIFEST.json", '{"collection_info": {"version": "9.8.7"}}'
         )
-        made.writestr("ansible_collections/other/one/MANIFEST.json", "{}")
-    matrix.extract(tmp_path / "ansible-1.whl", tmp_path / "out")
+        wheel.writestr("ansible_collections/other/one/MANIFEST.json", "{}")
+    matrix.extract_kubernetes_core(tmp_path / "ansible-1.whl", tmp_path / "out")
     assert [str(p.relative_to(tmp_path)) for p in tmp_path.rglob("*.json")] == [
         "out/9.8.7/ansible_collections/kubernetes/core/MANIFEST.json"
     ]
