@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""`make kubernetes`: run tests/versions on older Kubernetes versions, and print a table of their steps.
+"""`make kubernetes`: run tests/versions on older Kubernetes versions, and print a table of the results.
 
 The tests replace the testbed's cluster. Afterwards no cluster runs.
 """
@@ -9,7 +9,7 @@ The tests replace the testbed's cluster. Afterwards no cluster runs.
 import argparse
 import subprocess
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 from xml.etree import ElementTree
 
@@ -17,6 +17,7 @@ from testbed import conda, programs
 from testbed.progress import Failure
 from tools.environment import ROOT
 from tools.progress import log_progress
+from tools.stages import PASSED, Result, format_table
 
 CONTROL_PLANE_UPGRADE = "1.33-1.34"
 DEFAULT_RUNS = ("1.29", "1.32", "1.34", CONTROL_PLANE_UPGRADE)
@@ -31,37 +32,27 @@ OPERATION_STEPS: Sequence[str] = (
 )
 CONTROL_PLANE_STEPS: Sequence[str] = ("start", "pause", "control plane", "resume", "rollback", "restore")
 REPORTS = ROOT / "tests" / "output" / "kubernetes"
-PASSED, FAILED, NOT_RUN = "passed", "FAILED", "not run"
-
-Row = Mapping[str, str]  # column -> outcome
 
 
-def read_row(report: Path, steps: Sequence[str], exit_code: int) -> Row:
-    """Return the outcome of each step in a JUnit report, and the result of the whole test.
+def read_result(name: str, report: Path, steps: Sequence[str], exit_code: int) -> Result:
+    """Return the result of one run from its JUnit report, counting each step as a test.
 
-    A step that the test did not reach is "not run", and fails the result.
+    A step that the run did not reach counts as skipped, so the run does not pass.
     """
     properties = ElementTree.parse(report).iter("property") if report.exists() else ()
     recorded = {element.attrib["name"]: element.attrib["value"] for element in properties}
-    row = {step: recorded.get(step, NOT_RUN) for step in steps}
-    has_passed = exit_code == 0 and set(row.values()) == {PASSED}
-    return {**row, "result": PASSED if has_passed else FAILED}
+    result = Result(name, exit_code)
+    for step in steps:
+        if step not in recorded:
+            result.skipped.append(f"{name} {step}")
+        elif recorded[step] == PASSED:
+            result.passed += 1
+        else:
+            result.failed.append(f"{name} {step}")
+    return result
 
 
-def format_table(rows: Mapping[str, Row]) -> str:
-    """Return the rows as text. Rows with the same steps share a heading."""
-    groups: dict[tuple[str, ...], list[tuple[str, ...]]] = {}
-    for name, row in rows.items():
-        groups.setdefault(("Kubernetes", *row), []).append((name, *row.values()))
-    blocks = []
-    for heading, lines in groups.items():
-        widths = [max(map(len, column)) for column in zip(heading, *lines, strict=True)]
-        padded = ("  ".join(map(str.ljust, line, widths)).rstrip() for line in (heading, *lines))
-        blocks.append("\n".join(padded))
-    return "\n\n".join(blocks)
-
-
-def _run_test(name: str) -> Row:
+def _run_test(name: str) -> Result:
     test, steps = f"test_operations.py::test_operations[{name}]", OPERATION_STEPS
     if name == CONTROL_PLANE_UPGRADE:
         test, steps = "test_control_plane_upgrade.py", CONTROL_PLANE_STEPS
@@ -71,7 +62,7 @@ def _run_test(name: str) -> Row:
     # Only the older JUnit format allows properties on a test case.
     options = ["-q", f"--junitxml={report}", "-o", "junit_family=xunit1"]
     command = [sys.executable, "-m", "pytest", *options, f"tests/versions/{test}"]
-    return read_row(report, steps, subprocess.run(command, cwd=ROOT, check=False).returncode)
+    return read_result(name, report, steps, subprocess.run(command, cwd=ROOT, check=False).returncode)
 
 
 def main(arguments: Sequence[str]) -> int:
@@ -92,11 +83,11 @@ def main(arguments: Sequence[str]) -> int:
     for version in sorted({version for name in runs for version in name.split("-")}):
         programs.older(version)
     try:
-        rows = {name: _run_test(name) for name in runs}
+        results = [_run_test(name) for name in runs]
     finally:
         subprocess.run([sys.executable, "-m", "testbed", "down"], cwd=ROOT, check=False)
-    print(f"\n{format_table(rows)}")
-    return 0 if all(row["result"] == PASSED for row in rows.values()) else 1
+    print("", *format_table(results), sep="\n")
+    return 0 if all(result.status == PASSED for result in results) else 1
 
 
 if __name__ == "__main__":

@@ -9,7 +9,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s impo
 from testbed import settings
 from testbed.progress import Failure
 from tools import kubernetes_versions
-from tools.kubernetes_versions import FAILED, NOT_RUN, PASSED, format_table, read_row
+from tools.kubernetes_versions import read_result
+from tools.stages import FAILED, NOT_RUN, PASSED
 
 STEPS = ("deploy", "backup")
 BOTH_PASSED = [("deploy", FAILED), ("deploy", PASSED), ("backup", FAILED), ("backup", PASSED)]
@@ -18,34 +19,23 @@ BOTH_PASSED = [("deploy", FAILED), ("deploy", PASSED), ("backup", FAILED), ("bac
 @pytest.mark.parametrize(
     "recorded, exit_code, expected",
     [
-        (BOTH_PASSED, 0, [PASSED, PASSED, PASSED]),
-        (BOTH_PASSED, 1, [PASSED, PASSED, FAILED]),
-        (BOTH_PASSED[:1], 1, [FAILED, NOT_RUN, FAILED]),
-        (BOTH_PASSED[:2], 0, [PASSED, NOT_RUN, FAILED]),
+        (BOTH_PASSED, 0, (PASSED, 2, [], [])),
+        (BOTH_PASSED, 1, (FAILED, 2, [], [])),
+        (BOTH_PASSED[:1], 1, (FAILED, 0, ["1.29 deploy"], ["1.29 backup"])),
+        (BOTH_PASSED[:2], 0, (NOT_RUN, 1, [], ["1.29 backup"])),
     ],
     ids=["passed", "teardown failed", "first step failed", "step skipped"],
 )
-def test_a_row_has_the_last_outcome_of_each_step(tmp_path, recorded, exit_code, expected):
+def test_result_has_the_last_outcome_of_each_step(tmp_path, recorded, exit_code, expected):
     report = tmp_path / "report.xml"
     properties = "".join(f'<property name="{name}" value="{value}"/>' for name, value in recorded)
     report.write_text(f"<testcase><properties>{properties}</properties></testcase>")
-    assert list(read_row(report, STEPS, exit_code).values()) == expected
+    result = read_result("1.29", report, STEPS, exit_code)
+    assert (result.status, result.passed, result.failed, result.skipped) == expected
 
 
-def test_a_missing_report_is_a_failure(tmp_path):
-    assert list(read_row(tmp_path / "missing.xml", STEPS, 0).values()) == [NOT_RUN, NOT_RUN, FAILED]
-
-
-def test_rows_with_the_same_steps_share_a_heading():
-    rows = {"1.29": {"deploy": NOT_RUN}, "1.33-1.34": {"pause": PASSED}, "1.32": {"deploy": PASSED}}
-    assert format_table(rows).splitlines() == [
-        "Kubernetes  deploy",
-        "1.29        not run",
-        "1.32        passed",
-        "",
-        "Kubernetes  pause",
-        "1.33-1.34   passed",
-    ]
+def test_run_without_a_report_does_not_pass(tmp_path):
+    assert read_result("1.29", tmp_path / "missing.xml", STEPS, 0).status == NOT_RUN
 
 
 def test_main_fails_without_micromamba(tmp_path, monkeypatch):
