@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! The admin port on loopback, where faults are switched, and the client for it that is part of the program.
+//! The loopback admin port for fault injection, and the `fault` subcommand that calls it.
 
 use std::io::{Read, Write};
 use std::net::TcpStream;
@@ -19,54 +19,61 @@ use tokio::net::TcpListener;
 
 use crate::app::App;
 
-/// What a shell reports of a process that aborted.
+/// The exit code that a shell reports for an aborted process.
 const ABORTED: i32 = 134;
 
-/// Serves until the process ends.
+/// Serves the admin port until the process exits.
 pub async fn serve(app: Arc<App>, listener: TcpListener) -> Result<(), String> {
-    tokio::spawn(thaw(app.clone()));
-    let routes = Router::new().route("/", get(show)).route("/faults/{kind}", put(set).delete(clear)).with_state(app);
+    tokio::spawn(wake_connections_after_deadlock(app.clone()));
+    let routes = Router::new()
+        .route("/", get(show_status))
+        .route("/faults/{kind}", put(set_fault).delete(clear_fault))
+        .with_state(app);
     axum::serve(listener, routes).await.map_err(|e| format!("admin server: {e}"))
 }
 
-/// Lets frozen connections notice that the deadlock is over, however it ended.
-async fn thaw(app: Arc<App>) {
+/// Wakes blocked connections once the `deadlock` fault has been cleared or has expired.
+async fn wake_connections_after_deadlock(app: Arc<App>) {
     loop {
         tokio::time::sleep(Duration::from_millis(200)).await;
-        if !app.faults.on("deadlock") {
-            app.faults.wake();
+        if !app.faults.is_active("deadlock") {
+            app.faults.wake_blocked();
         }
     }
 }
 
-async fn show(State(app): State<Arc<App>>) -> Json<Value> {
+async fn show_status(State(app): State<Arc<App>>) -> Json<Value> {
     let settings = &app.settings;
     let shape = format!("{:?}", settings.shape).to_lowercase();
     Json(json!({"version": settings.version, "shape": shape, "id": settings.id, "faults": app.faults.list()}))
 }
 
 #[derive(Deserialize)]
-struct How {
+struct FaultOptions {
     value: Option<u64>,
     seconds: Option<u64>,
 }
 
-type Answer = (StatusCode, Json<Value>);
+type JsonResponse = (StatusCode, Json<Value>);
 
-async fn set(State(app): State<Arc<App>>, Path(kind): Path<String>, Query(how): Query<How>) -> Answer {
-    if let Err(error) = app.faults.set(&kind, how.value, how.seconds.map(Duration::from_secs)) {
+async fn set_fault(
+    State(app): State<Arc<App>>,
+    Path(kind): Path<String>,
+    Query(options): Query<FaultOptions>,
+) -> JsonResponse {
+    if let Err(error) = app.faults.set(&kind, options.value, options.seconds.map(Duration::from_secs)) {
         return (StatusCode::BAD_REQUEST, Json(json!({"error": error})));
     }
     match kind.as_str() {
         "crash" => std::process::exit(ABORTED),
-        "no_leader" => depose(&app).await,
+        "no_leader" => step_down(&app).await,
         _ => {}
     }
-    (StatusCode::OK, show(State(app)).await)
+    (StatusCode::OK, show_status(State(app)).await)
 }
 
-/// A leader keeps its office until it stands for the next one, which it cannot win without its peers.
-async fn depose(app: &App) {
+/// Makes this member give up leadership by starting an election, which it cannot win while cut off from its peers.
+async fn step_down(app: &App) {
     for group in &app.groups {
         if group.raft.metrics().borrow().state == ServerState::Leader {
             let _ = group.raft.trigger().elect().await;
@@ -74,25 +81,29 @@ async fn depose(app: &App) {
     }
 }
 
-async fn clear(State(app): State<Arc<App>>, Path(kind): Path<String>) -> Answer {
+async fn clear_fault(State(app): State<Arc<App>>, Path(kind): Path<String>) -> JsonResponse {
     app.faults.clear(&kind);
-    (StatusCode::OK, show(State(app)).await)
+    (StatusCode::OK, show_status(State(app)).await)
 }
 
-/// `fault list | clear KIND | KIND [--value N] [--seconds N]`: asks the member that runs beside this process.
-pub fn client(args: &[String], port: u16) -> Result<String, String> {
+/// Runs `fault list
+///
+/// clear KIND
+///
+/// KIND [--value N] [--seconds N]` against the member on this host.
+pub fn run_fault_command(args: &[String], port: u16) -> Result<String, String> {
     let words: Vec<&str> = args.iter().map(String::as_str).collect();
     match words.as_slice() {
-        ["list"] => request(port, "GET", "/"),
-        ["clear", kind] => request(port, "DELETE", &format!("/faults/{kind}")),
+        ["list"] => send_request(port, "GET", "/"),
+        ["clear", kind] => send_request(port, "DELETE", &format!("/faults/{kind}")),
         [kind, options @ ..] if !kind.starts_with('-') => {
-            request(port, "PUT", &format!("/faults/{kind}?{}", query(options)?))
+            send_request(port, "PUT", &format!("/faults/{kind}?{}", build_query(options)?))
         }
         _ => Err("usage: fault list | fault clear KIND|all | fault KIND [--value N] [--seconds N]".into()),
     }
 }
 
-fn query(options: &[&str]) -> Result<String, String> {
+fn build_query(options: &[&str]) -> Result<String, String> {
     let pairs = options.chunks(2).map(|pair| match pair {
         ["--value", number] => Ok(format!("value={number}")),
         ["--seconds", number] => Ok(format!("seconds={number}")),
@@ -101,16 +112,16 @@ fn query(options: &[&str]) -> Result<String, String> {
     Ok(pairs.collect::<Result<Vec<_>, _>>()?.join("&"))
 }
 
-fn request(port: u16, method: &str, path: &str) -> Result<String, String> {
-    let ask = || -> std::io::Result<String> {
+fn send_request(port: u16, method: &str, path: &str) -> Result<String, String> {
+    let send = || -> std::io::Result<String> {
         let mut stream = TcpStream::connect(("127.0.0.1", port))?;
         write!(stream, "{method} {path} HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")?;
-        let mut answer = String::new();
-        stream.read_to_string(&mut answer)?;
-        Ok(answer)
+        let mut response = String::new();
+        stream.read_to_string(&mut response)?;
+        Ok(response)
     };
-    let answer = ask().map_err(|e| format!("admin port {port}: {e}"))?;
-    let (head, body) = answer.split_once("\r\n\r\n").unwrap_or_default();
-    // A crash answers nothing, as it should.
-    if head.starts_with("HTTP/1.1 200") || answer.is_empty() { Ok(body.into()) } else { Err(answer) }
+    let response = send().map_err(|e| format!("admin port {port}: {e}"))?;
+    let (headers, body) = response.split_once("\r\n\r\n").unwrap_or_default();
+    // An empty response is a success: the `crash` fault exits before it responds.
+    if headers.starts_with("HTTP/1.1 200") || response.is_empty() { Ok(body.into()) } else { Err(response) }
 }

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! The HTTP interface of shape `v0_4`: health that knows ports only, metrics for everybody, login, and leaving.
+//! The HTTP API of shape `v0_4`: port-only health checks, public metrics, login and node removal.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,58 +17,59 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use crate::app::App;
-use crate::gate::Caller;
-use crate::settings::at_least;
+use crate::gate::RemoteAddress;
+use crate::settings::is_at_least;
 use crate::{exposition, login, membership};
 
-/// RobustMQ forgets a node whose heartbeats have stopped for this long.
-const REGISTERED_FOR: Duration = Duration::from_secs(30);
-/// The release that answers health without a token.
-const PUBLIC_HEALTH: (u64, u64, u64) = (0, 4, 12);
+/// RobustMQ unregisters a node that has sent no heartbeat for this long.
+const REGISTRATION_TIMEOUT: Duration = Duration::from_secs(30);
+/// The first release that serves health checks without a token.
+const PUBLIC_HEALTH_VERSION: (u64, u64, u64) = (0, 4, 12);
 
-/// The routes that this stand-in has of RobustMQ's many.
+/// Returns the subset of RobustMQ's HTTP routes that this member implements.
 pub fn routes(app: Arc<App>) -> Router {
-    let protected =
-        health().route("/cluster/node/leave", post(leave)).route_layer(from_fn_with_state(app.clone(), let_in));
-    let mut all = Router::new()
-        .route("/metrics", get(async |State(app): State<Arc<App>>| exposition::exposition(&app)))
+    let protected = health_routes()
+        .route("/cluster/node/leave", post(leave))
+        .route_layer(from_fn_with_state(app.clone(), require_token));
+    let mut router = Router::new()
+        .route("/metrics", get(async |State(app): State<Arc<App>>| exposition::render_metrics(&app)))
         .route("/api/v1/login", post(log_in))
         .nest("/api", protected);
-    if at_least(&app.settings.version, PUBLIC_HEALTH) {
-        all = all.merge(health());
+    if is_at_least(&app.settings.version, PUBLIC_HEALTH_VERSION) {
+        router = router.merge(health_routes());
     }
-    all.with_state(app)
+    router.with_state(app)
 }
 
-fn health() -> Router<Arc<App>> {
+fn health_routes() -> Router<Arc<App>> {
     Router::new()
-        .route("/health/ready", get(async || of_health("ready", "all configured ports are ready")))
-        .route("/health/node", get(async || of_health("node", "health check placeholder")))
-        .route("/health/cluster", get(async || of_health("cluster", "health check placeholder")))
+        .route("/health/ready", get(async || health_response("ready", "all configured ports are ready")))
+        .route("/health/node", get(async || health_response("node", "health check placeholder")))
+        .route("/health/cluster", get(async || health_response("cluster", "health check placeholder")))
 }
 
-/// Says yes whenever it can be asked: that the ports listen is all it looks at.
-fn of_health(kind: &str, message: &str) -> String {
+/// Returns a health response, which is always "ok": RobustMQ only checks that its ports are listening.
+fn health_response(kind: &str, message: &str) -> String {
     let data = json!({"status": "ok", "check_type": kind, "message": message});
     json!({"code": 0, "data": data, "error": null}).to_string()
 }
 
-/// Callers on the loopback, and whoever has a token.
-async fn let_in(
+/// Allows a request if it comes from loopback or has a valid token.
+async fn require_token(
     State(app): State<Arc<App>>,
-    ConnectInfo(Caller(from)): ConnectInfo<Caller>,
+    ConnectInfo(RemoteAddress(from)): ConnectInfo<RemoteAddress>,
     request: Request,
     next: Next,
 ) -> Response {
     let authorization = request.headers().get(AUTHORIZATION).and_then(|value| value.to_str().ok());
-    match login::refusal(&app.settings.admin, authorization) {
-        Some(why) if !from.ip().is_loopback() => refused(why),
+    match login::rejection_reason(&app.settings.admin, authorization) {
+        Some(reason) if !from.ip().is_loopback() => unauthorized(reason),
         _ => next.run(request).await,
     }
 }
 
-fn refused(why: &str) -> Response {
-    (StatusCode::UNAUTHORIZED, Json(json!({"code": 401, "data": null, "message": why}))).into_response()
+fn unauthorized(reason: &str) -> Response {
+    (StatusCode::UNAUTHORIZED, Json(json!({"code": 401, "data": null, "message": reason}))).into_response()
 }
 
 #[derive(Deserialize)]
@@ -77,13 +78,13 @@ struct Credentials {
     password: String,
 }
 
-async fn log_in(State(app): State<Arc<App>>, Json(given): Json<Credentials>) -> Response {
-    match login::log_in(&app.settings.admin, &given.username, &given.password) {
-        Some((token, lasts)) => {
-            let data = json!({"token": token, "expires_in": lasts});
+async fn log_in(State(app): State<Arc<App>>, Json(credentials): Json<Credentials>) -> Response {
+    match login::log_in(&app.settings.admin, &credentials.username, &credentials.password) {
+        Some((token, ttl_seconds)) => {
+            let data = json!({"token": token, "expires_in": ttl_seconds});
             Json(json!({"code": 0, "data": data, "message": "success"})).into_response()
         }
-        None => refused("Invalid username or password"),
+        None => unauthorized("Invalid username or password"),
     }
 }
 
@@ -94,18 +95,18 @@ struct Leave {
     force: bool,
 }
 
-/// A failure is HTTP 200, too, and both are JSON in what says it is plain text.
+/// Removes a node. As in RobustMQ, the response is HTTP 200 with JSON labelled as plain text, even after a failure.
 async fn leave(State(app): State<Arc<App>>, Json(request): Json<Leave>) -> String {
-    let told: Value = match try_leave(&app, &request).await {
+    let response: Value = match try_leave(&app, &request).await {
         Ok(()) => json!({"code": 0, "data": format!("node {} removed", request.node_id), "error": null}),
         Err(error) => json!({"code": 100, "data": "", "error": error}),
     };
-    told.to_string()
+    response.to_string()
 }
 
 async fn try_leave(app: &App, request: &Leave) -> Result<(), String> {
     let id = request.node_id;
-    let registered = id == app.settings.id || app.reach.within(id, REGISTERED_FOR);
+    let registered = id == app.settings.id || app.reach.responded_within(id, REGISTRATION_TIMEOUT);
     if registered && !request.force {
         return Err(format!("Node {id} is still registered (alive); stop it, or force the removal"));
     }

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! What all parts of a running member share.
+//! The state that all parts of a running member share.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicBool;
@@ -11,12 +11,12 @@ use std::time::Instant;
 use openraft::SnapshotPolicy;
 
 use crate::engine::Engine;
-use crate::exposition::Writes;
+use crate::exposition::WriteStats;
 use crate::faults::Faults;
 use crate::network::Network;
-use crate::pace::Pace;
+use crate::pace::RateLimiter;
 use crate::probe::Probe;
-use crate::reach::Reach;
+use crate::reach::Reachability;
 use crate::settings::{Settings, Shape};
 use crate::store::{Identity, LogStore, Machine};
 use crate::types::{Metrics, Raft};
@@ -27,33 +27,33 @@ pub struct Group {
     pub name: String,
     pub raft: Raft,
     pub machine: Machine,
-    pub writes: Writes,
+    pub writes: WriteStats,
 }
 
 /// A running member.
 pub struct App {
     pub settings: Settings,
     pub faults: Arc<Faults>,
-    /// In the order in which joins and leaves go through them.
+    /// The raft groups, in the order in which a join or leave processes them.
     pub groups: Vec<Group>,
     pub engine: Engine,
     /// MQTT sessions that are not stored, by tenant and client id.
     pub transient_sessions: Mutex<BTreeMap<String, Vec<u8>>>,
     pub probe: Probe,
-    pub reach: Reach,
+    pub reach: Reachability,
     pub watchdog: Watchdog,
-    pub catch_up: Pace,
+    pub catch_up_limiter: RateLimiter,
     pub stopping: AtomicBool,
     pub started: Instant,
 }
 
 impl App {
-    /// Opens the stores and starts the engine of every group.
+    /// Opens the stores and starts raft for every group.
     pub async fn start(settings: Settings, faults: Arc<Faults>) -> Result<Self, String> {
         let raft_folder = settings.data.join("raft");
         std::fs::create_dir_all(&raft_folder).map_err(|e| format!("{}: {e}", raft_folder.display()))?;
         let metadata = raft_folder.join("metadata");
-        let owner = settings.data_names_its_member().then_some(settings.id);
+        let owner = settings.stores_node_id().then_some(settings.id);
         let identity = Identity::open(&metadata, owner, &settings.cluster_name, faults.clone())?;
         let mut groups = Vec::new();
         for name in &settings.groups {
@@ -64,9 +64,9 @@ impl App {
             engine: Engine::new(&settings, faults.clone()),
             transient_sessions: Mutex::default(),
             probe: Probe::start(settings.data.clone(), faults.clone()),
-            reach: Reach::default(),
+            reach: Reachability::default(),
             watchdog: Watchdog::default(),
-            catch_up: Pace::default(),
+            catch_up_limiter: RateLimiter::default(),
             stopping: AtomicBool::new(false),
             started: Instant::now(),
             settings,
@@ -75,17 +75,17 @@ impl App {
         })
     }
 
-    /// The group of that name.
+    /// Returns the group with this name, or `None` if there is no such group.
     pub fn group(&self, name: &str) -> Option<&Group> {
         self.groups.iter().find(|group| group.name == name)
     }
 
-    /// The group that holds the key-value state.
+    /// Returns the group that stores the clients' key-value data.
     pub fn main_group(&self) -> &Group {
         &self.groups[0]
     }
 
-    /// What every group says of itself now.
+    /// Returns the current raft metrics of every group, by group name.
     pub fn metrics(&self) -> BTreeMap<String, Metrics> {
         self.groups.iter().map(|group| (group.name.clone(), group.raft.metrics().borrow().clone())).collect()
     }
@@ -105,20 +105,21 @@ async fn start_group(
     let kv_path = settings.data.join("storage/kv").join(&file);
     let snapshots = settings.data.join("raft/snapshots");
     let machine = Machine::open(name, kv_path, snapshots, settings.snapshots, faults.clone()).await?;
-    // Whether the engine's connections are given up before the kernel does.
-    let patient = settings.shape == Shape::V0_1;
-    let network = Network { group: name.into(), faults: faults.clone(), patient };
-    let config = Arc::new(engine_config(settings).validate()?);
+    // v0.1 has no connect timeout of its own for raft connections. It waits for the kernel's timeout.
+    let waits_for_kernel_timeout = settings.shape == Shape::V0_1;
+    let network = Network { group: name.into(), faults: faults.clone(), waits_for_kernel_timeout };
+    let config = Arc::new(raft_config(settings).validate()?);
     let raft = Raft::new(settings.id, config, network, log, machine.clone()).await?;
-    Ok(Group { name: name.into(), raft, machine, writes: Writes::default() })
+    Ok(Group { name: name.into(), raft, machine, writes: WriteStats::default() })
 }
 
-/// RobustMQ leaves the engine's default, which its large snapshots outlast: whoever was frozen meanwhile gets a new one.
-fn install_within(shape: Shape) -> u64 {
+/// Returns the timeout for installing a snapshot. RobustMQ keeps openraft's default, which is too short for its large
+/// snapshots, so a follower that was frozen in the meantime receives a new snapshot.
+fn snapshot_install_timeout_ms(shape: Shape) -> u64 {
     if shape == Shape::Contract { 10_000 } else { 200 }
 }
 
-fn engine_config(settings: &Settings) -> openraft::Config {
+fn raft_config(settings: &Settings) -> openraft::Config {
     let times = &settings.raft;
     openraft::Config {
         cluster_name: settings.cluster_name.clone(),
@@ -127,7 +128,7 @@ fn engine_config(settings: &Settings) -> openraft::Config {
         election_timeout_max: times.election_max,
         snapshot_policy: SnapshotPolicy::LogsSinceLast(times.snapshot_every),
         max_in_snapshot_log_to_keep: times.log_kept,
-        install_snapshot_timeout: install_within(settings.shape),
+        install_snapshot_timeout: snapshot_install_timeout_ms(settings.shape),
         snapshot_max_chunk_size: 1 << 20,
         ..Default::default()
     }

@@ -9,7 +9,7 @@ use prost::Message;
 use tonic::Status;
 
 use crate::app::App;
-use crate::calls::failed;
+use crate::calls::internal_error;
 use crate::records::{Kind, decode, encode, now, unique_id};
 use crate::wire::{
     BytesReply, CreateSessionsRequest, Empty, ExistsReply, NamedRecord, OffsetList, OffsetsRequest, RecordList,
@@ -34,7 +34,7 @@ pub async fn store_named(app: Arc<App>, kind: Kind, request: NamedRecord) -> Res
 }
 
 /// `CreateMail` and `CreateAgent`. Their records start with the tenant and a name.
-pub async fn store_of_tenant(app: Arc<App>, kind: Kind, request: TenantRecord) -> Result<Empty, Status> {
+pub async fn store_tenant_record(app: Arc<App>, kind: Kind, request: TenantRecord) -> Result<Empty, Status> {
     let (tenant, name): (String, String) = decode(&request.record)?;
     store(&app, kind, &format!("{tenant}/{name}"), &request.record).await
 }
@@ -108,6 +108,6 @@ pub async fn get_offsets(app: Arc<App>, request: OffsetsRequest) -> Result<Offse
         return Err(Status::invalid_argument("tenant and group must not be empty"));
     }
     let records = Kind::OFFSET.list(&app, &format!("{}/{}/", request.tenant, request.group))?;
-    let offsets = records.iter().map(|record| StoredOffset::decode(record.as_slice()).map_err(failed));
+    let offsets = records.iter().map(|record| StoredOffset::decode(record.as_slice()).map_err(internal_error));
     Ok(OffsetList { offsets: offsets.collect::<Result<_, _>>()? })
 }

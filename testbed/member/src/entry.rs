@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! How a member enters the cluster: it goes on with its data, joins a leader, or becomes the first.
+//! Cluster entry at startup: a member resumes from its data, joins a leader, or bootstraps a new cluster.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -17,26 +17,27 @@ use crate::{engine, tenant};
 pub const STATUS: &str = "/reference.member.Peer/Status";
 pub const JOIN: &str = "/reference.member.Peer/Join";
 
-const ROUNDS: u32 = 3;
-const PAUSE: Duration = Duration::from_secs(1);
-const ASK_WITHIN: Duration = Duration::from_secs(1);
+const DISCOVERY_ROUNDS: u32 = 3;
+const RETRY_INTERVAL: Duration = Duration::from_secs(1);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(1);
 const LEADER_WITHIN: Duration = Duration::from_secs(30);
-const JOIN_WITHIN: Duration = Duration::from_secs(60);
+const JOIN_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// What one question to all peers found, the strongest answer last.
+/// The result of asking peers for their status. A later variant takes precedence over an earlier one.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Found {
-    Nobody,
-    /// A peer that is itself without data and looks for a cluster.
-    Newcomer,
-    /// A peer of a cluster that has no leader now.
+enum PeerStatus {
+    Unreachable,
+    /// The peer has no data either and is also looking for a cluster.
+    Uninitialized,
+    /// The peer belongs to a cluster that currently has no leader.
     Leaderless,
     Leader(String),
 }
 
-/// Whether any group has data; as in RobustMQ, a member that joined half goes on half.
+/// Reports whether any group has data. As in RobustMQ, a member that joined only some groups does not finish the join.
 ///
-/// To be asked before anything listens: peers that still take this member for a voter fill an empty group at once.
+/// Call this before serving any port. Peers that still count this member as a voter replicate to an empty group
+/// immediately.
 pub async fn has_data(app: &App) -> Result<bool, String> {
     for group in &app.groups {
         if group.raft.is_initialized().await.map_err(|e| e.to_string())? {
@@ -46,10 +47,11 @@ pub async fn has_data(app: &App) -> Result<bool, String> {
     Ok(false)
 }
 
-/// v0.1: every member founds the cluster of all configured nodes, so that nobody begins alone and nobody new gets in by itself.
+/// Bootstraps the cluster with all configured nodes as voters, as every v0.1 member does. A member therefore never
+/// forms a cluster alone, and a new member cannot join by itself.
 ///
-/// Before anything listens: a leader that still counts this member as a voter would otherwise be first.
-pub async fn found_together(app: &App) -> Result<(), String> {
+/// Call this before serving any port. Otherwise a leader that still counts this member as a voter could reach it first.
+pub async fn bootstrap_with_all_nodes(app: &App) -> Result<(), String> {
     let node = |(id, address): (&u64, &String)| (*id, Node { node_id: *id, rpc_addr: address.clone() });
     let all: BTreeMap<u64, Node> = app.settings.nodes.iter().map(node).collect();
     for group in &app.groups {
@@ -58,12 +60,12 @@ pub async fn found_together(app: &App) -> Result<(), String> {
     Ok(())
 }
 
-/// Returns when this member is on its way, or with the reason to exit.
+/// Enters the cluster and starts the background tasks of shape `v0_4`. An error means that the process must exit.
 pub async fn enter(app: &Arc<App>, has_data: bool) -> Result<(), String> {
     if app.settings.shape == Shape::V0_1 {
         return Ok(());
     }
-    find_a_place(app, has_data).await?;
+    resume_join_or_bootstrap(app, has_data).await?;
     if app.settings.shape == Shape::V0_4 {
         tokio::spawn(engine::controller::run(app.clone()));
         tokio::spawn(engine::replica::run(app.clone()));
@@ -72,95 +74,95 @@ pub async fn enter(app: &Arc<App>, has_data: bool) -> Result<(), String> {
     Ok(())
 }
 
-async fn find_a_place(app: &App, has_data: bool) -> Result<(), String> {
+async fn resume_join_or_bootstrap(app: &App, has_data: bool) -> Result<(), String> {
     if has_data {
         tracing::info!("data found, going on with it");
         return Ok(());
     }
-    if app.settings.roles == Roles::MetaAlone {
+    if app.settings.roles == Roles::MetaOnly {
         return Err("first start with roles = [\"meta\"]: no engine node for the inner topics".into());
     }
-    match search(app).await? {
+    match discover_leader(app).await? {
         Some(leader) => join(app, &leader).await,
         None => bootstrap(app).await,
     }
 }
 
-/// The leader's address, or none if there is no cluster to be seen.
-async fn search(app: &App) -> Result<Option<String>, String> {
-    let begun = Instant::now();
+/// Returns the leader's address, or `None` if no existing cluster was found.
+async fn discover_leader(app: &App) -> Result<Option<String>, String> {
+    let start = Instant::now();
     let mut newcomers = false;
     let mut round = 0;
     loop {
         round += 1;
-        let found = ask_all(app).await;
-        newcomers |= found == Found::Newcomer;
-        match found {
-            Found::Leader(address) => return Ok(Some(address)),
-            Found::Leaderless if begun.elapsed() > LEADER_WITHIN => {
+        let peer_status = query_peers(app).await;
+        newcomers |= peer_status == PeerStatus::Uninitialized;
+        match peer_status {
+            PeerStatus::Leader(address) => return Ok(Some(address)),
+            PeerStatus::Leaderless if start.elapsed() > LEADER_WITHIN => {
                 return Err(format!("the cluster had no leader for {LEADER_WITHIN:?}"));
             }
-            Found::Nobody | Found::Newcomer if round >= ROUNDS => break,
-            _ => tokio::time::sleep(PAUSE).await,
+            PeerStatus::Unreachable | PeerStatus::Uninitialized if round >= DISCOVERY_ROUNDS => break,
+            _ => tokio::time::sleep(RETRY_INTERVAL).await,
         }
     }
     if newcomers && app.settings.shape == Shape::V0_4 {
-        // RobustMQ's later versions try to join whoever answers, and give up.
+        // Later RobustMQ versions try to join any peer that answers, and exit if that fails.
         return Err("cannot join: the peer that answers is not initialised".into());
     }
     tracing::info!(newcomers, "no cluster found, being the first");
-    // The last look is old when this ends: members started together all pass here.
-    tokio::time::sleep(PAUSE).await;
+    // The peers are not checked again after this pause, so members that start together all bootstrap.
+    tokio::time::sleep(RETRY_INTERVAL).await;
     Ok(None)
 }
 
-async fn ask_all(app: &App) -> Found {
-    let asked = app.settings.peers().map(|(_, address)| async move {
-        let reply = Peer::new(address).call_within::<_, StatusReply>(ASK_WITHIN, STATUS, Empty {}).await;
+async fn query_peers(app: &App) -> PeerStatus {
+    let queries = app.settings.peers().map(|(_, address)| async move {
+        let reply = Peer::new(address).call_with_timeout::<_, StatusReply>(REQUEST_TIMEOUT, STATUS, Empty {}).await;
         match reply {
-            Ok(reply) => read_status(app, &reply.content),
+            Ok(reply) => parse_peer_status(app, &reply.content),
             Err(status) => {
                 tracing::info!(address, reason = status.message(), "peer not reached");
-                Found::Nobody
+                PeerStatus::Unreachable
             }
         }
     });
-    futures_util::future::join_all(asked).await.into_iter().max().unwrap_or(Found::Nobody)
+    futures_util::future::join_all(queries).await.into_iter().max().unwrap_or(PeerStatus::Unreachable)
 }
 
-fn read_status(app: &App, content: &str) -> Found {
+fn parse_peer_status(app: &App, content: &str) -> PeerStatus {
     let Ok(groups) = serde_json::from_str::<BTreeMap<String, Metrics>>(content) else {
-        return Found::Nobody;
+        return PeerStatus::Unreachable;
     };
     let Some(group) = groups.get(&app.main_group().name) else {
-        return Found::Newcomer;
+        return PeerStatus::Uninitialized;
     };
     let membership = group.membership_config.membership();
     if membership.nodes().next().is_none() {
-        return Found::Newcomer;
+        return PeerStatus::Uninitialized;
     }
-    // A member that lost its data may still be named as leader: it cannot join itself.
+    // A member that lost its data may still be reported as the leader, but it cannot join itself.
     match group.current_leader.filter(|leader| *leader != app.settings.id) {
         Some(leader) => match membership.get_node(&leader) {
-            Some(node) => Found::Leader(node.rpc_addr.clone()),
-            None => Found::Leaderless,
+            Some(node) => PeerStatus::Leader(node.rpc_addr.clone()),
+            None => PeerStatus::Leaderless,
         },
-        None => Found::Leaderless,
+        None => PeerStatus::Leaderless,
     }
 }
 
 async fn join(app: &App, leader: &str) -> Result<(), String> {
     tracing::info!(leader, "joining");
     let request = JoinRequest { node_id: app.settings.id, rpc_addr: app.settings.own_address().into() };
-    let answer = Peer::new(leader).call_within::<_, Empty>(JOIN_WITHIN, JOIN, request).await;
-    answer.map(|_| tracing::info!("joined")).map_err(|status| format!("join failed: {}", status.message()))
+    let response = Peer::new(leader).call_with_timeout::<_, Empty>(JOIN_TIMEOUT, JOIN, request).await;
+    response.map(|_| tracing::info!("joined")).map_err(|status| format!("join failed: {}", status.message()))
 }
 
 async fn bootstrap(app: &App) -> Result<(), String> {
     for group in &app.groups {
         let node = Node { node_id: app.settings.id, rpc_addr: app.settings.own_address().into() };
-        let alone = BTreeMap::from([(app.settings.id, node)]);
-        group.raft.initialize(alone).await.map_err(|e| format!("[{}] initialize: {e}", group.name))?;
+        let voters = BTreeMap::from([(app.settings.id, node)]);
+        group.raft.initialize(voters).await.map_err(|e| format!("[{}] initialize: {e}", group.name))?;
     }
     Ok(())
 }

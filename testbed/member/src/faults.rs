@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! Faults that can be switched on from outside, each with an optional value and an optional end.
+//! Fault injection. Each fault has an optional value and an optional expiry time.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use serde::Serialize;
 
-/// Everything that can be made to go wrong; README.md says what each does.
+/// The names of all faults. README.md describes their effects.
 pub const KINDS: [&str; 12] = [
     "deadlock",
     "peers_lost",
@@ -29,17 +29,17 @@ pub const KINDS: [&str; 12] = [
 
 /// An active fault as the admin port shows it.
 #[derive(Clone, Debug, Serialize)]
-pub struct Active {
+pub struct ActiveFault {
     pub value: Option<u64>,
     #[serde(skip)]
-    until: Option<Instant>,
+    expires_at: Option<Instant>,
 }
 
 /// The faults of this process.
 #[derive(Default)]
 pub struct Faults {
-    active: Mutex<BTreeMap<String, Active>>,
-    frozen: Mutex<Vec<Waker>>,
+    active: Mutex<BTreeMap<String, ActiveFault>>,
+    blocked_wakers: Mutex<Vec<Waker>>,
 }
 
 impl Faults {
@@ -59,17 +59,17 @@ impl Faults {
         Ok(faults)
     }
 
-    /// Switches a fault on, for good or for some time.
-    pub fn set(&self, kind: &str, value: Option<u64>, lasting: Option<Duration>) -> Result<(), String> {
+    /// Activates a fault for the given duration, or until it is cleared if the duration is `None`.
+    pub fn set(&self, kind: &str, value: Option<u64>, duration: Option<Duration>) -> Result<(), String> {
         if !KINDS.contains(&kind) {
             return Err(format!("no such fault: {kind}; there are {}", KINDS.join(", ")));
         }
-        let until = lasting.map(|time| Instant::now() + time);
-        self.active.lock().unwrap().insert(kind.into(), Active { value, until });
+        let expires_at = duration.map(|time| Instant::now() + time);
+        self.active.lock().unwrap().insert(kind.into(), ActiveFault { value, expires_at });
         Ok(())
     }
 
-    /// Switches one fault off, or `all`.
+    /// Clears one fault, or every fault if `kind` is `all`.
     pub fn clear(&self, kind: &str) {
         let mut active = self.active.lock().unwrap();
         match kind {
@@ -78,49 +78,49 @@ impl Faults {
         }
     }
 
-    /// The faults that are on now.
-    pub fn list(&self) -> BTreeMap<String, Active> {
+    /// Returns the active faults and drops the expired ones.
+    pub fn list(&self) -> BTreeMap<String, ActiveFault> {
         let mut active = self.active.lock().unwrap();
         let now = Instant::now();
-        active.retain(|_, fault| fault.until.is_none_or(|end| now < end));
+        active.retain(|_, fault| fault.expires_at.is_none_or(|end| now < end));
         active.clone()
     }
 
-    /// Whether a fault is on.
-    pub fn on(&self, kind: &str) -> bool {
+    /// Reports whether a fault is active.
+    pub fn is_active(&self, kind: &str) -> bool {
         self.list().contains_key(kind)
     }
 
-    /// The value of a fault that is on.
+    /// Returns the fault's value, `default` if it has no value, or `None` if the fault is not active.
     pub fn value(&self, kind: &str, default: u64) -> Option<u64> {
         self.list().get(kind).map(|fault| fault.value.unwrap_or(default))
     }
 
-    /// What writing to the disk meets now, with the kernel's own error numbers.
-    pub fn disk(&self) -> io::Result<()> {
+    /// Returns ENOSPC or EROFS if the `disk_full` or `read_only` fault is active.
+    pub fn check_disk(&self) -> io::Result<()> {
         const ENOSPC: i32 = 28;
         const EROFS: i32 = 30;
-        if self.on("disk_full") {
+        if self.is_active("disk_full") {
             return Err(io::Error::from_raw_os_error(ENOSPC));
         }
-        if self.on("read_only") {
+        if self.is_active("read_only") {
             return Err(io::Error::from_raw_os_error(EROFS));
         }
         Ok(())
     }
 
-    /// For a connection: true while it has to stand still; it is woken when that may be over.
-    pub fn freezes(&self, waker: &Waker) -> bool {
-        let frozen = self.on("deadlock");
-        if frozen {
-            self.frozen.lock().unwrap().push(waker.clone());
+    /// Reports whether the `deadlock` fault is active. If it is, registers the connection's waker for `wake_blocked`.
+    pub fn should_block(&self, waker: &Waker) -> bool {
+        let is_deadlocked = self.is_active("deadlock");
+        if is_deadlocked {
+            self.blocked_wakers.lock().unwrap().push(waker.clone());
         }
-        frozen
+        is_deadlocked
     }
 
-    /// Lets every connection that stands still look again.
-    pub fn wake(&self) {
-        for waker in self.frozen.lock().unwrap().drain(..) {
+    /// Wakes every blocked connection so that it checks the `deadlock` fault again.
+    pub fn wake_blocked(&self) {
+        for waker in self.blocked_wakers.lock().unwrap().drain(..) {
             waker.wake();
         }
     }

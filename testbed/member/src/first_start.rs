@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! `config/cluster.conf` and `config/node.conf`: how this member was set up, written once.
+//! `config/cluster.conf` and `config/node.conf`: this member's settings at its first start.
 
 use std::io;
 
@@ -9,11 +9,12 @@ use crate::faults::Faults;
 use crate::settings::Settings;
 use crate::store::write_durably;
 
-/// Writes the two files unless they are there.
-pub fn record(settings: &Settings, faults: &Faults) -> io::Result<()> {
+/// Writes each of the two files unless it already exists.
+pub fn write_config_files(settings: &Settings, faults: &Faults) -> io::Result<()> {
     let folder = settings.data.join("config");
     std::fs::create_dir_all(&folder)?;
-    for (name, content) in [("cluster.conf", cluster(settings)), ("node.conf", node(settings))] {
+    for (name, content) in [("cluster.conf", format_cluster_conf(settings)), ("node.conf", format_node_conf(settings))]
+    {
         let path = folder.join(name);
         if !path.exists() {
             write_durably(&path, content.as_bytes(), faults)?;
@@ -22,7 +23,7 @@ pub fn record(settings: &Settings, faults: &Faults) -> io::Result<()> {
     Ok(())
 }
 
-fn cluster(settings: &Settings) -> String {
+fn format_cluster_conf(settings: &Settings) -> String {
     let mut text = format!("cluster_name = {:?}\n\n[nodes]\n", settings.cluster_name);
     for (id, address) in &settings.nodes {
         text += &format!("{id} = {address:?}\n");
@@ -30,7 +31,7 @@ fn cluster(settings: &Settings) -> String {
     text
 }
 
-fn node(settings: &Settings) -> String {
+fn format_node_conf(settings: &Settings) -> String {
     format!(
         "node_id = {}\nrpc_addr = {:?}\ngrpc_port = {}\nhttp_port = {}\nversion = {:?}\n",
         settings.id,

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! A listening socket that a deadlock can freeze: it stays open, but nothing moves through it.
+//! A listening socket that the `deadlock` fault can block. The socket stays open but transfers no data.
 
 use std::io;
 use std::net::SocketAddr;
@@ -18,42 +18,42 @@ use tonic::transport::server::{Connected, TcpConnectInfo};
 use crate::faults::Faults;
 
 /// A listener whose connections obey the `deadlock` fault.
-pub struct Gate {
+pub struct BlockableListener {
     listener: TcpListener,
     faults: Arc<Faults>,
 }
 
-impl Gate {
+impl BlockableListener {
     /// Binds the address.
     pub async fn bind(ip: &str, port: u16, faults: Arc<Faults>) -> io::Result<Self> {
         let listener = TcpListener::bind((ip, port)).await?;
         Ok(Self { listener, faults })
     }
 
-    async fn next(&self) -> io::Result<(Gated, SocketAddr)> {
-        while self.faults.on("deadlock") {
+    async fn next(&self) -> io::Result<(BlockableStream, SocketAddr)> {
+        while self.faults.is_active("deadlock") {
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
         let (stream, from) = self.listener.accept().await?;
         stream.set_nodelay(true)?;
-        Ok((Gated { stream, faults: self.faults.clone() }, from))
+        Ok((BlockableStream { stream, faults: self.faults.clone() }, from))
     }
 
-    /// The connections, as tonic wants them.
-    pub fn into_stream(self) -> impl Stream<Item = io::Result<Gated>> {
+    /// Returns the incoming connections as a stream for tonic.
+    pub fn into_stream(self) -> impl Stream<Item = io::Result<BlockableStream>> {
         futures_util::stream::unfold(self, async |gate| Some((gate.next().await.map(|(io, _)| io), gate)))
     }
 }
 
-impl axum::serve::Listener for Gate {
-    type Io = Gated;
+impl axum::serve::Listener for BlockableListener {
+    type Io = BlockableStream;
     type Addr = SocketAddr;
 
     async fn accept(&mut self) -> (Self::Io, Self::Addr) {
         loop {
             match self.next().await {
                 Ok(accepted) => return accepted,
-                // Out of descriptors, mostly: worth another try, not the end of the server.
+                // The usual cause is running out of file descriptors. Retry instead of stopping the server.
                 Err(_) => tokio::time::sleep(Duration::from_millis(100)).await,
             }
         }
@@ -64,34 +64,34 @@ impl axum::serve::Listener for Gate {
     }
 }
 
-/// Who opened a connection.
+/// The remote address of a connection.
 #[derive(Clone, Copy, Debug)]
-pub struct Caller(pub SocketAddr);
+pub struct RemoteAddress(pub SocketAddr);
 
-impl axum::extract::connect_info::Connected<axum::serve::IncomingStream<'_, Gate>> for Caller {
-    fn connect_info(stream: axum::serve::IncomingStream<'_, Gate>) -> Self {
+impl axum::extract::connect_info::Connected<axum::serve::IncomingStream<'_, BlockableListener>> for RemoteAddress {
+    fn connect_info(stream: axum::serve::IncomingStream<'_, BlockableListener>) -> Self {
         Self(*stream.remote_addr())
     }
 }
 
-/// A connection that stands still during a deadlock.
-pub struct Gated {
+/// A connection that blocks while the `deadlock` fault is active.
+pub struct BlockableStream {
     stream: TcpStream,
     faults: Arc<Faults>,
 }
 
-impl AsyncRead for Gated {
+impl AsyncRead for BlockableStream {
     fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buf: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
-        if self.faults.freezes(cx.waker()) {
+        if self.faults.should_block(cx.waker()) {
             return Poll::Pending;
         }
         Pin::new(&mut self.stream).poll_read(cx, buf)
     }
 }
 
-impl AsyncWrite for Gated {
+impl AsyncWrite for BlockableStream {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, data: &[u8]) -> Poll<io::Result<usize>> {
-        if self.faults.freezes(cx.waker()) {
+        if self.faults.should_block(cx.waker()) {
             return Poll::Pending;
         }
         Pin::new(&mut self.stream).poll_write(cx, data)
@@ -106,7 +106,7 @@ impl AsyncWrite for Gated {
     }
 }
 
-impl Connected for Gated {
+impl Connected for BlockableStream {
     type ConnectInfo = TcpConnectInfo;
 
     fn connect_info(&self) -> Self::ConnectInfo {

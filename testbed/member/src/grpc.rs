@@ -18,7 +18,7 @@ use tonic_web::GrpcWebLayer;
 use crate::app::App;
 use crate::broker_calls::{self, list};
 use crate::engine::{self, controller, replica};
-use crate::gate::Gate;
+use crate::gate::BlockableListener;
 use crate::peer::MESSAGE_LIMIT;
 use crate::records::Kind;
 use crate::settings::Shape;
@@ -28,13 +28,13 @@ use crate::wire::{
 };
 use crate::{calls, peer_calls, tenant};
 
-/// Serves until the process ends.
-pub async fn serve(app: Arc<App>, gate: Gate) -> Result<(), String> {
+/// Serves the gRPC port until the process exits.
+pub async fn serve(app: Arc<App>, gate: BlockableListener) -> Result<(), String> {
     serve_routes(routes(&app), gate).await
 }
 
-/// Serves the engine port, if this member has one. The protocol is this program's own.
-pub async fn serve_engine(app: Arc<App>, gate: Option<Gate>) -> Result<(), String> {
+/// Serves the engine port, if this member has one. The protocol is specific to the reference member.
+pub async fn serve_engine(app: Arc<App>, gate: Option<BlockableListener>) -> Result<(), String> {
     let Some(gate) = gate else { return Ok(()) };
     let table = Router::new()
         .route(replica::WRITE, method(&app, replica::write))
@@ -43,7 +43,7 @@ pub async fn serve_engine(app: Arc<App>, gate: Option<Gate>) -> Result<(), Strin
     serve_routes(table, gate).await
 }
 
-async fn serve_routes(table: Router, gate: Gate) -> Result<(), String> {
+async fn serve_routes(table: Router, gate: BlockableListener) -> Result<(), String> {
     let table = table.fallback(async || Status::unimplemented("").into_http::<tonic::body::Body>());
     tonic::transport::Server::builder()
         .accept_http1(true)
@@ -66,7 +66,7 @@ fn routes(app: &Arc<App>) -> Router {
     }
 }
 
-/// The placement of shards in RobustMQ v0.4.
+/// Returns the shard placement routes of RobustMQ v0.4.
 fn shard_routes(app: &Arc<App>) -> Router {
     Router::new()
         .route(&format!("{META_SERVICE}/NodeList"), method(app, |app, _: Empty| list(app, Kind::NODE)))
@@ -78,12 +78,12 @@ fn shard_routes(app: &Arc<App>) -> Router {
         .route(replica::HEARTBEAT, method(app, controller::heartbeat))
 }
 
-/// The records of brokers in RobustMQ v0.4.
+/// Returns the routes for broker records in RobustMQ v0.4.
 fn broker_routes(app: &Arc<App>) -> Router {
     let unary = |kind| method(app, move |app, _: Empty| list(app, kind));
     let streamed = |kind| stream(app, move |app, _: Empty| list(app, kind));
     let named = |kind| method(app, move |app, request| broker_calls::store_named(app, kind, request));
-    let of_tenant = |kind| method(app, move |app, request| broker_calls::store_of_tenant(app, kind, request));
+    let of_tenant = |kind| method(app, move |app, request| broker_calls::store_tenant_record(app, kind, request));
     let table = [
         (META_SERVICE, "SaveOffsetData", method(app, broker_calls::save_offsets)),
         (META_SERVICE, "GetOffsetData", method(app, broker_calls::get_offsets)),
@@ -110,11 +110,11 @@ fn broker_routes(app: &Arc<App>) -> Router {
     table.into_iter().fold(Router::new(), |all, (service, name, call)| all.route(&format!("{service}/{name}"), call))
 }
 
-/// RobustMQ since v0.3.9.
+/// Returns the meta service routes of RobustMQ v0.3.9 and later.
 fn meta_routes(app: &Arc<App>) -> Router {
     let path = |method: &str| format!("{META_SERVICE}/{method}");
     Router::new()
-        .route(&path("ClusterStatus"), method(app, calls::status_of_all))
+        .route(&path("ClusterStatus"), method(app, calls::all_groups_status))
         .route(&path("Set"), method(app, calls::set))
         .route(&path("Get"), method(app, calls::get))
         .route(&path("GetPrefix"), method(app, calls::get_prefix))
@@ -124,10 +124,10 @@ fn meta_routes(app: &Arc<App>) -> Router {
         .route(&path("LeaveCluster"), method(app, calls::leave))
 }
 
-/// RobustMQ up to v0.1.28.
+/// Returns the placement-center routes of RobustMQ up to v0.1.28.
 fn center_routes(app: &Arc<App>) -> Router {
     Router::new()
-        .route(&format!("{CENTER_SERVICE}/ClusterStatus"), method(app, calls::status_of_one))
+        .route(&format!("{CENTER_SERVICE}/ClusterStatus"), method(app, calls::main_group_status))
         .route(&format!("{CENTER_KV}/Set"), method(app, calls::set))
         .route(&format!("{CENTER_KV}/Get"), method(app, calls::get))
         .route(&format!("{CENTER_KV}/GetPrefix"), method(app, calls::get_prefix))
@@ -138,20 +138,20 @@ fn center_routes(app: &Arc<App>) -> Router {
         .route(&format!("{CENTER_RAFT}/ChangeMembership"), method(app, calls::change_membership))
 }
 
-/// Between members of this program, the same in every shape.
+/// Returns the routes that reference members use among themselves. They are the same in every shape.
 fn peer_routes(app: &Arc<App>) -> Router {
     let path = |method: &str| format!("{PEER_SERVICE}/{method}");
     Router::new()
-        .route(&path("Status"), method(app, calls::status_of_all))
+        .route(&path("Status"), method(app, calls::all_groups_status))
         .route(&path("Join"), method(app, calls::join))
-        .route(&path("Tenant"), method(app, tenant::answer))
+        .route(&path("Tenant"), method(app, tenant::handle_request))
         .route(&path("Ping"), method(app, peer_calls::ping))
         .route(&path("Append"), method(app, peer_calls::append))
         .route(&path("Vote"), method(app, peer_calls::vote))
         .route(&path("Snapshot"), method(app, peer_calls::snapshot))
 }
 
-/// A unary method: decode, call, encode.
+/// Wraps a handler as a unary gRPC method.
 fn method<Q, A, F>(app: &Arc<App>, call: impl Fn(Arc<App>, Q) -> F + Copy + Send + Sync + 'static) -> MethodRouter
 where
     Q: Message + Default + Send + Sync + 'static,
@@ -161,8 +161,8 @@ where
     let app = app.clone();
     post(move |request: Request| async move {
         let service = tower::service_fn(move |message: tonic::Request<Q>| {
-            let answer = call(app.clone(), message.into_inner());
-            async move { answer.await.map(Response::new) }
+            let response = call(app.clone(), message.into_inner());
+            async move { response.await.map(Response::new) }
         });
         tonic::server::Grpc::new(ProstCodec::<A, Q>::default())
             .max_decoding_message_size(MESSAGE_LIMIT)
@@ -171,7 +171,7 @@ where
     })
 }
 
-/// A method that streams a list, one record per message.
+/// Wraps a handler as a server-streaming gRPC method that sends one record per message.
 fn stream<Q, F>(app: &Arc<App>, call: impl Fn(Arc<App>, Q) -> F + Copy + Send + Sync + 'static) -> MethodRouter
 where
     Q: Message + Default + Send + Sync + 'static,
@@ -180,9 +180,9 @@ where
     let app = app.clone();
     post(move |request: Request| async move {
         let service = tower::service_fn(move |message: tonic::Request<Q>| {
-            let answer = call(app.clone(), message.into_inner());
+            let response = call(app.clone(), message.into_inner());
             async move {
-                let records = answer.await?.records.into_iter();
+                let records = response.await?.records.into_iter();
                 let messages: Vec<Result<BytesReply, Status>> = records.map(|value| Ok(BytesReply { value })).collect();
                 Ok::<_, Status>(Response::new(futures_util::stream::iter(messages)))
             }

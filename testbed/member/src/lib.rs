@@ -1,7 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! A stand-in for RobustMQ's placement-center with RobustMQ's own raft engine. README.md says what it imitates.
+//! A test stand-in for RobustMQ's placement-center that uses the same raft library. README.md describes what it
+//! imitates.
 
 mod admin;
 mod api;

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! The administrator's login of shape `v0_4`: a signed token (JWT, HS256), wanted of everybody but the loopback.
+//! Administrator authentication in shape `v0_4`. Every caller except loopback needs a signed token (JWT, HS256).
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -13,37 +13,37 @@ use sha2::Sha256;
 
 use crate::settings::Admin;
 
-/// Clocks differ: how long an expired token is still taken.
+/// How long an expired token is still accepted, to allow for clock skew.
 const LEEWAY_SECONDS: u64 = 60;
 
-/// A token and how many seconds it lasts, for the right name and password.
+/// Returns a token and its lifetime in seconds, or `None` if the credentials are wrong.
 pub fn log_in(admin: &Admin, username: &str, password: &str) -> Option<(String, u64)> {
     if username != admin.username || password != admin.password {
         return None;
     }
-    let (now, lasts) = (now(), admin.token_ttl_hours * 3600);
-    let header = encoded(&json!({"typ": "JWT", "alg": "HS256"}));
-    let claims = encoded(&json!({"sub": admin.username, "exp": now + lasts, "iat": now}));
+    let (now, ttl_seconds) = (now(), admin.token_ttl_hours * 3600);
+    let header = encode_part(&json!({"typ": "JWT", "alg": "HS256"}));
+    let claims = encode_part(&json!({"sub": admin.username, "exp": now + ttl_seconds, "iat": now}));
     let signed = format!("{header}.{claims}");
     let signature = URL_SAFE_NO_PAD.encode(mac(admin, &signed).finalize().into_bytes());
-    Some((format!("{signed}.{signature}"), lasts))
+    Some((format!("{signed}.{signature}"), ttl_seconds))
 }
 
-/// Why a request with this `Authorization` header is refused, if it is.
-pub fn refusal(admin: &Admin, authorization: Option<&str>) -> Option<&'static str> {
+/// Returns the reason to reject a request with this `Authorization` header, or `None` if the token is valid.
+pub fn rejection_reason(admin: &Admin, authorization: Option<&str>) -> Option<&'static str> {
     match authorization.and_then(|header| header.strip_prefix("Bearer ")) {
         None => Some("Missing Authorization header"),
-        Some(token) if valid(admin, token).is_none() => Some("Invalid or expired token"),
+        Some(token) if verify_token(admin, token).is_none() => Some("Invalid or expired token"),
         Some(_) => None,
     }
 }
 
-fn valid(admin: &Admin, token: &str) -> Option<()> {
+fn verify_token(admin: &Admin, token: &str) -> Option<()> {
     let (signed, signature) = token.rsplit_once('.')?;
     mac(admin, signed).verify_slice(&URL_SAFE_NO_PAD.decode(signature).ok()?).ok()?;
     let (header, claims) = signed.split_once('.')?;
-    let expires = decoded(claims)?.get("exp")?.as_u64()?;
-    (decoded(header)?.get("alg")? == "HS256" && expires + LEEWAY_SECONDS > now()).then_some(())
+    let expires = decode_part(claims)?.get("exp")?.as_u64()?;
+    (decode_part(header)?.get("alg")? == "HS256" && expires + LEEWAY_SECONDS > now()).then_some(())
 }
 
 fn mac(admin: &Admin, signed: &str) -> Hmac<Sha256> {
@@ -52,11 +52,11 @@ fn mac(admin: &Admin, signed: &str) -> Hmac<Sha256> {
     mac
 }
 
-fn encoded(value: &Value) -> String {
+fn encode_part(value: &Value) -> String {
     URL_SAFE_NO_PAD.encode(value.to_string())
 }
 
-fn decoded(part: &str) -> Option<Value> {
+fn decode_part(part: &str) -> Option<Value> {
     serde_json::from_slice(&URL_SAFE_NO_PAD.decode(part).ok()?).ok()
 }
 
@@ -73,20 +73,20 @@ mod tests {
     }
 
     #[test]
-    fn the_right_password_gives_a_token_that_is_taken() {
+    fn correct_credentials_return_a_valid_token() {
         let admin = Admin::default();
         assert!(log_in(&admin, "admin", "other").is_none() && log_in(&admin, "root", "admin").is_none());
         assert_eq!(log_in(&admin, "admin", "admin").unwrap().1, 28800);
-        assert_eq!(refusal(&admin, Some(&token(&admin))), None);
+        assert_eq!(rejection_reason(&admin, Some(&token(&admin))), None);
     }
 
     #[test]
-    fn nothing_else_is_taken() {
+    fn invalid_or_missing_tokens_are_rejected() {
         let admin = Admin::default();
         let other = Admin { jwt_secret: "another".into(), ..admin.clone() };
-        assert_eq!(refusal(&admin, Some(&token(&other))), Some("Invalid or expired token"));
-        assert_eq!(refusal(&admin, Some("Bearer x")), Some("Invalid or expired token"));
-        assert_eq!(refusal(&admin, Some("Basic x")), Some("Missing Authorization header"));
-        assert_eq!(refusal(&admin, None), Some("Missing Authorization header"));
+        assert_eq!(rejection_reason(&admin, Some(&token(&other))), Some("Invalid or expired token"));
+        assert_eq!(rejection_reason(&admin, Some("Bearer x")), Some("Invalid or expired token"));
+        assert_eq!(rejection_reason(&admin, Some("Basic x")), Some("Missing Authorization header"));
+        assert_eq!(rejection_reason(&admin, None), Some("Missing Authorization header"));
     }
 }

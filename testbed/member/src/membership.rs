@@ -1,24 +1,25 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! Joining and leaving, group by group on the member that was asked. Nothing is undone when a group refuses.
+//! Adds and removes members, one group at a time, on the member that received the request. If a group rejects the
+//! change, the earlier groups are not rolled back.
 
 use crate::app::{App, Group};
 use crate::types::Node;
 
 /// Adds a member to every group: first as a learner, then, once it has caught up, as a voter.
 pub async fn join(app: &App, id: u64, rpc_addr: &str) -> Result<(), String> {
-    // Whoever asks is alive, and counts as registered from now on.
-    app.reach.answered(id);
+    // The joining member is alive, so count it as registered from now on.
+    app.reach.record_response(id);
     for group in &app.groups {
         let node = Node { node_id: id, rpc_addr: rpc_addr.into() };
-        let refused = |step: &str, e: &dyn std::fmt::Display| format!("[{}] {step} of node {id}: {e}", group.name);
-        group.raft.add_learner(id, node, true).await.map_err(|e| refused("add_learner", &e))?;
+        let format_error = |step: &str, e: &dyn std::fmt::Display| format!("[{}] {step} of node {id}: {e}", group.name);
+        group.raft.add_learner(id, node, true).await.map_err(|e| format_error("add_learner", &e))?;
         let mut members = voters(group);
         if !members.contains(&id) {
             members.push(id);
         }
-        group.raft.change_membership(members, true).await.map_err(|e| refused("change_membership", &e))?;
+        group.raft.change_membership(members, true).await.map_err(|e| format_error("change_membership", &e))?;
     }
     tracing::info!(id, rpc_addr, "node joined");
     Ok(())
@@ -26,15 +27,16 @@ pub async fn join(app: &App, id: u64, rpc_addr: &str) -> Result<(), String> {
 
 /// Removes a member from every group, unless some group would be left with a single voter.
 pub async fn leave(app: &App, id: u64) -> Result<(), String> {
-    let holding: Vec<&Group> = app.groups.iter().filter(|group| voters(group).contains(&id)).collect();
-    if let Some(group) = holding.iter().find(|group| voters(group).len() <= 2) {
+    let voting_groups: Vec<&Group> = app.groups.iter().filter(|group| voters(group).contains(&id)).collect();
+    if let Some(group) = voting_groups.iter().find(|group| voters(group).len() <= 2) {
         let count = voters(group).len();
         return Err(format!("[{}] node {id} stays: removing one of {count} voters would break the quorum", group.name));
     }
-    for group in holding {
+    for group in voting_groups {
         let others: Vec<u64> = voters(group).into_iter().filter(|voter| *voter != id).collect();
-        let refused = |e: &dyn std::fmt::Display| format!("[{}] change_membership without node {id}: {e}", group.name);
-        group.raft.change_membership(others, false).await.map_err(|e| refused(&e))?;
+        let format_error =
+            |e: &dyn std::fmt::Display| format!("[{}] change_membership without node {id}: {e}", group.name);
+        group.raft.change_membership(others, false).await.map_err(|e| format_error(&e))?;
     }
     tracing::info!(id, "node left");
     Ok(())

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! The engine's messages to the other members.
+//! The transport for raft messages to other members.
 
 use std::sync::Arc;
 
@@ -23,19 +23,23 @@ pub const APPEND: &str = "/reference.member.Peer/Append";
 pub const VOTE: &str = "/reference.member.Peer/Vote";
 pub const SNAPSHOT: &str = "/reference.member.Peer/Snapshot";
 
-/// Makes the connections of one group.
+/// The factory for the raft connections of one group.
 pub struct Network {
     pub group: String,
     pub faults: Arc<Faults>,
-    /// Waits for a connection as long as the kernel does, whatever becomes of the message.
-    pub patient: bool,
+    /// If true, connecting has no timeout except the kernel's, and continues after the raft message has timed out.
+    pub waits_for_kernel_timeout: bool,
 }
 
 impl RaftNetworkFactory<Config> for Network {
     type Network = Link;
 
     async fn new_client(&mut self, target: u64, node: &Node) -> Link {
-        let peer = if self.patient { Peer::patient(&node.rpc_addr) } else { Peer::new(&node.rpc_addr) };
+        let peer = if self.waits_for_kernel_timeout {
+            Peer::without_connect_timeout(&node.rpc_addr)
+        } else {
+            Peer::new(&node.rpc_addr)
+        };
         Link { target, group: self.group.clone(), peer, faults: self.faults.clone() }
     }
 }
@@ -48,31 +52,31 @@ pub struct Link {
     faults: Arc<Faults>,
 }
 
-type Failed<E> = RPCError<u64, Node, RaftError<u64, E>>;
+type RpcFailure<E> = RPCError<u64, Node, RaftError<u64, E>>;
 
 impl Link {
-    async fn send<Q, A, E>(&mut self, path: &'static str, message: Q) -> Result<A, Failed<E>>
+    async fn send<Q, A, E>(&mut self, path: &'static str, message: Q) -> Result<A, RpcFailure<E>>
     where
         Q: Serialize,
         A: DeserializeOwned,
         E: std::error::Error + DeserializeOwned,
     {
-        if raft_is_cut(&self.faults) {
+        if is_raft_traffic_cut(&self.faults) {
             let cut = std::io::Error::other("raft traffic is cut by a fault");
             return Err(Unreachable::new(&cut).into());
         }
         let value = serde_json::to_vec(&message).map_err(|e| NetworkError::new(&e))?;
         let request = PeerRequest { group: self.group.clone(), value };
         let reply: BytesReply = self.peer.call(path, request).await.map_err(|status| Unreachable::new(&status))?;
-        let answer: Result<A, RaftError<u64, E>> =
+        let response: Result<A, RaftError<u64, E>> =
             serde_json::from_slice(&reply.value).map_err(|e| NetworkError::new(&e))?;
-        answer.map_err(|error| RemoteError::new(self.target, error).into())
+        response.map_err(|error| RemoteError::new(self.target, error).into())
     }
 }
 
-/// Whether the raft messages of this member are dropped, in both directions.
-pub fn raft_is_cut(faults: &Faults) -> bool {
-    ["deadlock", "peers_lost", "no_leader"].iter().any(|fault| faults.on(fault))
+/// Reports whether an active fault drops this member's raft messages in both directions.
+pub fn is_raft_traffic_cut(faults: &Faults) -> bool {
+    ["deadlock", "peers_lost", "no_leader"].iter().any(|fault| faults.is_active(fault))
 }
 
 impl RaftNetwork<Config> for Link {

@@ -1,22 +1,22 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! One thing at a time, with a pause between.
+//! A rate limiter that allows one event per interval.
 
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
-/// Remembers when the last one was let through.
+/// A rate limiter. It stores the time of the last allowed event.
 #[derive(Default)]
-pub struct Pace {
+pub struct RateLimiter {
     last: Mutex<Option<Instant>>,
 }
 
-impl Pace {
-    /// Whether the pause is over; if so, a new one begins.
-    pub fn take_one(&self, pause: Duration) -> bool {
+impl RateLimiter {
+    /// Returns true and starts a new interval if the previous interval has elapsed.
+    pub fn try_acquire(&self, interval: Duration) -> bool {
         let mut last = self.last.lock().unwrap();
-        let due = last.is_none_or(|at| at.elapsed() >= pause);
+        let due = last.is_none_or(|at| at.elapsed() >= interval);
         if due {
             *last = Some(Instant::now());
         }

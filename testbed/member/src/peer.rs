@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! One member's client to another: unary calls on a connection that is opened anew after any failure.
+//! The gRPC client that one member uses to call another. It reconnects after a failure.
 
 use std::time::Duration;
 
@@ -15,41 +15,43 @@ use tonic_prost::ProstCodec;
 
 use crate::resolve::{CONNECT_TIMEOUT, connect};
 
-/// Snapshots and long log entries outgrow the default of 4 MiB.
+/// The gRPC message size limit. Snapshots and large log entries exceed the default of 4 MiB.
 pub const MESSAGE_LIMIT: usize = 64 << 20;
 
-/// A peer's address and, while it works, a connection to it.
+/// A peer's address and the cached connection to that peer.
 pub struct Peer {
     address: String,
     channel: Option<Channel>,
-    patient: bool,
-    /// A connection that outlives the calls that wait for it.
-    opening: Option<JoinHandle<Result<Channel, Status>>>,
+    waits_for_kernel_timeout: bool,
+    /// A connection attempt that continues after the calls that waited for it are cancelled.
+    pending_connection: Option<JoinHandle<Result<Channel, Status>>>,
 }
 
 impl Peer {
-    /// Does not connect yet.
+    /// Creates a client that connects on its first call.
     pub fn new(address: &str) -> Self {
-        Self { address: address.into(), channel: None, patient: false, opening: None }
+        Self { address: address.into(), channel: None, waits_for_kernel_timeout: false, pending_connection: None }
     }
 
-    /// Keeps to the connection that it has begun, as v0.1's pool does: to an address that is gone, until the kernel gives up.
-    pub fn patient(address: &str) -> Self {
-        Self { patient: true, ..Self::new(address) }
+    /// Creates a client that never abandons a connection attempt, like v0.1's connection pool. If the address no longer
+    /// exists, the client waits until the kernel times out.
+    pub fn without_connect_timeout(address: &str) -> Self {
+        Self { waits_for_kernel_timeout: true, ..Self::new(address) }
     }
 
     async fn open(&mut self) -> Result<Channel, Status> {
-        if !self.patient {
+        if !self.waits_for_kernel_timeout {
             return open(&self.address, Some(CONNECT_TIMEOUT)).await;
         }
         let address = self.address.clone();
-        let opening = self.opening.get_or_insert_with(|| tokio::spawn(async move { open(&address, None).await }));
-        let opened = opening.await;
-        self.opening = None;
+        let pending_connection =
+            self.pending_connection.get_or_insert_with(|| tokio::spawn(async move { open(&address, None).await }));
+        let opened = pending_connection.await;
+        self.pending_connection = None;
         opened.unwrap_or_else(|e| Err(Status::internal(e.to_string())))
     }
 
-    /// Calls a method. The connection is kept only if the call comes back: a caller that gives up drops it.
+    /// Calls a unary method. The connection is reused only if the peer responds; cancelling the call drops it.
     pub async fn call<Q, A>(&mut self, path: &'static str, request: Q) -> Result<A, Status>
     where
         Q: Message + Send + Sync + 'static,
@@ -64,21 +66,26 @@ impl Peer {
             .max_encoding_message_size(MESSAGE_LIMIT);
         client.ready().await.map_err(|e| Status::unavailable(e.to_string()))?;
         let codec = ProstCodec::<Q, A>::default();
-        let answer = client.unary(Request::new(request), PathAndQuery::from_static(path), codec).await;
-        if answer.as_ref().err().is_none_or(|status| status.code() == tonic::Code::Internal) {
+        let response = client.unary(Request::new(request), PathAndQuery::from_static(path), codec).await;
+        if response.as_ref().err().is_none_or(|status| status.code() == tonic::Code::Internal) {
             self.channel = Some(channel);
         }
-        Ok(answer?.into_inner())
+        Ok(response?.into_inner())
     }
 
-    /// The same with an end to the waiting.
-    pub async fn call_within<Q, A>(&mut self, limit: Duration, path: &'static str, request: Q) -> Result<A, Status>
+    /// Calls a unary method and returns `DEADLINE_EXCEEDED` if the call takes longer than `limit`.
+    pub async fn call_with_timeout<Q, A>(
+        &mut self,
+        limit: Duration,
+        path: &'static str,
+        request: Q,
+    ) -> Result<A, Status>
     where
         Q: Message + Send + Sync + 'static,
         A: Message + Default + Send + Sync + 'static,
     {
         match tokio::time::timeout(limit, self.call(path, request)).await {
-            Ok(answer) => answer,
+            Ok(response) => response,
             Err(_) => Err(Status::deadline_exceeded(format!("{} did not answer in {limit:?}", self.address))),
         }
     }
@@ -97,7 +104,7 @@ async fn open(address: &str, limit: Option<Duration>) -> Result<Channel, Status>
         .map_err(|e| Status::unavailable(format!("{address}: {}", root_cause(&e))))
 }
 
-/// The transport's own text says only that it failed.
+/// Returns the text of the innermost error, because tonic's transport error does not state the cause.
 fn root_cause(error: &dyn std::error::Error) -> String {
     match error.source() {
         Some(source) => root_cause(source),

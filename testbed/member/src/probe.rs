@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! A thread that really writes, syncs and reads back a file in the data directory.
+//! The storage probe: a thread that writes, syncs and reads back a file in the data directory.
 
 use std::io;
 use std::path::PathBuf;
@@ -13,8 +13,8 @@ use crate::faults::Faults;
 use crate::store::write_durably;
 
 const INTERVAL: Duration = Duration::from_secs(2);
-/// A write that hangs is as bad as one that fails.
-const STALE: Duration = Duration::from_secs(10);
+/// The probe counts as failed if its last result is older than this, because its write is hanging.
+const MAX_RESULT_AGE: Duration = Duration::from_secs(10);
 
 /// The last result of the probe.
 pub struct Probe {
@@ -23,36 +23,36 @@ pub struct Probe {
 }
 
 impl Probe {
-    /// Starts probing; the first result is there when this returns.
+    /// Runs the first probe and then starts the thread that repeats it.
     pub fn start(data: PathBuf, faults: Arc<Faults>) -> Self {
-        let last = Arc::new(Mutex::new((Instant::now(), once(&data, &faults))));
+        let last = Arc::new(Mutex::new((Instant::now(), probe_storage(&data, &faults))));
         let result = last.clone();
         let thread = std::thread::spawn(move || {
             loop {
                 std::thread::sleep(INTERVAL);
-                let outcome = once(&data, &faults);
+                let outcome = probe_storage(&data, &faults);
                 *result.lock().unwrap() = (Instant::now(), outcome);
             }
         });
         Self { last, thread }
     }
 
-    /// Why the storage cannot be written, if it cannot.
+    /// Returns an error with the reason if the storage is not writable.
     pub fn check(&self) -> Result<(), String> {
-        let (when, outcome) = self.last.lock().unwrap().clone();
-        if when.elapsed() > STALE {
+        let (checked_at, outcome) = self.last.lock().unwrap().clone();
+        if checked_at.elapsed() > MAX_RESULT_AGE {
             return Err("the storage probe hangs".into());
         }
         outcome
     }
 
-    /// Whether the thread has ended.
-    pub fn dead(&self) -> bool {
+    /// Reports whether the probe thread has exited.
+    pub fn has_exited(&self) -> bool {
         self.thread.is_finished()
     }
 }
 
-fn once(data: &std::path::Path, faults: &Faults) -> Result<(), String> {
+fn probe_storage(data: &std::path::Path, faults: &Faults) -> Result<(), String> {
     let path = data.join("storage").join("probe");
     let content = humantime::format_rfc3339_nanos(std::time::SystemTime::now()).to_string();
     let attempt = || -> io::Result<bool> {

@@ -1,10 +1,11 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! Which members answer. Followers do not talk to each other in raft, so everyone asks everyone.
+//! Tracks which members are reachable. Raft followers do not contact each other, so every member pings every other.
 //!
-//! A member whose name has no address is absent, not lost: its pod does not exist. In an ordered start after a stop of all, the
-//! first member waits for nobody; if it did, the others would never be started.
+//! A member whose DNS name has no address counts as absent instead of unreachable, because its pod does not exist. In
+//! an ordered start after all members were stopped, the first member must not wait for the others: they start only
+//! after it is ready.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::{Arc, Mutex};
@@ -17,36 +18,36 @@ use crate::wire::Empty;
 
 pub const PING: &str = "/reference.member.Peer/Ping";
 
-/// When each other member last answered.
+/// The time of each peer's last response, and the peers that have no DNS address.
 #[derive(Default)]
-pub struct Reach {
-    seen: Mutex<HashMap<u64, Instant>>,
+pub struct Reachability {
+    last_response: Mutex<HashMap<u64, Instant>>,
     absent: Mutex<HashSet<u64>>,
 }
 
-impl Reach {
-    /// Whether a member answered within that time.
-    pub fn within(&self, id: u64, time: Duration) -> bool {
-        self.seen.lock().unwrap().get(&id).is_some_and(|at| at.elapsed() < time)
+impl Reachability {
+    /// Reports whether a member responded within the given time.
+    pub fn responded_within(&self, id: u64, time: Duration) -> bool {
+        self.last_response.lock().unwrap().get(&id).is_some_and(|at| at.elapsed() < time)
     }
 
-    /// How long ago a member answered.
-    pub fn since(&self, id: u64) -> Option<Duration> {
-        self.seen.lock().unwrap().get(&id).map(Instant::elapsed)
+    /// Returns the time since a member last responded, or `None` if it never has.
+    pub fn time_since_response(&self, id: u64) -> Option<Duration> {
+        self.last_response.lock().unwrap().get(&id).map(Instant::elapsed)
     }
 
-    /// Whether a member's name had no address when it was last looked up.
-    pub fn absent(&self, id: u64) -> bool {
+    /// Reports whether a member's name had no address at the last DNS lookup.
+    pub fn is_absent(&self, id: u64) -> bool {
         self.absent.lock().unwrap().contains(&id)
     }
 
-    /// Notes an answer, of whatever kind.
-    pub fn answered(&self, id: u64) {
-        self.seen.lock().unwrap().insert(id, Instant::now());
+    /// Records that a member has just responded or made a request.
+    pub fn record_response(&self, id: u64) {
+        self.last_response.lock().unwrap().insert(id, Instant::now());
         self.absent.lock().unwrap().remove(&id);
     }
 
-    fn unanswered(&self, id: u64, absent: bool) {
+    fn record_no_response(&self, id: u64, absent: bool) {
         let mut known = self.absent.lock().unwrap();
         if absent {
             known.insert(id)
@@ -56,12 +57,12 @@ impl Reach {
     }
 }
 
-/// Starts and replaces one task for every member that any group knows.
+/// Keeps one ping task running for each peer in any group, and replaces the task when the peer's address changes.
 pub async fn watch(app: Arc<App>) {
-    let mut asked: BTreeMap<(u64, String), tokio::task::JoinHandle<()>> = BTreeMap::new();
+    let mut ping_tasks: BTreeMap<(u64, String), tokio::task::JoinHandle<()>> = BTreeMap::new();
     loop {
-        let known = members(&app);
-        asked.retain(|member, task| {
+        let known = list_peers(&app);
+        ping_tasks.retain(|member, task| {
             let keep = known.contains_key(&member.0) && known[&member.0] == member.1;
             if !keep {
                 task.abort();
@@ -70,7 +71,7 @@ pub async fn watch(app: Arc<App>) {
         });
         for (id, address) in known {
             let app = app.clone();
-            asked
+            ping_tasks
                 .entry((id, address.clone()))
                 .or_insert_with(|| tokio::spawn(async move { ping(app, id, &address).await }));
         }
@@ -78,7 +79,7 @@ pub async fn watch(app: Arc<App>) {
     }
 }
 
-fn members(app: &App) -> BTreeMap<u64, String> {
+fn list_peers(app: &App) -> BTreeMap<u64, String> {
     let mut members = BTreeMap::new();
     for metrics in app.metrics().values() {
         for (id, node) in metrics.membership_config.membership().nodes() {
@@ -94,12 +95,16 @@ async fn ping(app: Arc<App>, id: u64, address: &str) {
     let interval = Duration::from_millis(app.settings.raft.heartbeat);
     let mut peer = Peer::new(address);
     loop {
-        let cut = app.faults.on("peers_lost");
-        if !cut && peer.call_within::<_, Empty>(interval.max(Duration::from_millis(250)), PING, Empty {}).await.is_ok()
+        let is_cut_off = app.faults.is_active("peers_lost");
+        if !is_cut_off
+            && peer
+                .call_with_timeout::<_, Empty>(interval.max(Duration::from_millis(250)), PING, Empty {})
+                .await
+                .is_ok()
         {
-            app.reach.answered(id);
+            app.reach.record_response(id);
         } else {
-            app.reach.unanswered(id, !cut && has_no_address(address).await);
+            app.reach.record_no_response(id, !is_cut_off && has_no_address(address).await);
         }
         tokio::time::sleep(interval).await;
     }

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! The server's own records in shape `v0_4`: bincode, stored as base64 in the key-value state of a raft group.
+//! The server's internal records in shape `v0_4`: bincode, stored as base64 in the key-value state of a raft group.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{SystemTime, UNIX_EPOCH};
@@ -13,7 +13,7 @@ use serde::de::DeserializeOwned;
 use tonic::Status;
 
 use crate::app::{App, Group};
-use crate::calls::{failed, write_to};
+use crate::calls::{internal_error, write_to};
 use crate::types::Command;
 
 const PREFIX: &str = "/meta/record/";
@@ -42,7 +42,7 @@ impl Kind {
     }
 
     fn group(self, app: &App) -> Result<&Group, Status> {
-        app.group(self.1).ok_or_else(|| failed(format!("no group {}", self.1)))
+        app.group(self.1).ok_or_else(|| internal_error(format!("no group {}", self.1)))
     }
 
     /// Returns the key and the value that store a record.
@@ -52,16 +52,17 @@ impl Kind {
 
     /// Returns this member's records whose names start with `prefix`.
     pub fn list(self, app: &App, prefix: &str) -> Result<Vec<Vec<u8>>, Status> {
-        let rows = self.group(app)?.machine.beginning(&self.key(prefix)).map_err(failed)?;
-        rows.into_iter().map(|(_, value)| STANDARD.decode(value).map_err(failed)).collect()
+        let rows = self.group(app)?.machine.scan_prefix(&self.key(prefix)).map_err(internal_error)?;
+        rows.into_iter().map(|(_, value)| STANDARD.decode(value).map_err(internal_error)).collect()
     }
 
     pub fn get(self, app: &App, name: &str) -> Result<Option<Vec<u8>>, Status> {
-        let value = self.group(app)?.machine.get(&self.key(name)).map_err(failed)?;
-        value.map(|value| STANDARD.decode(value).map_err(failed)).transpose()
+        let value = self.group(app)?.machine.get(&self.key(name)).map_err(internal_error)?;
+        value.map(|value| STANDARD.decode(value).map_err(internal_error)).transpose()
     }
 
-    /// Stores the rows in one raft entry; no rows, no entry. Only the group's leader accepts the write.
+    /// Stores the rows in one raft entry, or does nothing if there are no rows. Only the group's leader accepts the
+    /// write.
     pub async fn write(self, app: &App, rows: Vec<(String, String)>) -> Result<(), Status> {
         if !rows.is_empty() {
             write_to(app, self.group(app)?, Command::SetAll { rows }).await?;
@@ -98,12 +99,12 @@ pub async fn save<R: Record>(app: &App, records: &[R]) -> Result<(), Status> {
 }
 
 pub fn encode(value: &impl Serialize) -> Result<Vec<u8>, Status> {
-    bincode::serialize(value).map_err(failed)
+    bincode::serialize(value).map_err(internal_error)
 }
 
 /// Decodes the first fields of a record and ignores the rest.
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, Status> {
-    bincode::deserialize(bytes).map_err(failed)
+    bincode::deserialize(bytes).map_err(internal_error)
 }
 
 /// Returns what `GetPrefix` shows of a value. RobustMQ reads its own records as strings, which yields their first field.

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! The life of the process.
+//! Process startup and shutdown.
 
 use std::net::Ipv4Addr;
 use std::sync::atomic::Ordering;
@@ -14,31 +14,31 @@ use tracing_subscriber::EnvFilter;
 
 use crate::app::App;
 use crate::faults::Faults;
-use crate::gate::{Caller, Gate};
+use crate::gate::{BlockableListener, RemoteAddress};
 use crate::settings::{self, Environment, Roles, Settings, Shape};
 use crate::{admin, api, entry, first_start, grpc, health, reach, watchdog};
 
-const STOP_WITHIN: Duration = Duration::from_secs(5);
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The `fault` subcommand.
 pub fn fault(args: &[String]) -> Result<String, String> {
-    admin::client(args, settings::admin_port()?)
+    admin::run_fault_command(args, settings::admin_port()?)
 }
 
-/// Runs a member until it is told to stop, or cannot go on.
+/// Runs a member until it receives a stop signal or hits a fatal error.
 pub fn serve(args: &[String]) -> Result<(), String> {
     let env = Environment::read()?;
     let faults = Arc::new(Faults::parse(&env.fault)?);
-    let ends_by_panic = env.shape != Shape::Contract;
+    let panics_on_bad_config = env.shape != Shape::Contract;
     let settings = match Settings::read(args, env) {
-        // What RobustMQ does with a configuration that it cannot use: exit code 101.
-        Err(error) if ends_by_panic => panic!("{error}"),
+        // RobustMQ panics on an invalid configuration, which gives exit code 101.
+        Err(error) if panics_on_bad_config => panic!("{error}"),
         read => read?,
     };
     log_to_stdout(&settings)?;
     let runtime = tokio::runtime::Runtime::new().map_err(|e| e.to_string())?;
-    let outcome = runtime.block_on(until_stopped(settings, faults));
-    // Blocking work may be waiting for the disk; what was acknowledged is synced.
+    let outcome = runtime.block_on(run_until_signal(settings, faults));
+    // Do not wait for blocking tasks, which may be stuck on the disk. All acknowledged writes are already synced.
     runtime.shutdown_background();
     outcome
 }
@@ -52,50 +52,55 @@ fn log_to_stdout(settings: &Settings) -> Result<(), String> {
     Ok(())
 }
 
-async fn until_stopped(settings: Settings, faults: Arc<Faults>) -> Result<(), String> {
+async fn run_until_signal(settings: Settings, faults: Arc<Faults>) -> Result<(), String> {
     let mut stop = StopSignals::listen(settings.stops_on_sigterm)?;
     let app = OnceLock::new();
     tokio::select! {
-        outcome = live(settings, faults, &app) => outcome,
+        outcome = start_and_serve(settings, faults, &app) => outcome,
         () = stop.wait() => {
             tracing::info!("stopping");
             if let Some(app) = app.get() {
-                stop_engines(app).await;
+                stop_raft_groups(app).await;
             }
             Ok(())
         }
     }
 }
 
-async fn live(settings: Settings, faults: Arc<Faults>, slot: &OnceLock<Arc<App>>) -> Result<(), String> {
-    if faults.on("exit_at_start") {
+async fn start_and_serve(settings: Settings, faults: Arc<Faults>, slot: &OnceLock<Arc<App>>) -> Result<(), String> {
+    if faults.is_active("exit_at_start") {
         return Err("exit_at_start: told to fail".into());
     }
     if let Some(seconds) = faults.value("slow_start", 30) {
         tokio::time::sleep(Duration::from_secs(seconds)).await;
     }
-    let listens = |e: std::io::Error| format!("cannot listen: {e}");
-    let admin = TcpListener::bind((Ipv4Addr::LOCALHOST, settings.admin_port)).await.map_err(listens)?;
-    let grpc = Gate::bind(&settings.bind, settings.grpc_port, faults.clone()).await.map_err(listens)?;
+    let listen_error = |e: std::io::Error| format!("cannot listen: {e}");
+    let admin = TcpListener::bind((Ipv4Addr::LOCALHOST, settings.admin_port)).await.map_err(listen_error)?;
+    let grpc =
+        BlockableListener::bind(&settings.bind, settings.grpc_port, faults.clone()).await.map_err(listen_error)?;
     let http = match settings.shape {
-        // RobustMQ v0.1 has a setting for the port and nothing behind it.
+        // RobustMQ v0.1 has an HTTP port setting but does not listen on the port.
         Shape::V0_1 => None,
-        _ => Some(Gate::bind(&settings.bind, settings.http_port, faults.clone()).await.map_err(listens)?),
+        _ => Some(
+            BlockableListener::bind(&settings.bind, settings.http_port, faults.clone()).await.map_err(listen_error)?,
+        ),
     };
     let engine = match (settings.shape, &settings.roles) {
-        (Shape::V0_4, Roles::Complete) => {
-            Some(Gate::bind(&settings.bind, settings.engine.port, faults.clone()).await.map_err(listens)?)
-        }
+        (Shape::V0_4, Roles::Complete) => Some(
+            BlockableListener::bind(&settings.bind, settings.engine.port, faults.clone())
+                .await
+                .map_err(listen_error)?,
+        ),
         _ => None,
     };
     let app = Arc::new(App::start(settings, faults).await?);
     let _ = slot.set(app.clone());
-    if app.settings.data_names_its_member() {
-        first_start::record(&app.settings, &app.faults).map_err(|e| format!("first start: {e}"))?;
+    if app.settings.stores_node_id() {
+        first_start::write_config_files(&app.settings, &app.faults).map_err(|e| format!("first start: {e}"))?;
     }
     let has_data = entry::has_data(&app).await?;
     if app.settings.shape == Shape::V0_1 && !has_data {
-        entry::found_together(&app).await?;
+        entry::bootstrap_with_all_nodes(&app).await?;
     }
     tokio::spawn(reach::watch(app.clone()));
     tokio::spawn(watchdog::watch(app.clone()));
@@ -109,21 +114,22 @@ async fn live(settings: Settings, faults: Arc<Faults>, slot: &OnceLock<Arc<App>>
     Ok(())
 }
 
-async fn serve_http(app: Arc<App>, gate: Option<Gate>) -> Result<(), String> {
+async fn serve_http(app: Arc<App>, gate: Option<BlockableListener>) -> Result<(), String> {
     let Some(gate) = gate else { return Ok(()) };
     let routes = match app.settings.shape {
         Shape::V0_4 => api::routes(app),
         Shape::Contract | Shape::V0_1 => health::routes(app),
     };
-    let service = routes.into_make_service_with_connect_info::<Caller>();
+    let service = routes.into_make_service_with_connect_info::<RemoteAddress>();
     axum::serve(gate, service).await.map_err(|e| format!("HTTP server: {e}"))
 }
 
-/// Not ready first, then no more raft. Nothing is handed over: the peers notice by themselves.
-async fn stop_engines(app: &App) {
+/// Marks the member as not ready and then stops raft. Leadership is not transferred; the peers detect the loss
+/// themselves.
+async fn stop_raft_groups(app: &App) {
     app.stopping.store(true, Ordering::Relaxed);
     let all = futures_util::future::join_all(app.groups.iter().map(|group| group.raft.shutdown()));
-    if tokio::time::timeout(STOP_WITHIN, all).await.is_err() {
+    if tokio::time::timeout(SHUTDOWN_TIMEOUT, all).await.is_err() {
         tracing::warn!("the engine did not stop in time");
     }
 }

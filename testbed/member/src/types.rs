@@ -1,13 +1,13 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! The types that fix this member's raft: what a node, a command and an answer are.
+//! The raft type configuration: nodes, commands and responses.
 
 use std::io::Cursor;
 
 use serde::{Deserialize, Serialize};
 
-/// A member as the others know it. Its `Debug` text is part of the refusal that a follower sends.
+/// A member's id and address. Its `Debug` text is part of the error that a follower returns for a write.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Node {
     pub node_id: u64,
@@ -23,7 +23,7 @@ pub enum Command {
 }
 
 openraft::declare_raft_types!(
-    /// The engine's parameters.
+    /// The openraft type parameters.
     pub Config:
         D = Command,
         R = (),

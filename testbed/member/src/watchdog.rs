@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! Notices when the process or its raft engine stops turning.
+//! Detects when the async runtime or a raft group stops responding.
 
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
@@ -9,41 +9,41 @@ use std::time::{Duration, Instant};
 use crate::app::App;
 
 const INTERVAL: Duration = Duration::from_millis(500);
-const LIMIT: Duration = Duration::from_secs(10);
+const STUCK_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// When everything last turned.
+/// The time at which the runtime and all raft groups last responded.
 pub struct Watchdog {
-    ticked: Mutex<Instant>,
+    last_tick: Mutex<Instant>,
 }
 
 impl Default for Watchdog {
     fn default() -> Self {
-        Self { ticked: Mutex::new(Instant::now()) }
+        Self { last_tick: Mutex::new(Instant::now()) }
     }
 }
 
 impl Watchdog {
-    /// Whether nothing has turned for too long.
-    pub fn stuck(&self) -> bool {
-        self.ticked.lock().unwrap().elapsed() > LIMIT
+    /// Reports whether the last successful check is older than the limit.
+    pub fn is_stuck(&self) -> bool {
+        self.last_tick.lock().unwrap().elapsed() > STUCK_TIMEOUT
     }
 }
 
-/// Ticks while the runtime runs this task and every engine answers.
+/// Updates the watchdog for as long as the runtime schedules this task and every raft group responds.
 pub async fn watch(app: Arc<App>) {
     loop {
-        // An engine that waits for the disk is not stuck: a restart would not give it space.
-        if app.probe.check().is_err() || engines_answer(&app).await {
-            *app.watchdog.ticked.lock().unwrap() = Instant::now();
+        // A group that waits for the disk is not stuck, because a restart would not free any space.
+        if app.probe.check().is_err() || all_groups_respond(&app).await {
+            *app.watchdog.last_tick.lock().unwrap() = Instant::now();
         }
         tokio::time::sleep(INTERVAL).await;
     }
 }
 
-async fn engines_answer(app: &App) -> bool {
+async fn all_groups_respond(app: &App) -> bool {
     for group in &app.groups {
-        // One that has ended is dead, which is another finding than stuck.
-        if tokio::time::timeout(LIMIT, group.raft.is_initialized()).await.is_err() {
+        // Only a timeout counts. A group that has stopped is reported separately, as dead.
+        if tokio::time::timeout(STUCK_TIMEOUT, group.raft.is_initialized()).await.is_err() {
             return false;
         }
     }

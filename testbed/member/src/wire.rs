@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! The messages on the gRPC port. Field numbers are RobustMQ's; nothing is generated.
+//! The protobuf messages of the gRPC port. They are not generated, and use RobustMQ's field numbers.
 
 /// Paths of RobustMQ's services since v0.3.9.
 pub const META_SERVICE: &str = "/meta.service.common.MetaServiceService";
@@ -9,19 +9,19 @@ pub const SHARD_SERVICE: &str = "/meta.service.journal.EngineService";
 pub const MQTT_SERVICE: &str = "/meta.service.mqtt.MqttService";
 pub const NATS_SERVICE: &str = "/meta.service.nats.NatsService";
 pub const MQ9_SERVICE: &str = "/meta.service.mq9.Mq9Service";
-/// Paths of the services of the placement-center era.
+/// Paths of the services of placement-center (v0.1).
 pub const CENTER_SERVICE: &str = "/placement.center.inner.PlacementCenterService";
 pub const CENTER_KV: &str = "/placement.center.kv.KvService";
 pub const CENTER_MQTT: &str = "/placement.center.mqtt.MqttService";
 pub const CENTER_RAFT: &str = "/placement.center.openraft.OpenRaftService";
-/// What members say to each other. Not RobustMQ's: only this program speaks it.
+/// The service for calls between reference members. RobustMQ does not implement it.
 pub const PEER_SERVICE: &str = "/reference.member.Peer";
 
 /// A request or reply without fields.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct Empty {}
 
-/// Answer of `ClusterStatus`: raft metrics as JSON.
+/// Response of `ClusterStatus`: raft metrics as JSON.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct StatusReply {
     #[prost(string, tag = "1")]
@@ -37,7 +37,7 @@ pub struct SetRequest {
     pub value: String,
 }
 
-/// Request of the placement-center era's `CreateUser`; the content is JSON.
+/// Request of v0.1's `CreateUser`. The content is JSON.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct CreateUserRequest {
     #[prost(string, tag = "1")]
@@ -55,7 +55,7 @@ pub struct KeyRequest {
     pub key: String,
 }
 
-/// Answer of `Get`; a missing key is an empty string.
+/// Response of `Get`. The value of a missing key is an empty string.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct GetReply {
     #[prost(string, tag = "1")]
@@ -69,14 +69,14 @@ pub struct PrefixRequest {
     pub prefix: String,
 }
 
-/// Answer of `GetPrefix`: the values without their keys.
+/// Response of `GetPrefix`: the values without their keys.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct PrefixReply {
     #[prost(string, repeated, tag = "1")]
     pub values: Vec<String>,
 }
 
-/// Answer of `Exists`.
+/// Response of `Exists`.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct ExistsReply {
     #[prost(bool, tag = "1")]
@@ -99,7 +99,7 @@ pub struct LeaveRequest {
     pub node_id: u64,
 }
 
-/// A node inside the placement-center era's `AddLearner`.
+/// The node in v0.1's `AddLearner` request.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct NodeField {
     #[prost(string, tag = "1")]
@@ -108,7 +108,7 @@ pub struct NodeField {
     pub node_id: u64,
 }
 
-/// Request of the placement-center era's `AddLearner`.
+/// Request of v0.1's `AddLearner`.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct AddLearnerRequest {
     #[prost(uint64, tag = "1")]
@@ -119,7 +119,7 @@ pub struct AddLearnerRequest {
     pub blocking: bool,
 }
 
-/// Request of the placement-center era's `ChangeMembership`.
+/// Request of v0.1's `ChangeMembership`.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct ChangeMembershipRequest {
     #[prost(uint64, repeated, tag = "1")]
@@ -128,21 +128,21 @@ pub struct ChangeMembershipRequest {
     pub retain: bool,
 }
 
-/// A message whose only field is bytes: the raft engine's answer as JSON, or one bincode record.
+/// A message whose only field is bytes: a raft response as JSON, or one bincode record.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct BytesReply {
     #[prost(bytes = "vec", tag = "1")]
     pub value: Vec<u8>,
 }
 
-/// Between members: whether the default tenant is there, or that it is to be made.
+/// Request between members to check for the default tenant, or to create it.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct TenantRequest {
     #[prost(bool, tag = "1")]
     pub create: bool,
 }
 
-/// A raft message between members: the group it is for, and the engine's type as JSON.
+/// A raft message between members: the target group, and the openraft request as JSON.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct PeerRequest {
     #[prost(string, tag = "1")]
@@ -180,7 +180,7 @@ pub struct CreateShardRequest {
     pub topic: String,
 }
 
-/// Answer of `CreateShard`.
+/// Response of `CreateShard`.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct CreateShardReply {
     #[prost(uint32, tag = "1")]
@@ -205,7 +205,7 @@ pub struct LeoRequest {
     pub segment: u32,
 }
 
-/// Answer of `QueryReplicaLeo`.
+/// Response of `QueryReplicaLeo`.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct LeoReply {
     #[prost(uint64, tag = "1")]
@@ -229,7 +229,7 @@ pub struct NamedRecord {
     pub record: Vec<u8>,
 }
 
-/// A record after one string: the tenant, or the client id of a session.
+/// A record and its scope: the tenant, or the client id of a session.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct TenantRecord {
     #[prost(string, tag = "1")]
@@ -285,14 +285,14 @@ pub struct OffsetsRequest {
     pub group: String,
 }
 
-/// Answer of `GetOffsetData`.
+/// Response of `GetOffsetData`.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct OffsetList {
     #[prost(message, repeated, tag = "1")]
     pub offsets: Vec<StoredOffset>,
 }
 
-/// On the engine port: request of `Write` and `Read`, and answer of `Read`.
+/// On the engine port: request of `Write` and `Read`, and response of `Read`.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct ShardMessages {
     #[prost(string, tag = "1")]
@@ -312,7 +312,7 @@ pub struct FetchRequest {
     pub shards: Vec<String>,
 }
 
-/// Answer of `Fetch`.
+/// Response of `Fetch`.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct FetchedShards {
     #[prost(message, repeated, tag = "1")]

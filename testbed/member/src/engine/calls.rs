@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! RobustMQ's calls that read the placement. Every member answers from its own state.
+//! The gRPC calls that read shard placement. Every member answers from its local state.
 
 use std::sync::Arc;
 
@@ -9,26 +9,26 @@ use tonic::Status;
 
 use super::model::Segment;
 use crate::app::App;
-use crate::calls::failed;
+use crate::calls::internal_error;
 use crate::records::{self, Kind};
 use crate::wire::{LeoReply, LeoRequest, ListShardsRequest, RecordList};
 
 pub const QUERY_LEO: &str = "/broker.BrokerService/QueryReplicaLeo";
 
-fn one_or_all(app: &App, kind: Kind, shard: &str) -> Result<RecordList, Status> {
+fn list_by_shard(app: &App, kind: Kind, shard: &str) -> Result<RecordList, Status> {
     let records = if shard.is_empty() { kind.list(app, "")? } else { Vec::from_iter(kind.get(app, shard)?) };
     Ok(RecordList { records })
 }
 
 /// `ListShard`: an empty name lists all shards.
 pub async fn list_shards(app: Arc<App>, request: ListShardsRequest) -> Result<RecordList, Status> {
-    one_or_all(&app, Kind::SHARD, &request.shard)
+    list_by_shard(&app, Kind::SHARD, &request.shard)
 }
 
 /// `ListSegment`: only an empty name with segment -1 lists all segments. An empty request lists none.
 pub async fn list_segments(app: Arc<App>, request: ListShardsRequest) -> Result<RecordList, Status> {
     if request.segment == -1 || (request.segment == 0 && !request.shard.is_empty()) {
-        return one_or_all(&app, Kind::SEGMENT, &request.shard);
+        return list_by_shard(&app, Kind::SEGMENT, &request.shard);
     }
     Ok(RecordList::default())
 }
@@ -36,7 +36,7 @@ pub async fn list_segments(app: Arc<App>, request: ListShardsRequest) -> Result<
 /// `QueryReplicaLeo`: how many messages of a shard this member has. A replica that lost its data reports 0.
 pub async fn query_leo(app: Arc<App>, request: LeoRequest) -> Result<LeoReply, Status> {
     let Some(segment) = records::find::<Segment>(&app, &request.shard)? else { return Ok(LeoReply::default()) };
-    let end_offset = app.engine.messages.read(&request.shard).map_err(failed)?.len() as u64;
+    let end_offset = app.engine.messages.read(&request.shard).map_err(internal_error)?.len() as u64;
     let available = end_offset > 0 || segment.has_replica(app.settings.id) || segment.leader == app.settings.id;
     Ok(LeoReply { end_offset, leader_epoch: segment.leader_epoch, start_offset: 0, available })
 }

@@ -1,7 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! What the leader of the metadata group does for the engine: it registers nodes, places shards and replaces their leaders.
+//! The storage engine's controller, which runs on the leader of the metadata group. It registers nodes, places shards
+//! and replaces shard leaders.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -13,13 +14,13 @@ use super::calls::QUERY_LEO;
 use super::model::{EngineNode, Retention, Segment, SegmentStatus, Shard, ShardConfig, Storage, Topic};
 use super::placement;
 use crate::app::App;
-use crate::calls::failed;
+use crate::calls::internal_error;
 use crate::peer::Peer;
 use crate::records::{self, decode, encode, now, unique_id};
 use crate::wire::{BytesReply, CreateShardReply, CreateShardRequest, Empty, LeoReply, LeoRequest, UnregisterRequest};
 
 const TICK: Duration = Duration::from_secs(1);
-const ASK_WITHIN: Duration = Duration::from_secs(3);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
 const SYSTEM_TOPICS: [&str; 7] = [
     "$retain-message",
     "$last-will-message",
@@ -30,7 +31,7 @@ const SYSTEM_TOPICS: [&str; 7] = [
     "$sys/qos2-inner-topic",
 ];
 
-/// What every member sends to the leader of the metadata group.
+/// The heartbeat that every member sends to the leader of the metadata group.
 #[derive(Serialize, Deserialize)]
 pub struct Heartbeat {
     pub node: EngineNode,
@@ -45,7 +46,7 @@ fn check_leader(app: &App) -> Result<(), Status> {
     if metrics.state.is_leader() {
         return Ok(());
     }
-    Err(failed(format!("has to forward request to: {:?}", metrics.current_leader)))
+    Err(internal_error(format!("has to forward request to: {:?}", metrics.current_leader)))
 }
 
 /// Applies `edit` to every segment and stores those that changed. The caller owns the lock on the heartbeats.
@@ -79,7 +80,11 @@ pub async fn heartbeat(app: Arc<App>, request: BytesReply) -> Result<BytesReply,
         node.registered_at = now();
         records::save(&app, std::slice::from_ref(&node)).await?;
         revived.extend(
-            recover_shards(&app).await?.into_iter().filter(|each| each.leader == node.id).map(|each| each.shard),
+            recover_shards(&app)
+                .await?
+                .into_iter()
+                .filter(|segment| segment.leader == node.id)
+                .map(|segment| segment.shard),
         );
     }
     if is_first {
@@ -94,7 +99,8 @@ pub async fn heartbeat(app: Arc<App>, request: BytesReply) -> Result<BytesReply,
     Ok(BytesReply { value: encode(&revived)? })
 }
 
-/// Gives each unavailable shard to the registered node, of those last in sync, that has the most messages. Returns those shards.
+/// Assigns each unavailable shard to the registered node that has the most messages, among the replicas that were last
+/// in sync. Returns the recovered segments.
 async fn recover_shards(app: &App) -> Result<Vec<Segment>, Status> {
     let nodes = records::all::<EngineNode>(app)?;
     let mut recovered = Vec::new();
@@ -105,7 +111,7 @@ async fn recover_shards(app: &App) -> Result<Vec<Segment>, Status> {
         let mut offers = Vec::new();
         for node in nodes.iter().filter(|node| segment.last_in_sync.contains(&node.id)) {
             let request = LeoRequest { shard: segment.shard.clone(), segment: 0 };
-            let reply = Peer::new(&node.grpc_address).call_within(ASK_WITHIN, QUERY_LEO, request).await;
+            let reply = Peer::new(&node.grpc_address).call_with_timeout(REQUEST_TIMEOUT, QUERY_LEO, request).await;
             if let Ok(LeoReply { end_offset, available: true, .. }) = reply {
                 offers.push((std::cmp::Reverse(end_offset), node.id));
             }
@@ -176,7 +182,10 @@ pub async fn create_shard(app: Arc<App>, request: CreateShardRequest) -> Result<
     let _lock = app.engine.heartbeats.lock().await;
     let nodes = records::all::<EngineNode>(&app)?.len();
     if nodes == 0 || (!config.is_system && nodes < config.replicas as usize) {
-        return Err(failed(format!("CreateShard needs {} engine nodes; {nodes} are registered", config.replicas)));
+        return Err(internal_error(format!(
+            "CreateShard needs {} engine nodes; {nodes} are registered",
+            config.replicas
+        )));
     }
     if records::find::<Shard>(&app, &request.shard)?.is_none() {
         place_shards(&app, &[new_shard(&request.shard, &request.topic, config, &request.description)]).await?;
@@ -195,7 +204,7 @@ pub async fn unregister_node(app: Arc<App>, request: UnregisterRequest) -> Resul
     Ok(Empty {})
 }
 
-/// Runs the periodic work for as long as the process lives.
+/// Expires nodes, adds replicas and rebalances shard leaders periodically until the process exits.
 pub async fn run(app: Arc<App>) {
     let mut rebalanced = Instant::now();
     loop {

@@ -104,7 +104,7 @@ pub enum SegmentStatus {
     Unavailable,
 }
 
-/// Where a shard's messages are.
+/// The placement of a shard's messages: its replicas, leader and status.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Segment {
     pub shard: String,

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! Decides which nodes store a shard and which node leads it. Pure.
+//! Decides which nodes store a shard and which node leads it. These functions do no I/O.
 
 use super::model::{EngineNode, Replica, Segment, SegmentStatus};
 

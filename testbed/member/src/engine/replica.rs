@@ -1,7 +1,8 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! What every member does as an engine node: it sends heartbeats, serves the engine port and follows its shards' leaders.
+//! The storage node that runs on every member. It sends heartbeats, serves the engine port and replicates shards from
+//! their leaders.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -11,7 +12,7 @@ use tonic::Status;
 use super::controller::Heartbeat;
 use super::model::{EngineNode, Segment, SegmentStatus};
 use crate::app::App;
-use crate::calls::failed;
+use crate::calls::internal_error;
 use crate::peer::Peer;
 use crate::records::{self, decode, encode, now};
 use crate::resolve::own_ip;
@@ -23,9 +24,9 @@ pub const READ: &str = "/reference.member.Engine/Read";
 pub const FETCH: &str = "/reference.member.Engine/Fetch";
 
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(3);
-const RETRY: Duration = Duration::from_millis(200);
+const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 const FETCH_INTERVAL: Duration = Duration::from_millis(500);
-const ASK_WITHIN: Duration = Duration::from_secs(3);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
 /// A follower that has not fetched for this long is no longer in sync.
 const MAX_LAG: Duration = Duration::from_secs(10);
 
@@ -54,7 +55,7 @@ pub async fn run(app: Arc<App>) {
     let registration = loop {
         match send_heartbeat(&app, &node, true).await {
             Ok(reply) => break reply,
-            Err(_) => tokio::time::sleep(RETRY).await,
+            Err(_) => tokio::time::sleep(RETRY_INTERVAL).await,
         }
     };
     if app.settings.engine.host.is_some() {
@@ -70,7 +71,8 @@ pub async fn run(app: Arc<App>) {
     }
 }
 
-/// A fault of RobustMQ: the update about a revived shard reaches a node with a fixed address before the node has loaded its offsets.
+/// Imitates a RobustMQ bug that loses the messages of recovered shards: a node with a fixed address receives the shard
+/// update before it has loaded its offsets.
 async fn reset_shards(app: &App, revived: Vec<String>) {
     for shard in revived {
         if let Err(error) = app.engine.messages.update(&shard, |_| Vec::new()).await {
@@ -80,7 +82,7 @@ async fn reset_shards(app: &App, revived: Vec<String>) {
 }
 
 fn check_connected(app: &App) -> Result<(), Status> {
-    if app.faults.on("peers_lost") { Err(Status::unavailable("peers_lost")) } else { Ok(()) }
+    if app.faults.is_active("peers_lost") { Err(Status::unavailable("peers_lost")) } else { Ok(()) }
 }
 
 async fn send_heartbeat(app: &Arc<App>, node: &EngineNode, is_first: bool) -> Result<BytesReply, Status> {
@@ -92,7 +94,7 @@ async fn send_heartbeat(app: &Arc<App>, node: &EngineNode, is_first: bool) -> Re
     if leader.node_id == app.settings.id {
         return super::controller::heartbeat(app.clone(), BytesReply { value }).await;
     }
-    Peer::new(&leader.rpc_addr).call_within(ASK_WITHIN, HEARTBEAT, BytesReply { value }).await
+    Peer::new(&leader.rpc_addr).call_with_timeout(REQUEST_TIMEOUT, HEARTBEAT, BytesReply { value }).await
 }
 
 /// Returns the segments that this member leads and whose in-sync replicas have changed.
@@ -139,14 +141,15 @@ async fn fetch_from(app: &App, leader: &EngineNode) -> Result<(), Status> {
         return Ok(());
     }
     let request = FetchRequest { follower: app.settings.id, shards: followed.into_iter().map(|s| s.shard).collect() };
-    let reply: FetchedShards = Peer::new(&leader.engine_address).call_within(ASK_WITHIN, FETCH, request).await?;
+    let reply: FetchedShards =
+        Peer::new(&leader.engine_address).call_with_timeout(REQUEST_TIMEOUT, FETCH, request).await?;
     for ShardMessages { shard, messages, .. } in reply.shards {
-        let own = app.engine.messages.read(&shard).map_err(failed)?;
+        let own = app.engine.messages.read(&shard).map_err(internal_error)?;
         if !messages.starts_with(&own) {
             tracing::warn!(shard, had = own.len(), leader_has = messages.len(), "truncating to the shard's leader");
         }
         if own != messages {
-            app.engine.messages.update(&shard, move |_| messages.clone()).await.map_err(failed)?;
+            app.engine.messages.update(&shard, move |_| messages.clone()).await.map_err(internal_error)?;
         }
     }
     Ok(())
@@ -163,7 +166,7 @@ pub async fn fetch(app: Arc<App>, request: FetchRequest) -> Result<FetchedShards
     for shard in request.shards {
         if find_segment(&app, &shard).is_ok_and(|segment| segment.leader == app.settings.id) {
             app.engine.fetches.lock().unwrap().insert((shard.clone(), request.follower), Instant::now());
-            let messages = app.engine.messages.read(&shard).map_err(failed)?;
+            let messages = app.engine.messages.read(&shard).map_err(internal_error)?;
             shards.push(ShardMessages { shard, messages, is_forwarded: false });
         }
     }
@@ -181,15 +184,15 @@ pub async fn write(app: Arc<App>, request: ShardMessages) -> Result<Empty, Statu
         let leader = records::find::<EngineNode>(&app, &segment.leader.to_string())?;
         let leader = leader.ok_or_else(|| Status::unavailable("the shard's leader is not registered"))?;
         let request = ShardMessages { is_forwarded: true, ..request };
-        return Peer::new(&leader.engine_address).call_within(ASK_WITHIN, WRITE, request).await;
+        return Peer::new(&leader.engine_address).call_with_timeout(REQUEST_TIMEOUT, WRITE, request).await;
     }
-    app.probe.check().map_err(|e| failed(format!("storage is not writable: {e}")))?;
+    app.probe.check().map_err(|e| internal_error(format!("storage is not writable: {e}")))?;
     let append = move |old: Vec<String>| [old, request.messages.clone()].concat();
-    app.engine.messages.update(&segment.shard, append).await.map_err(failed)?;
+    app.engine.messages.update(&segment.shard, append).await.map_err(internal_error)?;
     Ok(Empty {})
 }
 
 /// `Read` on the engine port: returns this member's own copy of a shard.
 pub async fn read(app: Arc<App>, request: ShardMessages) -> Result<ShardMessages, Status> {
-    Ok(ShardMessages { messages: app.engine.messages.read(&request.shard).map_err(failed)?, ..request })
+    Ok(ShardMessages { messages: app.engine.messages.read(&request.shard).map_err(internal_error)?, ..request })
 }

@@ -50,7 +50,7 @@ impl MessageStore {
         Ok(table.get(shard)?.map(|row| owned(row.value())).unwrap_or_default())
     }
 
-    /// Replaces a shard's messages by what `edit` makes of them, in one synced transaction.
+    /// Replaces a shard's messages with the result of `edit`, in one synced transaction.
     pub async fn update<F>(&self, shard: &str, edit: F) -> Result<(), BoxError>
     where
         F: Fn(Vec<String>) -> Vec<String> + Send + Sync + 'static,

@@ -1,18 +1,18 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! The configuration file of the placement-center era: the mission's contract and v0.1.
+//! The configuration file of the shapes `contract` and `v0_1`.
 
 use std::collections::BTreeMap;
 
 use serde::Deserialize;
 
-use super::logs::{Logs, make_folder};
-use super::{Admin, Environment, Roles, Settings, Shape, numbered};
+use super::logs::{Logs, create_directory};
+use super::{Admin, Environment, Roles, Settings, Shape, parse_node_ids};
 
 const RAFT_DEFAULTS: [u64; 3] = [500, 1000, 2000];
-const RAFT_OF_V0_1: [u64; 3] = [250, 299, 300];
-const DATA_OF_V0_1: &str = "./robust-data/placement-center/data";
+const V0_1_RAFT_DEFAULTS: [u64; 3] = [250, 299, 300];
+const V0_1_DATA_PATH: &str = "./robust-data/placement-center/data";
 const GROUPS: [&str; 3] = ["metadata_0", "offset_0", "data_0"];
 
 /// Keys that are not here are silently ignored, as RobustMQ ignores them.
@@ -54,7 +54,7 @@ struct Raft {
     election_timeout_max_ms: Option<u64>,
 }
 
-/// The contract has a level; v0.1 has the two paths, both or no table at all.
+/// The `[log]` table. Shape `contract` reads `level`. v0.1 requires both paths if the table is present.
 #[derive(Default, Deserialize)]
 struct Log {
     level: Option<String>,
@@ -62,22 +62,26 @@ struct Log {
     log_path: Option<String>,
 }
 
-/// Makes settings of the file's text.
+/// Parses the text of the configuration file into settings.
 pub fn settings(text: &str, data_path: Option<String>, env: Environment) -> Result<Settings, String> {
     let file: File = toml::from_str(text).map_err(|e| format!("config file: {e}"))?;
-    let nodes = numbered(file.node.nodes)?;
-    let old = env.shape == Shape::V0_1;
-    let id = if old { file.node.node_id.unwrap_or(1) } else { identity(file.node.node_id.or(env.node_id), &nodes)? };
+    let nodes = parse_node_ids(file.node.nodes)?;
+    let is_v0_1 = env.shape == Shape::V0_1;
+    let id = if is_v0_1 {
+        file.node.node_id.unwrap_or(1)
+    } else {
+        resolve_node_id(file.node.node_id.or(env.node_id), &nodes)?
+    };
     let data = data_path.or(file.rocksdb.data_path);
-    let data = data.unwrap_or_else(|| if old { DATA_OF_V0_1 } else { "/tmp/data" }.into());
-    let log_level = match old {
-        true => quiet(&data, file.log)?,
+    let data = data.unwrap_or_else(|| if is_v0_1 { V0_1_DATA_PATH } else { "/tmp/data" }.into());
+    let log_level = match is_v0_1 {
+        true => prepare_v0_1_directories(&data, file.log)?,
         false => Some(file.log.and_then(|log| log.level).unwrap_or_else(|| "info".into())),
     };
     let raft = file.raft;
     let times = [raft.heartbeat_interval_ms, raft.election_timeout_min_ms, raft.election_timeout_max_ms];
     Ok(Settings {
-        raft: if old { env.times([None; 3], RAFT_OF_V0_1) } else { env.times(times, RAFT_DEFAULTS) },
+        raft: if is_v0_1 { env.times([None; 3], V0_1_RAFT_DEFAULTS) } else { env.times(times, RAFT_DEFAULTS) },
         snapshots: env.snapshots(),
         stops_on_sigterm: env.stops_on_sigterm()?,
         shape: env.shape,
@@ -85,7 +89,7 @@ pub fn settings(text: &str, data_path: Option<String>, env: Environment) -> Resu
         cluster_name: file.cluster_name.unwrap_or_else(|| "placement-center".into()),
         id,
         nodes,
-        bind: file.network.local_ip.unwrap_or_else(|| if old { "127.0.0.1" } else { "0.0.0.0" }.into()),
+        bind: file.network.local_ip.unwrap_or_else(|| if is_v0_1 { "127.0.0.1" } else { "0.0.0.0" }.into()),
         grpc_port: file.network.grpc_port.unwrap_or(1228),
         http_port: file.network.http_port.unwrap_or(1227),
         admin_port: env.admin_port,
@@ -98,8 +102,9 @@ pub fn settings(text: &str, data_path: Option<String>, env: Environment) -> Resu
     })
 }
 
-/// v0.1 makes both folders and wants its logging file, and then never logs a line.
-fn quiet(data: &str, log: Option<Log>) -> Result<Option<String>, String> {
+/// Creates the data and log directories and checks the logger's file, as v0.1 does. Returns no log level, because v0.1
+/// never logs anything.
+fn prepare_v0_1_directories(data: &str, log: Option<Log>) -> Result<Option<String>, String> {
     let missing = |key: &str| format!("[log]: missing field `{key}`");
     let logs = match log {
         None => Logs { log_config: "./config/log4rs.yaml".into(), log_path: "./logs/placement-center".into() },
@@ -108,16 +113,16 @@ fn quiet(data: &str, log: Option<Log>) -> Result<Option<String>, String> {
             log_path: log.log_path.ok_or_else(|| missing("log_path"))?,
         },
     };
-    make_folder(data)?;
+    create_directory(data)?;
     logs.console_level()?;
     Ok(None)
 }
 
-/// The given id, else that of the node whose first DNS label is this machine's name.
-fn identity(given: Option<u64>, nodes: &BTreeMap<u64, String>) -> Result<u64, String> {
+/// Returns the configured node id, or else the id of the node whose first DNS label is this machine's host name.
+fn resolve_node_id(configured: Option<u64>, nodes: &BTreeMap<u64, String>) -> Result<u64, String> {
     let hostname = gethostname::gethostname().to_string_lossy().into_owned();
-    let named = |addr: &String| addr.split([':', '.']).next() == Some(hostname.as_str());
-    given
-        .or_else(|| nodes.iter().find(|(_, addr)| named(addr)).map(|(id, _)| *id))
+    let matches_hostname = |addr: &String| addr.split([':', '.']).next() == Some(hostname.as_str());
+    configured
+        .or_else(|| nodes.iter().find(|(_, addr)| matches_hostname(addr)).map(|(id, _)| *id))
         .ok_or_else(|| format!("no node id: none is configured, and no node in {nodes:?} is named {hostname}"))
 }

@@ -10,7 +10,7 @@ use super::RaftTimes;
 
 const LOG_KEPT: u64 = 1000;
 
-/// Which RobustMQ this member imitates.
+/// The RobustMQ variant that this member imitates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Shape {
     Contract,
@@ -31,18 +31,18 @@ impl FromStr for Shape {
     }
 }
 
-/// What installing a snapshot does to the state that a member has.
+/// How installing a snapshot changes a member's key-value state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Snapshots {
-    /// Replaces it.
+pub enum SnapshotMode {
+    /// The snapshot replaces the state.
     Complete,
-    /// Brings everything and deletes nothing.
+    /// The snapshot's keys are added to the state, and no key is deleted.
     Additive,
-    /// Recovers nothing: the member goes on from the snapshot's index with what it had.
+    /// No key is restored. The member continues from the snapshot's index with its old state.
     Empty,
 }
 
-impl FromStr for Snapshots {
+impl FromStr for SnapshotMode {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
@@ -55,7 +55,7 @@ impl FromStr for Snapshots {
     }
 }
 
-/// What the environment says; `None` leaves the word to the file or the default.
+/// The settings from environment variables. `None` means that the configuration file or the default applies.
 #[derive(Clone, Debug)]
 pub struct Environment {
     pub shape: Shape,
@@ -69,35 +69,35 @@ pub struct Environment {
     election_max: Option<u64>,
     snapshot_every: Option<u64>,
     log_kept: Option<u64>,
-    snapshots: Option<Snapshots>,
+    snapshots: Option<SnapshotMode>,
     sigterm: Option<String>,
 }
 
 impl Environment {
-    /// Reads all variables, refusing what is not understood.
+    /// Reads all variables and returns an error if a value cannot be parsed.
     pub fn read() -> Result<Self, String> {
         Ok(Self {
-            shape: parsed("REFERENCE_SHAPE")?.unwrap_or(Shape::Contract),
+            shape: parse_variable("REFERENCE_SHAPE")?.unwrap_or(Shape::Contract),
             version: env::var("REFERENCE_VERSION").unwrap_or_else(|_| "0.3.0".into()),
             fault: env::var("REFERENCE_FAULT").unwrap_or_default(),
             admin_port: admin_port()?,
-            node_id: parsed("PLACEMENT_CENTER_NODE_ID")?,
-            group_count: parsed("REFERENCE_GROUPS")?.unwrap_or(1),
-            heartbeat: parsed("REFERENCE_HEARTBEAT_MS")?,
-            election_min: parsed("REFERENCE_ELECTION_MIN_MS")?,
-            election_max: parsed("REFERENCE_ELECTION_MAX_MS")?,
-            snapshot_every: parsed("REFERENCE_SNAPSHOT_EVERY")?,
-            log_kept: parsed("REFERENCE_LOG_KEPT")?,
-            snapshots: parsed("REFERENCE_SNAPSHOTS")?,
+            node_id: parse_variable("PLACEMENT_CENTER_NODE_ID")?,
+            group_count: parse_variable("REFERENCE_GROUPS")?.unwrap_or(1),
+            heartbeat: parse_variable("REFERENCE_HEARTBEAT_MS")?,
+            election_min: parse_variable("REFERENCE_ELECTION_MIN_MS")?,
+            election_max: parse_variable("REFERENCE_ELECTION_MAX_MS")?,
+            snapshot_every: parse_variable("REFERENCE_SNAPSHOT_EVERY")?,
+            log_kept: parse_variable("REFERENCE_LOG_KEPT")?,
+            snapshots: parse_variable("REFERENCE_SNAPSHOTS")?,
             sigterm: env::var("REFERENCE_SIGTERM").ok(),
         })
     }
 
-    /// The engine's times: the environment, else the file, else the default.
+    /// Returns the raft timing settings. The environment overrides the file, and the file overrides the default.
     pub fn times(&self, file: [Option<u64>; 3], default: [u64; 3]) -> RaftTimes {
         let [heartbeat, min, max] = file;
         let snapshot_every = self.snapshot_every.unwrap_or(if self.shape == Shape::V0_4 { 100 } else { 5000 });
-        // More entries than it takes until the next snapshot are kept by v0.4 only.
+        // Only v0.4 keeps more log entries than the interval between two snapshots.
         let log_kept = if self.shape == Shape::V0_4 { LOG_KEPT } else { snapshot_every.min(LOG_KEPT) };
         RaftTimes {
             heartbeat: self.heartbeat.or(heartbeat).unwrap_or(default[0]),
@@ -108,16 +108,16 @@ impl Environment {
         }
     }
 
-    /// What installing a snapshot leaves: each server's own way, unless another is asked for.
-    pub fn snapshots(&self) -> Snapshots {
+    /// Returns the snapshot install mode: `REFERENCE_SNAPSHOTS` if set, otherwise that of the imitated version.
+    pub fn snapshots(&self) -> SnapshotMode {
         self.snapshots.unwrap_or(match self.shape {
-            Shape::Contract => Snapshots::Complete,
-            Shape::V0_1 => Snapshots::Additive,
-            Shape::V0_4 => Snapshots::Empty,
+            Shape::Contract => SnapshotMode::Complete,
+            Shape::V0_1 => SnapshotMode::Additive,
+            Shape::V0_4 => SnapshotMode::Empty,
         })
     }
 
-    /// Whether SIGTERM ends the process; v0.1 only ever listened for SIGINT.
+    /// Reports whether SIGTERM stops the process. v0.1 handles only SIGINT.
     pub fn stops_on_sigterm(&self) -> Result<bool, String> {
         match self.sigterm.as_deref() {
             None => Ok(self.shape != Shape::V0_1),
@@ -128,12 +128,12 @@ impl Environment {
     }
 }
 
-/// The admin port, which the `fault` subcommand needs without the rest.
+/// Returns the admin port. The `fault` subcommand needs this setting and no other.
 pub fn admin_port() -> Result<u16, String> {
-    Ok(parsed("REFERENCE_ADMIN_PORT")?.unwrap_or(1299))
+    Ok(parse_variable("REFERENCE_ADMIN_PORT")?.unwrap_or(1299))
 }
 
-fn parsed<T: FromStr>(name: &str) -> Result<Option<T>, String> {
+fn parse_variable<T: FromStr>(name: &str) -> Result<Option<T>, String> {
     match env::var(name) {
         Err(_) => Ok(None),
         Ok(text) => text.parse().map(Some).map_err(|_| format!("{name}={text} is not understood")),

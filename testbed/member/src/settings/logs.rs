@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! RobustMQ's logging: a folder that must be writable, and a second file that must be there.
+//! RobustMQ's logging setup. It requires a writable log directory and a separate logger configuration file.
 
 use std::fs;
 use std::path::Path;
@@ -33,9 +33,10 @@ fn default_path() -> String {
 }
 
 impl Logs {
-    /// Makes the folder and reads the file: the level of the console, or none if nothing goes there.
+    /// Creates the log directory and reads the logger's file. Returns the console log level, or `None` if there is no
+    /// console appender.
     pub fn console_level(&self) -> Result<Option<String>, String> {
-        make_folder(&self.log_path)?;
+        create_directory(&self.log_path)?;
         if !Path::new(&self.log_config).exists() {
             return Err(format!("Logging configuration file {:?} does not exist", self.log_config));
         }
@@ -44,24 +45,25 @@ impl Logs {
     }
 }
 
-/// A folder that the server makes at its start, and ends where it may not.
-pub fn make_folder(path: &str) -> Result<(), String> {
+/// Creates a directory that the server needs at startup. The server exits if this fails.
+pub fn create_directory(path: &str) -> Result<(), String> {
     fs::create_dir_all(path).map_err(|e| e.to_string())
 }
 
-/// Every table of the file is an appender; this member writes to the console only, but makes the folders of the others.
+/// Returns the console appender's level. Every table in the file is an appender. This member logs only to the console,
+/// but creates the directories of the file appenders.
 fn console_level(text: &str) -> Result<Option<String>, String> {
     let tables: Table = text.parse().map_err(|e| format!("{e}"))?;
     let mut level = None;
     for (name, table) in &tables {
-        let word = |key: &str| {
+        let get_field = |key: &str| {
             table.get(key).and_then(Value::as_str).ok_or_else(|| format!("[{name}]: missing field `{key}`"))
         };
-        match word("kind")? {
-            "console" => level = Some(everywhere(table)),
+        match get_field("kind")? {
+            "console" => level = Some(root_level(table)),
             "rolling_file" => {
-                word("rotation")?;
-                make_folder(word("directory")?)?;
+                get_field("rotation")?;
+                create_directory(get_field("directory")?)?;
             }
             "tokio_console" => {}
             other => return Err(format!("[{name}]: unknown variant `{other}`")),
@@ -70,12 +72,12 @@ fn console_level(text: &str) -> Result<Option<String>, String> {
     Ok(level)
 }
 
-/// The level of an appender for what no longer path names.
-fn everywhere(appender: &Value) -> String {
+/// Returns the appender's level for the root target (the empty path), which applies if no longer path matches.
+fn root_level(appender: &Value) -> String {
     let single = appender.get("target").into_iter();
     let several = appender.get("targets").and_then(Value::as_array).into_iter().flatten();
-    let whole = single.chain(several).find(|target| target.get("path").and_then(Value::as_str) == Some(""));
-    let level = whole.unwrap_or(appender).get("level").and_then(Value::as_str);
+    let root_target = single.chain(several).find(|target| target.get("path").and_then(Value::as_str) == Some(""));
+    let level = root_target.unwrap_or(appender).get("level").and_then(Value::as_str);
     level.unwrap_or("info").into()
 }
 
@@ -84,7 +86,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_console_has_the_level_of_its_empty_path() {
+    fn console_level_comes_from_the_root_target() {
         let text = "[stdout]\nkind = \"console\"\ntargets = [{ path = \"openraft\", level = \"warn\" }, { path = \"\", level = \"debug\" }]\n";
         assert_eq!(console_level(text), Ok(Some("debug".into())));
         assert_eq!(console_level("[stdout]\nkind = \"console\"\nlevel = \"error\"\n"), Ok(Some("error".into())));
@@ -92,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_server_does_not_understand_is_refused() {
+    fn invalid_logger_configuration_is_rejected() {
         for text in ["x = [", "[a]\nlevel = \"info\"\n", "[a]\nkind = \"file\"\n", "[a]\nkind = \"rolling_file\"\n"] {
             assert!(console_level(text).is_err(), "{text}");
         }

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! Everything a member is told: its configuration file, its environment, its command line.
+//! A member's settings, read from its configuration file, environment and command line.
 
 mod contract;
 mod env;
@@ -16,10 +16,11 @@ use std::time::Duration;
 
 use serde::Deserialize;
 
-pub use env::{Environment, Shape, Snapshots, admin_port};
-pub use version::at_least;
+pub use env::{Environment, Shape, SnapshotMode, admin_port};
+pub use version::is_at_least;
 
-/// Times of the raft engine, in milliseconds, when it makes a snapshot, and how many entries in one it keeps.
+/// Raft's heartbeat and election times in milliseconds, the number of log entries between snapshots, and the number of
+/// entries that the log keeps although a snapshot contains them.
 #[derive(Clone, Debug)]
 pub struct RaftTimes {
     pub heartbeat: u64,
@@ -29,14 +30,14 @@ pub struct RaftTimes {
     pub log_kept: u64,
 }
 
-/// Which of RobustMQ's roles this process has; only shape `v0_4` knows more than one.
+/// The RobustMQ roles of this process. Only shape `v0_4` has more than one choice.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Roles {
     Complete,
-    MetaAlone,
+    MetaOnly,
 }
 
-/// Who may log in at the HTTP interface of shape `v0_4`; the defaults are the ones that RobustMQ publishes.
+/// The administrator credentials for the HTTP API of shape `v0_4`. The defaults are RobustMQ's published defaults.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(default)]
 pub struct Admin {
@@ -88,45 +89,46 @@ pub struct Settings {
     pub groups: Vec<String>,
     pub roles: Roles,
     pub raft: RaftTimes,
-    pub snapshots: Snapshots,
+    pub snapshots: SnapshotMode,
     pub admin: Admin,
     pub engine: EngineSettings,
-    /// Nothing is logged without one.
+    /// `None` disables logging.
     pub log_level: Option<String>,
     pub stops_on_sigterm: bool,
 }
 
 impl Settings {
-    /// Reads the file named on the command line and lays the environment over it.
+    /// Reads the configuration file named on the command line and applies the environment's overrides.
     pub fn read(args: &[String], env: Environment) -> Result<Self, String> {
         let args = Arguments::parse(args)?;
         let conf = args.conf.as_deref().or(default_file(env.shape)).ok_or("usage: --conf FILE [--data-path DIR]")?;
         let text = std::fs::read_to_string(conf).map_err(|e| format!("config file {conf}: {e}"))?;
         let prefix = if env.shape == Shape::V0_4 { "ROBUST_MQ_SERVER" } else { "PLACEMENT_CENTER" };
-        let text = overrides::overridden(&text, prefix, |name| std::env::var(name).ok());
+        let text = overrides::apply_overrides(&text, prefix, |name| std::env::var(name).ok());
         let settings = match env.shape {
             Shape::V0_4 => v0_4::settings(&text, env)?,
             Shape::Contract | Shape::V0_1 => contract::settings(&text, args.data_path, env)?,
         };
-        settings.checked()
+        settings.validate()
     }
 
-    /// The address by which the peers know this member.
+    /// Returns the address that peers use to reach this member.
     pub fn own_address(&self) -> &str {
         &self.nodes[&self.id]
     }
 
-    /// The other members by configuration.
+    /// Returns the id and address of every other configured member.
     pub fn peers(&self) -> impl Iterator<Item = (u64, &str)> {
         self.nodes.iter().filter(|(id, _)| **id != self.id).map(|(id, addr)| (*id, addr.as_str()))
     }
 
-    /// Whether files of the data directory say whose they are; RobustMQ's do not, and it starts on any member's copy.
-    pub fn data_names_its_member(&self) -> bool {
+    /// Reports whether the data directory records its member's id. RobustMQ's does not, so RobustMQ starts on a copy of
+    /// any member's data.
+    pub fn stores_node_id(&self) -> bool {
         self.shape == Shape::Contract
     }
 
-    fn checked(self) -> Result<Self, String> {
+    fn validate(self) -> Result<Self, String> {
         if !self.nodes.contains_key(&self.id) {
             return Err(format!("node {} is not among the configured nodes {:?}", self.id, self.nodes));
         }
@@ -134,7 +136,7 @@ impl Settings {
     }
 }
 
-/// What RobustMQ reads where no file is named; the contract names one.
+/// Returns the file that RobustMQ reads if `--conf` is not given. Shape `contract` has no default.
 fn default_file(shape: Shape) -> Option<&'static str> {
     match shape {
         Shape::Contract => None,
@@ -169,8 +171,8 @@ impl Arguments {
     }
 }
 
-/// TOML tables of nodes have text keys; ids are numbers.
-fn numbered(nodes: BTreeMap<String, String>) -> Result<BTreeMap<u64, String>, String> {
+/// Converts the string keys of a TOML node table to numeric node ids.
+fn parse_node_ids(nodes: BTreeMap<String, String>) -> Result<BTreeMap<u64, String>, String> {
     nodes
         .into_iter()
         .map(|(id, addr)| match id.parse() {

@@ -9,8 +9,8 @@ use std::time::Duration;
 use serde::Deserialize;
 
 use super::logs::Logs;
-use super::version::at_least;
-use super::{Admin, EngineSettings, Environment, Roles, Settings, numbered};
+use super::version::is_at_least;
+use super::{Admin, EngineSettings, Environment, Roles, Settings, parse_node_ids};
 
 const RAFT_DEFAULTS: [u64; 3] = [500, 10_000, 20_000];
 
@@ -75,14 +75,14 @@ impl File {
         let engine_path = self.storage_runtime.as_ref().is_some_and(|engine| !engine.data_path.is_empty());
         match (has("meta"), has("engine")) {
             (false, _) => Err("roles: this member is only ever a meta node".into()),
-            (true, false) => Ok(Roles::MetaAlone),
+            (true, false) => Ok(Roles::MetaOnly),
             (true, true) if engine_path => Ok(Roles::Complete),
             (true, true) => Err("[storage_runtime] data_path: the engine role needs at least one".into()),
         }
     }
 }
 
-/// Makes settings of the file's text.
+/// Parses the text of the configuration file into settings.
 pub fn settings(text: &str, env: Environment) -> Result<Settings, String> {
     let file: File = toml::from_str(text).map_err(|e| e.to_string())?;
     let roles = file.roles()?;
@@ -95,12 +95,12 @@ pub fn settings(text: &str, env: Environment) -> Result<Settings, String> {
         shape: env.shape,
         cluster_name: file.cluster_name.unwrap_or_else(|| "robust_mq_cluster_default".into()),
         id: file.broker_id,
-        nodes: numbered(file.meta_addrs)?,
+        nodes: parse_node_ids(file.meta_addrs)?,
         bind: "0.0.0.0".into(),
         grpc_port: file.grpc_port.unwrap_or(1228),
         http_port: file.http_port.unwrap_or(58080),
         admin_port: env.admin_port,
-        data: std::path::Path::new(&data).join(folder(&env.version)),
+        data: std::path::Path::new(&data).join(data_subdirectory(&env.version)),
         version: env.version,
         groups: ["metadata_0", "offset_0", "data_0"].map(String::from).to_vec(),
         roles,
@@ -110,7 +110,7 @@ pub fn settings(text: &str, env: Environment) -> Result<Settings, String> {
     })
 }
 
-/// v0.4.1 renamed the folder without moving what was in it.
-fn folder(version: &str) -> &'static str {
-    if at_least(version, (0, 4, 1)) { "_rocksdb" } else { "_data" }
+/// Returns the name of the data subdirectory. v0.4.1 renamed the directory without migrating its contents.
+fn data_subdirectory(version: &str) -> &'static str {
+    if is_at_least(version, (0, 4, 1)) { "_rocksdb" } else { "_data" }
 }

@@ -14,14 +14,14 @@ use redb::{Database, ReadableDatabase, WriteTransaction};
 
 use crate::faults::Faults;
 
-const RETRY: Duration = Duration::from_millis(500);
+const RETRY_INTERVAL: Duration = Duration::from_millis(500);
 
 type BoxError = Box<dyn std::error::Error + Send + Sync>;
 
-/// A redb file and the faults of the disk under it.
+/// A redb database file that honours the injected disk faults.
 ///
-/// A write that fails is tried again until it succeeds: the engine would otherwise stop for good at the first full
-/// disk. While it waits, the member is not ready, acknowledges nothing and looks to its peers like a slow one.
+/// A failed write is retried until it succeeds, because raft would otherwise stop permanently the first time the disk
+/// is full. While the write waits, the member is not ready, acknowledges nothing and appears slow to its peers.
 #[derive(Clone)]
 pub struct Disk {
     path: PathBuf,
@@ -37,8 +37,8 @@ impl Disk {
         Ok(Self { path, database: Arc::new(Mutex::new(Some(database))), faults })
     }
 
-    /// Creates the tables of a new file; an old one is left alone, so that a start needs no space.
-    pub async fn with_tables<F>(&self, create: F) -> Result<(), BoxError>
+    /// Creates the tables in a new file. An existing file is not modified, so a restart needs no free space.
+    pub async fn ensure_tables<F>(&self, create: F) -> Result<(), BoxError>
     where
         F: Fn(&WriteTransaction) -> Result<(), BoxError> + Send + Sync + 'static,
     {
@@ -48,7 +48,7 @@ impl Disk {
         Ok(())
     }
 
-    /// The database for reading; it is opened anew after a write that failed.
+    /// Returns the database, and reopens it if a write has failed.
     pub fn database(&self) -> Result<Arc<Database>, BoxError> {
         let mut slot = self.database.lock().unwrap();
         if slot.is_none() {
@@ -57,24 +57,24 @@ impl Disk {
         Ok(slot.clone().unwrap())
     }
 
-    /// Does one synced transaction, however long the disk makes it wait.
+    /// Runs one synced transaction and retries it until it succeeds.
     pub async fn write<F>(&self, work: F)
     where
         F: Fn(&WriteTransaction) -> Result<(), BoxError> + Send + Sync + 'static,
     {
         let disk = self.clone();
-        insist(&self.path, move || disk.transact(&work)).await;
+        retry_until_written(&self.path, move || disk.transact(&work)).await;
     }
 
     fn transact(&self, work: &dyn Fn(&WriteTransaction) -> Result<(), BoxError>) -> Result<(), BoxError> {
-        self.faults.disk()?;
+        self.faults.check_disk()?;
         let result = self.database().and_then(|database| {
             let transaction = database.begin_write()?;
             work(&transaction)?;
             Ok(transaction.commit()?)
         });
         if result.is_err() {
-            // redb refuses everything after an I/O error until the file is opened again.
+            // After an I/O error, redb rejects every operation until the file is reopened.
             self.database.lock().unwrap().take();
         }
         result
@@ -82,7 +82,7 @@ impl Disk {
 }
 
 /// Repeats blocking work on a file until it succeeds.
-pub async fn insist<F, E>(path: &Path, work: F)
+pub async fn retry_until_written<F, E>(path: &Path, work: F)
 where
     F: Fn() -> Result<(), E> + Send + Sync + 'static,
     E: Display + Send + 'static,
@@ -95,13 +95,13 @@ where
             Ok(Err(error)) => tracing::error!(path = %path.display(), %error, "not written, waiting"),
             Err(error) => tracing::error!(path = %path.display(), %error, "writing panicked, waiting"),
         }
-        tokio::time::sleep(RETRY).await;
+        tokio::time::sleep(RETRY_INTERVAL).await;
     }
 }
 
 /// Replaces a file so that a crash leaves either the old or the new content.
 pub fn write_durably(path: &Path, content: &[u8], faults: &Faults) -> io::Result<()> {
-    faults.disk()?;
+    faults.check_disk()?;
     let folder = path.parent().unwrap_or(Path::new("/"));
     let temporary = path.with_extension("tmp");
     let mut file = File::create(&temporary)?;

@@ -22,7 +22,7 @@ const PURGED: &str = "purged";
 
 type BoxError = Box<dyn std::error::Error + Send + Sync>;
 
-/// The engine's view of one group's log.
+/// The raft log storage of one group.
 #[derive(Clone)]
 pub struct LogStore {
     group: String,
@@ -34,7 +34,7 @@ impl LogStore {
     /// Opens or creates the log of a group.
     pub async fn open(group: &str, path: PathBuf, identity: Identity, faults: Arc<Faults>) -> Result<Self, BoxError> {
         let disk = Disk::open(path, faults)?;
-        disk.with_tables(|transaction| {
+        disk.ensure_tables(|transaction| {
             transaction.open_table(ENTRIES)?;
             transaction.open_table(STATE)?;
             Ok(())
@@ -67,7 +67,7 @@ impl LogStore {
     }
 }
 
-fn unreadable(error: BoxError) -> StorageError {
+fn read_error(error: BoxError) -> StorageError {
     StorageIOError::read_logs(openraft::AnyError::error(error)).into()
 }
 
@@ -77,7 +77,7 @@ impl RaftLogReader<Config> for LogStore {
         range: RB,
     ) -> Result<Vec<Entry>, StorageError> {
         let (from, to) = (range.start_bound().cloned(), range.end_bound().cloned());
-        self.entries(from, to).map_err(unreadable)
+        self.entries(from, to).map_err(read_error)
     }
 }
 
@@ -85,7 +85,7 @@ impl RaftLogStorage<Config> for LogStore {
     type LogReader = Self;
 
     async fn get_log_state(&mut self) -> Result<LogState<Config>, StorageError> {
-        self.state().map_err(unreadable)
+        self.state().map_err(read_error)
     }
 
     async fn get_log_reader(&mut self) -> Self {

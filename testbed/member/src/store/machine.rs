@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! `storage/kv/<group>.redb`: what the log has been applied to. Every apply is synced.
+//! `storage/kv/<group>.redb`: the raft state machine of one group. Every apply is synced.
 
 use std::collections::BTreeMap;
 use std::io::Cursor;
@@ -17,19 +17,20 @@ use serde::{Deserialize, Serialize};
 use super::Disk;
 use super::snapshots::Snapshots;
 use crate::faults::Faults;
-use crate::settings::Snapshots as Installing;
+use crate::settings::SnapshotMode;
 use crate::types::{Command, Config, Entry, LogId, Membership, Snapshot, SnapshotMeta, StorageError};
 
 const KV: TableDefinition<&str, &str> = TableDefinition::new("kv");
 const STATE: TableDefinition<&str, &[u8]> = TableDefinition::new("state");
 const APPLIED: &str = "applied";
-/// v0.1's leader gives up after 200 ms and begins anew, so that a snapshot of about this size never counts as installed.
-const NEVER_DONE: usize = 4 << 20;
-const LONGER_THAN_THE_LEADER_WAITS: Duration = Duration::from_millis(600);
+/// v0.1's leader times out after 200 ms and starts over, so a snapshot larger than about this size never counts as
+/// installed.
+const MAX_INSTALLABLE_SNAPSHOT_BYTES: usize = 4 << 20;
+const OVERSIZED_SNAPSHOT_DELAY: Duration = Duration::from_millis(600);
 
 type BoxError = Box<dyn std::error::Error + Send + Sync>;
 
-/// How far the log has been applied.
+/// The last applied log position and membership.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 struct Applied {
     log_id: Option<LogId>,
@@ -42,7 +43,7 @@ pub struct Machine {
     group: String,
     disk: Disk,
     snapshots: Snapshots,
-    installing: Installing,
+    snapshot_mode: SnapshotMode,
 }
 
 impl Machine {
@@ -51,49 +52,50 @@ impl Machine {
         group: &str,
         path: PathBuf,
         snapshots: PathBuf,
-        installing: Installing,
+        snapshot_mode: SnapshotMode,
         faults: Arc<Faults>,
     ) -> Result<Self, BoxError> {
         let snapshots = Snapshots::open(group, snapshots, faults.clone())?;
         let disk = Disk::open(path, faults)?;
-        disk.with_tables(|transaction| {
+        disk.ensure_tables(|transaction| {
             transaction.open_table(KV)?;
             transaction.open_table(STATE)?;
             Ok(())
         })
         .await?;
-        Ok(Self { group: group.into(), disk, snapshots, installing })
+        Ok(Self { group: group.into(), disk, snapshots, snapshot_mode })
     }
 
-    /// The value of a key, as far as this member has applied the log.
+    /// Returns the value of a key in this member's applied state, or `None` if the key does not exist.
     pub fn get(&self, key: &str) -> Result<Option<String>, BoxError> {
         let table = self.disk.database()?.begin_read()?.open_table(KV)?;
         Ok(table.get(key)?.map(|value| value.value().to_string()))
     }
 
-    /// The keys that begin so and their values, in the keys' order.
-    pub fn beginning(&self, prefix: &str) -> Result<Vec<(String, String)>, BoxError> {
+    /// Returns the keys that start with `prefix` and their values, sorted by key.
+    pub fn scan_prefix(&self, prefix: &str) -> Result<Vec<(String, String)>, BoxError> {
         let table = self.disk.database()?.begin_read()?.open_table(KV)?;
-        let mut found = Vec::new();
+        let mut rows = Vec::new();
         for row in table.range(prefix..)? {
             let (key, value) = row?;
             if !key.value().starts_with(prefix) {
                 break;
             }
-            found.push((key.value().to_string(), value.value().to_string()));
+            rows.push((key.value().to_string(), value.value().to_string()));
         }
-        Ok(found)
+        Ok(rows)
     }
 
-    /// Position and content as of one moment; no content where nobody will ever read it from a snapshot.
-    fn view(&self) -> Result<(Applied, BTreeMap<String, String>), BoxError> {
+    /// Returns the applied position and the content from one read transaction. The content is empty in snapshot mode
+    /// `Empty`, which restores nothing.
+    fn read_snapshot_content(&self) -> Result<(Applied, BTreeMap<String, String>), BoxError> {
         let read = self.disk.database()?.begin_read()?;
         let applied = match read.open_table(STATE)?.get(APPLIED)? {
             Some(bytes) => serde_json::from_slice(bytes.value())?,
             None => Applied::default(),
         };
         let mut content = BTreeMap::new();
-        if self.installing == Installing::Empty {
+        if self.snapshot_mode == SnapshotMode::Empty {
             return Ok((applied, content));
         }
         for row in read.open_table(KV)?.iter()? {
@@ -112,7 +114,7 @@ impl Machine {
     }
 }
 
-fn unreadable(error: BoxError) -> StorageError {
+fn read_error(error: BoxError) -> StorageError {
     StorageIOError::read_state_machine(openraft::AnyError::error(error)).into()
 }
 
@@ -146,8 +148,8 @@ fn put_applied(transaction: &WriteTransaction, applied: &Applied) -> Result<(), 
 
 impl RaftSnapshotBuilder<Config> for Machine {
     async fn build_snapshot(&mut self) -> Result<Snapshot, StorageError> {
-        let (applied, content) = self.view().map_err(unreadable)?;
-        let bytes = serde_json::to_vec(&content).map_err(|e| unreadable(e.into()))?;
+        let (applied, content) = self.read_snapshot_content().map_err(read_error)?;
+        let bytes = serde_json::to_vec(&content).map_err(|e| read_error(e.into()))?;
         let id = match applied.log_id {
             Some(log_id) => format!("{}-{}", log_id.leader_id.term, log_id.index),
             None => "empty".into(),
@@ -162,7 +164,7 @@ impl RaftStateMachine<Config> for Machine {
     type SnapshotBuilder = Self;
 
     async fn applied_state(&mut self) -> Result<(Option<LogId>, Membership), StorageError> {
-        let applied = self.applied().map_err(unreadable)?;
+        let applied = self.applied().map_err(read_error)?;
         Ok((applied.log_id, applied.membership))
     }
 
@@ -172,8 +174,8 @@ impl RaftStateMachine<Config> for Machine {
         I::IntoIter: Send,
     {
         let entries: Vec<Entry> = entries.into_iter().collect();
-        let answers = vec![(); entries.len()];
-        let before = self.applied().map_err(unreadable)?;
+        let responses = vec![(); entries.len()];
+        let before = self.applied().map_err(read_error)?;
         self.disk
             .write(move |transaction| {
                 let mut applied = before.clone();
@@ -183,7 +185,7 @@ impl RaftStateMachine<Config> for Machine {
                 put_applied(transaction, &applied)
             })
             .await;
-        Ok(answers)
+        Ok(responses)
     }
 
     async fn get_snapshot_builder(&mut self) -> Self {
@@ -200,11 +202,11 @@ impl RaftStateMachine<Config> for Machine {
         snapshot: Box<Cursor<Vec<u8>>>,
     ) -> Result<(), StorageError> {
         let bytes = snapshot.into_inner();
-        let content: BTreeMap<String, String> = serde_json::from_slice(&bytes).map_err(|e| unreadable(e.into()))?;
+        let content: BTreeMap<String, String> = serde_json::from_slice(&bytes).map_err(|e| read_error(e.into()))?;
         self.snapshots.save(meta, &bytes).await;
         let applied = Applied { log_id: meta.last_log_id, membership: meta.last_membership.clone() };
-        let replaces = self.installing == Installing::Complete;
-        let slow = self.installing == Installing::Additive && bytes.len() > NEVER_DONE;
+        let replaces = self.snapshot_mode == SnapshotMode::Complete;
+        let is_oversized = self.snapshot_mode == SnapshotMode::Additive && bytes.len() > MAX_INSTALLABLE_SNAPSHOT_BYTES;
         tracing::info!("[{}] Successfully recovered {} entries from snapshot", self.group, content.len());
         self.disk
             .write(move |transaction| {
@@ -218,13 +220,13 @@ impl RaftStateMachine<Config> for Machine {
                 put_applied(transaction, &applied)
             })
             .await;
-        if slow {
-            tokio::time::sleep(LONGER_THAN_THE_LEADER_WAITS).await;
+        if is_oversized {
+            tokio::time::sleep(OVERSIZED_SNAPSHOT_DELAY).await;
         }
         Ok(())
     }
 
     async fn get_current_snapshot(&mut self) -> Result<Option<Snapshot>, StorageError> {
-        self.snapshots.load().map_err(unreadable)
+        self.snapshots.load().map_err(read_error)
     }
 }

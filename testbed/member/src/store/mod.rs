@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! What a member keeps on disk. Nothing is acknowledged before it is synced.
+//! A member's on-disk storage. Nothing is acknowledged before it is synced.
 
 mod disk;
 mod identity;

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::disk::{insist, write_durably};
+use super::disk::{retry_until_written, write_durably};
 use crate::faults::Faults;
 use crate::types::{Snapshot, SnapshotMeta};
 
@@ -22,7 +22,7 @@ struct Content {
     state: String,
 }
 
-/// Where one group keeps its snapshot.
+/// The snapshot file of one group.
 #[derive(Clone)]
 pub struct Snapshots {
     path: PathBuf,
@@ -30,21 +30,21 @@ pub struct Snapshots {
 }
 
 impl Snapshots {
-    /// Names the file in the folder of snapshots.
+    /// Creates the snapshot directory and sets the path of the group's snapshot file.
     pub fn open(group: &str, folder: PathBuf, faults: Arc<Faults>) -> std::io::Result<Self> {
         std::fs::create_dir_all(&folder)?;
         Ok(Self { path: folder.join(format!("{group}.snap")), faults })
     }
 
-    /// Replaces the snapshot, however long the disk makes it wait.
+    /// Replaces the snapshot and retries until the write succeeds.
     pub async fn save(&self, meta: &SnapshotMeta, state: &[u8]) {
         let state = String::from_utf8_lossy(state).into_owned();
         let bytes = serde_json::to_vec(&Content { meta: meta.clone(), state }).unwrap_or_default();
         let this = self.clone();
-        insist(&self.path, move || write_durably(&this.path, &bytes, &this.faults)).await;
+        retry_until_written(&self.path, move || write_durably(&this.path, &bytes, &this.faults)).await;
     }
 
-    /// The snapshot on disk.
+    /// Reads the snapshot from disk, or returns `None` if there is no snapshot.
     pub fn load(&self) -> Result<Option<Snapshot>, BoxError> {
         let bytes = match std::fs::read(&self.path) {
             Ok(bytes) => bytes,

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! Real members on loopback ports, each test with its own folder and ports.
+//! Test clusters of real member processes. Each test has its own directory and loopback ports.
 #![allow(dead_code, unused_imports, reason = "every test program uses its own part of this")]
 
 mod real;
@@ -19,76 +19,84 @@ use std::time::Duration;
 pub use real::*;
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use tools::free_ports;
-pub use tools::until;
+use tools::find_free_ports;
+pub use tools::poll_until;
 pub use web::*;
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_reference-member");
 
-/// A user who owns nothing.
-const STRANGER: u32 = 65_534;
+/// The uid and gid of a user that owns no files.
+const UNPRIVILEGED_ID: u32 = 65_534;
 const LOGGER: &str = "[stdout]\nkind = \"console\"\ntargets = [{ path = \"\", level = \"info\" }]\n";
 
-/// Short elections, so that tests are short.
-pub const QUICK: [(&str, &str); 3] =
+/// Short election timeouts, to keep the tests fast.
+pub const FAST_ELECTIONS: [(&str, &str); 3] =
     [("REFERENCE_HEARTBEAT_MS", "150"), ("REFERENCE_ELECTION_MIN_MS", "600"), ("REFERENCE_ELECTION_MAX_MS", "1200")];
 
 /// Three members that can be started and killed, ids 1 to 3.
 pub struct Cluster {
     folder: TempDir,
-    ports: u16,
+    base_port: u16,
     env: Vec<(String, String)>,
-    /// The last tables of the configuration of shape `v0_4`.
+    /// TOML tables to append to the configuration file of shape `v0_4`.
     pub tables: String,
     members: Mutex<[Option<Child>; 3]>,
 }
 
 impl Cluster {
-    /// Nothing runs yet.
+    /// Creates a cluster without starting any member.
     pub fn new(env: &[(&str, &str)]) -> Self {
-        let env = QUICK.iter().chain(env).map(|(name, value)| (name.to_string(), value.to_string())).collect();
+        let env = FAST_ELECTIONS.iter().chain(env).map(|(name, value)| (name.to_string(), value.to_string())).collect();
         let tables = "[runtime]\n".into();
-        Self { tables, folder: tempfile::tempdir().unwrap(), ports: free_ports(), env, members: Mutex::default() }
+        Self {
+            tables,
+            folder: tempfile::tempdir().unwrap(),
+            base_port: find_free_ports(),
+            env,
+            members: Mutex::default(),
+        }
     }
 
-    /// Started in order, each once the one before is ready; in shape `v0_1` nobody is before the second has started.
-    pub fn whole(env: &[(&str, &str)]) -> Self {
+    /// Creates a cluster and starts all three members.
+    pub fn started(env: &[(&str, &str)]) -> Self {
         Self::new(env).start_all()
     }
 
-    /// The same for a cluster that has been configured.
+    /// Starts the members in order, each after the previous one is ready. In shape `v0_1`, only the last member is
+    /// awaited, because no member is ready before the second has started.
     pub fn start_all(self) -> Self {
         let cluster = self;
         for id in 1..=3 {
             cluster.start(id);
-            if !cluster.plays("v0_1") || id == 3 {
-                cluster.until_member(id);
+            if !cluster.has_shape("v0_1") || id == 3 {
+                cluster.wait_for_voter(id);
             }
-            if !cluster.plays("v0_1") && id > 1 {
-                cluster.until_joined(id);
+            if !cluster.has_shape("v0_1") && id > 1 {
+                cluster.wait_for_join(id);
             }
         }
         cluster
     }
 
-    /// Waits for the end of a member's own call: it is a voter before that, and exits if the leader goes now.
-    fn until_joined(&self, id: u16) {
-        let joined = until(Duration::from_secs(30), || self.log(id).contains(": joined").then_some(()));
+    /// Waits until the member's join call has returned. The member is a voter before that, but exits if the leader
+    /// stops during the call.
+    fn wait_for_join(&self, id: u16) {
+        let joined = poll_until(Duration::from_secs(30), || self.log(id).contains(": joined").then_some(()));
         assert!(joined.is_some(), "member {id}: {}", self.log(id));
     }
 
-    /// Whether the members have that shape.
-    fn plays(&self, shape: &str) -> bool {
+    /// Reports whether the members have this shape.
+    fn has_shape(&self, shape: &str) -> bool {
         self.env.iter().any(|(name, value)| name == "REFERENCE_SHAPE" && value == shape)
     }
 
-    /// The folder that all members work in.
+    /// Returns the working directory of all members.
     pub fn folder(&self) -> &Path {
         self.folder.path()
     }
 
     pub fn grpc(&self, id: u16) -> u16 {
-        self.ports + id * 10
+        self.base_port + id * 10
     }
 
     pub fn http(&self, id: u16) -> u16 {
@@ -111,7 +119,7 @@ impl Cluster {
         self.folder.path().join(format!("data-{id}"))
     }
 
-    /// Gives a stopped member the data of another one that is stopped, in place of its own.
+    /// Replaces the data of member `to` with a copy of the data of member `from`. Both members must be stopped.
     pub fn copy_data(&self, from: u16, to: u16) {
         std::fs::remove_dir_all(self.data(to)).unwrap();
         assert!(Command::new("cp").arg("-a").args([self.data(from), self.data(to)]).status().unwrap().success());
@@ -121,14 +129,14 @@ impl Cluster {
         std::fs::read_to_string(self.folder.path().join(format!("log-{id}"))).unwrap_or_default()
     }
 
-    /// A command that would run a member, with its configuration written.
+    /// Writes a member's configuration file and returns the command that runs the member.
     pub fn command(&self, id: u16) -> Command {
         let (grpc, http) = (self.grpc(id), self.http(id));
         let nodes: Vec<String> = (1..=3).map(|peer| format!("{peer} = \"{}\"", self.address(peer))).collect();
         let nodes = nodes.join(", ");
         let data = self.data(id);
         self.write_logger(LOGGER);
-        let text = if self.plays("v0_4") {
+        let text = if self.has_shape("v0_4") {
             format!(
                 "broker_id = {id}\nmeta_addrs = {{ {nodes} }}\nroles = [\"meta\", \"engine\"]\ngrpc_port = {grpc}\n\
                  http_port = {http}\ndata_path = {data:?}\n[storage_runtime]\ndata_path = [\"{}\"]\n\
@@ -152,8 +160,8 @@ impl Cluster {
         command
     }
 
-    /// The same for a user who may write nothing there.
-    pub fn command_of_a_stranger(&self, id: u16) -> Command {
+    /// Returns the command that runs a member as a user that cannot write to the working directory.
+    pub fn unprivileged_command(&self, id: u16) -> Command {
         let prepared = self.command(id);
         let program = self.folder().join("member");
         std::fs::copy(PROGRAM, &program).unwrap();
@@ -163,12 +171,12 @@ impl Cluster {
         command.envs(prepared.get_envs().filter_map(|(name, value)| Some((name, value?))));
         let root = std::fs::metadata("/proc/self").is_ok_and(|own| own.uid() == 0);
         if root {
-            command.uid(STRANGER).gid(STRANGER);
+            command.uid(UNPRIVILEGED_ID).gid(UNPRIVILEGED_ID);
         }
         command
     }
 
-    /// The logging file of all members.
+    /// Writes the logger configuration file that all members share.
     pub fn write_logger(&self, text: &str) {
         std::fs::create_dir_all(self.folder().join("config")).unwrap();
         std::fs::write(self.folder().join("config/logger.toml"), text).unwrap();
@@ -182,7 +190,7 @@ impl Cluster {
         self.spawn(id, self.command(id), env);
     }
 
-    /// With the configuration as it lies there, whoever wrote it.
+    /// Starts a member with its existing configuration file instead of a generated one.
     pub fn start_as_configured(&self, id: u16) {
         let conf = self.folder().join(format!("conf-{id}.toml"));
         let text = std::fs::read(&conf).unwrap();
@@ -199,7 +207,7 @@ impl Cluster {
         self.members.lock().unwrap()[usize::from(id) - 1] = Some(child);
     }
 
-    /// SIGKILL, and the end of the process awaited.
+    /// Sends SIGKILL and waits for the process to exit.
     pub fn kill(&self, id: u16) {
         if let Some(mut child) = self.members.lock().unwrap()[usize::from(id) - 1].take() {
             child.kill().unwrap();
@@ -213,111 +221,114 @@ impl Cluster {
         assert!(Command::new("kill").args(["-s", name, &pid.to_string()]).status().unwrap().success());
     }
 
-    /// The exit code, once the process has ended by itself.
-    pub fn exit_code(&self, id: u16, within: Duration) -> Option<i32> {
-        until(within, || {
+    /// Waits for the member to exit and returns its exit code, or `None` after the timeout.
+    pub fn exit_code(&self, id: u16, timeout: Duration) -> Option<i32> {
+        poll_until(timeout, || {
             let mut members = self.members.lock().unwrap();
             members[usize::from(id) - 1].as_mut()?.try_wait().unwrap().and_then(|status| status.code())
         })
     }
 
     /// Runs the program's own `fault` subcommand.
-    pub fn fault(&self, id: u16, words: &[&str]) -> Output {
+    pub fn fault(&self, id: u16, args: &[&str]) -> Output {
         let admin = self.admin(id).to_string();
         let mut command = Command::new(PROGRAM);
-        command.arg("fault").args(words).env("REFERENCE_ADMIN_PORT", admin).stdin(Stdio::null());
+        command.arg("fault").args(args).env("REFERENCE_ADMIN_PORT", admin).stdin(Stdio::null());
         command.output().unwrap()
     }
 
-    /// `ClusterStatus` of one member, by group.
+    /// Returns one member's `ClusterStatus` by group name, or `None` if the member does not respond.
     pub fn status(&self, id: u16) -> Option<Value> {
-        if self.plays("v0_1") {
-            let answer = post(self.grpc(id), "/placement.center.inner.PlacementCenterService/ClusterStatus", &[])?;
-            let only: Value = serde_json::from_str(&answer.text()).ok()?;
+        if self.has_shape("v0_1") {
+            let response = post(self.grpc(id), "/placement.center.inner.PlacementCenterService/ClusterStatus", &[])?;
+            let only: Value = serde_json::from_str(&response.text()).ok()?;
             return Some(json!({"metadata_0": only}));
         }
-        let answer = meta(self.grpc(id), "ClusterStatus", &[])?;
-        serde_json::from_str(&answer.text()).ok()
+        let response = call_meta_service(self.grpc(id), "ClusterStatus", &[])?;
+        serde_json::from_str(&response.text()).ok()
     }
 
-    /// A call of the key-value service.
-    pub fn kv(&self, id: u16, method: &str, fields: &[&str]) -> Option<Answer> {
-        let service =
-            if self.plays("v0_1") { "placement.center.kv.KvService" } else { "meta.service.common.MetaServiceService" };
+    /// Calls a method of the key-value service.
+    pub fn kv(&self, id: u16, method: &str, fields: &[&str]) -> Option<GrpcResponse> {
+        let service = if self.has_shape("v0_1") {
+            "placement.center.kv.KvService"
+        } else {
+            "meta.service.common.MetaServiceService"
+        };
         call(self.grpc(id), service, method, fields)
     }
 
-    /// One group of one member.
+    /// Returns one member's raft metrics for one group.
     pub fn group(&self, id: u16, group: &str) -> Option<Value> {
         self.status(id)?.get(group).cloned()
     }
 
-    /// Reason and status of one of the two health endpoints.
-    pub fn health(&self, id: u16, which: &str) -> (u16, String) {
-        match get(self.http(id), &format!("/health/{which}")) {
+    /// Returns the HTTP status and the reason from a health endpoint (`ready` or `alive`).
+    pub fn health(&self, id: u16, endpoint: &str) -> (u16, String) {
+        match get(self.http(id), &format!("/health/{endpoint}")) {
             Some((status, body)) => (status, body["reason"].as_str().unwrap_or_default().into()),
             None => (0, "no answer".into()),
         }
     }
 
-    pub fn until_health(&self, id: u16, which: &str, wanted: (u16, &str)) {
-        let seen = until(Duration::from_secs(20), || {
-            (self.health(id, which) == (wanted.0, wanted.1.to_string())).then_some(())
+    pub fn wait_for_health(&self, id: u16, endpoint: &str, expected: (u16, &str)) {
+        let observed = poll_until(Duration::from_secs(20), || {
+            (self.health(id, endpoint) == (expected.0, expected.1.to_string())).then_some(())
         });
-        assert!(seen.is_some(), "member {id}: wanted {wanted:?}, it says {:?}", self.health(id, which));
+        assert!(observed.is_some(), "member {id}: expected {expected:?}, got {:?}", self.health(id, endpoint));
     }
 
     /// Waits until a member is a voter of every group and knows its leader.
-    pub fn until_member(&self, id: u16) {
+    pub fn wait_for_voter(&self, id: u16) {
         let votes_in = |group: &Value| {
             let configs = group["membership_config"]["membership"]["configs"].as_array();
             let voters = configs.and_then(|configs| configs.last()?.as_array());
             voters.is_some_and(|voters| voters.contains(&id.into())) && group["current_leader"].is_u64()
         };
         let joined =
-            until(Duration::from_secs(30), || self.status(id)?.as_object()?.values().all(votes_in).then_some(()));
+            poll_until(Duration::from_secs(30), || self.status(id)?.as_object()?.values().all(votes_in).then_some(()));
         assert!(joined.is_some(), "member {id} did not join: {}", self.log(id));
     }
 
-    /// Whether a member says that it leads a group.
-    pub fn leads(&self, id: u16, group: &str) -> bool {
+    /// Reports whether a member considers itself the leader of a group.
+    pub fn is_leader(&self, id: u16, group: &str) -> bool {
         self.group(id, group).is_some_and(|metrics| metrics["state"] == "Leader")
     }
 
-    /// The members that say they lead a group.
+    /// Returns the members that consider themselves the leader of a group.
     pub fn leaders(&self, group: &str) -> Vec<u16> {
-        (1..=3).filter(|id| self.leads(*id, group)).collect()
+        (1..=3).filter(|id| self.is_leader(*id, group)).collect()
     }
 
-    /// Waits for exactly one leader, other than one that is ruled out.
-    pub fn until_leader(&self, group: &str, not: Option<u16>) -> u16 {
-        let found = until(Duration::from_secs(30), || match self.leaders(group)[..] {
-            [leader] if Some(leader) != not => Some(leader),
+    /// Waits until the group has exactly one leader that is not `excluded`, and returns that leader.
+    pub fn wait_for_leader(&self, group: &str, excluded: Option<u16>) -> u16 {
+        let leader = poll_until(Duration::from_secs(30), || match self.leaders(group)[..] {
+            [leader] if Some(leader) != excluded => Some(leader),
             _ => None,
         });
-        found.unwrap_or_else(|| {
-            let seen: Vec<Option<Value>> = (1..=3).map(|id| self.group(id, group)).collect();
+        leader.unwrap_or_else(|| {
+            let observed: Vec<Option<Value>> = (1..=3).map(|id| self.group(id, group)).collect();
             let logs: Vec<String> = (1..=3).map(|id| self.log(id)).collect();
-            panic!("no single leader of {group}: {seen:#?}\n{}", logs.join("\n"))
+            panic!("no single leader of {group}: {observed:#?}\n{}", logs.join("\n"))
         })
     }
 
-    pub fn set(&self, id: u16, key: &str, value: &str) -> Option<Answer> {
+    pub fn set(&self, id: u16, key: &str, value: &str) -> Option<GrpcResponse> {
         self.kv(id, "Set", &[key, value])
     }
 
-    /// Writes through whoever leads.
-    pub fn set_anywhere(&self, key: &str, value: &str) -> bool {
-        (1..=3).any(|id| self.set(id, key, value).is_some_and(|answer| answer.ok()))
+    /// Tries the write on each member and reports whether one of them accepted it.
+    pub fn set_on_leader(&self, key: &str, value: &str) -> bool {
+        (1..=3).any(|id| self.set(id, key, value).is_some_and(|response| response.ok()))
     }
 
     pub fn get(&self, id: u16, key: &str) -> Option<String> {
-        self.kv(id, "Get", &[key]).map(|answer| answer.text())
+        self.kv(id, "Get", &[key]).map(|response| response.text())
     }
 
-    pub fn until_value(&self, id: u16, key: &str, value: &str) {
-        let seen = until(Duration::from_secs(20), || (self.get(id, key)? == value).then_some(()));
-        assert!(seen.is_some(), "member {id} has {:?} for {key}", self.get(id, key));
+    pub fn wait_for_value(&self, id: u16, key: &str, value: &str) {
+        let observed = poll_until(Duration::from_secs(20), || (self.get(id, key)? == value).then_some(()));
+        assert!(observed.is_some(), "member {id} has {:?} for {key}", self.get(id, key));
     }
 }
 

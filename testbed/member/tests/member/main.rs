@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! What one member and three of them do, seen from outside.
+//! Black-box tests of a single member and of a three-member cluster.
 
 #[path = "../common/mod.rs"]
 mod common;

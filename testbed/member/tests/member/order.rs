@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! Ordered start, and who leads afterwards.
+//! Tests of start order and leader election.
 
 use std::time::Duration;
 
@@ -9,14 +9,14 @@ use reference_member::peer::Peer;
 use reference_member::wire::{Empty, GetReply, KeyRequest, SetRequest};
 use serde_json::json;
 
-use crate::common::{Cluster, until};
+use crate::common::{Cluster, poll_until};
 
 #[test]
 fn an_ordered_start_gives_one_leader_and_three_voters() {
-    let cluster = Cluster::whole(&[]);
+    let cluster = Cluster::started(&[]);
     assert_eq!(cluster.leaders("metadata_0"), [1]);
     for id in 1..=3 {
-        let group = until(Duration::from_secs(5), || {
+        let group = poll_until(Duration::from_secs(5), || {
             let group = cluster.group(id, "metadata_0")?;
             (group["membership_config"]["membership"]["configs"] == json!([[1, 2, 3]])).then_some(group)
         });
@@ -26,7 +26,7 @@ fn an_ordered_start_gives_one_leader_and_three_voters() {
 
 #[test]
 fn key_values_work_over_grpc_and_grpc_web() {
-    let cluster = Cluster::whole(&[]);
+    let cluster = Cluster::started(&[]);
     assert!(cluster.set(1, "web", "one").unwrap().ok());
     let runtime = tokio::runtime::Runtime::new().unwrap();
     runtime.block_on(async {
@@ -38,19 +38,19 @@ fn key_values_work_over_grpc_and_grpc_web() {
         assert_eq!(read.value, "one");
     });
     for id in 1..=3 {
-        cluster.until_value(id, "web", "one");
-        cluster.until_value(id, "h2", "two");
+        cluster.wait_for_value(id, "web", "one");
+        cluster.wait_for_value(id, "h2", "two");
         assert_eq!(cluster.get(id, "missing").unwrap(), "");
     }
 }
 
 #[test]
-fn a_leader_back_in_time_leads_on_in_its_term() {
-    let cluster = Cluster::whole(&[("REFERENCE_ELECTION_MIN_MS", "4000"), ("REFERENCE_ELECTION_MAX_MS", "6000")]);
+fn leader_restarted_within_the_election_timeout_keeps_its_term() {
+    let cluster = Cluster::started(&[("REFERENCE_ELECTION_MIN_MS", "4000"), ("REFERENCE_ELECTION_MAX_MS", "6000")]);
     cluster.kill(1);
     std::thread::sleep(Duration::from_millis(500));
     cluster.start(1);
-    assert!(until(Duration::from_secs(3), || cluster.set(1, "back", "yes")?.ok().then_some(())).is_some());
+    assert!(poll_until(Duration::from_secs(3), || cluster.set(1, "back", "yes")?.ok().then_some(())).is_some());
     for id in 1..=3 {
         let group = cluster.group(id, "metadata_0").unwrap();
         assert_eq!((group["current_term"].as_u64(), group["current_leader"].as_u64()), (Some(1), Some(1)));
@@ -58,13 +58,13 @@ fn a_leader_back_in_time_leads_on_in_its_term() {
 }
 
 #[test]
-fn a_leader_away_for_longer_is_replaced_and_returns_as_a_follower() {
-    let cluster = Cluster::whole(&[]);
+fn leader_down_past_the_election_timeout_returns_as_a_follower() {
+    let cluster = Cluster::started(&[]);
     cluster.signal(1, "TERM");
     assert_eq!(cluster.exit_code(1, Duration::from_secs(5)), Some(0));
-    let next = cluster.until_leader("metadata_0", Some(1));
+    let next = cluster.wait_for_leader("metadata_0", Some(1));
     cluster.start(1);
-    let followed = until(Duration::from_secs(10), || {
+    let followed = poll_until(Duration::from_secs(10), || {
         let group = cluster.group(1, "metadata_0")?;
         (group["state"] == "Follower" && group["current_leader"] == next).then_some(group)
     });
@@ -72,27 +72,27 @@ fn a_leader_away_for_longer_is_replaced_and_returns_as_a_follower() {
 }
 
 #[test]
-fn members_started_all_at_once_all_lead() {
+fn members_started_simultaneously_each_become_a_leader() {
     let cluster = Cluster::new(&[]);
     (1..=3).for_each(|id| cluster.start(id));
-    let split = until(Duration::from_secs(15), || (cluster.leaders("metadata_0") == [1, 2, 3]).then_some(()));
+    let split = poll_until(Duration::from_secs(15), || (cluster.leaders("metadata_0") == [1, 2, 3]).then_some(()));
     assert!(split.is_some(), "leaders: {:?}", cluster.leaders("metadata_0"));
     assert!(cluster.set(2, "only-here", "lost").unwrap().ok());
     assert_eq!(cluster.get(1, "only-here").unwrap(), "");
 }
 
 #[test]
-fn an_empty_member_alone_starts_a_cluster_of_its_own() {
-    let cluster = Cluster::whole(&[]);
+fn wiped_member_started_alone_bootstraps_a_separate_cluster() {
+    let cluster = Cluster::started(&[]);
     (1..=3).for_each(|id| cluster.kill(id));
     std::fs::remove_dir_all(cluster.data(1)).unwrap();
     cluster.start(1);
-    cluster.until_member(1);
+    cluster.wait_for_voter(1);
     assert!(cluster.set(1, "acknowledged", "and lost").unwrap().ok());
     cluster.start(2);
     cluster.start(3);
     let others =
-        until(Duration::from_secs(15), || cluster.leaders("metadata_0").into_iter().find(|leader| *leader != 1));
+        poll_until(Duration::from_secs(15), || cluster.leaders("metadata_0").into_iter().find(|leader| *leader != 1));
     assert!(others.is_some(), "leaders: {:?}", cluster.leaders("metadata_0"));
     for id in [2, 3] {
         assert_eq!(cluster.get(id, "acknowledged").unwrap(), "");

@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use crate::common::{Cluster, call, post, until};
+use crate::common::{Cluster, call, poll_until, post};
 
 const SHAPE: [(&str, &str); 4] = [
     ("REFERENCE_SHAPE", "v0_4"),
@@ -28,24 +28,24 @@ struct Placement {
     status: u32,
 }
 
-/// Asks member 1, which leads raft in all these tests.
+/// Returns the placement of all shards from member 1, which is the raft leader in all these tests.
 fn placements(cluster: &Cluster) -> Vec<Placement> {
     let segment_minus_one = [&[4 << 3][..], &[0xff; 9], &[1]].concat();
-    let answer = post(cluster.grpc(1), &format!("{SHARDS}/ListSegment"), &segment_minus_one).unwrap();
+    let response = post(cluster.grpc(1), &format!("{SHARDS}/ListSegment"), &segment_minus_one).unwrap();
     let decode = |record: &[u8]| {
         let (shard, _, replicas, in_sync, _, _, leader, _, _, status): Fields = bincode::deserialize(record).unwrap();
         Placement { shard, replicas: replicas.iter().map(|replica| replica.1).collect(), in_sync, leader, status }
     };
-    answer.records().into_iter().map(decode).collect()
+    response.records().into_iter().map(decode).collect()
 }
 
 fn wait_for(cluster: &Cluster, is_done: impl Fn() -> bool) {
-    let done = until(Duration::from_secs(40), || is_done().then_some(()));
+    let done = poll_until(Duration::from_secs(40), || is_done().then_some(()));
     assert!(done.is_some(), "{:#?}\n{}", placements(cluster), cluster.log(1));
 }
 
 fn placement(cluster: &Cluster, shard: &str) -> Placement {
-    placements(cluster).into_iter().find(|each| each.shard == shard).unwrap()
+    placements(cluster).into_iter().find(|entry| entry.shard == shard).unwrap()
 }
 
 fn start(tables: &str) -> Cluster {
@@ -64,7 +64,7 @@ fn create(cluster: &Cluster, shard: &str, replicas: u32) -> bool {
 
 fn write(cluster: &Cluster, id: u16, shard: &str) {
     let write = || call(cluster.engine(id), "reference.member.Engine", "Write", &[shard, "message"]);
-    wait_for(cluster, || write().is_some_and(|answer| answer.ok()));
+    wait_for(cluster, || write().is_some_and(|response| response.ok()));
 }
 
 /// Returns the member's own end offset; `None` where it has no copy or does not answer.
@@ -80,7 +80,7 @@ fn end_offset(cluster: &Cluster, id: u16, shard: &str) -> Option<u8> {
 fn shards_go_to_the_least_loaded_member_and_only_its_own_volume_has_the_messages() {
     let cluster = start("[runtime]\n");
     let system = placements(&cluster);
-    assert!(system.len() == 7 && system.iter().all(|each| each.replicas == [1]), "{system:#?}");
+    assert!(system.len() == 7 && system.iter().all(|entry| entry.replicas == [1]), "{system:#?}");
     assert!(create(&cluster, "a", 1) && create(&cluster, "b", 1) && !create(&cluster, "too-many", 4));
     assert_eq!([placement(&cluster, "a").leader, placement(&cluster, "b").leader], [2, 3]);
     write(&cluster, 1, "a");
@@ -100,7 +100,7 @@ fn shards_go_to_the_least_loaded_member_and_only_its_own_volume_has_the_messages
 fn without_the_runtime_table_system_topics_have_three_partitions_and_two_replicas() {
     let cluster = start("");
     assert_eq!(placements(&cluster).len(), 21);
-    wait_for(&cluster, || placements(&cluster).iter().all(|each| each.leader == 1 && each.in_sync.len() == 2));
+    wait_for(&cluster, || placements(&cluster).iter().all(|entry| entry.leader == 1 && entry.in_sync.len() == 2));
 }
 
 #[test]

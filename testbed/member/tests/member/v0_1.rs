@@ -1,13 +1,13 @@
 // SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 // SPDX-License-Identifier: GPL-3.0-or-later
 
-//! Shape `v0_1` against answers of the real placement-center v0.1.28.
+//! Compares shape `v0_1` with recorded responses of the real placement-center v0.1.28.
 
 use std::time::Duration;
 
 use serde_json::{Value, json};
 
-use crate::common::{Cluster, call, differences, ends_as, post, recorded, until};
+use crate::common::{Cluster, assert_exit_matches_recording, call, list_differences, load_recording, poll_until, post};
 
 const SHAPE: [(&str, &str); 2] = [("REFERENCE_SHAPE", "v0_1"), ("REFERENCE_VERSION", "0.1.28")];
 const RAFT: &str = "/placement.center.openraft.OpenRaftService";
@@ -16,19 +16,20 @@ fn group(cluster: &Cluster, id: u16) -> Value {
     cluster.group(id, "metadata_0").unwrap_or_default()
 }
 
-/// The recorded states are settled ones: a leader counts its followers' heartbeats only from the first that it has sent.
-fn agrees(cluster: &Cluster, id: u16, state: &str) {
-    let real = recorded("v0.1.28-status.json")[state].clone();
-    let mut found = Vec::new();
-    let settled = until(Duration::from_secs(10), || {
-        found = differences(&group(cluster, id), &real);
-        found.is_empty().then_some(())
+/// Waits until a member's status has the structure of the recorded state. The recordings show steady states, and a
+/// leader reports a follower's heartbeat only after it has sent the first one.
+fn assert_status_matches_recording(cluster: &Cluster, id: u16, state: &str) {
+    let real = load_recording("v0.1.28-status.json")[state].clone();
+    let mut mismatches = Vec::new();
+    let settled = poll_until(Duration::from_secs(10), || {
+        mismatches = list_differences(&group(cluster, id), &real);
+        mismatches.is_empty().then_some(())
     });
-    assert!(settled.is_some(), "{state}: {found:?}");
+    assert!(settled.is_some(), "{state}: {mismatches:?}");
 }
 
-/// AddLearner's message: the id, a node of address and id, and not to wait.
-fn add_learner(id: u16, address: &str) -> Vec<u8> {
+/// Encodes a non-blocking `AddLearner` request for the node with this id and address.
+fn encode_add_learner(id: u16, address: &str) -> Vec<u8> {
     let mut node = vec![0x0a, address.len() as u8];
     node.extend(address.as_bytes());
     node.extend([0x10, id as u8]);
@@ -37,124 +38,133 @@ fn add_learner(id: u16, address: &str) -> Vec<u8> {
     message
 }
 
-/// ChangeMembership's: every voter, and that the others stay as learners or not.
-fn voters(ids: &[u8], retain: bool) -> Vec<u8> {
+/// Encodes a `ChangeMembership` request. `retain` keeps removed voters as learners.
+fn encode_change_membership(ids: &[u8], retain: bool) -> Vec<u8> {
     let mut message: Vec<u8> = ids.iter().flat_map(|id| [0x08, *id]).collect();
     message.extend([0x10, retain.into()]);
     message
 }
 
 #[test]
-fn nobody_begins_alone() {
+fn single_member_stays_a_candidate_and_rejects_writes() {
     let cluster = Cluster::new(&SHAPE);
     cluster.start(1);
-    let seen = until(Duration::from_secs(10), || (group(&cluster, 1)["current_term"].as_u64()? > 2).then_some(()));
-    assert!(seen.is_some(), "{}", group(&cluster, 1));
-    agrees(&cluster, 1, "alone");
+    let observed =
+        poll_until(Duration::from_secs(10), || (group(&cluster, 1)["current_term"].as_u64()? > 2).then_some(()));
+    assert!(observed.is_some(), "{}", group(&cluster, 1));
+    assert_status_matches_recording(&cluster, 1, "alone");
     let term = group(&cluster, 1)["current_term"].as_u64();
     assert!(
-        until(Duration::from_secs(10), || (group(&cluster, 1)["current_term"].as_u64() > term).then_some(())).is_some()
+        poll_until(Duration::from_secs(10), || (group(&cluster, 1)["current_term"].as_u64() > term).then_some(()))
+            .is_some()
     );
-    let refused = cluster.set(1, "key", "value").unwrap();
-    assert_eq!(refused.header("grpc-status"), Some("13"));
-    assert_eq!(refused.header("grpc-message"), Some("has%20to%20forward%20request%20to:%20None,%20None"));
+    let rejected = cluster.set(1, "key", "value").unwrap();
+    assert_eq!(rejected.header("grpc-status"), Some("13"));
+    assert_eq!(rejected.header("grpc-message"), Some("has%20to%20forward%20request%20to:%20None,%20None"));
 }
 
 #[test]
-fn all_at_once_found_one_cluster() {
+fn members_started_simultaneously_bootstrap_one_cluster() {
     let cluster = Cluster::new(&SHAPE);
     (1..=3).for_each(|id| cluster.start(id));
-    (1..=3).for_each(|id| cluster.until_member(id));
-    let leader = cluster.until_leader("metadata_0", None);
-    agrees(&cluster, leader, "leader");
-    agrees(&cluster, 1 + leader % 3, "follower");
-    assert!(cluster.set_anywhere("key", "value"));
-    (1..=3).for_each(|id| cluster.until_value(id, "key", "value"));
+    (1..=3).for_each(|id| cluster.wait_for_voter(id));
+    let leader = cluster.wait_for_leader("metadata_0", None);
+    assert_status_matches_recording(&cluster, leader, "leader");
+    assert_status_matches_recording(&cluster, 1 + leader % 3, "follower");
+    assert!(cluster.set_on_leader("key", "value"));
+    (1..=3).for_each(|id| cluster.wait_for_value(id, "key", "value"));
 }
 
 #[test]
-fn an_emptied_voter_follows_with_nothing_until_the_next_write() {
-    let cluster = Cluster::whole(&SHAPE);
-    assert!(cluster.set_anywhere("before", "value"));
-    let leader = cluster.until_leader("metadata_0", None);
-    let emptied = 1 + leader % 3;
-    cluster.kill(emptied);
-    std::fs::remove_dir_all(cluster.data(emptied)).unwrap();
-    cluster.start(emptied);
-    let follows = until(Duration::from_secs(10), || (group(&cluster, emptied)["state"] == "Follower").then_some(()));
-    assert!(follows.is_some(), "{}", group(&cluster, emptied));
+fn wiped_voter_has_no_data_until_the_next_write() {
+    let cluster = Cluster::started(&SHAPE);
+    assert!(cluster.set_on_leader("before", "value"));
+    let leader = cluster.wait_for_leader("metadata_0", None);
+    let wiped = 1 + leader % 3;
+    cluster.kill(wiped);
+    std::fs::remove_dir_all(cluster.data(wiped)).unwrap();
+    cluster.start(wiped);
+    let follows = poll_until(Duration::from_secs(10), || (group(&cluster, wiped)["state"] == "Follower").then_some(()));
+    assert!(follows.is_some(), "{}", group(&cluster, wiped));
     std::thread::sleep(Duration::from_secs(1));
-    agrees(&cluster, emptied, "emptied_voter");
-    agrees(&cluster, leader, "leader_of_the_emptied");
+    assert_status_matches_recording(&cluster, wiped, "emptied_voter");
+    assert_status_matches_recording(&cluster, leader, "leader_of_the_emptied");
     assert_eq!(
-        (&group(&cluster, emptied)["last_log_index"], &group(&cluster, emptied)["last_applied"]),
+        (&group(&cluster, wiped)["last_log_index"], &group(&cluster, wiped)["last_applied"]),
         (&json!(0), &json!(null))
     );
-    assert_eq!(cluster.get(emptied, "before").unwrap(), "");
-    assert!(cluster.set_anywhere("after", "value"));
-    cluster.until_value(emptied, "after", "value");
-    cluster.until_value(emptied, "before", "value");
+    assert_eq!(cluster.get(wiped, "before").unwrap(), "");
+    assert!(cluster.set_on_leader("after", "value"));
+    cluster.wait_for_value(wiped, "after", "value");
+    cluster.wait_for_value(wiped, "before", "value");
 }
 
 #[test]
-fn a_new_member_is_brought_in_by_two_calls() {
-    let cluster = Cluster::whole(&SHAPE);
-    assert!(cluster.set_anywhere("before", "value"));
-    let leader = cluster.until_leader("metadata_0", None);
+fn new_member_joins_through_add_learner_and_change_membership() {
+    let cluster = Cluster::started(&SHAPE);
+    assert!(cluster.set_on_leader("before", "value"));
+    let leader = cluster.wait_for_leader("metadata_0", None);
     let new = 1 + leader % 3;
     let others: Vec<u8> = (1..=3).filter(|id| *id != new as u8).collect();
     let change = format!("{RAFT}/ChangeMembership");
-    assert!(post(cluster.grpc(leader), &change, &voters(&others, false)).unwrap().ok());
+    assert!(post(cluster.grpc(leader), &change, &encode_change_membership(&others, false)).unwrap().ok());
     cluster.kill(new);
     std::fs::remove_dir_all(cluster.data(new)).unwrap();
     cluster.start(new);
-    let outside = until(Duration::from_secs(10), || (group(&cluster, new)["state"] == "Candidate").then_some(()));
+    let outside = poll_until(Duration::from_secs(10), || (group(&cluster, new)["state"] == "Candidate").then_some(()));
     assert!(outside.is_some(), "{}", group(&cluster, new));
-    agrees(&cluster, new, "outside");
-    let refused = post(cluster.grpc(leader), &change, &voters(&[1, 2, 3], true)).unwrap();
-    assert!(refused.header("grpc-message").unwrap().contains(&format!("Learner%20{new}%20not%20found")), "{refused:?}");
-    let message = add_learner(new, &cluster.address(new));
+    assert_status_matches_recording(&cluster, new, "outside");
+    let rejected = post(cluster.grpc(leader), &change, &encode_change_membership(&[1, 2, 3], true)).unwrap();
+    assert!(
+        rejected.header("grpc-message").unwrap().contains(&format!("Learner%20{new}%20not%20found")),
+        "{rejected:?}"
+    );
+    let message = encode_add_learner(new, &cluster.address(new));
     assert!(post(cluster.grpc(leader), &format!("{RAFT}/AddLearner"), &message).unwrap().ok());
-    cluster.until_value(new, "before", "value");
-    let leader = cluster.until_leader("metadata_0", None);
-    assert!(post(cluster.grpc(leader), &change, &voters(&[1, 2, 3], true)).unwrap().ok());
-    cluster.until_member(new);
-    let follows = until(Duration::from_secs(10), || (group(&cluster, new)["state"] == "Follower").then_some(()));
+    cluster.wait_for_value(new, "before", "value");
+    let leader = cluster.wait_for_leader("metadata_0", None);
+    assert!(post(cluster.grpc(leader), &change, &encode_change_membership(&[1, 2, 3], true)).unwrap().ok());
+    cluster.wait_for_voter(new);
+    let follows = poll_until(Duration::from_secs(10), || (group(&cluster, new)["state"] == "Follower").then_some(()));
     assert!(follows.is_some(), "{}", group(&cluster, new));
 }
 
 #[test]
-fn empty_words_are_refused_in_its_words() {
-    let cluster = Cluster::whole(&SHAPE);
-    let leader = cluster.until_leader("metadata_0", None);
-    for row in recorded("v0.1.28-refusals.json").as_array().unwrap() {
-        let word = |key: &str| row[key].as_str().unwrap();
+fn empty_fields_are_rejected_with_the_recorded_errors() {
+    let cluster = Cluster::started(&SHAPE);
+    let leader = cluster.wait_for_leader("metadata_0", None);
+    for row in load_recording("v0.1.28-refusals.json").as_array().unwrap() {
+        let field_text = |key: &str| row[key].as_str().unwrap();
         let fields: Vec<&str> = row["fields"].as_array().unwrap().iter().map(|field| field.as_str().unwrap()).collect();
-        let refused = call(cluster.grpc(leader), word("service"), word("method"), &fields).unwrap();
-        assert_eq!(refused.header("grpc-status"), Some(word("status")));
-        assert_eq!(refused.header("grpc-message"), Some(word("says")));
+        let rejected = call(cluster.grpc(leader), field_text("service"), field_text("method"), &fields).unwrap();
+        assert_eq!(rejected.header("grpc-status"), Some(field_text("status")));
+        assert_eq!(rejected.header("grpc-message"), Some(field_text("says")));
     }
 }
 
 #[test]
-fn its_own_records_cannot_be_listed() {
-    let cluster = Cluster::whole(&SHAPE);
-    let leader = cluster.until_leader("metadata_0", None);
+fn get_prefix_fails_on_internal_records() {
+    let cluster = Cluster::started(&SHAPE);
+    let leader = cluster.wait_for_leader("metadata_0", None);
     assert!(cluster.set(leader, "/key", "value").unwrap().ok());
-    assert_eq!(cluster.kv(leader, "GetPrefix", &["/"]).unwrap().texts(), ["value"], "as long as there are none");
-    for row in recorded("v0.1.28-own-records.json").as_array().unwrap() {
-        let word = |key: &str| row[key].as_str().unwrap();
+    assert_eq!(
+        cluster.kv(leader, "GetPrefix", &["/"]).unwrap().texts(),
+        ["value"],
+        "listing works while there are no internal records"
+    );
+    for row in load_recording("v0.1.28-own-records.json").as_array().unwrap() {
+        let field_text = |key: &str| row[key].as_str().unwrap();
         let fields: Vec<&str> = row["fields"].as_array().unwrap().iter().map(|field| field.as_str().unwrap()).collect();
-        let answer = call(cluster.grpc(leader), word("service"), word("method"), &fields).unwrap();
-        assert_eq!(answer.header("grpc-status"), row["status"].as_str(), "{row}");
-        assert_eq!(answer.header("grpc-message"), row["says"].as_str(), "{row}");
-        assert_eq!(json!(answer.texts()), row["texts"], "{row}");
+        let response = call(cluster.grpc(leader), field_text("service"), field_text("method"), &fields).unwrap();
+        assert_eq!(response.header("grpc-status"), row["status"].as_str(), "{row}");
+        assert_eq!(response.header("grpc-message"), row["says"].as_str(), "{row}");
+        assert_eq!(json!(response.texts()), row["texts"], "{row}");
     }
 }
 
 #[test]
-fn it_ends_as_the_real_one_where_it_cannot_start() {
-    for row in recorded("v0.1.28-exits.json").as_array().unwrap() {
+fn startup_failures_match_the_recorded_exit_codes_and_messages() {
+    for row in load_recording("v0.1.28-exits.json").as_array().unwrap() {
         let when = row["when"].as_str().unwrap();
         let cluster = Cluster::new(&SHAPE);
         let mut command = cluster.command(1);
@@ -168,10 +178,10 @@ fn it_ends_as_the_real_one_where_it_cannot_start() {
             "log_config_unnamed" => {
                 std::fs::write(&conf, format!("{}[log]\nlog_path = \"./logs\"\n", &text[..logs])).unwrap()
             }
-            "logs_not_writable" => command = cluster.command_of_a_stranger(1),
+            "logs_not_writable" => command = cluster.unprivileged_command(1),
             "configuration_missing" => std::fs::remove_file(&conf).unwrap(),
             other => panic!("{other}"),
         }
-        ends_as(&mut command, row);
+        assert_exit_matches_recording(&mut command, row);
     }
 }
