@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 #
-# What Kubernetes must know of one driver; @NAME@ stands for the driver's name.
+# The CSIDriver object of one driver. @NAME@ is replaced with the driver's name.
 apiVersion: storage.k8s.io/v1
 kind: CSIDriver
 metadata:

@@ -17,20 +17,21 @@ const (
 	hostLabel = "kubernetes.io/hostname"
 	zoneLabel = "topology.kubernetes.io/zone"
 
-	// Parameters of a class: which nodes reach a volume, and how long it takes to leave one.
-	reach       = "reach"
-	detachDelay = "detachDelay"
+	// StorageClass parameters: which nodes can access a volume, and how long detaching takes.
+	reachParameter       = "reach"
+	detachDelayParameter = "detachDelay"
 )
 
-// placeLabels has, for each value of reach, the label that such nodes share.
-var placeLabels = map[string]string{"node": hostLabel, "zone": zoneLabel, "all": ""}
+// topologyLabels maps each value of the reach parameter to the node label that limits access.
+var topologyLabels = map[string]string{"node": hostLabel, "zone": zoneLabel, "all": ""}
 
-// choosePlace puts a new volume where its first user is.
-func choosePlace(req *csi.CreateVolumeRequest) (map[string]string, error) {
-	wanted := cmp.Or(req.GetParameters()[reach], "zone")
-	label, known := placeLabels[wanted]
+// chooseTopology returns the labels that pin a new volume to the node or zone of its first
+// consumer. It returns nil if every node can access the volume.
+func chooseTopology(req *csi.CreateVolumeRequest) (map[string]string, error) {
+	reachValue := cmp.Or(req.GetParameters()[reachParameter], "zone")
+	label, known := topologyLabels[reachValue]
 	if !known {
-		return nil, status.Errorf(codes.InvalidArgument, "reach is node, zone or all, not %q", wanted)
+		return nil, status.Errorf(codes.InvalidArgument, "reach is node, zone or all, not %q", reachValue)
 	}
 	preferred := req.GetAccessibilityRequirements().GetPreferred()
 	if label == "" || len(preferred) == 0 {
@@ -46,45 +47,47 @@ func (v *volume) topology() []*csi.Topology {
 	return []*csi.Topology{{Segments: v.Place}}
 }
 
-// ControllerPublishVolume attaches a volume to one node, and to no second.
+// ControllerPublishVolume attaches a volume to a node. It fails if the volume is attached to
+// another node.
 func (d *driver) ControllerPublishVolume(_ context.Context, req *csi.ControllerPublishVolumeRequest) (*csi.ControllerPublishVolumeResponse, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	found, err := d.existing(req.GetVolumeId())
+	vol, err := d.requireVolume(req.GetVolumeId())
 	if err != nil {
 		return nil, err
 	}
-	if found.Node != "" && found.Node != req.GetNodeId() {
-		return nil, status.Errorf(codes.FailedPrecondition, "volume %s is attached to %s", found.ID, found.Node)
+	if vol.Node != "" && vol.Node != req.GetNodeId() {
+		return nil, status.Errorf(codes.FailedPrecondition, "volume %s is attached to %s", vol.ID, vol.Node)
 	}
-	found.Node = req.GetNodeId()
-	return &csi.ControllerPublishVolumeResponse{}, d.volumes.save(found)
+	vol.Node = req.GetNodeId()
+	return &csi.ControllerPublishVolumeResponse{}, d.volumes.save(vol)
 }
 
-// ControllerUnpublishVolume detaches a volume after its class's delay; never from a node that has it mounted.
+// ControllerUnpublishVolume detaches a volume after the detachDelay of its StorageClass. It fails
+// while the volume is still mounted.
 func (d *driver) ControllerUnpublishVolume(_ context.Context, req *csi.ControllerUnpublishVolumeRequest) (*csi.ControllerUnpublishVolumeResponse, error) {
-	if found, err := d.existing(req.GetVolumeId()); err == nil {
-		delay, _ := time.ParseDuration(found.Parameters[detachDelay])
+	if vol, err := d.requireVolume(req.GetVolumeId()); err == nil {
+		delay, _ := time.ParseDuration(vol.Parameters[detachDelayParameter])
 		time.Sleep(delay)
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	found, err := d.existing(req.GetVolumeId())
-	if status.Code(err) == codes.NotFound || err == nil && found.Node != req.GetNodeId() {
+	vol, err := d.requireVolume(req.GetVolumeId())
+	if status.Code(err) == codes.NotFound || err == nil && vol.Node != req.GetNodeId() {
 		return &csi.ControllerUnpublishVolumeResponse{}, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	used, err := isAttached(d.volumes.imagePath(found.ID))
+	inUse, err := isAttached(d.volumes.imagePath(vol.ID))
 	if err != nil {
-		return nil, internal(err)
+		return nil, internalError(err)
 	}
-	if used {
-		return nil, status.Errorf(codes.FailedPrecondition, "volume %s is still mounted on %s", found.ID, found.Node)
+	if inUse {
+		return nil, status.Errorf(codes.FailedPrecondition, "volume %s is still mounted on %s", vol.ID, vol.Node)
 	}
-	found.Node = ""
-	return &csi.ControllerUnpublishVolumeResponse{}, d.volumes.save(found)
+	vol.Node = ""
+	return &csi.ControllerUnpublishVolumeResponse{}, d.volumes.save(vol)
 }

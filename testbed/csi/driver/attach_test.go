@@ -12,14 +12,14 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-func TestAVolumeIsReachedAsFarAsItsClassSays(t *testing.T) {
+func TestReachParameterSetsVolumeTopology(t *testing.T) {
 	first := &csi.Topology{Segments: map[string]string{hostLabel: "n", zoneLabel: "z"}}
-	for asked, wanted := range map[string]map[string]string{"": {zoneLabel: "z"}, "node": {hostLabel: "n"}, "all": nil} {
+	for reachValue, want := range map[string]map[string]string{"": {zoneLabel: "z"}, "node": {hostLabel: "n"}, "all": nil} {
 		req := createRequest("v", size)
-		req.Parameters[reach] = asked
+		req.Parameters[reachParameter] = reachValue
 		req.AccessibilityRequirements = &csi.TopologyRequirement{Preferred: []*csi.Topology{first}}
-		if place, err := choosePlace(req); err != nil || !maps.Equal(place, wanted) {
-			t.Errorf("reach %q: %v, %v", asked, place, err)
+		if topology, err := chooseTopology(req); err != nil || !maps.Equal(topology, want) {
+			t.Errorf("reach %q: %v, %v", reachValue, topology, err)
 		}
 	}
 }
@@ -27,10 +27,10 @@ func TestAVolumeIsReachedAsFarAsItsClassSays(t *testing.T) {
 func TestAVolumeIsAttachedToOneNodeAtATime(t *testing.T) {
 	d, _ := newTestDriver(t)
 	id := create(t, d, "v")
-	attach := func(node string, wanted codes.Code) {
+	attach := func(node string, want codes.Code) {
 		t.Helper()
 		_, err := d.ControllerPublishVolume(t.Context(), &csi.ControllerPublishVolumeRequest{VolumeId: id, NodeId: node})
-		if status.Code(err) != wanted {
+		if status.Code(err) != want {
 			t.Fatalf("%s: %v", node, err)
 		}
 	}

@@ -19,36 +19,35 @@ import (
 	"time"
 )
 
-// resumeScript reads the numbers of processes, one a line, and lets them go on
-// when its input ends: when the driver says so, and also when it is killed.
+// resumeScript reads one process ID per line and sends SIGCONT to all of them when its stdin
+// closes. That happens when the driver closes the pipe, and also when the driver is killed.
 const resumeScript = `while read -r pid; do set -- "$@" "$pid"; done; [ $# -eq 0 ] || kill -CONT "$@" 2>&-; :`
 
-// calmAttempts is how often a copy is begun before the device is called restless.
-const calmAttempts = 50
+// maxCopyAttempts is how many times the driver tries to copy a device that keeps receiving writes.
+const maxCopyAttempts = 50
 
-// whileCalm does the work at a moment in which the device of the filesystem
-// mounted at path takes no write, and once more where there was one after all.
-// Nothing is synced: what waits in memory stays there, and the device has what it
-// would have if the machine lost its power.
+// whileWritersPaused runs work while the device of the filesystem mounted at path receives no
+// writes. It repeats work if a write happened anyway. Nothing is synced, so the device contains
+// what it would contain after a power failure.
 //
-// A copy of a file takes time, and one of a device that is written to meanwhile
-// has blocks of many moments, which no disk ever has. So whoever uses the volume
-// stands still; the kernel alone may still write, which its own counters tell.
-func whileCalm(ctx context.Context, path string, work func() error) (err error) {
-	staged, err := mountAt(path)
+// Copying takes time. Copying a device during writes would mix blocks from different points in
+// time, which a real disk snapshot never does. All processes that use the volume are therefore
+// stopped. Only the kernel can still write, and the device's I/O counters reveal such writes.
+func whileWritersPaused(ctx context.Context, path string, work func() error) (err error) {
+	staged, err := findMountAt(path)
 	if err != nil {
 		return err
 	}
 	if staged == nil {
 		return fmt.Errorf("nothing is mounted at %s any more", path)
 	}
-	resume, err := pauseUsers(staged)
+	resume, err := pauseVolumeUsers(staged)
 	defer func() { err = errors.Join(err, resume()) }()
 	if err != nil {
 		return err
 	}
-	for range calmAttempts {
-		before, idle, err := writesTo(staged.device)
+	for range maxCopyAttempts {
+		before, idle, err := readWriteCounters(staged.device)
 		if err != nil {
 			return err
 		}
@@ -56,7 +55,7 @@ func whileCalm(ctx context.Context, path string, work func() error) (err error) 
 			if err := work(); err != nil {
 				return err
 			}
-			after, idle, err := writesTo(staged.device)
+			after, idle, err := readWriteCounters(staged.device)
 			if err != nil || idle && after == before {
 				return err
 			}
@@ -70,15 +69,15 @@ func whileCalm(ctx context.Context, path string, work func() error) (err error) 
 	return fmt.Errorf("the device of %s takes writes all the time, though nobody uses it", path)
 }
 
-// writesTo counts the finished writes to a device, and says whether nothing is on
-// its way there.
-func writesTo(device string) (finished string, idle bool, err error) {
+// readWriteCounters returns the device's counts of completed writes and discards, and whether no
+// request is in flight.
+func readWriteCounters(device string) (finished string, idle bool, err error) {
 	text, err := os.ReadFile(filepath.Join("/sys/dev/block", device, "stat"))
 	if err != nil {
 		return "", false, err
 	}
-	// Reads, writes and discards have four numbers each, the first one how many;
-	// behind those of writes is how many requests are on their way.
+	// Reads, writes and discards have four fields each, starting with the completed count. The field
+	// after the write fields is the number of requests in flight.
 	fields := strings.Fields(string(text))
 	if len(fields) < 12 {
 		return "", false, fmt.Errorf("device %s tells no discards: %q", device, text)
@@ -86,11 +85,11 @@ func writesTo(device string) (finished string, idle bool, err error) {
 	return fields[4] + " " + fields[11], fields[8] == "0", nil
 }
 
-// pauseUsers stops every process that uses the volume, and gives the function by
-// which they go on, which is there in any case.
-func pauseUsers(staged *mount) (resume func() error, err error) {
+// pauseVolumeUsers stops every process that uses the volume and returns a function that resumes
+// them. The function is never nil, even when an error is returned.
+func pauseVolumeUsers(staged *mount) (resume func() error, err error) {
 	resumer := exec.Command("/bin/sh", "-c", resumeScript)
-	// A signal to the driver's group is none for it.
+	// Use a new session so that signals to the driver's process group do not reach the helper.
 	resumer.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	input, err := resumer.StdinPipe()
 	if err != nil {
@@ -99,20 +98,20 @@ func pauseUsers(staged *mount) (resume func() error, err error) {
 	if err := resumer.Start(); err != nil {
 		return func() error { return nil }, err
 	}
-	began, paused := time.Now(), []int{}
+	start, paused := time.Now(), []int{}
 	resume = func() error {
 		err := errors.Join(input.Close(), resumer.Wait())
-		if err != nil { // somebody may have killed it
+		if err != nil { // the helper may have been killed
 			for _, pid := range paused {
 				_ = syscall.Kill(pid, syscall.SIGCONT)
 			}
 		}
-		slog.Info("resumed", "path", staged.path, "processes", len(paused), "paused", time.Since(began).Round(time.Millisecond))
+		slog.Info("resumed", "path", staged.path, "processes", len(paused), "paused", time.Since(start).Round(time.Millisecond))
 		return err
 	}
-	// Until nobody is left whom another has started meanwhile.
+	// Repeat until no process is left: a process may have forked before it was stopped.
 	for {
-		users, err := usersOf(staged)
+		users, err := listVolumeUsers(staged)
 		if err != nil {
 			return resume, err
 		}
@@ -121,7 +120,7 @@ func pauseUsers(staged *mount) (resume func() error, err error) {
 			return resume, nil
 		}
 		for _, pid := range users {
-			if err := pause(pid, input); err != nil {
+			if err := pauseProcess(pid, input); err != nil {
 				return resume, err
 			}
 		}
@@ -129,8 +128,8 @@ func pauseUsers(staged *mount) (resume func() error, err error) {
 	}
 }
 
-// pause has the resumer know of a process before it is stopped.
-func pause(pid int, resumer io.Writer) error {
+// pauseProcess sends the PID to the resume helper first, and then stops the process.
+func pauseProcess(pid int, resumer io.Writer) error {
 	if _, err := fmt.Fprintln(resumer, pid); err != nil {
 		return err
 	}
@@ -140,53 +139,53 @@ func pause(pid int, resumer io.Writer) error {
 	return nil
 }
 
-// usersOf lists the processes of containers that have the volume: those that see
-// its device mounted, and not where it is staged.
-func usersOf(staged *mount) ([]int, error) {
+// listVolumeUsers returns the PIDs of the container processes that use the volume. Their mount
+// namespace has the volume's device mounted, but not at the staging path.
+func listVolumeUsers(staged *mount) ([]int, error) {
 	folders, err := filepath.Glob("/proc/[0-9]*")
 	if err != nil {
 		return nil, err
 	}
 	var users []int
-	uses := map[string]bool{} // by mount namespace
+	usesVolume := map[string]bool{} // by mount namespace
 	for _, folder := range folders {
-		space, err := os.Readlink(filepath.Join(folder, "ns", "mnt"))
+		namespace, err := os.Readlink(filepath.Join(folder, "ns", "mnt"))
 		if err != nil {
-			continue // it has ended since the listing
+			continue // the process has exited since the listing
 		}
-		if _, known := uses[space]; !known {
+		if _, known := usesVolume[namespace]; !known {
 			text, err := os.ReadFile(filepath.Join(folder, "mountinfo"))
 			if err != nil {
 				continue
 			}
-			uses[space] = hasApart(parseMounts(string(text)), staged)
+			usesVolume[namespace] = isMountedOnlyOutsideStaging(parseMounts(string(text)), staged)
 		}
-		if pid, err := strconv.Atoi(filepath.Base(folder)); err == nil && uses[space] {
+		if pid, err := strconv.Atoi(filepath.Base(folder)); err == nil && usesVolume[namespace] {
 			users = append(users, pid)
 		}
 	}
 	return users, nil
 }
 
-func hasApart(all []mount, staged *mount) bool {
-	has := false
+func isMountedOnlyOutsideStaging(all []mount, staged *mount) bool {
+	mounted := false
 	for _, m := range all {
 		if m.device == staged.device && m.path == staged.path {
 			return false
 		}
-		has = has || m.device == staged.device
+		mounted = mounted || m.device == staged.device
 	}
-	return has
+	return mounted
 }
 
-// isStopped says whether somebody else has stopped a process, who alone may let it
-// go on, or whether it has ended.
+// isStopped reports whether a process has exited or is already stopped. The driver must not resume
+// a process that another program stopped.
 func isStopped(pid int) bool {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
 		return true
 	}
-	// The state follows the name, which may hold anything.
+	// The state follows the command name, which can contain any character.
 	_, rest, _ := strings.Cut(string(text[max(0, strings.LastIndexByte(string(text), ')')):]), " ")
 	return strings.HasPrefix(rest, "T") || strings.HasPrefix(rest, "Z")
 }

@@ -25,7 +25,7 @@ func (d *driver) ControllerGetCapabilities(context.Context, *csi.ControllerGetCa
 		csi.ControllerServiceCapability_RPC_LIST_SNAPSHOTS,
 		csi.ControllerServiceCapability_RPC_SINGLE_NODE_MULTI_WRITER,
 	}
-	if d.several {
+	if d.multiNode {
 		offered = append(offered, csi.ControllerServiceCapability_RPC_PUBLISH_UNPUBLISH_VOLUME)
 	}
 	for _, rpc := range offered {
@@ -36,40 +36,40 @@ func (d *driver) ControllerGetCapabilities(context.Context, *csi.ControllerGetCa
 	return resp, nil
 }
 
-// CreateVolume makes an empty filesystem, or one filled from a snapshot, or
-// returns the volume of that name.
+// CreateVolume creates an empty volume or restores one from a snapshot. If a matching volume with
+// that name exists, CreateVolume returns it.
 func (d *driver) CreateVolume(ctx context.Context, req *csi.CreateVolumeRequest) (*csi.CreateVolumeResponse, error) {
-	if err := checkCreation(req); err != nil {
+	if err := checkCreateRequest(req); err != nil {
 		return nil, err
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	wanted, err := d.wantedVolume(req)
+	desired, err := d.volumeFromRequest(req)
 	if err != nil {
 		return nil, err
 	}
 	existing := &volume{}
-	err = d.volumes.find(wanted.ID, existing)
+	err = d.volumes.find(desired.ID, existing)
 	switch {
 	case err == nil:
-		if !existing.equals(wanted) {
+		if !existing.equals(desired) {
 			return nil, status.Errorf(codes.AlreadyExists, "volume %q exists with %d bytes and parameters %v", existing.Name, existing.CapacityBytes, existing.Parameters)
 		}
-		wanted = existing
+		desired = existing
 	case errors.Is(err, fs.ErrNotExist):
-		if err := d.fill(ctx, wanted); err != nil {
-			return nil, internal(err)
+		if err := d.createVolumeImage(ctx, desired); err != nil {
+			return nil, internalError(err)
 		}
-		if err := d.volumes.save(wanted); err != nil {
-			return nil, internal(err)
+		if err := d.volumes.save(desired); err != nil {
+			return nil, internalError(err)
 		}
 	default:
-		return nil, internal(err)
+		return nil, internalError(err)
 	}
 	return &csi.CreateVolumeResponse{Volume: &csi.Volume{
-		VolumeId: wanted.ID, CapacityBytes: wanted.CapacityBytes, ContentSource: req.GetVolumeContentSource(),
-		AccessibleTopology: wanted.topology(),
+		VolumeId: desired.ID, CapacityBytes: desired.CapacityBytes, ContentSource: req.GetVolumeContentSource(),
+		AccessibleTopology: desired.topology(),
 	}}, nil
 }
 
@@ -78,17 +78,17 @@ func (v *volume) equals(other *volume) bool {
 	return same && maps.Equal(v.Parameters, other.Parameters)
 }
 
-// fill makes the image of a volume.
-func (d *driver) fill(ctx context.Context, v *volume) error {
+// createVolumeImage creates the volume's image file, either empty or from a snapshot.
+func (d *driver) createVolumeImage(ctx context.Context, v *volume) error {
 	image := d.volumes.imagePath(v.ID)
 	if v.SnapshotID == "" {
-		return makeImage(ctx, image, v.FsType, v.CapacityBytes)
+		return createEmptyImage(ctx, image, v.FsType, v.CapacityBytes)
 	}
 	return restoreImage(ctx, d.snapshots.imagePath(v.SnapshotID), image, v.FsType, v.CapacityBytes)
 }
 
-func checkCreation(req *csi.CreateVolumeRequest) error {
-	if err := required([2]string{"name", req.GetName()}); err != nil {
+func checkCreateRequest(req *csi.CreateVolumeRequest) error {
+	if err := requireFields([2]string{"name", req.GetName()}); err != nil {
 		return err
 	}
 	if err := checkCapabilities(req.GetVolumeCapabilities()...); err != nil {
@@ -100,9 +100,10 @@ func checkCreation(req *csi.CreateVolumeRequest) error {
 	return checkParameters(req.GetMutableParameters())
 }
 
-// wantedVolume reads a request; whatever it cannot honour to the letter it refuses.
-func (d *driver) wantedVolume(req *csi.CreateVolumeRequest) (*volume, error) {
-	source, err := d.wantedSource(req.GetVolumeContentSource())
+// volumeFromRequest returns the volume that a request describes. It rejects a request that the
+// driver cannot satisfy exactly.
+func (d *driver) volumeFromRequest(req *csi.CreateVolumeRequest) (*volume, error) {
+	source, err := d.findSourceSnapshot(req.GetVolumeContentSource())
 	if err != nil {
 		return nil, err
 	}
@@ -114,82 +115,81 @@ func (d *driver) wantedVolume(req *csi.CreateVolumeRequest) (*volume, error) {
 	if source.ID != "" && source.FsType != fsType {
 		return nil, status.Errorf(codes.InvalidArgument, "snapshot %s holds the filesystem %s, not %s", source.ID, source.FsType, fsType)
 	}
-	if asked := req.GetCapacityRange().GetRequiredBytes(); asked != 0 && asked < source.SizeBytes {
-		return nil, status.Errorf(codes.OutOfRange, "snapshot %s has %d bytes, more than %d", source.ID, source.SizeBytes, asked)
+	if requestedBytes := req.GetCapacityRange().GetRequiredBytes(); requestedBytes != 0 && requestedBytes < source.SizeBytes {
+		return nil, status.Errorf(codes.OutOfRange, "snapshot %s has %d bytes, more than %d", source.ID, source.SizeBytes, requestedBytes)
 	}
-	size, err := chooseCapacity(req.GetCapacityRange(), max(leastCapacity[fsType], source.SizeBytes))
+	size, err := chooseCapacity(req.GetCapacityRange(), max(minCapacity[fsType], source.SizeBytes))
 	if err != nil {
 		return nil, err
 	}
-	place, err := choosePlace(req)
+	topology, err := chooseTopology(req)
 	if err != nil {
 		return nil, err
 	}
 	name := req.GetName()
 	return &volume{
-		ID: d.volumes.idOf(name), Name: name, CapacityBytes: size, FsType: fsType, Parameters: req.GetParameters(), SnapshotID: source.ID, Place: place,
+		ID: d.volumes.idOf(name), Name: name, CapacityBytes: size, FsType: fsType, Parameters: req.GetParameters(), SnapshotID: source.ID, Place: topology,
 	}, nil
 }
 
-// wantedSource finds the snapshot that a volume is to be filled from; an empty
-// one stands for none.
-func (d *driver) wantedSource(source *csi.VolumeContentSource) (*snapshot, error) {
-	found := &snapshot{}
+// findSourceSnapshot returns the snapshot to restore from, or a zero snapshot if source is nil.
+func (d *driver) findSourceSnapshot(source *csi.VolumeContentSource) (*snapshot, error) {
+	snap := &snapshot{}
 	if source == nil {
-		return found, nil
+		return snap, nil
 	}
 	if source.GetSnapshot() == nil {
 		return nil, status.Error(codes.InvalidArgument, "volumes are made empty or from a snapshot, not from another volume")
 	}
 	id := source.GetSnapshot().GetSnapshotId()
-	err := d.snapshots.find(id, found)
+	err := d.snapshots.find(id, snap)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, status.Errorf(codes.NotFound, "snapshot %q does not exist", id)
 	}
 	if err != nil {
-		return nil, internal(err)
+		return nil, internalError(err)
 	}
-	return found, nil
+	return snap, nil
 }
 
-// DeleteVolume removes image and record; a volume that is not there is deleted.
+// DeleteVolume removes the volume's image and record. It succeeds if the volume does not exist.
 func (d *driver) DeleteVolume(_ context.Context, req *csi.DeleteVolumeRequest) (*csi.DeleteVolumeResponse, error) {
-	if err := required([2]string{"volume id", req.GetVolumeId()}); err != nil {
+	if err := requireFields([2]string{"volume id", req.GetVolumeId()}); err != nil {
 		return nil, err
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	found := &volume{}
-	err := d.volumes.find(req.GetVolumeId(), found)
+	vol := &volume{}
+	err := d.volumes.find(req.GetVolumeId(), vol)
 	if errors.Is(err, fs.ErrNotExist) {
 		return &csi.DeleteVolumeResponse{}, nil
 	}
 	if err != nil {
-		return nil, internal(err)
+		return nil, internalError(err)
 	}
-	used, err := isAttached(d.volumes.imagePath(found.ID))
+	inUse, err := isAttached(d.volumes.imagePath(vol.ID))
 	if err != nil {
-		return nil, internal(err)
+		return nil, internalError(err)
 	}
-	if used {
-		return nil, status.Errorf(codes.FailedPrecondition, "volume %s is still mounted", found.ID)
+	if inUse {
+		return nil, status.Errorf(codes.FailedPrecondition, "volume %s is still mounted", vol.ID)
 	}
-	if err := d.volumes.remove(found.ID); err != nil {
-		return nil, internal(err)
+	if err := d.volumes.remove(vol.ID); err != nil {
+		return nil, internalError(err)
 	}
 	return &csi.DeleteVolumeResponse{}, nil
 }
 
 // ValidateVolumeCapabilities confirms what CreateVolume would have accepted.
 func (d *driver) ValidateVolumeCapabilities(_ context.Context, req *csi.ValidateVolumeCapabilitiesRequest) (*csi.ValidateVolumeCapabilitiesResponse, error) {
-	if err := required([2]string{"volume id", req.GetVolumeId()}); err != nil {
+	if err := requireFields([2]string{"volume id", req.GetVolumeId()}); err != nil {
 		return nil, err
 	}
 	if len(req.GetVolumeCapabilities()) == 0 {
 		return nil, status.Error(codes.InvalidArgument, "volume capability is missing")
 	}
-	if _, err := d.existing(req.GetVolumeId()); err != nil {
+	if _, err := d.requireVolume(req.GetVolumeId()); err != nil {
 		return nil, err
 	}
 	if err := checkCapabilities(req.GetVolumeCapabilities()...); err != nil {
@@ -204,19 +204,19 @@ func (d *driver) ValidateVolumeCapabilities(_ context.Context, req *csi.Validate
 	}, nil
 }
 
-// existing finds a volume that has to be there.
-func (d *driver) existing(id string) (*volume, error) {
-	found := &volume{}
-	err := d.volumes.find(id, found)
+// requireVolume returns the volume with this ID, or a NotFound error.
+func (d *driver) requireVolume(id string) (*volume, error) {
+	vol := &volume{}
+	err := d.volumes.find(id, vol)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, status.Errorf(codes.NotFound, "volume %q does not exist", id)
 	}
 	if err != nil {
-		return nil, internal(err)
+		return nil, internalError(err)
 	}
-	return found, nil
+	return vol, nil
 }
 
-func internal(err error) error {
+func internalError(err error) error {
 	return status.Error(codes.Internal, err.Error())
 }

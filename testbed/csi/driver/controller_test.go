@@ -14,42 +14,42 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// creations change a request for the volume "first", which exists.
-var creations = []struct {
-	name   string
-	change func(*csi.CreateVolumeRequest)
-	want   codes.Code
-	words  string
+// Each of the createVolumeCases modifies the request for the existing volume "first".
+var createVolumeCases = []struct {
+	name        string
+	change      func(*csi.CreateVolumeRequest)
+	want        codes.Code
+	wantMessage string
 }{
-	{"the same again is the same volume", func(*csi.CreateVolumeRequest) {}, codes.OK, ""},
-	{"another size under that name", func(r *csi.CreateVolumeRequest) { r.CapacityRange.RequiredBytes++ }, codes.AlreadyExists, "exists"},
-	{"other parameters under that name", func(r *csi.CreateVolumeRequest) { r.Parameters["type"] = "io2" }, codes.AlreadyExists, "gp3"},
-	{"an unknown parameter is named", func(r *csi.CreateVolumeRequest) { r.Parameters["colour"] = "red" }, codes.InvalidArgument, `"colour"`},
+	{"an identical request returns the same volume", func(*csi.CreateVolumeRequest) {}, codes.OK, ""},
+	{"same name with a different size", func(r *csi.CreateVolumeRequest) { r.CapacityRange.RequiredBytes++ }, codes.AlreadyExists, "exists"},
+	{"same name with different parameters", func(r *csi.CreateVolumeRequest) { r.Parameters["type"] = "io2" }, codes.AlreadyExists, "gp3"},
+	{"the error names an unknown parameter", func(r *csi.CreateVolumeRequest) { r.Parameters["colour"] = "red" }, codes.InvalidArgument, `"colour"`},
 	{"no name", func(r *csi.CreateVolumeRequest) { r.Name = "" }, codes.InvalidArgument, "name"},
 	{"no capability", func(r *csi.CreateVolumeRequest) { r.VolumeCapabilities = nil }, codes.InvalidArgument, "capability"},
 	{"a block device", func(r *csi.CreateVolumeRequest) {
-		r.VolumeCapabilities[0] = &csi.VolumeCapability{AccessType: &csi.VolumeCapability_Block{}, AccessMode: oneNode.AccessMode}
+		r.VolumeCapabilities[0] = &csi.VolumeCapability{AccessType: &csi.VolumeCapability_Block{}, AccessMode: singleNodeWriter.AccessMode}
 	}, codes.InvalidArgument, "block"},
 	{"many writers", func(r *csi.CreateVolumeRequest) {
-		r.VolumeCapabilities[0] = writer(csi.VolumeCapability_AccessMode_MULTI_NODE_MULTI_WRITER)
+		r.VolumeCapabilities[0] = mountCapability(csi.VolumeCapability_AccessMode_MULTI_NODE_MULTI_WRITER)
 	}, codes.InvalidArgument, "MULTI_NODE"},
-	{"another filesystem", func(r *csi.CreateVolumeRequest) {
-		c := writer(csi.VolumeCapability_AccessMode_SINGLE_NODE_WRITER)
+	{"an unsupported filesystem", func(r *csi.CreateVolumeRequest) {
+		c := mountCapability(csi.VolumeCapability_AccessMode_SINGLE_NODE_WRITER)
 		c.GetMount().FsType = "btrfs"
 		r.VolumeCapabilities[0] = c
 	}, codes.InvalidArgument, "btrfs"},
-	{"the other filesystem under that name", func(r *csi.CreateVolumeRequest) {
+	{"same name with a different filesystem", func(r *csi.CreateVolumeRequest) {
 		r.CapacityRange.RequiredBytes = 512 * mib
-		r.VolumeCapabilities[0] = formatted(xfs)
+		r.VolumeCapabilities[0] = capabilityWithFsType(xfs)
 	}, codes.AlreadyExists, "exists"},
 	{"a copy of another volume", func(r *csi.CreateVolumeRequest) { r.VolumeContentSource = &csi.VolumeContentSource{} }, codes.InvalidArgument, "another volume"},
-	{"a snapshot that is not there", func(r *csi.CreateVolumeRequest) { r.VolumeContentSource = fromSnapshot("snap-0") }, codes.NotFound, "snap-0"},
+	{"a missing snapshot", func(r *csi.CreateVolumeRequest) { r.VolumeContentSource = fromSnapshot("snap-0") }, codes.NotFound, "snap-0"},
 }
 
 func TestCreateVolume(t *testing.T) {
 	d, _ := newTestDriver(t)
 	first := create(t, d, "first")
-	for _, c := range creations {
+	for _, c := range createVolumeCases {
 		t.Run(c.name, func(t *testing.T) {
 			req := createRequest("first", size)
 			c.change(req)
@@ -58,8 +58,8 @@ func TestCreateVolume(t *testing.T) {
 			if err == nil && resp.GetVolume().GetVolumeId() != first {
 				t.Fatalf("got %s, want %s", resp.GetVolume().GetVolumeId(), first)
 			}
-			if !strings.Contains(status.Convert(err).Message(), c.words) {
-				t.Fatalf("%q does not say %q", err, c.words)
+			if !strings.Contains(status.Convert(err).Message(), c.wantMessage) {
+				t.Fatalf("%q does not contain %q", err, c.wantMessage)
 			}
 		})
 	}
@@ -67,24 +67,24 @@ func TestCreateVolume(t *testing.T) {
 
 func TestChooseCapacity(t *testing.T) {
 	cases := []struct {
-		name           string
-		required, most int64
-		want           int64
-		code           codes.Code
+		name            string
+		required, limit int64
+		want            int64
+		code            codes.Code
 	}{
-		{"nothing asked", 0, 0, defaultCapacity, codes.OK},
-		{"to the byte", size + 1, 0, size + 1, codes.OK},
+		{"no size requested", 0, 0, defaultCapacity, codes.OK},
+		{"exact size", size + 1, 0, size + 1, codes.OK},
 		{"only a limit, under the default", 0, size, size, codes.OK},
 		{"too small is rounded up", 1, 0, 16 * mib, codes.OK},
-		{"too small, and no room to round up", 1, 2, 0, codes.OutOfRange},
+		{"limit below the minimum size", 1, 2, 0, codes.OutOfRange},
 		{"the largest", maxCapacity, 0, maxCapacity, codes.OK},
 		{"too large", maxCapacity + 1, 0, 0, codes.OutOfRange},
-		{"upside down", size, size - 1, 0, codes.InvalidArgument},
+		{"required size above the limit", size, size - 1, 0, codes.InvalidArgument},
 		{"negative", -1, 0, 0, codes.InvalidArgument},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			got, err := chooseCapacity(&csi.CapacityRange{RequiredBytes: c.required, LimitBytes: c.most}, leastCapacity[ext4])
+			got, err := chooseCapacity(&csi.CapacityRange{RequiredBytes: c.required, LimitBytes: c.limit}, minCapacity[ext4])
 			wantCode(t, err, c.code)
 			if got != c.want {
 				t.Fatalf("got %d, want %d", got, c.want)
@@ -127,13 +127,14 @@ func TestDeleteVolume(t *testing.T) {
 	}
 }
 
-// A driver that was killed starts again from the folder alone, and finds its mounts.
-func TestRestart(t *testing.T) {
+// A restarted driver recovers its volumes from the state directory alone, and reuses existing
+// mounts.
+func TestRestartRecoversVolumesAndMounts(t *testing.T) {
 	killed, dir := newTestDriver(t)
 	ctx, id := t.Context(), create(t, killed, "kept")
 	staging := dir + "/staging"
 	wantCode(t, stage(ctx, killed, id, staging), codes.OK)
-	// Killed before its record was written, this image belongs to no volume.
+	// Simulate a crash that left an image without a record.
 	if err := os.WriteFile(killed.volumes.imagePath(killed.volumes.idOf("half-made")), []byte("rubbish"), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -147,13 +148,13 @@ func TestRestart(t *testing.T) {
 	}
 	wantCode(t, stage(ctx, d, id, staging), codes.OK)
 	wantCode(t, publish(ctx, d, id, staging, dir+"/target", false), codes.OK)
-	if all, err := mounts(); err != nil || countAt(all, staging) != 1 {
-		t.Fatalf("mounted %d times, want once: %v", countAt(all, staging), err)
+	if all, err := listMounts(); err != nil || countMountsAt(all, staging) != 1 {
+		t.Fatalf("mounted %d times, want once: %v", countMountsAt(all, staging), err)
 	}
 	wantCode(t, stage(ctx, d, create(t, d, "half-made"), dir+"/other"), codes.OK)
 }
 
-func countAt(all []mount, path string) (n int) {
+func countMountsAt(all []mount, path string) (n int) {
 	for _, m := range all {
 		if m.path == path {
 			n++

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc"
 )
 
-// driver answers all three CSI services; each has a file of its own.
+// driver implements the CSI identity, controller and node services. Each service has its own file.
 type driver struct {
 	csi.UnimplementedIdentityServer
 	csi.UnimplementedControllerServer
@@ -21,15 +21,16 @@ type driver struct {
 	volumes   *store
 	snapshots *store
 
-	// several says that there are other nodes, whose drivers share the state; this one is in zone.
-	several bool
-	zone    string
+	// multiNode is true if the drivers of other nodes share the state directory. zone is this node's
+	// zone.
+	multiNode bool
+	zone      string
 
-	// fsType is what a volume gets for which none is named.
+	// fsType is the filesystem for volumes that do not request one.
 	fsType string
 
-	// mu lets one change happen at a time. Each takes milliseconds, a copy as long
-	// as the disk needs, and the caller may repeat a call while the first still runs.
+	// mu serializes changes, because the caller may repeat a call while the first one is still
+	// running. A change takes milliseconds, except for a copy, which depends on the disk's speed.
 	mu sync.Mutex
 }
 

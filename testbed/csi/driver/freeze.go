@@ -15,66 +15,66 @@ import (
 	"time"
 )
 
-// keeperScript waits for the end of its input, then thaws. Its input ends when
-// the driver says so, and also when the driver is killed.
-const keeperScript = `read -r _; exec fsfreeze --unfreeze "$0"`
+// thawScript thaws the filesystem when its stdin closes. That happens when the driver closes the
+// pipe, and also when the driver is killed.
+const thawScript = `read -r _; exec fsfreeze --unfreeze "$0"`
 
-// whileFrozen does the work while nobody changes the filesystem mounted at path.
-// The keeper, a process of its own, thaws it afterwards whatever becomes of us.
+// whileFrozen runs work while the filesystem mounted at path is frozen. A separate helper process
+// thaws the filesystem afterwards, even if the driver is killed.
 func whileFrozen(ctx context.Context, path string, work func() error) (err error) {
-	// What is on the disk before needs not be waited for in the freeze.
-	if err := command(ctx, "sync", "--file-system", path); err != nil {
+	// Sync first to keep the freeze short.
+	if err := runCommand(ctx, "sync", "--file-system", path); err != nil {
 		return err
 	}
-	thaw, err := startKeeper(path)
+	thaw, err := startThawHelper(path)
 	if err != nil {
 		return err
 	}
-	began := time.Now()
+	start := time.Now()
 	defer func() {
 		err = errors.Join(err, thaw())
-		slog.Info("thawed", "path", path, "frozen", time.Since(began).Round(time.Millisecond))
+		slog.Info("thawed", "path", path, "frozen", time.Since(start).Round(time.Millisecond))
 	}()
-	if err := command(ctx, "fsfreeze", "--freeze", path); err != nil {
+	if err := runCommand(ctx, "fsfreeze", "--freeze", path); err != nil {
 		return err
 	}
 	return work()
 }
 
-// startKeeper gives the function that thaws. Its error says that the filesystem
-// was not frozen all the time: somebody else has thawed it.
-func startKeeper(path string) (thaw func() error, err error) {
-	keeper := exec.Command("/bin/sh", "-c", keeperScript, path)
-	// A signal to the driver's group is none for the keeper.
-	keeper.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
-	var words strings.Builder
-	keeper.Stderr = &words
-	input, err := keeper.StdinPipe()
+// startThawHelper starts the helper process and returns a function that thaws the filesystem. An
+// error from that function means that another process thawed the filesystem too early.
+func startThawHelper(path string) (thaw func() error, err error) {
+	helper := exec.Command("/bin/sh", "-c", thawScript, path)
+	// Use a new session so that signals to the driver's process group do not reach the helper.
+	helper.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	var stderr strings.Builder
+	helper.Stderr = &stderr
+	input, err := helper.StdinPipe()
 	if err != nil {
 		return nil, err
 	}
-	if err := keeper.Start(); err != nil {
+	if err := helper.Start(); err != nil {
 		return nil, err
 	}
 	return func() error {
-		err := errors.Join(input.Close(), keeper.Wait())
+		err := errors.Join(input.Close(), helper.Wait())
 		if err == nil {
 			return nil
 		}
-		// Somebody may have killed the keeper itself.
-		again := command(context.Background(), "fsfreeze", "--unfreeze", path)
-		return fmt.Errorf("thaw: %w: %s (again: %v)", err, strings.TrimSpace(words.String()), again)
+		// The helper may have been killed, so thaw directly.
+		retryErr := runCommand(context.Background(), "fsfreeze", "--unfreeze", path)
+		return fmt.Errorf("thaw: %w: %s (again: %v)", err, strings.TrimSpace(stderr.String()), retryErr)
 	}, nil
 }
 
-// thawAll thaws what a killed driver may have left frozen: a filesystem that is
-// not frozen refuses, and nothing is lost.
+// thawAll thaws the filesystems that a killed driver may have left frozen. Thawing a filesystem
+// that is not frozen fails harmlessly.
 func thawAll(ctx context.Context, dir string) error {
-	images, err := attachedImages()
+	images, err := listAttachedImages()
 	if err != nil {
 		return err
 	}
-	all, err := mounts()
+	all, err := listMounts()
 	if err != nil {
 		return err
 	}
@@ -83,20 +83,20 @@ func thawAll(ctx context.Context, dir string) error {
 		if image == "" || filepath.Dir(image) != dir {
 			continue
 		}
-		if err := command(ctx, "fsfreeze", "--unfreeze", m.path); err == nil {
+		if err := runCommand(ctx, "fsfreeze", "--unfreeze", m.path); err == nil {
 			slog.Warn("thawed what a killed driver left frozen", "path", m.path)
 		}
 	}
 	return nil
 }
 
-// mountOf gives a path where the image is mounted, or "".
-func mountOf(image string) (string, error) {
-	images, err := attachedImages()
+// findMountPath returns a path where the image is mounted, or "" if it is not mounted.
+func findMountPath(image string) (string, error) {
+	images, err := listAttachedImages()
 	if err != nil {
 		return "", err
 	}
-	all, err := mounts()
+	all, err := listMounts()
 	if err != nil {
 		return "", err
 	}

@@ -17,16 +17,16 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// Where growth can be made to fail: a file of this ending beside the image.
+// Suffixes of the fault injection files that make expansion fail. The files are next to the image.
 const (
 	controllerFault = "controller-fault"
 	nodeFault       = "node-fault"
 )
 
-// ControllerExpandVolume makes the image larger, never smaller; one that is
-// large enough is left as it is.
+// ControllerExpandVolume enlarges the volume's image. It leaves an image unchanged that is large
+// enough.
 func (d *driver) ControllerExpandVolume(_ context.Context, req *csi.ControllerExpandVolumeRequest) (*csi.ControllerExpandVolumeResponse, error) {
-	if err := required([2]string{"volume id", req.GetVolumeId()}); err != nil {
+	if err := requireFields([2]string{"volume id", req.GetVolumeId()}); err != nil {
 		return nil, err
 	}
 	if req.GetCapacityRange() == nil {
@@ -40,85 +40,87 @@ func (d *driver) ControllerExpandVolume(_ context.Context, req *csi.ControllerEx
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	found, err := d.existing(req.GetVolumeId())
+	vol, err := d.requireVolume(req.GetVolumeId())
 	if err != nil {
 		return nil, err
 	}
-	wanted, err := chooseCapacity(req.GetCapacityRange(), leastCapacity[found.FsType])
+	requestedBytes, err := chooseCapacity(req.GetCapacityRange(), minCapacity[vol.FsType])
 	if err != nil {
 		return nil, err
 	}
-	if limit := req.GetCapacityRange().GetLimitBytes(); limit != 0 && found.CapacityBytes > limit {
-		return nil, status.Errorf(codes.OutOfRange, "volume %s has %d bytes already, and never gets smaller", found.ID, found.CapacityBytes)
+	if limit := req.GetCapacityRange().GetLimitBytes(); limit != 0 && vol.CapacityBytes > limit {
+		return nil, status.Errorf(codes.OutOfRange, "volume %s has %d bytes already, and never gets smaller", vol.ID, vol.CapacityBytes)
 	}
-	if wanted > found.CapacityBytes {
-		if err := d.volumes.grow(found, wanted); err != nil {
+	if requestedBytes > vol.CapacityBytes {
+		if err := d.volumes.grow(vol, requestedBytes); err != nil {
 			return nil, err
 		}
 	}
-	return &csi.ControllerExpandVolumeResponse{CapacityBytes: found.CapacityBytes, NodeExpansionRequired: true}, nil
+	return &csi.ControllerExpandVolumeResponse{CapacityBytes: vol.CapacityBytes, NodeExpansionRequired: true}, nil
 }
 
-// grow extends image, then record: after a crash between the two the call is repeated.
+// grow extends the image and then updates the record. After a crash between the two steps, the
+// caller repeats the call.
 func (s *store) grow(v *volume, size int64) error {
-	if err := s.fault(v.ID, controllerFault); err != nil {
+	if err := s.injectedFault(v.ID, controllerFault); err != nil {
 		return err
 	}
 	info, err := os.Stat(s.imagePath(v.ID))
 	if err != nil {
-		return internal(err)
+		return internalError(err)
 	}
 	if info.Size() < size {
 		if err := os.Truncate(s.imagePath(v.ID), size); err != nil {
-			return internal(err)
+			return internalError(err)
 		}
 	}
 	v.CapacityBytes = size
 	if err := s.save(v); err != nil {
-		return internal(err)
+		return internalError(err)
 	}
 	return nil
 }
 
-// NodeExpandVolume tells the loop device of its image's size, and the
-// filesystem of the device's, under whoever writes to it.
+// NodeExpandVolume grows the loop device and the filesystem to the image's size while the volume is
+// in use.
 func (d *driver) NodeExpandVolume(ctx context.Context, req *csi.NodeExpandVolumeRequest) (*csi.NodeExpandVolumeResponse, error) {
 	path := req.GetVolumePath()
-	if err := required([2]string{"volume id", req.GetVolumeId()}, [2]string{"volume path", path}); err != nil {
+	if err := requireFields([2]string{"volume id", req.GetVolumeId()}, [2]string{"volume path", path}); err != nil {
 		return nil, err
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	found, err := d.existing(req.GetVolumeId())
+	vol, err := d.requireVolume(req.GetVolumeId())
 	if err != nil {
 		return nil, err
 	}
-	if wanted := req.GetCapacityRange().GetRequiredBytes(); wanted > found.CapacityBytes {
-		return nil, status.Errorf(codes.OutOfRange, "volume %s has %d bytes, not yet %d", found.ID, found.CapacityBytes, wanted)
+	if requestedBytes := req.GetCapacityRange().GetRequiredBytes(); requestedBytes > vol.CapacityBytes {
+		return nil, status.Errorf(codes.OutOfRange, "volume %s has %d bytes, not yet %d", vol.ID, vol.CapacityBytes, requestedBytes)
 	}
-	device, err := deviceAt(path, d.volumes.imagePath(found.ID))
+	device, err := findLoopDevice(path, d.volumes.imagePath(vol.ID))
 	if err != nil {
 		return nil, err
 	}
-	if err := d.volumes.fault(found.ID, nodeFault); err != nil {
+	if err := d.volumes.injectedFault(vol.ID, nodeFault); err != nil {
 		return nil, err
 	}
-	if found.Parameters[growth] == "offline" && stagedSmaller(device, found.CapacityBytes) {
-		return nil, status.Errorf(codes.FailedPrecondition, "volume %s does not grow while it is in use", found.ID)
+	if vol.Parameters[growthParameter] == "offline" && isDeviceSmallerThan(device, vol.CapacityBytes) {
+		return nil, status.Errorf(codes.FailedPrecondition, "volume %s does not grow while it is in use", vol.ID)
 	}
-	if err := growFilesystem(ctx, found.FsType, device, path); err != nil {
-		return nil, internal(err)
+	if err := growFilesystem(ctx, vol.FsType, device, path); err != nil {
+		return nil, internalError(err)
 	}
-	return &csi.NodeExpandVolumeResponse{CapacityBytes: found.CapacityBytes}, nil
+	return &csi.NodeExpandVolumeResponse{CapacityBytes: vol.CapacityBytes}, nil
 }
 
-// growth is a parameter of a class: with "offline" a filesystem grows only when
-// its volume is staged anew.
-const growth = "growth"
+// growthParameter is a StorageClass parameter. If it is "offline", a filesystem grows only after
+// its volume has been staged again.
+const growthParameter = "growth"
 
-// stagedSmaller says whether a device was set up before its image had this size.
-func stagedSmaller(device string, size int64) bool {
+// isDeviceSmallerThan reports whether the loop device is smaller than size, which means that it was
+// set up before the image grew. It also returns true if the device cannot be read.
+func isDeviceSmallerThan(device string, size int64) bool {
 	file, err := os.Open(device)
 	if err != nil {
 		return true
@@ -128,52 +130,52 @@ func stagedSmaller(device string, size int64) bool {
 	return err != nil || end < size
 }
 
-// deviceAt names the loop device behind a path where the image is mounted.
-func deviceAt(path, image string) (string, error) {
-	there, err := mountAt(path)
+// findLoopDevice returns the loop device through which the image is mounted at path.
+func findLoopDevice(path, image string) (string, error) {
+	current, err := findMountAt(path)
 	if err != nil {
-		return "", internal(err)
+		return "", internalError(err)
 	}
-	images, err := attachedImages()
+	images, err := listAttachedImages()
 	if err != nil {
-		return "", internal(err)
+		return "", internalError(err)
 	}
-	if there == nil || images[there.device] != image {
+	if current == nil || images[current.device] != image {
 		return "", status.Errorf(codes.NotFound, "the volume is not mounted at %s", path)
 	}
-	real, err := filepath.EvalSymlinks("/sys/dev/block/" + there.device)
+	sysPath, err := filepath.EvalSymlinks("/sys/dev/block/" + current.device)
 	if err != nil {
-		return "", internal(err)
+		return "", internalError(err)
 	}
-	return "/dev/" + filepath.Base(real), nil
+	return "/dev/" + filepath.Base(sysPath), nil
 }
 
-// growFilesystem does nothing where both have their size already. The kernel
-// grows a mounted ext4 only for whoever has CAP_SYS_RESOURCE.
+// growFilesystem grows the loop device and its filesystem, unless both are already at full size.
+// Growing a mounted ext4 filesystem requires CAP_SYS_RESOURCE.
 func growFilesystem(ctx context.Context, fsType, device, path string) error {
-	if err := command(ctx, "losetup", "--set-capacity", device); err != nil {
+	if err := runCommand(ctx, "losetup", "--set-capacity", device); err != nil {
 		return err
 	}
 	if fsType == xfs {
-		return command(ctx, "xfs_growfs", path)
+		return runCommand(ctx, "xfs_growfs", path)
 	}
-	return command(ctx, "resize2fs", device)
+	return runCommand(ctx, "resize2fs", device)
 }
 
-// fault returns the error that a test wants: the file has its gRPC code's name,
-// then the words.
-func (s *store) fault(id, ending string) error {
-	text, err := os.ReadFile(filepath.Join(s.dir, id+"."+ending))
+// injectedFault returns the error that a test put in the volume's fault file, or nil if there is no
+// such file. The file contains the name of a gRPC code, followed by the message.
+func (s *store) injectedFault(id, suffix string) error {
+	text, err := os.ReadFile(filepath.Join(s.dir, id+"."+suffix))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	if err != nil {
-		return internal(err)
+		return internalError(err)
 	}
-	name, words, _ := strings.Cut(strings.TrimSpace(string(text)), " ")
+	name, message, _ := strings.Cut(strings.TrimSpace(string(text)), " ")
 	var code codes.Code
 	if err := code.UnmarshalJSON([]byte(`"` + name + `"`)); err != nil {
-		return internal(err)
+		return internalError(err)
 	}
-	return status.Error(code, words)
+	return status.Error(code, message)
 }

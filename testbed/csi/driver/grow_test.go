@@ -29,7 +29,7 @@ func expandNode(ctx context.Context, d *driver, id, path string, bytes int64) er
 	return err
 }
 
-func createOf(t *testing.T, d *driver, bytes int64) string {
+func createVolumeOfSize(t *testing.T, d *driver, bytes int64) string {
 	t.Helper()
 	resp, err := d.CreateVolume(t.Context(), createRequest("grows", bytes))
 	wantCode(t, err, codes.OK)
@@ -45,7 +45,7 @@ func filesystemSize(t *testing.T, path string) int64 {
 	return int64(s.Blocks) * s.Bsize
 }
 
-// A mounted volume grows under an open file, and every call may be repeated.
+// A mounted volume grows while a file is open, and both expansion calls are idempotent.
 func TestGrowWhileInUse(t *testing.T) {
 	for fsType, size := range map[string]int64{ext4: size, xfs: 300 * mib} {
 		t.Run(fsType, func(t *testing.T) { growWhileInUse(t, fsType, size) })
@@ -54,11 +54,11 @@ func TestGrowWhileInUse(t *testing.T) {
 
 func growWhileInUse(t *testing.T, fsType string, size int64) {
 	d, dir := newTestDriver(t)
-	if fsType == ext4 && !mayGrowExt4(t) {
+	if fsType == ext4 && !canGrowMountedExt4(t) {
 		t.Skip("growing a mounted ext4 needs CAP_SYS_RESOURCE")
 	}
 	d.fsType = fsType
-	ctx, id := t.Context(), createOf(t, d, size)
+	ctx, id := t.Context(), createVolumeOfSize(t, d, size)
 	staging, target := filepath.Join(dir, "staging"), filepath.Join(dir, "target")
 	wantCode(t, stage(ctx, d, id, staging), codes.OK)
 	wantCode(t, publish(ctx, d, id, staging, target, false), codes.OK)
@@ -77,7 +77,7 @@ func growWhileInUse(t *testing.T, fsType string, size int64) {
 		}
 	}
 	if now := filesystemSize(t, target); now != before {
-		t.Fatalf("the filesystem grew to %d before the node was told", now)
+		t.Fatalf("the filesystem grew to %d before NodeExpandVolume was called", now)
 	}
 	for range 2 {
 		wantCode(t, expandNode(ctx, d, id, target, 4*size), codes.OK)
@@ -90,7 +90,7 @@ func growWhileInUse(t *testing.T, fsType string, size int64) {
 	}
 }
 
-func TestNeverSmaller(t *testing.T) {
+func TestExpandNeverShrinksVolume(t *testing.T) {
 	d, _ := newTestDriver(t)
 	id := create(t, d, "stays")
 	got, err := expand(t.Context(), d, id, size/2)
@@ -104,15 +104,15 @@ func TestNeverSmaller(t *testing.T) {
 	wantCode(t, err, codes.OutOfRange)
 }
 
-func TestGrowthThatFails(t *testing.T) {
+func TestFaultFileMakesExpansionFail(t *testing.T) {
 	d, dir := newTestDriver(t)
 	d.fsType = xfs
 	const size = 300 * mib
-	ctx, id, staging := t.Context(), createOf(t, d, size), filepath.Join(dir, "staging")
+	ctx, id, staging := t.Context(), createVolumeOfSize(t, d, size), filepath.Join(dir, "staging")
 	wantCode(t, stage(ctx, d, id, staging), codes.OK)
 	wantCode(t, expandNode(ctx, d, id, staging, 2*size), codes.OutOfRange)
-	for _, ending := range []string{controllerFault, nodeFault} {
-		file := filepath.Join(d.volumes.dir, id+"."+ending)
+	for _, suffix := range []string{controllerFault, nodeFault} {
+		file := filepath.Join(d.volumes.dir, id+"."+suffix)
 		if err := os.WriteFile(file, []byte("RESOURCE_EXHAUSTED the pool is full\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -126,18 +126,18 @@ func TestGrowthThatFails(t *testing.T) {
 		err := grow()
 		wantCode(t, err, codes.ResourceExhausted)
 		if !strings.Contains(err.Error(), "the pool is full") {
-			t.Fatalf("%v does not have the words of %s", err, ending)
+			t.Fatalf("%v does not contain the message from %s", err, suffix)
 		}
 		if err := os.Remove(file); err != nil {
 			t.Fatal(err)
 		}
-		if ending == nodeFault {
+		if suffix == nodeFault {
 			wantCode(t, grow(), codes.OK)
 		}
 	}
 }
 
-func TestGrowthOfWhatIsNotThere(t *testing.T) {
+func TestExpandRejectsMissingVolumeAndArguments(t *testing.T) {
 	d, dir := newTestDriver(t)
 	id := create(t, d, "unmounted")
 	_, err := expand(t.Context(), d, d.volumes.idOf("nobody"), size)

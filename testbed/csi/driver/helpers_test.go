@@ -19,8 +19,8 @@ import (
 
 const size = 32 * mib
 
-// newTestDriver works on a folder of the test's own; whatever a failed test
-// leaves mounted under it is unmounted.
+// newTestDriver returns a driver with a temporary state directory. The test's cleanup unmounts
+// everything that is still mounted under that directory.
 func newTestDriver(t *testing.T) (d *driver, dir string) {
 	t.Helper()
 	if os.Geteuid() != 0 {
@@ -32,7 +32,7 @@ func newTestDriver(t *testing.T) (d *driver, dir string) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		all, _ := mounts()
+		all, _ := listMounts()
 		for _, m := range all {
 			if strings.HasPrefix(m.path, dir+"/") {
 				unmount(m.path)
@@ -42,17 +42,17 @@ func newTestDriver(t *testing.T) (d *driver, dir string) {
 	return d, dir
 }
 
-func writer(mode csi.VolumeCapability_AccessMode_Mode) *csi.VolumeCapability {
+func mountCapability(mode csi.VolumeCapability_AccessMode_Mode) *csi.VolumeCapability {
 	return &csi.VolumeCapability{
 		AccessType: &csi.VolumeCapability_Mount{Mount: &csi.VolumeCapability_MountVolume{}},
 		AccessMode: &csi.VolumeCapability_AccessMode{Mode: mode},
 	}
 }
 
-var oneNode = writer(csi.VolumeCapability_AccessMode_SINGLE_NODE_WRITER)
+var singleNodeWriter = mountCapability(csi.VolumeCapability_AccessMode_SINGLE_NODE_WRITER)
 
-func formatted(fsType string) *csi.VolumeCapability {
-	c := writer(csi.VolumeCapability_AccessMode_SINGLE_NODE_WRITER)
+func capabilityWithFsType(fsType string) *csi.VolumeCapability {
+	c := mountCapability(csi.VolumeCapability_AccessMode_SINGLE_NODE_WRITER)
 	c.GetMount().FsType = fsType
 	return c
 }
@@ -61,7 +61,7 @@ func createRequest(name string, bytes int64) *csi.CreateVolumeRequest {
 	return &csi.CreateVolumeRequest{
 		Name:               name,
 		CapacityRange:      &csi.CapacityRange{RequiredBytes: bytes},
-		VolumeCapabilities: []*csi.VolumeCapability{oneNode},
+		VolumeCapabilities: []*csi.VolumeCapability{singleNodeWriter},
 		Parameters:         map[string]string{"type": "gp3", "iops": "3000", "throughput": "125"},
 	}
 }
@@ -74,7 +74,7 @@ func create(t *testing.T, d *driver, name string) (id string) {
 }
 
 func stage(ctx context.Context, d *driver, id, path string) error {
-	_, err := d.NodeStageVolume(ctx, &csi.NodeStageVolumeRequest{VolumeId: id, StagingTargetPath: path, VolumeCapability: oneNode})
+	_, err := d.NodeStageVolume(ctx, &csi.NodeStageVolumeRequest{VolumeId: id, StagingTargetPath: path, VolumeCapability: singleNodeWriter})
 	return err
 }
 
@@ -85,7 +85,7 @@ func unstage(ctx context.Context, d *driver, id, path string) error {
 
 func publish(ctx context.Context, d *driver, id, staging, target string, readOnly bool) error {
 	_, err := d.NodePublishVolume(ctx, &csi.NodePublishVolumeRequest{
-		VolumeId: id, StagingTargetPath: staging, TargetPath: target, VolumeCapability: oneNode, Readonly: readOnly,
+		VolumeId: id, StagingTargetPath: staging, TargetPath: target, VolumeCapability: singleNodeWriter, Readonly: readOnly,
 	})
 	return err
 }
@@ -100,15 +100,15 @@ func remove(ctx context.Context, d *driver, id string) error {
 	return err
 }
 
-// mayGrowExt4 says whether the kernel grows a mounted ext4 for us.
-func mayGrowExt4(t *testing.T) bool {
+// canGrowMountedExt4 reports whether this process has CAP_SYS_RESOURCE.
+func canGrowMountedExt4(t *testing.T) bool {
 	t.Helper()
 	var header = unix.CapUserHeader{Version: unix.LINUX_CAPABILITY_VERSION_3}
-	var has [2]unix.CapUserData
-	if err := unix.Capget(&header, &has[0]); err != nil {
+	var capabilities [2]unix.CapUserData
+	if err := unix.Capget(&header, &capabilities[0]); err != nil {
 		t.Fatal(err)
 	}
-	return has[0].Effective&(1<<unix.CAP_SYS_RESOURCE) != 0
+	return capabilities[0].Effective&(1<<unix.CAP_SYS_RESOURCE) != 0
 }
 
 func wantCode(t *testing.T, err error, want codes.Code) {

@@ -9,15 +9,16 @@ import (
 	"github.com/container-storage-interface/spec/lib/go/csi"
 )
 
-// version is what the driver reports; it follows the collection's.
+// version is the version that the driver reports. It matches the collection's version.
 const version = "0.1.0"
 
-// GetPluginInfo names the driver.
+// GetPluginInfo returns the driver's name and version.
 func (d *driver) GetPluginInfo(context.Context, *csi.GetPluginInfoRequest) (*csi.GetPluginInfoResponse, error) {
 	return &csi.GetPluginInfoResponse{Name: d.name, VendorVersion: version}, nil
 }
 
-// GetPluginCapabilities says that volumes are made here, grow in use, and among several nodes have a place.
+// GetPluginCapabilities advertises the controller service and online expansion, and also topology
+// constraints in a multi-node cluster.
 func (d *driver) GetPluginCapabilities(context.Context, *csi.GetPluginCapabilitiesRequest) (*csi.GetPluginCapabilitiesResponse, error) {
 	resp := &csi.GetPluginCapabilitiesResponse{
 		Capabilities: []*csi.PluginCapability{
@@ -29,7 +30,7 @@ func (d *driver) GetPluginCapabilities(context.Context, *csi.GetPluginCapabiliti
 			}}},
 		},
 	}
-	if d.several {
+	if d.multiNode {
 		resp.Capabilities = append(resp.Capabilities, &csi.PluginCapability{Type: &csi.PluginCapability_Service_{
 			Service: &csi.PluginCapability_Service{Type: csi.PluginCapability_Service_VOLUME_ACCESSIBILITY_CONSTRAINTS},
 		}})
@@ -37,7 +38,7 @@ func (d *driver) GetPluginCapabilities(context.Context, *csi.GetPluginCapabiliti
 	return resp, nil
 }
 
-// Probe always succeeds: there is nothing to warm up, an absent flag is true.
+// Probe always succeeds, because the driver needs no warm-up. An unset Ready field means ready.
 func (d *driver) Probe(context.Context, *csi.ProbeRequest) (*csi.ProbeResponse, error) {
 	return &csi.ProbeResponse{}, nil
 }

@@ -19,17 +19,16 @@ const (
 	xfs  = "xfs"
 )
 
-// How each filesystem is made. For ext4: journals of a fixed size, no reserve
-// for root, and the same block size and density of inodes at every volume
-// size: what a volume holds is predictable. A fresh sparse file reads as zeros,
-// so nothing has to be cleared, now or later.
-var mkfs = map[string][]string{
+// mkfsArgs contains the mkfs arguments for each filesystem. To make capacity predictable, ext4 has
+// a fixed journal size, no blocks reserved for root, and the same block size and inode density at
+// every volume size. A new sparse file reads as zeros, so nothing ever needs to be zeroed.
+var mkfsArgs = map[string][]string{
 	ext4: {"-q", "-b", "4096", "-i", "16384", "-m", "0", "-J", "size=4", "-E", "assume_storage_prezeroed=1"},
 	xfs:  {"-q", "-f", "-K"},
 }
 
-// makeImage creates a sparse file of exactly size bytes with an empty filesystem in it.
-func makeImage(ctx context.Context, path, fsType string, size int64) (err error) {
+// createEmptyImage creates a sparse file of exactly size bytes with an empty filesystem in it.
+func createEmptyImage(ctx context.Context, path, fsType string, size int64) (err error) {
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err
@@ -43,20 +42,20 @@ func makeImage(ctx context.Context, path, fsType string, size int64) (err error)
 	if err := f.Truncate(size); err != nil {
 		return err
 	}
-	if err := command(ctx, "mkfs."+fsType, append(slices.Clone(mkfs[fsType]), path)...); err != nil {
+	if err := runCommand(ctx, "mkfs."+fsType, append(slices.Clone(mkfsArgs[fsType]), path)...); err != nil {
 		return err
 	}
 	return f.Sync()
 }
 
-// copyImage copies a sparse file as it is, holes as holes.
+// copyImage copies a sparse file and preserves its holes.
 func copyImage(ctx context.Context, from, to string) error {
-	return command(ctx, "cp", "--sparse=auto", "--reflink=auto", from, to)
+	return runCommand(ctx, "cp", "--sparse=auto", "--reflink=auto", from, to)
 }
 
-// restoreImage fills an image from another that is not in use. An ext4 gets its
-// size here, as the kernel grows a mounted one only for whoever has
-// CAP_SYS_RESOURCE; an xfs, which grows only when it is mounted, when it is staged.
+// restoreImage creates an image from another image that is not in use. An ext4 filesystem is
+// resized here, because growing it while mounted requires CAP_SYS_RESOURCE. An xfs filesystem can
+// grow only while mounted, so it is resized when it is staged.
 func restoreImage(ctx context.Context, from, to, fsType string, size int64) (err error) {
 	defer func() {
 		if err != nil {
@@ -70,20 +69,19 @@ func restoreImage(ctx context.Context, from, to, fsType string, size int64) (err
 		return err
 	}
 	if fsType == ext4 {
-		// resize2fs insists on a check right before it.
-		// It ends with 1 when it has put something right.
-		var ended *exec.ExitError
-		if err := command(ctx, "e2fsck", "-f", "-p", to); err != nil && (!errors.As(err, &ended) || ended.ExitCode() != 1) {
+		// resize2fs requires a filesystem check first. e2fsck exits with 1 if it repaired something.
+		var exitErr *exec.ExitError
+		if err := runCommand(ctx, "e2fsck", "-f", "-p", to); err != nil && (!errors.As(err, &exitErr) || exitErr.ExitCode() != 1) {
 			return err
 		}
-		if err := command(ctx, "resize2fs", to); err != nil {
+		if err := runCommand(ctx, "resize2fs", to); err != nil {
 			return err
 		}
 	}
 	return syncFile(to)
 }
 
-// syncFile waits until a file, or a folder with its names, is on the disk.
+// syncFile flushes a file, or the entries of a directory, to disk.
 func syncFile(path string) error {
 	f, err := os.Open(path)
 	if err != nil {
@@ -93,20 +91,20 @@ func syncFile(path string) error {
 	return f.Sync()
 }
 
-// mountImage loop-mounts the image. mount(8) asks the kernel to free the loop
-// device with its last mount, so none can leak.
+// mountImage loop-mounts the image. mount(8) makes the kernel free the loop device after the last
+// unmount, so loop devices cannot leak.
 func mountImage(ctx context.Context, image, fsType, target string, flags []string) error {
 	options := []string{"loop"}
 	if fsType == xfs {
-		// A volume from a snapshot has its origin's UUID.
+		// A volume restored from a snapshot has the same UUID as its source volume.
 		options = append(options, "nouuid")
 	}
-	return command(ctx, "mount", "-t", fsType, "-o", strings.Join(append(options, flags...), ","), image, target)
+	return runCommand(ctx, "mount", "-t", fsType, "-o", strings.Join(append(options, flags...), ","), image, target)
 }
 
-// attachedImages maps the device number ("7:0") of each loop device in use to
-// its file. The kernel appends " (deleted)" to the path of a deleted one.
-func attachedImages() (map[string]string, error) {
+// listAttachedImages maps the device number ("7:0") of each loop device in use to its backing file.
+// The kernel appends " (deleted)" to the path of a deleted file.
+func listAttachedImages() (map[string]string, error) {
 	files, err := filepath.Glob("/sys/block/loop*/loop/backing_file")
 	if err != nil {
 		return nil, err
@@ -126,9 +124,9 @@ func attachedImages() (map[string]string, error) {
 	return images, nil
 }
 
-// isAttached says whether a loop device holds the image.
+// isAttached reports whether the image backs a loop device.
 func isAttached(image string) (bool, error) {
-	images, err := attachedImages()
+	images, err := listAttachedImages()
 	for _, attached := range images {
 		if attached == image {
 			return true, err
@@ -137,8 +135,8 @@ func isAttached(image string) (bool, error) {
 	return false, err
 }
 
-// command runs a program; its own words are the error.
-func command(ctx context.Context, name string, args ...string) error {
+// runCommand runs a command. If the command fails, the error includes its output.
+func runCommand(ctx context.Context, name string, args ...string) error {
 	out, err := exec.CommandContext(ctx, name, args...).CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("%s: %w: %s", name, err, strings.TrimSpace(string(out)))

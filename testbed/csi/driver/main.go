@@ -24,7 +24,7 @@ type options struct {
 	endpoint        string
 	registrationDir string
 	stateDir        string
-	several         bool
+	multiNode       bool
 	zone            string
 }
 
@@ -36,7 +36,7 @@ func parseOptions(args []string) (options, error) {
 	flags.StringVar(&o.endpoint, "endpoint", "", "socket of the driver: unix:///path")
 	flags.StringVar(&o.registrationDir, "registration-dir", "", "kubelet's plugins_registry folder")
 	flags.StringVar(&o.stateDir, "state", "", "folder of the volumes")
-	flags.BoolVar(&o.several, "several", false, "there are several nodes: volumes have a place, and are attached")
+	flags.BoolVar(&o.multiNode, "several", false, "there are several nodes: volumes have a place, and are attached")
 	flags.StringVar(&o.zone, "zone", "", "zone of the node, where there are several")
 	if err := flags.Parse(args); err != nil {
 		return o, err
@@ -50,8 +50,8 @@ func parseOptions(args []string) (options, error) {
 	return o, errors.Join(missing...)
 }
 
-// run serves until ctx ends. It removes its sockets and leaves every mount
-// where it is: pods outlive a restart of their driver.
+// run serves requests until ctx is cancelled. It then removes its sockets but leaves all mounts in
+// place, because pods keep running while the driver restarts.
 func run(ctx context.Context, o options) error {
 	socket, err := socketPath(o.endpoint)
 	if err != nil {
@@ -61,7 +61,7 @@ func run(ctx context.Context, o options) error {
 	if err != nil {
 		return err
 	}
-	d.several, d.zone = o.several, o.zone
+	d.multiNode, d.zone = o.multiNode, o.zone
 	if err := thawAll(ctx, d.volumes.dir); err != nil {
 		return err
 	}
@@ -76,7 +76,7 @@ func run(ctx context.Context, o options) error {
 	services.start()
 	defer services.stop()
 
-	// kubelet calls the driver as soon as it sees this socket, so it comes last.
+	// Create this socket last, because the kubelet calls the driver as soon as the socket appears.
 	registration, err := listen(filepath.Join(o.registrationDir, o.name+"-reg.sock"))
 	if err != nil {
 		return err

@@ -20,8 +20,8 @@ type mount struct {
 	readOnly bool
 }
 
-// mounts reads the mount table, oldest first.
-func mounts() ([]mount, error) {
+// listMounts reads the mount table, oldest first.
+func listMounts() ([]mount, error) {
 	text, err := os.ReadFile("/proc/self/mountinfo")
 	if err != nil {
 		return nil, err
@@ -29,7 +29,7 @@ func mounts() ([]mount, error) {
 	return parseMounts(string(text)), nil
 }
 
-// unescape undoes how the table writes blanks and backslashes in paths.
+// unescape decodes the mount table's escapes for whitespace and backslashes in paths.
 var unescape = strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`)
 
 func parseMounts(text string) []mount {
@@ -49,13 +49,13 @@ func parseMounts(text string) []mount {
 	return all
 }
 
-// mountAt returns what is mounted at path, the topmost if there are several, or nil.
-func mountAt(path string) (*mount, error) {
-	all, err := mounts()
+// findMountAt returns the topmost mount at path, or nil if nothing is mounted there.
+func findMountAt(path string) (*mount, error) {
+	all, err := listMounts()
 	if err != nil {
 		return nil, err
 	}
-	real, err := filepath.EvalSymlinks(path)
+	resolved, err := filepath.EvalSymlinks(path)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
 	}
@@ -63,22 +63,22 @@ func mountAt(path string) (*mount, error) {
 		return nil, err
 	}
 	for _, m := range slices.Backward(all) {
-		if m.path == real {
+		if m.path == resolved {
 			return &m, nil
 		}
 	}
 	return nil, nil
 }
 
-// bind shows the directory source at target as well.
-func bind(source, target string, readOnly bool) error {
+// bindMount bind-mounts the directory source at target.
+func bindMount(source, target string, readOnly bool) error {
 	if err := unix.Mount(source, target, "", unix.MS_BIND, ""); err != nil {
 		return os.NewSyscallError("bind mount", err)
 	}
 	if !readOnly {
 		return nil
 	}
-	// A bind mount becomes read-only only by a second call.
+	// Making a bind mount read-only requires a remount.
 	flags := uintptr(unix.MS_BIND | unix.MS_REMOUNT | unix.MS_RDONLY)
 	if err := unix.Mount("", target, "", flags, ""); err != nil {
 		return errors.Join(os.NewSyscallError("read-only remount", err), unmount(target))
@@ -86,10 +86,10 @@ func bind(source, target string, readOnly bool) error {
 	return nil
 }
 
-// unmount takes away every mount at path; none is success.
+// unmount removes every mount at path. It succeeds if nothing is mounted there.
 func unmount(path string) error {
 	for {
-		m, err := mountAt(path)
+		m, err := findMountAt(path)
 		if err != nil || m == nil {
 			return err
 		}
@@ -99,14 +99,14 @@ func unmount(path string) error {
 	}
 }
 
-// unmountDeleted takes away mounts of images of this folder that were deleted
-// under them: nothing can ever ask for those again.
+// unmountDeleted unmounts the images in dir whose files have been deleted. No CSI call can refer to
+// those volumes again.
 func unmountDeleted(dir string) error {
-	images, err := attachedImages()
+	images, err := listAttachedImages()
 	if err != nil {
 		return err
 	}
-	all, err := mounts()
+	all, err := listMounts()
 	if err != nil {
 		return err
 	}
@@ -115,7 +115,7 @@ func unmountDeleted(dir string) error {
 		if !deleted || filepath.Dir(image) != dir {
 			continue
 		}
-		// Whoever has files open there keeps them until it ends.
+		// Unmount lazily: processes keep their open files until they exit.
 		if err := unix.Unmount(m.path, unix.MNT_DETACH); err != nil {
 			return &os.PathError{Op: "unmount", Path: m.path, Err: err}
 		}

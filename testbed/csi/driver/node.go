@@ -14,10 +14,10 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// NodeGetInfo names the node and its place. No limit of volumes.
+// NodeGetInfo returns the node's ID and topology. It sets no limit on the number of volumes.
 func (d *driver) NodeGetInfo(context.Context, *csi.NodeGetInfoRequest) (*csi.NodeGetInfoResponse, error) {
 	info := &csi.NodeGetInfoResponse{NodeId: d.nodeID}
-	if d.several {
+	if d.multiNode {
 		info.AccessibleTopology = &csi.Topology{Segments: map[string]string{hostLabel: d.nodeID, zoneLabel: d.zone}}
 	}
 	return info, nil
@@ -42,7 +42,7 @@ func (d *driver) NodeGetCapabilities(context.Context, *csi.NodeGetCapabilitiesRe
 // NodeStageVolume mounts the image at the staging path, once for all pods.
 func (d *driver) NodeStageVolume(ctx context.Context, req *csi.NodeStageVolumeRequest) (*csi.NodeStageVolumeResponse, error) {
 	staging := req.GetStagingTargetPath()
-	if err := required([2]string{"volume id", req.GetVolumeId()}, [2]string{"staging target path", staging}); err != nil {
+	if err := requireFields([2]string{"volume id", req.GetVolumeId()}, [2]string{"staging target path", staging}); err != nil {
 		return nil, err
 	}
 	if err := checkCapabilities(req.GetVolumeCapability()); err != nil {
@@ -51,47 +51,47 @@ func (d *driver) NodeStageVolume(ctx context.Context, req *csi.NodeStageVolumeRe
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	found, err := d.existing(req.GetVolumeId())
+	vol, err := d.requireVolume(req.GetVolumeId())
 	if err != nil {
 		return nil, err
 	}
-	if d.several && found.Node != d.nodeID {
-		return nil, status.Errorf(codes.FailedPrecondition, "volume %s is not attached to %s", found.ID, d.nodeID)
+	if d.multiNode && vol.Node != d.nodeID {
+		return nil, status.Errorf(codes.FailedPrecondition, "volume %s is not attached to %s", vol.ID, d.nodeID)
 	}
-	image := d.volumes.imagePath(found.ID)
+	image := d.volumes.imagePath(vol.ID)
 	staged, err := clearStaging(staging, image)
 	if err != nil {
-		return nil, internal(err)
+		return nil, internalError(err)
 	}
 	if !staged {
 		if err := os.MkdirAll(staging, 0o750); err != nil {
-			return nil, internal(err)
+			return nil, internalError(err)
 		}
-		if err := mountImage(ctx, image, found.FsType, staging, req.GetVolumeCapability().GetMount().GetMountFlags()); err != nil {
-			return nil, internal(err)
+		if err := mountImage(ctx, image, vol.FsType, staging, req.GetVolumeCapability().GetMount().GetMountFlags()); err != nil {
+			return nil, internalError(err)
 		}
 	}
-	if found.SnapshotID != "" && found.FsType == xfs {
-		// It has its snapshot's size still, unless this was done before.
-		if err := command(ctx, "xfs_growfs", staging); err != nil {
-			return nil, internal(err)
+	if vol.SnapshotID != "" && vol.FsType == xfs {
+		// Grow the filesystem from the snapshot's size to the volume's size. Repeating this is harmless.
+		if err := runCommand(ctx, "xfs_growfs", staging); err != nil {
+			return nil, internalError(err)
 		}
 	}
 	return &csi.NodeStageVolumeResponse{}, nil
 }
 
-// clearStaging says whether the image is mounted at staging already. Anything
-// else there is left over from another life, and unmounted.
+// clearStaging reports whether the image is already mounted at staging. Any other mount at that
+// path is stale and is unmounted.
 func clearStaging(staging, image string) (staged bool, err error) {
-	there, err := mountAt(staging)
-	if err != nil || there == nil {
+	current, err := findMountAt(staging)
+	if err != nil || current == nil {
 		return false, err
 	}
-	images, err := attachedImages()
+	images, err := listAttachedImages()
 	if err != nil {
 		return false, err
 	}
-	if images[there.device] == image {
+	if images[current.device] == image {
 		return true, nil
 	}
 	return false, unmount(staging)
@@ -100,22 +100,22 @@ func clearStaging(staging, image string) (staged bool, err error) {
 // NodeUnstageVolume unmounts the image, which frees its loop device.
 func (d *driver) NodeUnstageVolume(_ context.Context, req *csi.NodeUnstageVolumeRequest) (*csi.NodeUnstageVolumeResponse, error) {
 	staging := req.GetStagingTargetPath()
-	if err := required([2]string{"volume id", req.GetVolumeId()}, [2]string{"staging target path", staging}); err != nil {
+	if err := requireFields([2]string{"volume id", req.GetVolumeId()}, [2]string{"staging target path", staging}); err != nil {
 		return nil, err
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
 	if err := unmount(staging); err != nil {
-		return nil, internal(err)
+		return nil, internalError(err)
 	}
 	return &csi.NodeUnstageVolumeResponse{}, nil
 }
 
-// NodePublishVolume shows the staged volume to one pod.
+// NodePublishVolume makes the staged volume available to one pod.
 func (d *driver) NodePublishVolume(_ context.Context, req *csi.NodePublishVolumeRequest) (*csi.NodePublishVolumeResponse, error) {
 	staging, target := req.GetStagingTargetPath(), req.GetTargetPath()
-	if err := required([2]string{"volume id", req.GetVolumeId()}, [2]string{"staging target path", staging}, [2]string{"target path", target}); err != nil {
+	if err := requireFields([2]string{"volume id", req.GetVolumeId()}, [2]string{"staging target path", staging}, [2]string{"target path", target}); err != nil {
 		return nil, err
 	}
 	if err := checkCapabilities(req.GetVolumeCapability()); err != nil {
@@ -124,12 +124,12 @@ func (d *driver) NodePublishVolume(_ context.Context, req *csi.NodePublishVolume
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	if _, err := d.existing(req.GetVolumeId()); err != nil {
+	if _, err := d.requireVolume(req.GetVolumeId()); err != nil {
 		return nil, err
 	}
-	staged, err := mountAt(staging)
+	staged, err := findMountAt(staging)
 	if err != nil {
-		return nil, internal(err)
+		return nil, internalError(err)
 	}
 	if staged == nil {
 		return nil, status.Errorf(codes.FailedPrecondition, "volume %s is not staged at %s", req.GetVolumeId(), staging)
@@ -140,41 +140,41 @@ func (d *driver) NodePublishVolume(_ context.Context, req *csi.NodePublishVolume
 // publish binds the staged mount to the target, unless that is done already.
 func (d *driver) publish(staged *mount, req *csi.NodePublishVolumeRequest) (*csi.NodePublishVolumeResponse, error) {
 	target, readOnly := req.GetTargetPath(), req.GetReadonly()
-	there, err := mountAt(target)
+	current, err := findMountAt(target)
 	if err != nil {
-		return nil, internal(err)
+		return nil, internalError(err)
 	}
 	switch {
-	case there != nil && there.device == staged.device && there.readOnly == readOnly:
+	case current != nil && current.device == staged.device && current.readOnly == readOnly:
 		return &csi.NodePublishVolumeResponse{}, nil
-	case there != nil && there.device == staged.device:
-		return nil, status.Errorf(codes.AlreadyExists, "%s is published with readonly=%t", target, there.readOnly)
-	case there != nil:
-		// Left over from another life.
+	case current != nil && current.device == staged.device:
+		return nil, status.Errorf(codes.AlreadyExists, "%s is published with readonly=%t", target, current.readOnly)
+	case current != nil:
+		// Remove the stale mount of another volume.
 		if err := unmount(target); err != nil {
-			return nil, internal(err)
+			return nil, internalError(err)
 		}
 	}
 	if err := checkSingleWriter(staged, req); err != nil {
 		return nil, err
 	}
 	if err := os.MkdirAll(target, 0o750); err != nil {
-		return nil, internal(err)
+		return nil, internalError(err)
 	}
-	if err := bind(staged.path, target, readOnly); err != nil {
-		return nil, internal(err)
+	if err := bindMount(staged.path, target, readOnly); err != nil {
+		return nil, internalError(err)
 	}
 	return &csi.NodePublishVolumeResponse{}, nil
 }
 
-// checkSingleWriter refuses a second target where the mode allows only one.
+// checkSingleWriter rejects a second target path if the access mode allows only one.
 func checkSingleWriter(staged *mount, req *csi.NodePublishVolumeRequest) error {
 	if req.GetVolumeCapability().GetAccessMode().GetMode() != csi.VolumeCapability_AccessMode_SINGLE_NODE_SINGLE_WRITER {
 		return nil
 	}
-	all, err := mounts()
+	all, err := listMounts()
 	if err != nil {
-		return internal(err)
+		return internalError(err)
 	}
 	for _, m := range all {
 		if m.device == staged.device && m.path != staged.path {
@@ -184,21 +184,21 @@ func checkSingleWriter(staged *mount, req *csi.NodePublishVolumeRequest) error {
 	return nil
 }
 
-// NodeUnpublishVolume takes the volume from one pod, and removes the target.
+// NodeUnpublishVolume unmounts the volume from one pod and removes the target directory.
 func (d *driver) NodeUnpublishVolume(_ context.Context, req *csi.NodeUnpublishVolumeRequest) (*csi.NodeUnpublishVolumeResponse, error) {
 	target := req.GetTargetPath()
-	if err := required([2]string{"volume id", req.GetVolumeId()}, [2]string{"target path", target}); err != nil {
+	if err := requireFields([2]string{"volume id", req.GetVolumeId()}, [2]string{"target path", target}); err != nil {
 		return nil, err
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
 	if err := unmount(target); err != nil {
-		return nil, internal(err)
+		return nil, internalError(err)
 	}
-	// Remove, not RemoveAll: nothing under a mount that came back may be lost.
+	// Do not use RemoveAll: it would delete data if the volume were mounted here again.
 	if err := os.Remove(target); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, internal(err)
+		return nil, internalError(err)
 	}
 	return &csi.NodeUnpublishVolumeResponse{}, nil
 }

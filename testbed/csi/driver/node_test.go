@@ -15,8 +15,8 @@ import (
 	"google.golang.org/grpc/codes"
 )
 
-// Every call is repeated: the second must find its work done.
-func TestNodeCallsTwice(t *testing.T) {
+// Each node call succeeds when it is repeated.
+func TestNodeCallsAreIdempotent(t *testing.T) {
 	d, dir := newTestDriver(t)
 	ctx, id := t.Context(), create(t, d, "twice")
 	staging, target := filepath.Join(dir, "staging"), filepath.Join(dir, "pod", "target")
@@ -44,8 +44,8 @@ func TestNodeCallsTwice(t *testing.T) {
 	wantDetached(t, d.volumes.imagePath(id))
 
 	wantCode(t, stage(ctx, d, id, staging), codes.OK)
-	if word, err := os.ReadFile(filepath.Join(staging, "word")); err != nil || string(word) != "kept" {
-		t.Fatalf("after another mount: %q, %v", word, err)
+	if content, err := os.ReadFile(filepath.Join(staging, "word")); err != nil || string(content) != "kept" {
+		t.Fatalf("after another mount: %q, %v", content, err)
 	}
 }
 
@@ -65,7 +65,7 @@ func TestReadOnlyPublish(t *testing.T) {
 	}
 }
 
-func TestFullVolume(t *testing.T) {
+func TestFullVolumeReturnsENOSPCAndReportsUsage(t *testing.T) {
 	d, dir := newTestDriver(t)
 	id, staging := create(t, d, "full"), filepath.Join(dir, "staging")
 	wantCode(t, stage(t.Context(), d, id, staging), codes.OK)
@@ -77,7 +77,7 @@ func TestFullVolume(t *testing.T) {
 	resp, err := d.NodeGetVolumeStats(t.Context(), &csi.NodeGetVolumeStatsRequest{VolumeId: id, VolumePath: staging})
 	wantCode(t, err, codes.OK)
 	space, inodes := resp.GetUsage()[0], resp.GetUsage()[1]
-	// ext4 keeps a little back for its own trees.
+	// ext4 reserves a little space for its own metadata.
 	if space.GetAvailable() > size/20 || space.GetUsed() < size*3/4 || space.GetTotal() > size {
 		t.Errorf("bytes of a full volume: %v", space)
 	}
@@ -88,8 +88,8 @@ func TestFullVolume(t *testing.T) {
 	wantCode(t, err, codes.NotFound)
 }
 
-// What another life left at the paths gives way to the volume that is asked for.
-func TestStaleMountsGiveWay(t *testing.T) {
+// Staging and publishing a volume replaces stale mounts of another volume at the same paths.
+func TestStaleMountsAreReplaced(t *testing.T) {
 	d, dir := newTestDriver(t)
 	ctx, old, id := t.Context(), create(t, d, "old"), create(t, d, "new")
 	staging, target := filepath.Join(dir, "staging"), filepath.Join(dir, "target")

@@ -11,7 +11,7 @@ import (
 	registerapi "k8s.io/kubelet/pkg/apis/pluginregistration/v1"
 )
 
-// registration tells kubelet which driver this is and where it listens.
+// registration implements the kubelet's plugin registration service.
 type registration struct {
 	registerapi.UnimplementedRegistrationServer
 	name   string
@@ -22,7 +22,8 @@ func registerWithKubelet(s *grpc.Server, name, socket string) {
 	registerapi.RegisterRegistrationServer(s, &registration{name: name, socket: socket})
 }
 
-// GetInfo is kubelet's question when it finds the registration socket.
+// GetInfo returns the driver's name and endpoint. The kubelet calls it when it finds the
+// registration socket.
 func (r *registration) GetInfo(context.Context, *registerapi.InfoRequest) (*registerapi.PluginInfo, error) {
 	return &registerapi.PluginInfo{
 		Type:              registerapi.CSIPlugin,
@@ -32,12 +33,13 @@ func (r *registration) GetInfo(context.Context, *registerapi.InfoRequest) (*regi
 	}, nil
 }
 
-// NotifyRegistrationStatus is kubelet's verdict. It tries again by itself, so a refusal is only logged.
-func (r *registration) NotifyRegistrationStatus(_ context.Context, verdict *registerapi.RegistrationStatus) (*registerapi.RegistrationStatusResponse, error) {
-	if verdict.GetPluginRegistered() {
+// NotifyRegistrationStatus logs the result of the registration. The kubelet retries a failed
+// registration by itself.
+func (r *registration) NotifyRegistrationStatus(_ context.Context, result *registerapi.RegistrationStatus) (*registerapi.RegistrationStatusResponse, error) {
+	if result.GetPluginRegistered() {
 		slog.Info("registered with kubelet", "driver", r.name)
 	} else {
-		slog.Error("kubelet refused the driver", "driver", r.name, "error", verdict.GetError())
+		slog.Error("kubelet refused the driver", "driver", r.name, "error", result.GetError())
 	}
 	return &registerapi.RegistrationStatusResponse{}, nil
 }

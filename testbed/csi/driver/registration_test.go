@@ -15,7 +15,8 @@ import (
 	registerapi "k8s.io/kubelet/pkg/apis/pluginregistration/v1"
 )
 
-// Started as from the command line, kubelet finds the driver; stopped, no socket is left.
+// A running driver answers on its registration socket, and a stopped driver leaves no socket
+// behind.
 func TestRegistration(t *testing.T) {
 	dir := t.TempDir()
 	socket := filepath.Join(dir, "csi.sock")
@@ -27,26 +28,26 @@ func TestRegistration(t *testing.T) {
 		t.Fatal(err)
 	}
 	ctx, stop := context.WithCancel(t.Context())
-	ended := make(chan error, 1)
-	go func() { ended <- run(ctx, o) }()
+	runErr := make(chan error, 1)
+	go func() { runErr <- run(ctx, o) }()
 
-	ask, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	callCtx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
 	conn, err := grpc.NewClient("unix://"+filepath.Join(dir, "files.test-reg.sock"), grpc.WithTransportCredentials(insecure.NewCredentials()))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	info, err := registerapi.NewRegistrationClient(conn).GetInfo(ask, &registerapi.InfoRequest{}, grpc.WaitForReady(true))
+	info, err := registerapi.NewRegistrationClient(conn).GetInfo(callCtx, &registerapi.InfoRequest{}, grpc.WaitForReady(true))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if info.GetType() != registerapi.CSIPlugin || info.GetName() != "files.test" || info.GetEndpoint() != socket {
-		t.Fatalf("kubelet is told %v", info)
+		t.Fatalf("unexpected plugin info: %v", info)
 	}
 
 	stop()
-	if err := <-ended; err != nil {
+	if err := <-runErr; err != nil {
 		t.Fatal(err)
 	}
 	if left, _ := filepath.Glob(filepath.Join(dir, "*.sock")); len(left) != 0 {

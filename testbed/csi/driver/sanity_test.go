@@ -10,10 +10,10 @@ import (
 	"github.com/kubernetes-csi/csi-test/v5/pkg/sanity"
 )
 
-// TestSanity runs the CSI community's own suite over the driver's socket.
+// TestSanity runs the csi-test sanity suite against the driver's socket.
 func TestSanity(t *testing.T) {
 	d, dir := newTestDriver(t)
-	if !mayGrowExt4(t) {
+	if !canGrowMountedExt4(t) {
 		d.fsType = xfs
 	}
 	socket := filepath.Join(dir, "csi.sock")

@@ -26,7 +26,7 @@ type server struct {
 	failed   chan error
 }
 
-// socketPath takes the path out of a unix:///path endpoint.
+// socketPath returns the path of a unix:///path endpoint.
 func socketPath(endpoint string) (string, error) {
 	path, ok := strings.CutPrefix(endpoint, "unix://")
 	if !ok || !filepath.IsAbs(path) {
@@ -35,8 +35,8 @@ func socketPath(endpoint string) (string, error) {
 	return path, nil
 }
 
-// listen opens the socket. A killed driver leaves its socket behind, so one
-// that is there already is replaced.
+// listen opens the socket. It replaces an existing socket, which a killed driver may have left
+// behind.
 func listen(socket string) (*server, error) {
 	if err := os.MkdirAll(filepath.Dir(socket), 0o750); err != nil {
 		return nil, err
@@ -66,10 +66,10 @@ func (s *server) stop() {
 
 // logCalls writes one line for each call that failed or changed something.
 func logCalls(ctx context.Context, req any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
-	began := time.Now()
+	start := time.Now()
 	resp, err := handle(ctx, req)
 	call := filepath.Base(info.FullMethod)
-	took := time.Since(began).Round(time.Millisecond)
+	took := time.Since(start).Round(time.Millisecond)
 	switch {
 	case err != nil:
 		slog.Warn("refused", "call", call, "code", status.Code(err), "error", status.Convert(err).Message(), "took", took)

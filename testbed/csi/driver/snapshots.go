@@ -17,21 +17,21 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 )
 
-// snapshotFault is the ending of the file beside a volume's image that makes its
-// snapshots fail.
+// snapshotFault is the suffix of the fault injection file that makes a volume's snapshots fail. The
+// file is next to the volume's image.
 const snapshotFault = "snapshot-fault"
 
-// freezeParameter of a class is "false" for snapshots of bare blocks, as a cloud's
-// disk has them: nothing is synced before, and no filesystem is frozen.
+// freezeParameter is a VolumeSnapshotClass parameter. If it is "false", snapshots are
+// crash-consistent like those of a cloud disk: the filesystem is neither synced nor frozen.
 const freezeParameter = "freeze"
 
-// CreateSnapshot copies the volume's image as it is at one moment, or returns
-// the snapshot of that name.
+// CreateSnapshot creates a point-in-time copy of the volume's image. If that volume already has a
+// snapshot with this name, CreateSnapshot returns it.
 func (d *driver) CreateSnapshot(ctx context.Context, req *csi.CreateSnapshotRequest) (*csi.CreateSnapshotResponse, error) {
-	if err := required([2]string{"name", req.GetName()}, [2]string{"source volume id", req.GetSourceVolumeId()}); err != nil {
+	if err := requireFields([2]string{"name", req.GetName()}, [2]string{"source volume id", req.GetSourceVolumeId()}); err != nil {
 		return nil, err
 	}
-	still, err := chooseStillness(req.GetParameters())
+	quiesce, err := chooseQuiesceFunc(req.GetParameters())
 	if err != nil {
 		return nil, err
 	}
@@ -44,29 +44,30 @@ func (d *driver) CreateSnapshot(ctx context.Context, req *csi.CreateSnapshotRequ
 	case err == nil && existing.VolumeID != req.GetSourceVolumeId():
 		return nil, status.Errorf(codes.AlreadyExists, "snapshot %q exists, of the volume %s", existing.Name, existing.VolumeID)
 	case err == nil:
-		return &csi.CreateSnapshotResponse{Snapshot: existing.csi()}, nil
+		return &csi.CreateSnapshotResponse{Snapshot: existing.toCSI()}, nil
 	case !errors.Is(err, fs.ErrNotExist):
-		return nil, internal(err)
+		return nil, internalError(err)
 	}
-	source, err := d.existing(req.GetSourceVolumeId())
+	source, err := d.requireVolume(req.GetSourceVolumeId())
 	if err != nil {
 		return nil, err
 	}
-	if err := d.volumes.fault(source.ID, snapshotFault); err != nil {
+	if err := d.volumes.injectedFault(source.ID, snapshotFault); err != nil {
 		return nil, err
 	}
-	made := &snapshot{ID: id, Name: req.GetName(), VolumeID: source.ID, SizeBytes: source.CapacityBytes, FsType: source.FsType}
-	if err := d.take(ctx, made, still); err != nil {
-		return nil, internal(err)
+	snap := &snapshot{ID: id, Name: req.GetName(), VolumeID: source.ID, SizeBytes: source.CapacityBytes, FsType: source.FsType}
+	if err := d.takeSnapshot(ctx, snap, quiesce); err != nil {
+		return nil, internalError(err)
 	}
-	return &csi.CreateSnapshotResponse{Snapshot: made.csi()}, nil
+	return &csi.CreateSnapshotResponse{Snapshot: snap.toCSI()}, nil
 }
 
-// stillness does the work while nothing changes on the volume mounted at path.
-type stillness func(ctx context.Context, path string, work func() error) error
+// quiesceFunc runs work while the volume mounted at path receives no writes.
+type quiesceFunc func(ctx context.Context, path string, work func() error) error
 
-// chooseStillness reads the parameters of a class.
-func chooseStillness(parameters map[string]string) (stillness, error) {
+// chooseQuiesceFunc validates the VolumeSnapshotClass parameters and returns the method that they
+// select for blocking writes.
+func chooseQuiesceFunc(parameters map[string]string) (quiesceFunc, error) {
 	others := maps.Clone(parameters)
 	delete(others, freezeParameter)
 	if err := checkParameters(others); err != nil {
@@ -76,47 +77,48 @@ func chooseStillness(parameters map[string]string) (stillness, error) {
 	case "", "true":
 		return whileFrozen, nil
 	case "false":
-		return whileCalm, nil
+		return whileWritersPaused, nil
 	default:
 		return nil, status.Errorf(codes.InvalidArgument, "%s is true or false, not %q", freezeParameter, value)
 	}
 }
 
-// take copies the image, kept still if it is mounted, then writes the record: a
-// snapshot that was interrupted is made anew by the repeated call.
-func (d *driver) take(ctx context.Context, s *snapshot, still stillness) error {
-	image, copied := d.volumes.imagePath(s.VolumeID), d.snapshots.imagePath(s.ID)
-	mounted, err := mountOf(image)
+// takeSnapshot copies the image, with writes blocked if it is mounted, and then writes the record.
+// An interrupted snapshot has no record, so the repeated call creates it again.
+func (d *driver) takeSnapshot(ctx context.Context, s *snapshot, quiesce quiesceFunc) error {
+	image, snapshotImage := d.volumes.imagePath(s.VolumeID), d.snapshots.imagePath(s.ID)
+	mountPath, err := findMountPath(image)
 	if err != nil {
 		return err
 	}
 	work := func() error {
 		s.Created = time.Now().UTC()
-		return copyImage(ctx, image, copied)
+		return copyImage(ctx, image, snapshotImage)
 	}
-	if mounted == "" {
+	if mountPath == "" {
 		err = work()
 	} else {
-		err = still(ctx, mounted, work)
+		err = quiesce(ctx, mountPath, work)
 	}
 	if err != nil {
 		return errors.Join(err, d.snapshots.remove(s.ID))
 	}
-	if err := syncFile(copied); err != nil {
+	if err := syncFile(snapshotImage); err != nil {
 		return err
 	}
 	return d.snapshots.save(s)
 }
 
-func (s *snapshot) csi() *csi.Snapshot {
+func (s *snapshot) toCSI() *csi.Snapshot {
 	return &csi.Snapshot{
 		SnapshotId: s.ID, SourceVolumeId: s.VolumeID, SizeBytes: s.SizeBytes, CreationTime: timestamppb.New(s.Created), ReadyToUse: true,
 	}
 }
 
-// DeleteSnapshot removes image and record; a snapshot that is not there is deleted.
+// DeleteSnapshot removes the snapshot's image and record. It succeeds if the snapshot does not
+// exist.
 func (d *driver) DeleteSnapshot(_ context.Context, req *csi.DeleteSnapshotRequest) (*csi.DeleteSnapshotResponse, error) {
-	if err := required([2]string{"snapshot id", req.GetSnapshotId()}); err != nil {
+	if err := requireFields([2]string{"snapshot id", req.GetSnapshotId()}); err != nil {
 		return nil, err
 	}
 	d.mu.Lock()
@@ -127,20 +129,20 @@ func (d *driver) DeleteSnapshot(_ context.Context, req *csi.DeleteSnapshotReques
 		err = d.snapshots.remove(req.GetSnapshotId())
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, internal(err)
+		return nil, internalError(err)
 	}
 	return &csi.DeleteSnapshotResponse{}, nil
 }
 
-// ListSnapshots lists all, those of a volume, or the one of an ID, page by page:
-// a token is the number of the page's first entry.
+// ListSnapshots returns one page of snapshots, optionally filtered by snapshot ID or source volume.
+// A page token is the index of the page's first entry.
 func (d *driver) ListSnapshots(_ context.Context, req *csi.ListSnapshotsRequest) (*csi.ListSnapshotsResponse, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 
-	entries, err := d.listed(req.GetSnapshotId(), req.GetSourceVolumeId())
+	entries, err := d.listSnapshotEntries(req.GetSnapshotId(), req.GetSourceVolumeId())
 	if err != nil {
-		return nil, internal(err)
+		return nil, internalError(err)
 	}
 	first := 0
 	if token := req.GetStartingToken(); token != "" {
@@ -149,27 +151,27 @@ func (d *driver) ListSnapshots(_ context.Context, req *csi.ListSnapshotsRequest)
 		}
 	}
 	resp, end := &csi.ListSnapshotsResponse{}, len(entries)
-	if most := int(req.GetMaxEntries()); most > 0 && first+most < end {
-		end = first + most
+	if maxEntries := int(req.GetMaxEntries()); maxEntries > 0 && first+maxEntries < end {
+		end = first + maxEntries
 		resp.NextToken = strconv.Itoa(end)
 	}
 	resp.Entries = entries[first:end]
 	return resp, nil
 }
 
-func (d *driver) listed(id, volumeID string) ([]*csi.ListSnapshotsResponse_Entry, error) {
-	ids, err := d.snapshots.ids()
+func (d *driver) listSnapshotEntries(id, volumeID string) ([]*csi.ListSnapshotsResponse_Entry, error) {
+	ids, err := d.snapshots.listIDs()
 	if err != nil {
 		return nil, err
 	}
 	var entries []*csi.ListSnapshotsResponse_Entry
-	for _, each := range ids {
+	for _, snapshotID := range ids {
 		s := &snapshot{}
-		if err := d.snapshots.find(each, s); err != nil {
+		if err := d.snapshots.find(snapshotID, s); err != nil {
 			return nil, err
 		}
 		if (id == "" || id == s.ID) && (volumeID == "" || volumeID == s.VolumeID) {
-			entries = append(entries, &csi.ListSnapshotsResponse_Entry{Snapshot: s.csi()})
+			entries = append(entries, &csi.ListSnapshotsResponse_Entry{Snapshot: s.toCSI()})
 		}
 	}
 	return entries, nil

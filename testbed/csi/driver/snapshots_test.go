@@ -19,7 +19,7 @@ import (
 	"google.golang.org/grpc/codes"
 )
 
-// freezeEnv makes this program a driver that holds the filesystem at a path frozen.
+// freezeEnv makes the test binary act like a driver that keeps the filesystem at a path frozen.
 const freezeEnv = "TEST_FREEZE"
 
 func TestMain(m *testing.M) {
@@ -31,13 +31,13 @@ func TestMain(m *testing.M) {
 		fmt.Println(err)
 	}
 	if path := os.Getenv(writeEnv); path != "" {
-		fmt.Println(writeApart(path))
+		fmt.Println(writeLikeContainer(path))
 		os.Exit(1)
 	}
 	os.Exit(m.Run())
 }
 
-func take(ctx context.Context, d *driver, name, volumeID string) (*csi.Snapshot, error) {
+func takeSnapshot(ctx context.Context, d *driver, name, volumeID string) (*csi.Snapshot, error) {
 	resp, err := d.CreateSnapshot(ctx, &csi.CreateSnapshotRequest{Name: name, SourceVolumeId: volumeID})
 	return resp.GetSnapshot(), err
 }
@@ -55,8 +55,7 @@ func restore(ctx context.Context, d *driver, name, snapshotID string, bytes int6
 	return resp.GetVolume().GetVolumeId(), err
 }
 
-// wantWritable tells a filesystem that is frozen, which makes a writer wait for
-// ever, from one that is not.
+// wantWritable fails the test if the filesystem is frozen, which would block a writer forever.
 func wantWritable(t *testing.T, dir string) {
 	t.Helper()
 	written := make(chan error, 1)
@@ -72,9 +71,9 @@ func wantWritable(t *testing.T, dir string) {
 	}
 }
 
-// writeOn writes one synced file after the other until it is stopped, and tells
-// how many are finished.
-func writeOn(t *testing.T, dir string) (finished *atomic.Int64, stop func()) {
+// writeInBackground writes synced files in a loop until stop is called, and counts the finished
+// files.
+func writeInBackground(t *testing.T, dir string) (finished *atomic.Int64, stop func()) {
 	t.Helper()
 	finished = &atomic.Int64{}
 	end, ended := make(chan struct{}), make(chan struct{})
@@ -97,8 +96,9 @@ func writeOn(t *testing.T, dir string) (finished *atomic.Int64, stop func()) {
 	return finished, func() { close(end); <-ended }
 }
 
-// A snapshot of a volume that is written to is whole, holds all that was finished
-// before, and fills a volume of its size or larger that is used beside the first.
+// A snapshot taken during writes is consistent and contains every file that was finished before it.
+// It can be restored to a volume of the same or a larger size and mounted alongside the source
+// volume.
 func TestSnapshotWhileInUse(t *testing.T) {
 	for fsType, size := range map[string]int64{ext4: size, xfs: 300 * mib} {
 		t.Run(fsType, func(t *testing.T) { snapshotWhileInUse(t, fsType, size) })
@@ -108,22 +108,22 @@ func TestSnapshotWhileInUse(t *testing.T) {
 func snapshotWhileInUse(t *testing.T, fsType string, size int64) {
 	d, dir := newTestDriver(t)
 	d.fsType = fsType
-	ctx, id := t.Context(), createOf(t, d, size)
+	ctx, id := t.Context(), createVolumeOfSize(t, d, size)
 	staging := filepath.Join(dir, "staging")
 	wantCode(t, stage(ctx, d, id, staging), codes.OK)
-	finished, stop := writeOn(t, staging)
+	finished, stop := writeInBackground(t, staging)
 	for finished.Load() < 20 {
 		time.Sleep(time.Millisecond)
 	}
 	before := finished.Load()
-	made, err := take(ctx, d, "once", id)
+	snap, err := takeSnapshot(ctx, d, "once", id)
 	after := finished.Load()
 	wantCode(t, err, codes.OK)
 	for finished.Load() <= after {
 		time.Sleep(time.Millisecond)
 	}
 	stop()
-	image := d.snapshots.imagePath(made.GetSnapshotId())
+	image := d.snapshots.imagePath(snap.GetSnapshotId())
 	wantSparse(t, image, size)
 	if fsType == ext4 {
 		if out, err := exec.Command("e2fsck", "-f", "-n", image).CombinedOutput(); err != nil {
@@ -131,7 +131,7 @@ func snapshotWhileInUse(t *testing.T, fsType string, size int64) {
 		}
 	}
 	for i, bytes := range []int64{size, 2 * size} {
-		restored, err := restore(ctx, d, fmt.Sprint("restored-", i), made.GetSnapshotId(), bytes)
+		restored, err := restore(ctx, d, fmt.Sprint("restored-", i), snap.GetSnapshotId(), bytes)
 		wantCode(t, err, codes.OK)
 		path := filepath.Join(dir, restored)
 		for range 2 {
@@ -159,45 +159,45 @@ func wantSparse(t *testing.T, image string, size int64) {
 	}
 }
 
-func TestKilledWhileFrozen(t *testing.T) {
+func TestFilesystemIsThawedWhenDriverIsKilled(t *testing.T) {
 	d, dir := newTestDriver(t)
 	staging := filepath.Join(dir, "staging")
 	wantCode(t, stage(t.Context(), d, create(t, d, "frozen"), staging), codes.OK)
 
 	killed := exec.Command(os.Args[0])
 	killed.Env = append(os.Environ(), freezeEnv+"="+staging)
-	said, err := killed.StdoutPipe()
+	stdout, err := killed.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := killed.Start(); err != nil {
 		t.Fatal(err)
 	}
-	word := make([]byte, len("frozen"))
-	if _, err := said.Read(word); err != nil || string(word) != "frozen" {
-		t.Fatalf("%q, %v", word, err)
+	output := make([]byte, len("frozen"))
+	if _, err := stdout.Read(output); err != nil || string(output) != "frozen" {
+		t.Fatalf("%q, %v", output, err)
 	}
 	if err := killed.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
 	_ = killed.Wait()
 	wantWritable(t, staging)
-	// The keeper may still be about to end.
+	// The thaw helper may still be exiting.
 	for range 100 {
 		if unmount(staging) == nil {
 			return
 		}
 		time.Sleep(20 * time.Millisecond)
 	}
-	t.Error("somebody keeps the volume busy")
+	t.Error("the volume is still busy and cannot be unmounted")
 }
 
-// Where the keeper was killed too, the next driver thaws as it starts.
+// If the thaw helper was killed too, the next driver thaws the filesystem at startup.
 func TestThawAtStart(t *testing.T) {
 	d, dir := newTestDriver(t)
 	ctx, staging := t.Context(), filepath.Join(dir, "staging")
 	wantCode(t, stage(ctx, d, create(t, d, "frozen"), staging), codes.OK)
-	if err := command(ctx, "fsfreeze", "--freeze", staging); err != nil {
+	if err := runCommand(ctx, "fsfreeze", "--freeze", staging); err != nil {
 		t.Fatal(err)
 	}
 	if err := thawAll(ctx, d.volumes.dir); err != nil {
@@ -206,9 +206,9 @@ func TestThawAtStart(t *testing.T) {
 	wantWritable(t, staging)
 }
 
-// Whatever becomes of the work, the filesystem is thawed; and thawed too early it
-// is no snapshot.
-func TestThawedWhateverHappens(t *testing.T) {
+// whileFrozen thaws the filesystem even if the work fails. It returns an error if the filesystem
+// was thawed too early.
+func TestWhileFrozenAlwaysThawsAndReportsErrors(t *testing.T) {
 	d, dir := newTestDriver(t)
 	ctx, id, staging := t.Context(), create(t, d, "frozen"), filepath.Join(dir, "staging")
 	wantCode(t, stage(ctx, d, id, staging), codes.OK)
@@ -216,36 +216,36 @@ func TestThawedWhateverHappens(t *testing.T) {
 		t.Fatal("the work's error is lost")
 	}
 	wantWritable(t, staging)
-	early := func() error { return command(ctx, "fsfreeze", "--unfreeze", staging) }
-	if err := whileFrozen(ctx, staging, early); err == nil || !strings.Contains(err.Error(), "thaw") {
-		t.Fatalf("somebody else's thaw went unnoticed: %v", err)
+	thawEarly := func() error { return runCommand(ctx, "fsfreeze", "--unfreeze", staging) }
+	if err := whileFrozen(ctx, staging, thawEarly); err == nil || !strings.Contains(err.Error(), "thaw") {
+		t.Fatalf("a thaw by another process was not detected: %v", err)
 	}
 	wantWritable(t, staging)
 }
 
-func TestSnapshotCallsTwice(t *testing.T) {
+func TestSnapshotCallsAreIdempotent(t *testing.T) {
 	d, dir := newTestDriver(t)
 	ctx, id := t.Context(), create(t, d, "first")
-	_, err := take(ctx, d, "snap", d.volumes.idOf("nobody"))
+	_, err := takeSnapshot(ctx, d, "snap", d.volumes.idOf("nobody"))
 	wantCode(t, err, codes.NotFound)
-	first, err := take(ctx, d, "snap", id)
+	first, err := takeSnapshot(ctx, d, "snap", id)
 	wantCode(t, err, codes.OK)
-	again, err := take(ctx, d, "snap", id)
+	repeated, err := takeSnapshot(ctx, d, "snap", id)
 	wantCode(t, err, codes.OK)
-	if again.GetSnapshotId() != first.GetSnapshotId() || !again.GetCreationTime().AsTime().Equal(first.GetCreationTime().AsTime()) {
-		t.Fatalf("got %v, want %v", again, first)
+	if repeated.GetSnapshotId() != first.GetSnapshotId() || !repeated.GetCreationTime().AsTime().Equal(first.GetCreationTime().AsTime()) {
+		t.Fatalf("got %v, want %v", repeated, first)
 	}
-	_, err = take(ctx, d, "snap", create(t, d, "second"))
+	_, err = takeSnapshot(ctx, d, "snap", create(t, d, "second"))
 	wantCode(t, err, codes.AlreadyExists)
 
-	// It outlives its volume, and what was filled from it outlives the snapshot.
+	// A snapshot outlives its source volume, and a restored volume outlives the snapshot.
 	wantCode(t, remove(ctx, d, id), codes.OK)
 	restored, err := restore(ctx, d, "restored", first.GetSnapshotId(), size)
 	wantCode(t, err, codes.OK)
-	again2, err := restore(ctx, d, "restored", first.GetSnapshotId(), size)
+	restoredAgain, err := restore(ctx, d, "restored", first.GetSnapshotId(), size)
 	wantCode(t, err, codes.OK)
-	if again2 != restored {
-		t.Fatalf("got %s, want %s", again2, restored)
+	if restoredAgain != restored {
+		t.Fatalf("got %s, want %s", restoredAgain, restored)
 	}
 	_, err = d.CreateVolume(ctx, createRequest("restored", size))
 	wantCode(t, err, codes.AlreadyExists)
@@ -261,29 +261,29 @@ func TestSnapshotCallsTwice(t *testing.T) {
 	wantCode(t, stage(ctx, d, restored, filepath.Join(dir, "staging")), codes.OK)
 }
 
-func TestSnapshotOfAnotherFilesystem(t *testing.T) {
+func TestRestoreRejectsDifferentFilesystem(t *testing.T) {
 	d, _ := newTestDriver(t)
-	made, err := take(t.Context(), d, "snap", create(t, d, "ext4"))
+	snap, err := takeSnapshot(t.Context(), d, "snap", create(t, d, "ext4"))
 	wantCode(t, err, codes.OK)
 	req := createRequest("xfs", 512*mib)
-	req.VolumeCapabilities[0] = formatted(xfs)
-	req.VolumeContentSource = fromSnapshot(made.GetSnapshotId())
+	req.VolumeCapabilities[0] = capabilityWithFsType(xfs)
+	req.VolumeContentSource = fromSnapshot(snap.GetSnapshotId())
 	_, err = d.CreateVolume(t.Context(), req)
 	wantCode(t, err, codes.InvalidArgument)
 }
 
-func TestSnapshotThatFails(t *testing.T) {
+func TestFaultFileMakesSnapshotFail(t *testing.T) {
 	d, _ := newTestDriver(t)
 	id := create(t, d, "unlucky")
 	file := filepath.Join(d.volumes.dir, id+"."+snapshotFault)
 	if err := os.WriteFile(file, []byte("RESOURCE_EXHAUSTED too many snapshots\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	_, err := take(t.Context(), d, "snap", id)
+	_, err := takeSnapshot(t.Context(), d, "snap", id)
 	wantCode(t, err, codes.ResourceExhausted)
 	if err := os.Remove(file); err != nil {
 		t.Fatal(err)
 	}
-	_, err = take(t.Context(), d, "snap", id)
+	_, err = takeSnapshot(t.Context(), d, "snap", id)
 	wantCode(t, err, codes.OK)
 }

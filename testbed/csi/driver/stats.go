@@ -15,22 +15,22 @@ import (
 // NodeGetVolumeStats reports bytes and inodes, as df would.
 func (d *driver) NodeGetVolumeStats(_ context.Context, req *csi.NodeGetVolumeStatsRequest) (*csi.NodeGetVolumeStatsResponse, error) {
 	path := req.GetVolumePath()
-	if err := required([2]string{"volume id", req.GetVolumeId()}, [2]string{"volume path", path}); err != nil {
+	if err := requireFields([2]string{"volume id", req.GetVolumeId()}, [2]string{"volume path", path}); err != nil {
 		return nil, err
 	}
-	if _, err := d.existing(req.GetVolumeId()); err != nil {
+	if _, err := d.requireVolume(req.GetVolumeId()); err != nil {
 		return nil, err
 	}
-	there, err := mountAt(path)
+	current, err := findMountAt(path)
 	if err != nil {
-		return nil, internal(err)
+		return nil, internalError(err)
 	}
-	if there == nil {
+	if current == nil {
 		return nil, status.Errorf(codes.NotFound, "no volume is mounted at %s", path)
 	}
 	var s unix.Statfs_t
 	if err := unix.Statfs(path, &s); err != nil {
-		return nil, internal(err)
+		return nil, internalError(err)
 	}
 	bytes := func(blocks uint64) int64 { return int64(blocks) * s.Bsize }
 	return &csi.NodeGetVolumeStatsResponse{Usage: []*csi.VolumeUsage{

@@ -16,22 +16,22 @@ import (
 	"time"
 )
 
-// volume is what is remembered of a volume, beside its image.
+// volume is the record of a volume. It is stored as JSON next to the volume's image.
 type volume struct {
 	ID            string            `json:"id"`
 	Name          string            `json:"name"`
 	CapacityBytes int64             `json:"capacityBytes"`
 	FsType        string            `json:"fsType"`
 	Parameters    map[string]string `json:"parameters"`
-	// SnapshotID names what the volume was filled from, if it was not made empty.
+	// SnapshotID is the snapshot that the volume was restored from, or "" if it was created empty.
 	SnapshotID string `json:"snapshotID,omitempty"`
-	// Place has the labels of the nodes that reach it; none where all do.
+	// Place contains the labels of the nodes that can access the volume. It is empty if all nodes can.
 	Place map[string]string `json:"place,omitempty"`
-	// Node is the one that it is attached to.
+	// Node is the node that the volume is attached to, or "" if it is detached.
 	Node string `json:"node,omitempty"`
 }
 
-// snapshot is what is remembered of a snapshot: it needs its volume no more.
+// snapshot is the record of a snapshot. A snapshot does not depend on its source volume.
 type snapshot struct {
 	ID        string    `json:"id"`
 	Name      string    `json:"name"`
@@ -46,9 +46,8 @@ func (s *snapshot) id() string { return s.ID }
 
 type record interface{ id() string }
 
-// store is a folder of images with their records, and the driver's only state. A
-// volume or snapshot exists when its record does: the record is written last and,
-// with the image, removed.
+// store is a directory of images and their JSON records. The driver has no other state. A volume or
+// snapshot exists if its record exists, so the record is written last and removed last.
 type store struct {
 	dir    string
 	prefix string
@@ -71,8 +70,8 @@ func openStore(stateDir, name, prefix string) (*store, error) {
 
 var validID = regexp.MustCompile(`^[a-z]+-[0-9a-f]{17}$`)
 
-// idOf derives the ID from the name, so that a repeated creation, even after a
-// crash, meets its own first attempt. It has the shape of an EBS ID.
+// idOf derives the ID from the name, so that a repeated create call finds the result of the first
+// call, even after a crash. The ID has the format of an EBS ID.
 func (s *store) idOf(name string) string {
 	sum := sha256.Sum256([]byte(name))
 	return s.prefix + "-" + hex.EncodeToString(sum[:])[:17]
@@ -81,8 +80,8 @@ func (s *store) idOf(name string) string {
 func (s *store) imagePath(id string) string  { return filepath.Join(s.dir, id+".img") }
 func (s *store) recordPath(id string) string { return filepath.Join(s.dir, id+".json") }
 
-// find reads a record, or gives fs.ErrNotExist. An ID that was never given out
-// does not exist either, and no path is made of it.
+// find reads a record, or returns fs.ErrNotExist. A malformed ID also returns fs.ErrNotExist and is
+// never used in a path.
 func (s *store) find(id string, into record) error {
 	if !validID.MatchString(id) {
 		return fs.ErrNotExist
@@ -94,24 +93,24 @@ func (s *store) find(id string, into record) error {
 	return json.Unmarshal(text, into)
 }
 
-// save writes the record so that a crash leaves all of it or nothing.
+// save writes the record atomically.
 func (s *store) save(r record) error {
 	text, err := json.MarshalIndent(r, "", "  ")
 	if err != nil {
 		return err
 	}
-	unfinished := s.recordPath(r.id()) + ".tmp"
-	if err := writeSynced(unfinished, append(text, '\n')); err != nil {
+	tempPath := s.recordPath(r.id()) + ".tmp"
+	if err := writeSynced(tempPath, append(text, '\n')); err != nil {
 		return err
 	}
-	if err := os.Rename(unfinished, s.recordPath(r.id())); err != nil {
+	if err := os.Rename(tempPath, s.recordPath(r.id())); err != nil {
 		return err
 	}
 	return syncFile(s.dir)
 }
 
-// remove deletes image, then record: a crash between the two leaves what can
-// still be found, and deleted again.
+// remove deletes the image and then the record. After a crash between the two steps, the record can
+// still be found, so the deletion can be repeated.
 func (s *store) remove(id string) error {
 	for _, path := range []string{s.imagePath(id), s.recordPath(id)} {
 		if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -121,8 +120,8 @@ func (s *store) remove(id string) error {
 	return syncFile(s.dir)
 }
 
-// ids lists what exists, in order.
-func (s *store) ids() ([]string, error) {
+// listIDs returns the IDs of all records, sorted.
+func (s *store) listIDs() ([]string, error) {
 	records, err := filepath.Glob(s.recordPath("*"))
 	for i, path := range records {
 		records[i] = strings.TrimSuffix(filepath.Base(path), ".json")

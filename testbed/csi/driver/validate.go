@@ -19,12 +19,12 @@ const (
 	defaultCapacity = 1 << 10 * mib
 )
 
-// leastCapacity is what a filesystem with its journal needs.
-var leastCapacity = map[string]int64{ext4: 16 * mib, xfs: 300 * mib}
+// minCapacity is the smallest size that fits each filesystem and its journal.
+var minCapacity = map[string]int64{ext4: 16 * mib, xfs: 300 * mib}
 
-// knownParameters change nothing: those of EBS classes, as a file has no type or
-// speed, and the names that the sidecars add under --extra-create-metadata.
-var knownParameters = []string{
+// ignoredParameters are accepted but have no effect. They are the EBS type and speed parameters,
+// which do not apply to a file, and the names that the sidecars add with --extra-create-metadata.
+var ignoredParameters = []string{
 	"type", "iops", "throughput",
 	"csi.storage.k8s.io/pvc/name", "csi.storage.k8s.io/pvc/namespace", "csi.storage.k8s.io/pv/name",
 	"csi.storage.k8s.io/volumesnapshot/name", "csi.storage.k8s.io/volumesnapshot/namespace", "csi.storage.k8s.io/volumesnapshotcontent/name",
@@ -36,8 +36,8 @@ var writerModes = []csi.VolumeCapability_AccessMode_Mode{
 	csi.VolumeCapability_AccessMode_SINGLE_NODE_MULTI_WRITER,
 }
 
-// required refuses the first of the name, value pairs that has no value.
-func required(pairs ...[2]string) error {
+// requireFields returns an error for the first (name, value) pair whose value is empty.
+func requireFields(pairs ...[2]string) error {
 	for _, pair := range pairs {
 		if pair[1] == "" {
 			return status.Errorf(codes.InvalidArgument, "%s is missing", pair[0])
@@ -46,7 +46,7 @@ func required(pairs ...[2]string) error {
 	return nil
 }
 
-// checkCapabilities refuses everything but a mounted ext4 or xfs with one node writing.
+// checkCapabilities accepts only a mounted ext4 or xfs filesystem with a single-node writer mode.
 func checkCapabilities(capabilities ...*csi.VolumeCapability) error {
 	if len(capabilities) == 0 {
 		return status.Error(codes.InvalidArgument, "volume capability is missing")
@@ -58,7 +58,7 @@ func checkCapabilities(capabilities ...*csi.VolumeCapability) error {
 			return status.Error(codes.InvalidArgument, "volume capability is missing")
 		case c.GetMount() == nil:
 			return status.Error(codes.InvalidArgument, "only mounted volumes are offered, no block devices")
-		case fsType != "" && mkfs[fsType] == nil:
+		case fsType != "" && mkfsArgs[fsType] == nil:
 			return status.Errorf(codes.InvalidArgument, "filesystem %q is not offered, only ext4 and xfs", fsType)
 		case !slices.Contains(writerModes, c.GetAccessMode().GetMode()):
 			return status.Errorf(codes.InvalidArgument, "access mode %s is not offered, only one node may write", c.GetAccessMode().GetMode())
@@ -69,28 +69,29 @@ func checkCapabilities(capabilities ...*csi.VolumeCapability) error {
 
 func checkParameters(parameters map[string]string) error {
 	for name := range parameters {
-		if !slices.Contains(knownParameters, name) && name != reach && name != detachDelay && name != growth {
+		if !slices.Contains(ignoredParameters, name) && name != reachParameter && name != detachDelayParameter && name != growthParameter {
 			return status.Errorf(codes.InvalidArgument, "unknown parameter %q", name)
 		}
 	}
 	return nil
 }
 
-// chooseCapacity picks the size of a volume: what is required, to the byte.
-func chooseCapacity(r *csi.CapacityRange, least int64) (int64, error) {
-	wanted, limit := r.GetRequiredBytes(), r.GetLimitBytes()
+// chooseCapacity returns the volume size in bytes: exactly the required size, but at least
+// minBytes.
+func chooseCapacity(r *csi.CapacityRange, minBytes int64) (int64, error) {
+	requestedBytes, limit := r.GetRequiredBytes(), r.GetLimitBytes()
 	if limit == 0 {
 		limit = maxCapacity
 	}
 	switch {
-	case wanted < 0 || limit < 0 || wanted > limit && r.GetLimitBytes() != 0:
-		return 0, status.Errorf(codes.InvalidArgument, "capacity range %d to %d is impossible", wanted, limit)
-	case wanted == 0:
-		wanted = min(defaultCapacity, limit)
+	case requestedBytes < 0 || limit < 0 || requestedBytes > limit && r.GetLimitBytes() != 0:
+		return 0, status.Errorf(codes.InvalidArgument, "capacity range %d to %d is impossible", requestedBytes, limit)
+	case requestedBytes == 0:
+		requestedBytes = min(defaultCapacity, limit)
 	}
-	size := max(wanted, least)
+	size := max(requestedBytes, minBytes)
 	if size > min(limit, maxCapacity) {
-		return 0, status.Errorf(codes.OutOfRange, "capacity %d to %d is outside of what is offered, %d to %d", wanted, limit, least, maxCapacity)
+		return 0, status.Errorf(codes.OutOfRange, "capacity %d to %d is outside of what is offered, %d to %d", requestedBytes, limit, minBytes, maxCapacity)
 	}
 	return size, nil
 }
