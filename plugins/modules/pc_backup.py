@@ -189,23 +189,14 @@ refusals:
   returned: when refused
 """
 
-import contextlib
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import plan, run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import plan
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.methods import METHODS
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import Store
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.run import back_up
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import DRESS_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.copy import when_written
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import MOVER_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import raise_first
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run as module_run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import (
-    LazyLease,
-    unfinished_restore,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.progress import Progress
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
 SPEC: dict[str, t.Any] = {
     "method": {"type": "str", "choices": list(METHODS), "default": "snapshot"},
@@ -223,52 +214,9 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: ModuleContext) -> dict[str, t.Any]:
-    """Finish or remove what was left, look, refuse; then copy, prove and seal."""
-    want = job.params
-    progress = Progress(want["progress_file"])
-    wish = run.parse_options(want)
-    store = Store(job.kube, job.namespace, job.name)
-    known = store.keys(want["signing_key_file"])  # first: what was signed is never swept
-    raise_first(unfinished_restore(store.kube, store.namespace, store.name))
-
-    with contextlib.ExitStack() as stack:
-        lease = LazyLease(job, "backup", stack, progress.say)
-        maker = run.maker_of(job, wish, store, known, lease, progress)
-        left = store.leftovers(known)
-        if (left or maker.cold.away()) and not job.check_mode:
-            lease.take()
-            left = store.leftovers(known)  # anew: what another run was still making may be a backup by now
-            maker.snapshots.remove_all(left)
-            if maker.cold.bring():
-                maker.raft.settle()
-
-        refused, member = maker.preflight()
-        facts: dict[str, t.Any] = {
-            "grade": wish.grade,
-            "member": member.ordinal if member else None,
-            "cleaned": [f"{each['kind']}/{each['metadata']['name']}" for each in left],
-            "removed": [],
-        }
-        raise_first(refused)
-        if job.check_mode:
-            return {"changed": True, "state": "planned", **facts, **run.preview(maker, facts["member"])}
-        lease.take()
-
-        def make(settling: int) -> dict[str, t.Any]:
-            if not settling:
-                return run.result(job, maker, facts)
-            later = run.maker_of(job, wish, store, maker.keys, lease, progress, settling)
-            refused, member = later.preflight()
-            raise_first(refused)
-            return run.result(job, later, {**facts, "member": member.ordinal if member else None})
-
-        return when_written(make, wish.unwritten_seconds(job.profile), progress.say)
-
-
 def main() -> None:
     """Entry point."""
-    module_run(work, SPEC, read_only=lambda options: options["source"] != "cold")
+    run(back_up, SPEC, read_only=lambda options: options["source"] != "cold")
 
 
 if __name__ == "__main__":

@@ -78,50 +78,22 @@ reason:
   returned: failure
 """
 
-import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, manifest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import Store
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.listing import (
+    list_backups,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import DRESS_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import (
     MOVER_SPEC,
-    mover_of,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.runner import Runner
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.progress import Progress
 
 SPEC = {**MOVER_SPEC, **DRESS_SPEC}
 
 
-def work(job: ModuleContext) -> dict[str, t.Any]:
-    """Read, hold against hash and signature, tell."""
-    store = Store(job.kube, job.namespace, job.name)
-    known = store.keys(job.params["signing_key_file"])
-    found = store.all(known, _reader(job) if job.params["repository"] else None)
-    rows = [catalog.row(each, known, job.kube.now()) for each in found]
-    newest = next((row for row in rows if row["counts"]), {})
-    left = [f"{o['kind']}/{o['metadata']['name']}" for o in store.leftovers(known)]
-    ids = [manifest.key_id(key) for key in known or ()]
-    return {"changed": False, "backups": rows, "newest": newest, "unfinished": left, "signing_keys": ids}
-
-
-def _reader(job: ModuleContext) -> Runner:
-    template = (
-        (job.kube.get("StatefulSet", job.name, job.namespace) or {})
-        .get("spec", {})
-        .get("template", {})
-        .get("spec", {})
-    )
-    mover = mover_of(job, manifest.labels(job.name, "info"), template)
-    say = Progress(job.params["progress_file"]).say
-    return Runner(job.kube, mover, say, lambda: None, job.params["step_timeout"])
-
-
 def main() -> None:
     """Entry point."""
-    run(work, SPEC, read_only=True)
+    run(list_backups, SPEC, read_only=True)
 
 
 if __name__ == "__main__":

@@ -95,59 +95,23 @@ reason:
   returned: failure
 """
 
-import contextlib
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import destroy
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import (
-    BadInput,
-    Forbidden,
-    raise_first,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.destroy_run import (
+    destroy_cluster,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import (
-    Lease,
-    unfinished_restore,
-)
 
 SPEC: dict[str, t.Any] = {
     "confirm": {"type": "str", "required": True},
     "delete_claims": {"type": "bool", "default": False},
     "wait_timeout": {"type": "int", "default": 180},
 }
-NO_LEASE_WARNING = (
-    "This account may not take the cluster's Lease, so destroy did not check whether another operation was"
-    " running. The Role in docs/permissions/deploy.yml has the missing permission."
-)
-
-
-def work(job: ModuleContext) -> dict[str, t.Any]:
-    """Refuse without the typed name, or while others are at work; delete what is the cluster's."""
-    if job.params["confirm"] != job.name:
-        raise BadInput(
-            "confirm",
-            job.params["confirm"],
-            f"is not the cluster's name {job.name}",
-            "type the name to destroy it: ``pc_confirm``",
-            "not_confirmed",
-        )
-    raise_first(unfinished_restore(job.kube, job.namespace, job.name))
-    with contextlib.ExitStack() as stack:
-        found = destroy.find(job.kube, job.namespace, job.name)
-        warnings = []
-        if not job.check_mode and (found.objects or found.copies):
-            try:
-                stack.enter_context(Lease(job.kube, job.namespace, job.name, "destroy"))
-            except Forbidden:  # an earlier release's Role has no right on Leases
-                warnings.append(NO_LEASE_WARNING)
-            found = destroy.find(job.kube, job.namespace, job.name)  # who had it may have changed much
-        return {**destroy.taken_down(job, found), "warnings": warnings}
 
 
 def main() -> None:
     """Entry point."""
-    run(work, SPEC)
+    run(destroy_cluster, SPEC)
 
 
 if __name__ == "__main__":

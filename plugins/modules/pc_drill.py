@@ -98,30 +98,12 @@ reason:
   returned: failure
 """
 
-import time
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import gaps, manifest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import Store
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import DRESS_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import MOVER_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import raise_first
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import (
-    Lease,
-    unfinished_restore,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.progress import Progress
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import (
-    belongings,
-    drill,
-    objects,
-    plan,
-    source,
-    sweep,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.sweep import Drills
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.drill_run import run_drill
 
 SPEC: dict[str, t.Any] = {
     "backup_id": {"type": "str", "default": "latest"},
@@ -132,50 +114,9 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: ModuleContext) -> dict[str, t.Any]:
-    """Find the backup, refuse; then restore it elsewhere, prove it, remove it, sign it."""
-    drills = Drills(job.namespace, job.name, job.params["scratch"])
-    drill.check_place(job, drills)
-    progress, store = Progress(job.params["progress_file"]), Store(job.kube, job.namespace, job.name)
-    known = store.keys(job.params["signing_key_file"])
-    stored, wrong = source.find(job, job.params["backup_id"], known, False, progress)
-    profile = plan.profile(stored.paper, job.params["profile"])
-    raise_first(plan.manifest_refusals(stored.id, wrong, plan.RestoreOptions(profile)))
-    raise_first(plan.other_profile(stored.paper, profile))
-    raise_first(belongings.refusals(stored.paper, job.name))
-    objects.hosts(stored.paper, profile)
-    raise_first(unfinished_restore(job.kube, job.namespace, job.name))
-    raise_first(drill.privileged(job, stored))
-    drill.check_volumes(job, stored)
-    facts: dict[str, t.Any] = {
-        "concerns": [warning.row("code", "message") for warning in gaps.list_warnings(stored.paper)],
-        "id": stored.id,
-        "scratch": drills.prepared or objects.scratch_name(job.name, stored.id),
-    }
-    if job.check_mode:
-        left = [f"{o['kind']}/{o['metadata']['name']}" for o in sweep.leftovers(job.kube, drills)]
-        facts["summary"] = f"backup {stored.id} would be proven"
-        return {"changed": True, "state": "planned", "proven": "", "cleaned": left, **facts}
-    began = time.monotonic()
-    with Lease(job.kube, job.namespace, f"{job.name}-drill", "drill", tell=progress.say) as lease:
-        proven, cleaned = drill.drilled(job, drills, profile, stored, lease, progress)
-    if known:  # without one no backup is found
-        store.prove(stored, manifest.proof(stored.id, proven, known[0]))
-    facts["summary"] = f"backup {stored.id} is proven: a cluster was restored from it, and is gone again"
-    progress.say(facts["summary"])
-    return {
-        "changed": True,
-        "state": "done",
-        "proven": proven,
-        "cleaned": cleaned,
-        "seconds": round(time.monotonic() - began, 1),
-        **facts,
-    }
-
-
 def main() -> None:
     """Entry point."""
-    run(work, SPEC, read_only=True)
+    run(run_drill, SPEC, read_only=True)
 
 
 if __name__ == "__main__":

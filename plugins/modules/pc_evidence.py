@@ -116,24 +116,10 @@ reason:
   returned: failure
 """
 
-import json
-import os
-import time
 import typing as t
-from datetime import datetime
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils import files as files_
-from ansible_collections.robustmq.placement_center.plugins.module_utils.compat import UTC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.connection import AUTH_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, PcError
-from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence import collect, oc, selection
-from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence.collect import (
-    collect as collect_collect,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence.run import collect_evidence
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import Redactor
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import Profile
 
 SPEC: dict[str, t.Any] = {
     "dest": {"type": "path"},
@@ -143,76 +129,9 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: ModuleContext) -> dict[str, t.Any]:
-    """Collect, redact, write."""
-    want, now = job.params, datetime.now(UTC)
-    if want["tail"] < 1:
-        raise BadInput("tail", want["tail"], "is no number of lines", "give 1 or more")
-    program = oc.program(want["client"])
-    options = {name: want[name] for name in AUTH_SPEC}
-    profile = _profile(job)
-    folder = files_.place("dest", want["dest"], "evidence")
-    path = os.path.join(folder, f"{job.namespace}-{job.name}-{now:%Y%m%dT%H%M%SZ}.tar.gz")
-    with oc.access(options, os.environ) as access:
-        if job.check_mode:
-            return {
-                "changed": True,
-                "path": path,
-                "size": 0,
-                "summary": "evidence would be collected",
-                "entries": [],
-                "failed_items": [],
-                "notes": selection.notes(profile),
-            }
-        collect.folder(folder)
-        basket = collect_collect(
-            job, oc.Client(program, access, job.namespace, want["item_timeout"]), want["tail"]
-        )
-    redactor = Redactor(
-        known=oc.secrets(options, os.environ), kept=(job.namespace, job.name, profile.container)
-    )
-    files = selection.files(basket.found, redactor)
-    failed = redactor.everywhere(
-        [{**item, "reason": redactor.line(item["reason"])} for item in basket.failed]
-    )
-    files["manifest.json"] = _manifest(job, profile, now, files, failed)
-    size = collect.write(path, files, int(time.time()))
-    return {
-        "changed": True,
-        "path": path,
-        "size": size,
-        "summary": f"{len(files)} files of evidence; {len(failed)} could not be had",
-        "entries": sorted(files),
-        "failed_items": failed,
-        "notes": selection.notes(profile),
-    }
-
-
-def _profile(job: ModuleContext) -> Profile:
-    """The cluster's; evidence of one that nobody can tell is collected all the same."""
-    try:
-        return job.profile
-    except PcError:
-        return job.profile_of(None)
-
-
-def _manifest(
-    job: ModuleContext, profile: Profile, now: datetime, files: dict[str, bytes], failed: list[dict[str, str]]
-) -> bytes:
-    said = {
-        "cluster": {"namespace": job.namespace, "name": job.name, "profile": profile.name},
-        "collected": f"{now:%Y-%m-%dT%H:%M:%SZ}",
-        "log_lines_at_most": job.params["tail"],
-        "entries": [{"name": name, "bytes": len(content)} for name, content in files.items()],
-        "failed": failed,
-        "notes": selection.notes(profile),
-    }
-    return (json.dumps(said, indent=1) + "\n").encode()
-
-
 def main() -> None:
     """Entry point."""
-    run(work, SPEC, read_only=True)
+    run(collect_evidence, SPEC, read_only=True)
 
 
 if __name__ == "__main__":

@@ -75,10 +75,9 @@ kept:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
-from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.fence_run import Fence
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.seed_options import SEED_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.fence_run import set_fence
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.run import SEED_SPEC
 
 SPEC: dict[str, t.Any] = {
     "ordinal": {"type": "int", "required": True},
@@ -87,14 +86,9 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: ModuleContext) -> dict[str, t.Any]:
-    """Look, refuse; then fence, or lift."""
-    return Fence(job).result()
-
-
 def main() -> None:
     """Entry point."""
-    run(work, SPEC)
+    run(set_fence, SPEC)
 
 
 if __name__ == "__main__":

@@ -69,25 +69,19 @@ rounds:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.seed_options import SEED_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.gather_run import (
     GATHER_SPEC,
     gathered,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.run import SEED_SPEC
 
 SPEC: dict[str, t.Any] = {"confirm": GATHER_SPEC["confirm"], **SEED_SPEC}
 
 
-def work(job: ModuleContext) -> dict[str, t.Any]:
-    """Look, refuse; then hold leaders until one is left."""
-    return gathered(job)
-
-
 def main() -> None:
     """Entry point."""
-    run(work, SPEC)
+    run(gathered, SPEC)
 
 
 if __name__ == "__main__":

@@ -73,10 +73,8 @@ served:
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import LABELS_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.sleep_run import (
-    Hibernation,
-    Waking,
+    hibernate_or_wake,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.stepper import WAIT_SPEC
@@ -88,14 +86,9 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: ModuleContext) -> dict[str, t.Any]:
-    """Look, refuse; then stop or start."""
-    return Hibernation(job).result() if job.params["state"] == "asleep" else Waking(job).result()
-
-
 def main() -> None:
     """Entry point."""
-    run(work, SPEC)
+    run(hibernate_or_wake, SPEC)
 
 
 if __name__ == "__main__":

@@ -125,35 +125,16 @@ table:
 """
 
 import typing as t
-from concurrent.futures import ThreadPoolExecutor
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import history
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import live_set
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.status.revisions import list_revisions
 
 SPEC: dict[str, t.Any] = {"show": {"type": "bool", "default": False}}
 
 
-def work(job: ModuleContext) -> dict[str, t.Any]:
-    """Read the three at once and tell what they say together."""
-    with ThreadPoolExecutor(max_workers=3) as pool:
-        asked = pool.submit(live_set, job.kube, job.namespace, job.name)
-        pods, revisions = (
-            pool.submit(job.kube.find, kind, job.namespace) for kind in ("Pod", "ControllerRevision")
-        )
-    live = asked.result()
-    return {
-        "changed": False,
-        **history.result(
-            live, pods.result().items, revisions.result().items, job.profile_of(live), job.kube.now()
-        ),
-    }
-
-
 def main() -> None:
     """Entry point."""
-    run(work, SPEC, read_only=True)
+    run(list_revisions, SPEC, read_only=True)
 
 
 if __name__ == "__main__":

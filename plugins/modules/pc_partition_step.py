@@ -143,18 +143,12 @@ reasons:
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import LABELS_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, after
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import live_set
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.resize_run import resized
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.run import (
     STEP_SPEC,
-    check_times,
-    goal_of,
-    roll,
-    would_do,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.step_run import (
+    step_partition,
 )
 
 SPEC: dict[str, t.Any] = {
@@ -165,39 +159,9 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: ModuleContext) -> dict[str, t.Any]:
-    """Find out how far to go, then go."""
-    live = live_set(job.kube, job.namespace, job.name)
-    leader_last = live["spec"].get("updateStrategy", {}).get("type") == "OnDelete"
-
-    def goal(seen: Observation) -> t.Any:
-        return goal_of(job, leader_last, _most(job.params["to"], seen, leader_last))
-
-    if job.check_mode:
-        return would_do(job, goal)
-
-    check_times(job)
-    first = resized(job, live) if job.params["in_place"] and job.params["to"] == "all" else {}
-    with after(changed=bool(first.get("changed"))):
-        done = roll(job, goal, "rolling", "update")
-    return {**done, **{name: first[name] for name in ("changed", "receipt_path") if first and not done[name]}}
-
-
-def _most(to: str, seen: Observation, leader_last: bool) -> int | None:
-    """How many members may be on the staged revision at the end; None is all."""
-    done = sum(1 for m in seen.members if seen.set and m.pod and m.pod.revision == seen.set.update_revision)
-    if to in ("all", "next", "canary"):
-        return {"all": None, "next": done + 1, "canary": max(1, done)}[to]
-    ordinals = [str(m.ordinal) for m in seen.members]
-    if to not in ordinals or leader_last:
-        hint = "use next or all" if leader_last else f"ordinals are {', '.join(ordinals)}; or use next or all"
-        raise BadInput("to", to, "is no way to say how far", hint)
-    return len(ordinals) - ordinals.index(to)
-
-
 def main() -> None:
     """Entry point."""
-    run(work, SPEC)
+    run(step_partition, SPEC)
 
 
 if __name__ == "__main__":

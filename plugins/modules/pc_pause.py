@@ -59,51 +59,17 @@ reason:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PREFIX, note
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import retry_conflicts
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import live_set
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.sets import patch_beside_pods
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.pause import (
+    set_paused,
+)
 
 SPEC: dict[str, t.Any] = {"paused": {"type": "bool", "default": True}}
 
 
-def work(job: ModuleContext) -> dict[str, t.Any]:
-    """Note it, on the version that was read: a set's status moves while its pods do, and each move is a new
-    version.
-    """
-    return retry_conflicts(lambda: _noted(job))
-
-
-def _noted(job: ModuleContext) -> dict[str, t.Any]:
-    found = live_set(job.kube, job.namespace, job.name)
-    wanted = _wanted(job.params["paused"], note(found, "state"))
-    differing = {name: value for name, value in wanted.items() if (value or "") != note(found, name)}
-    if differing and not job.check_mode:
-        annotations = {PREFIX + name: value for name, value in differing.items()}
-        patch = {
-            "metadata": {"resourceVersion": found["metadata"]["resourceVersion"], "annotations": annotations}
-        }
-        patch_beside_pods(job.kube, found, patch)
-    return {
-        "changed": bool(differing),
-        "paused": bool(wanted["paused"]),
-        "state": wanted["state"] or "",
-        "summary": "updates are held" if wanted["paused"] else "updates are not held",
-    }
-
-
-def _wanted(paused: bool, state: str) -> dict[str, str | None]:
-    """Notes by name; None removes one. A state that is not ours to end stays."""
-    if paused:
-        return {"paused": "true", "state": "paused"}
-    return {"paused": None, "state": None if state == "paused" else state or None}
-
-
 def main() -> None:
     """Entry point."""
-    run(work, SPEC)
+    run(set_paused, SPEC)
 
 
 if __name__ == "__main__":

@@ -78,20 +78,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils import c
 
 compat.compile_once()  # most of the time of a look is that of its imports
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import Object
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import report
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import Observer
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import Limits
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.shard_survey import (
-    survey_shards,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import live_set
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import observe, outage
-from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import readable
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.costs import read_costs
+from ansible_collections.robustmq.placement_center.plugins.module_utils.status.placement import (
+    check_placement,
+)
 
 SPEC: dict[str, t.Any] = {
     "what_if": {"type": "list", "elements": "str", "default": []},
@@ -100,47 +90,9 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: ModuleContext) -> dict[str, t.Any]:
-    """Look at the nodes; at the members only where an outage is asked about."""
-    live = live_set(job.kube, job.namespace, job.name)
-    around = observe.at_a_glance(job.kube, live)
-    concerns = (*outage.concerns(around, live), *observe.unenforced(job.kube, around.nodes.values()))
-    outages, election_ms = _outages(job, live) if job.params["what_if"] else ([], 0)
-
-    screen = [(text, "note") for text in report.advice(concerns)]
-    for each in outages:
-        screen += [
-            (text, "bad" if each.stopped else "good") for text in outage.lines(job.name, each, election_ms)
-        ]
-
-    return {
-        "changed": False,
-        "concerns": [report.with_next(each) for each in concerns],
-        "outages": [
-            {**each._asdict(), "moves": [move._asdict() for move in each.moves], "election_ms": election_ms}
-            for each in outages
-        ],
-        "screen": [{"text": readable(text), "state": state} for text, state in screen],
-    }
-
-
-def _outages(job: ModuleContext, live: Object) -> tuple[list[outage.Outage], int]:
-    """Those that were asked about, and the milliseconds of an election."""
-    profile = job.profile_of(live)
-    observer = Observer(job.kube, job.namespace, job.name, profile, measure=False)
-    seen = observer.look()
-    verdict = judge(seen, Limits(quorum_ack_ms=profile.quorum_ack_stale_ms, min_free_percent=0))
-    around = observe.surroundings(job.kube, live, seen)
-    costs = read_costs(job.kube, job.namespace, seen, profile, seen.set.config_map if seen.set else "")
-
-    placement = survey_shards(observer, seen, {m.id for m in seen.members})
-    found = [outage.what_if(place, around, seen, verdict, placement) for place in job.params["what_if"]]
-    return found, costs.election(max(1, len(seen.members) - 1))
-
-
 def main() -> None:
     """Entry point."""
-    run(work, SPEC, read_only=True)
+    run(check_placement, SPEC, read_only=True)
 
 
 if __name__ == "__main__":

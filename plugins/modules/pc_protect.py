@@ -56,10 +56,10 @@ reason:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import protection
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.protection_run import (
+    set_protection,
+)
 
 SPEC: dict[str, t.Any] = {
     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
@@ -67,30 +67,9 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: ModuleContext) -> dict[str, t.Any]:
-    """Make the policy, or take it away."""
-    there = protection.find(job.kube, job.namespace, job.name)
-    if job.params["state"] == "absent":
-        for each in there:
-            job.kube.delete(each, dry_run=job.check_mode)
-        return {"changed": bool(there), "summary": f"{job.name} is not protected"}
-
-    protection.require_policy_api(job.kube, job.name)
-    whole = {each["kind"] for each in there} == {protection.POLICY, protection.BINDING}
-    if whole and not job.params["users"]:
-        return {"changed": False, "summary": f"{job.name} is protected as before"}
-
-    live = job.kube.get("StatefulSet", job.name, job.namespace)
-    template = names.data_template(live) if live else names.TEMPLATE
-    users = job.params["users"] or [job.kube.user()]
-    wanted = protection.objects(job.namespace, job.name, template, users)
-    written = protection.put(job.kube, wanted, job.check_mode)
-    return {"changed": bool(written), "summary": f"{job.name} may be deleted by {', '.join(users)} alone"}
-
-
 def main() -> None:
     """Entry point."""
-    run(work, SPEC)
+    run(set_protection, SPEC)
 
 
 if __name__ == "__main__":

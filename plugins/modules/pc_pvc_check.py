@@ -170,17 +170,9 @@ reason:
 """
 
 import typing as t
-from dataclasses import replace
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.claim_findings import (
-    LEAST_FREE,
-    forgone,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import findings, report
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.observe import Storage
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.check import check_pvcs
 
 SPEC: dict[str, t.Any] = {
     "min_free_percent": {"type": "int"},
@@ -189,35 +181,9 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: ModuleContext) -> dict[str, t.Any]:
-    """Look once; report."""
-    given, former = job.params["min_free_percent"], job.params["previous"]
-    least = LEAST_FREE if given is None else given
-    if not 0 <= least <= 100:
-        raise BadInput("min_free_percent", least, "is no percentage", "give 0 to 100; 0 asks for nothing")
-    rows = former.get("claims", [])
-    if (former and "claims" not in former) or not isinstance(rows, list):
-        raise BadInput(
-            "previous",
-            sorted(former),
-            "is no result of this module",
-            "give a registered result as it is, or {} for none",
-        )
-    seen = Storage(job.kube, job.namespace, job.name).look()
-    if given is None:
-        seen = replace(seen, claims={name: forgone(claim, seen.at) for name, claim in seen.claims.items()})
-    found = findings.judge(seen, least)
-    facts = {"changed": False, **report.result(seen, found, rows)}
-    if job.params["must_pass"] and found.reasons:
-        first = found.reasons[0]
-        text = f"the claims are not as they should be: {first.code}: {first.message}"
-        raise Refused(first.code, text, partial=facts)
-    return facts
-
-
 def main() -> None:
     """Entry point."""
-    run(work, SPEC, read_only=True)
+    run(check_pvcs, SPEC, read_only=True)
 
 
 if __name__ == "__main__":

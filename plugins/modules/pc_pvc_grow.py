@@ -148,25 +148,12 @@ refusals:
   returned: when refused
 """
 
-import contextlib
 import typing as t
-from dataclasses import replace
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import LABELS_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import LAG_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError, Refused, after
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import asked
+from ansible_collections.robustmq.placement_center.plugins.module_utils.expand.run import expand_volumes
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import (
-    LazyLease,
-    guard,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.reconcile import Loop
-from ansible_collections.robustmq.placement_center.plugins.module_utils.progress import Progress
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.run import restart_one
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import expand_act, expand_run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.expand import Goal
 
 SPEC: dict[str, t.Any] = {
     "size": {"type": "str", "required": True},
@@ -182,51 +169,9 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: ModuleContext) -> dict[str, t.Any]:
-    """Grow; a member whose file system does not while it is mounted is restarted, and it goes on."""
-    want = job.params
-    size = asked.size("size", want["size"])
-    goal = Goal(size, want["stable_seconds"], want["step_timeout"], want["wait_patience"], want["measure"])
-    while True:
-        with after(changed=bool(goal.restarted)):
-            try:
-                done = _grown(job, goal)
-                return {**done, "changed": done["changed"] or bool(goal.restarted)}
-            except Refused as held:
-                if held.reason != "resize_offline" or not want["restart"]:
-                    raise
-                ordinal = held.partial["reasons"][0]["member"]
-
-        with after(changed=True):
-            restart_one(job, ordinal)
-        goal = replace(goal, restarted=goal.restarted | {ordinal})
-
-
-def _grown(job: ModuleContext, goal: Goal) -> dict[str, t.Any]:
-    """Finish what was begun, look, refuse; then grow."""
-    progress = Progress(job.params["progress_file"])
-    say = progress.say
-    with contextlib.ExitStack() as stack:
-        lease = LazyLease(job, "expand", stack, say)
-        check_lease = guard(lease, progress)
-        unfinished = expand_act.pending(job.kube, job.namespace, job.name) is not None
-        if unfinished and not job.check_mode:
-            lease.take()
-            unfinished = expand_act.repair(job.kube, job.namespace, job.name, say, check_lease)
-        expansion = expand_run.expansion(job, goal, say, check_lease)  # now: the set itself says its profile
-        loop = Loop(expansion, lease, progress)
-        try:
-            return expand_run.grown(job, loop, expansion, unfinished)
-        except PcError as exc:
-            exc.partial["changed"] = bool(
-                exc.partial.get("changed") or loop.writes or (unfinished and not job.check_mode)
-            )
-            raise
-
-
 def main() -> None:
     """Entry point."""
-    run(work, SPEC)
+    run(expand_volumes, SPEC)
 
 
 if __name__ == "__main__":

@@ -105,14 +105,13 @@ entries:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import MOVER_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.seed_options import SEED_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.gather_run import (
     GATHER_SPEC,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.recover.run import recovered
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.run import SEED_SPEC
 
 SPEC: dict[str, t.Any] = {
     "lost": {"type": "list", "elements": "int", "default": []},
@@ -125,14 +124,9 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: ModuleContext) -> dict[str, t.Any]:
-    """Say what is left; with the operator's word, recover."""
-    return recovered(job)
-
-
 def main() -> None:
     """Entry point."""
-    run(work, SPEC)
+    run(recovered, SPEC)
 
 
 if __name__ == "__main__":

@@ -176,22 +176,15 @@ refusals:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import (
-    BadInput,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.seed_options import SEED_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.gather_run import (
     GATHER_SPEC,
-    after_gathering,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.replace_run import (
+    run_replacement,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import seed
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.run import (
-    SEED_SPEC,
-    from_dead_node,
-    goal_of,
-    replace_member,
-)
 
 SPEC: dict[str, t.Any] = {
     "ordinal": {"type": "int", "required": True},
@@ -204,46 +197,9 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: ModuleContext) -> dict[str, t.Any]:
-    """Look, refuse, rehearse; then replace."""
-    want = job.params
-    member = f"{job.name}-{want['ordinal']}"
-    if want["discard"] not in ("", member):
-        hint_ = (
-            "type the name of the member's pod to give up a volume that is not lost, or leave it empty:"
-            " ``pc_discard``"
-        )
-        raise BadInput(
-            "discard",
-            want["discard"],
-            f"is not the name {member} of the member with ordinal {want['ordinal']}",
-            hint_,
-            "not_confirmed",
-        )
-    fill = _fill(want)
-    if fill == seed.SEED and job.profile.identity:
-        problem = f"needs a server that starts on any member's copy, and {job.profile.name}'s does not"
-        raise BadInput("fill", fill, problem, "take join, or leave it out")
-    goal = goal_of(job, want["ordinal"], bool(want["discard"]), want["seed_from"])
-    replacement = from_dead_node if want["node_off"] else replace_member
-    return after_gathering(job, [goal.ordinal], lambda: replacement(job, goal, fill))
-
-
-def _fill(want: t.Mapping[str, t.Any]) -> str:
-    """What the new volume starts with. :raises BadInput: a source is named that cannot be one."""
-    source = want["seed_from"]
-    if source is None:
-        return str(want["fill"])
-    if source == want["ordinal"]:
-        raise BadInput("seed_from", source, "is the member that is replaced", "name another, or leave it out")
-    if want["fill"] == seed.JOIN:
-        raise BadInput("seed_from", source, "goes with a copy, and fill is join", "leave one of them out")
-    return seed.SEED
-
-
 def main() -> None:
     """Entry point."""
-    run(work, SPEC)
+    run(run_replacement, SPEC)
 
 
 if __name__ == "__main__":

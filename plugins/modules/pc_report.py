@@ -113,24 +113,10 @@ reason:
   returned: failure
 """
 
-import os
-import time
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils import files as files_
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report import files
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.facts import Operation, backup
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.page import Content
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.parse import text
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.svg import library
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.words import (
-    moment,
-    state,
-    title,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.run import write_report
 
 SPEC: dict[str, t.Any] = {
     "receipts": {"type": "list", "elements": "str", "default": []},
@@ -141,55 +127,9 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: ModuleContext) -> dict[str, t.Any]:
-    """Read, draw, write what is not there yet."""
-    library()  # told before a cluster is asked
-    want = job.params
-    ops = _operations(job)
-    known = None if want["backups"] is None else [backup(b) for b in want["backups"]]
-    hour = time.time() // 3600 * 3600
-    content = Content(f"{job.name} in {job.namespace}", ops, known, text(want["backups_unknown"]), hour)
-    page, picture = files.made(content)
-    base = os.path.join(files_.place("dest", want["dest"], "reports"), f"{job.namespace}-{job.name}")
-    changed = [
-        files.put(path, said, job.check_mode)
-        for path, said in ((f"{base}.html", page), (f"{base}.svg", picture))
-    ]
-    told = "check mode: nothing was written" if job.check_mode else "written"
-    if not any(changed):
-        told = "nothing has changed"
-    return {
-        "changed": any(changed),
-        "path": f"{base}.html",
-        "picture": f"{base}.svg",
-        "size": len(page.encode()),
-        "operations": [op.id for op in ops],
-        "summary": [
-            *(f"{moment(op.started)}  {title(op)}: {state(op)[0]}" for op in ops),
-            f"{base}.html: {told}",
-        ],
-    }
-
-
-def _operations(job: ModuleContext) -> list[Operation]:
-    """Those that are asked for, the newest first."""
-    want = job.params
-    if len(want["files"]) + len(want["receipts"]) > files.MOST:
-        raise BadInput(
-            "files",
-            len(want["files"]),
-            f"are too many: a page holds {files.MOST} receipts",
-            "make more than one page",
-        )
-    found = [files.read(path) for path in want["files"]]
-    if want["receipts"] or not want["files"]:
-        found += files.stored(job.kube, job.namespace, job.name, want["receipts"])
-    return sorted(found, key=lambda op: (op.started, op.id), reverse=True)
-
-
 def main() -> None:
     """Entry point."""
-    run(work, SPEC, read_only=True)
+    run(write_report, SPEC, read_only=True)
 
 
 if __name__ == "__main__":

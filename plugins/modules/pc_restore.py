@@ -191,18 +191,12 @@ refusals:
   returned: when refused
 """
 
-import contextlib
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import Store
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import DRESS_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import MOVER_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run as module_run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import LazyLease
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.reconcile import Loop
-from ansible_collections.robustmq.placement_center.plugins.module_utils.progress import Progress
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.run import restore_cluster
 
 SPEC: dict[str, t.Any] = {
     "backup_id": {"type": "str", "default": ""},
@@ -222,26 +216,9 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: ModuleContext) -> dict[str, t.Any]:
-    """Say what would be; with the operator's word, do it."""
-    progress = Progress(job.params["progress_file"])
-    run.check(job)
-    known = Store(job.kube, job.namespace, job.name).keys(job.params["signing_key_file"])
-    with contextlib.ExitStack() as stack:
-        lease = LazyLease(job, "restore", stack, progress.say)
-        make = run.make_rollback_plan if job.params["rollback"] else run.make_plan
-        plan = make(job, known, progress)
-        if not plan.confirmed or plan.over:
-            return run.planned_result(plan)
-        run.ensure_namespace(job)
-        lease.take()
-        restoration = run.restoration(job, plan, lease, progress)
-        return run.perform(job, plan, Loop(restoration, lease, progress), restoration)
-
-
 def main() -> None:
     """Entry point."""
-    module_run(work, SPEC)
+    run(restore_cluster, SPEC)
 
 
 if __name__ == "__main__":

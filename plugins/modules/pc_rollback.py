@@ -100,27 +100,11 @@ reason:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import history, views
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import LABELS_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import in_use, plan, settings
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import raise_first
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import live_set
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import (
-    Lease,
-    unfinished_restore,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.progress import Progress
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server import versions
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import stage
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.pull import bring_back
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.rollback_run import roll_back
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.run import (
     STEP_SPEC,
-    goal_of,
-    left_alone,
-    roll,
 )
 
 SPEC: dict[str, t.Any] = {
@@ -131,73 +115,9 @@ SPEC: dict[str, t.Any] = {
 }
 
 
-def work(job: ModuleContext) -> dict[str, t.Any]:
-    """Find the revision, put its template back, bring the members back."""
-    kube = job.kube
-    live = live_set(kube, job.namespace, job.name)
-    if job.params["unfinished_only"] and not history.unfinished(live):
-        return left_alone(job)
-    revisions = history.owned(kube.find("ControllerRevision", job.namespace).items, live)
-    target = history.target(revisions, live, job.params["revision"])
-    template = history.template_of(target)
-    staged = stage.rehearse(
-        kube,
-        live,
-        template,
-        stage.Rules(leader_last=True, state="rolling-back", returning=target["metadata"]["name"]),
-    )
-    pods = views.owned(kube.find("Pod", job.namespace).items, live).values()
-    running = {views.container(p["spec"], job.profile.container)["image"] for p in pods}
-    wanted = views.container(template["spec"], job.profile.container)["image"]
-    moved = [
-        r
-        for r in versions.refusals(job.profile, running, wanted, True, True)
-        if r.reason == "storage_format_moved"
-    ]
-    what = f"revision {target['metadata']['name']}"
-    where = settings.Cluster(
-        job.namespace, job.name, live["spec"].get("replicas", 1), "cluster.local", job.profile
-    )
-    again = stage.copy_again(kube, where, template)
-    raise_first(
-        [*moved, *stage.unable(kube, staged, again, what), *stage.other_peers(kube, job.profile, staged)]
-    )
-    change = in_use.TemplateChange(kube, job.profile, live, template, again)
-    if not history.unfinished(live):  # an unfinished change of the raft groups must be undone
-        raise_first(change.refusals())
-    facts = {
-        "warnings": change.open_engine_port(dry_run=True),
-        "revision": target["metadata"]["name"],
-        "changes": sorted(
-            plan.changed_paths("", live["spec"]["template"], staged.would_be["spec"]["template"])
-        ),
-    }
-    if job.check_mode:
-        raise_first(unfinished_restore(job.kube, job.namespace, job.name))
-        return {
-            "changed": staged.changed,
-            "state": "planned",
-            "next_action": "stage" if staged.changed else "step",
-            **facts,
-        }
-    if staged.changed:
-        say = Progress(job.params["progress_file"]).say
-        with Lease(kube, job.namespace, job.name, "rollback", tell=say):
-            bring_back(kube, job.profile, staged.would_be, wanted, pods, say)
-            change.open_engine_port(dry_run=False)
-            stage.apply(kube, again or stage.plain_config(kube, where, template), force=False)
-            stage.write(kube, staged)
-
-    def goal(seen: Observation) -> t.Any:
-        return goal_of(job, False, None, back=True)
-
-    done = roll(job, goal, "rolling-back", "rollback")
-    return {**done, **facts, "changed": staged.changed or done["changed"]}
-
-
 def main() -> None:
     """Entry point."""
-    run(work, SPEC)
+    run(roll_back, SPEC)
 
 
 if __name__ == "__main__":

@@ -74,25 +74,19 @@ kept:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.seed_options import SEED_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.gather_run import (
     GATHER_SPEC,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.scale_run import scaled
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.run import SEED_SPEC
 
 SPEC: dict[str, t.Any] = {"replicas": {"type": "int"}, **GATHER_SPEC, **SEED_SPEC}
 
 
-def work(job: ModuleContext) -> dict[str, t.Any]:
-    """Look, refuse; then have one member after the other join or leave."""
-    return scaled(job)
-
-
 def main() -> None:
     """Entry point."""
-    run(work, SPEC)
+    run(scaled, SPEC)
 
 
 if __name__ == "__main__":

@@ -21,12 +21,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import Cluster
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.expand import plan
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import budget, notes
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report import facts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import belongings, journal
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import restart, template
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import data_note, expand_plan
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import data_note
 
 from tools.interface import RELEASES
 
@@ -218,7 +219,7 @@ def test_a_pvc_records_the_image_that_wrote_its_data(step, image):
 )
 def test_the_statefulset_that_an_interrupted_expansion_has_to_create_again(release, uid):
     (config_map,) = load(release, "expand", "ConfigMap", "-recreate")
-    deleted_uid, statefulset, field_managers = expand_plan.read(config_map)
+    deleted_uid, statefulset, field_managers = plan.read(config_map)
     assert deleted_uid == uid
     assert statefulset["spec"]["volumeClaimTemplates"][0]["spec"]["resources"]["requests"]["storage"] == "2Gi"
     assert field_managers

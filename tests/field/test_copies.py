@@ -8,10 +8,8 @@ import base64
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.runner import line_ends
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import (
-    exit_code,
-    security_like,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import exit_code
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.security import security_like
 
 
 def test_a_line_end_in_a_key_is_found_before_the_storage_says_invalid_header() -> None:

@@ -32,8 +32,8 @@ LAYERS = [
     "volumes report nodes",
     "copies",
     "deploy backup",
-    "upgrade restore replace",
-    "membership",
+    "upgrade restore replace status",
+    "membership expand",
     "recover",
 ]
 # Files that reach out of the process, or import one that does. Every other file is pure.
@@ -41,6 +41,7 @@ EDGES = {
     "backup.all_volumes",
     "backup.capture",
     "backup.cold",
+    "backup.listing",
     "backup.make",
     "backup.member",
     "backup.methods",
@@ -58,21 +59,31 @@ EDGES = {
     "connection",
     "context",
     "copies.copy",
+    "copies.file_clone",
     "copies.options",
+    "copies.pod_blocker",
     "copies.runner",
+    "copies.seed_options",
+    "copies.snapshot_clone",
     "deploy.admin_secret",
     "deploy.apply",
     "deploy.bootstrap_run",
     "deploy.destroy",
+    "deploy.destroy_run",
     "deploy.founding",
     "deploy.fresh",
     "deploy.in_use",
     "deploy.prune",
+    "deploy.run",
     "evidence.collect",
     "evidence.oc",
+    "evidence.run",
+    "expand.act",
+    "expand.run",
     "files",
     "k8s.auth",
     "k8s.client",
+    "k8s.connections",
     "k8s.credentials",
     "k8s.facts",
     "k8s.sets",
@@ -81,13 +92,14 @@ EDGES = {
     "k8s.volumes",
     "membership.fence_run",
     "membership.gather_run",
+    "membership.replace_run",
     "membership.scale_run",
     "membership.sleep_run",
     "module",
-    "nodes.dead_act",
     "nodes.observe",
     "operation.budget",
     "operation.canary",
+    "operation.costs",
     "operation.lease",
     "operation.reconcile",
     "operation.records",
@@ -96,15 +108,15 @@ EDGES = {
     "recover.examine",
     "recover.run",
     "replace.act",
-    "replace.copying",
-    "replace.files",
-    "replace.holding",
+    "replace.dead_node_run",
     "replace.run",
     "report.files",
     "report.page",
+    "report.run",
     "report.svg",
     "restore.act",
     "restore.drill",
+    "restore.drill_run",
     "restore.first_members",
     "restore.observe",
     "restore.rehearsal",
@@ -113,19 +125,26 @@ EDGES = {
     "restore.sweep",
     "server.calls",
     "server.shard_calls",
+    "status.health",
+    "status.placement",
+    "status.revisions",
     "typed",
     "upgrade.act",
-    "upgrade.costs",
+    "upgrade.pause",
     "upgrade.pull",
     "upgrade.resize_run",
+    "upgrade.restart_run",
+    "upgrade.rollback_run",
     "upgrade.run",
     "upgrade.stage",
+    "upgrade.stage_run",
+    "upgrade.step_run",
+    "volumes.check",
     "volumes.claims",
     "volumes.data_note_act",
-    "volumes.expand_act",
-    "volumes.expand_run",
     "volumes.observe",
     "volumes.protection",
+    "volumes.protection_run",
     "volumes.record_act",
     "wait",
 }
@@ -158,17 +177,17 @@ CALM = {
 }
 # ``compat`` asks which Python runs it; nothing else that it takes reaches out.
 ASKS_PYTHON = ("compat", {"importlib.util", "os", "sys", "sysconfig", "tomllib", "zipimport"})
-# The one file that may import each of these.
+# The only files that may import each of these.
 DOORS = {
-    "ansible.module_utils.basic": "module",
-    "ansible_collections.kubernetes": "k8s.transport",
-    "drawsvg": "report.svg",
-    "jinja2": "report.page",
-    "jmespath": "cluster.custom_checks",
-    "kubernetes": "k8s.transport",
-    "openshift_client": "evidence.oc",
-    "tomllib": "compat",
-    "urllib3": "k8s.transport",
+    "ansible.module_utils.basic": {"module"},
+    "ansible_collections.kubernetes": {"k8s.connections"},
+    "drawsvg": {"report.svg"},
+    "jinja2": {"report.page"},
+    "jmespath": {"cluster.custom_checks"},
+    "kubernetes": {"k8s.connections"},
+    "openshift_client": {"evidence.oc"},
+    "tomllib": {"compat"},
+    "urllib3": {"k8s.connections", "k8s.transport"},
 }
 
 
@@ -248,11 +267,11 @@ def test_an_edge_reaches_out(name: str) -> None:
 
 
 @pytest.mark.parametrize("outside, door", DOORS.items())
-def test_the_outside_has_one_door(outside: str, door: str) -> None:
+def test_the_outside_has_one_door(outside: str, door: set[str]) -> None:
     def passes(path: pathlib.Path) -> bool:
         return any(name == outside or name.startswith(f"{outside}.") for name in imports(path))
 
-    assert {name for name, path in FILES.items() if passes(path)} == {door}
+    assert {name for name, path in FILES.items() if passes(path)} == door
     beside = [path for path in ROOT.rglob("*.py") if not path.is_relative_to(UTILS) and passes(path)]
     assert not beside
 
@@ -284,7 +303,7 @@ def test_a_package_says_what_it_is(package: str) -> None:
 
 
 def test_the_tables_name_what_is_there() -> None:
-    assert FILES.keys() >= EDGES and set(DOORS.values()) <= FILES.keys()
+    assert FILES.keys() >= EDGES and set().union(*DOORS.values()) <= FILES.keys()
     assert {name.split(".")[0] for name in FILES} == RANK.keys()
 
 

@@ -14,12 +14,13 @@ from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
 from ..cluster.model import Member
+from ..copies import commit_index
 from ..errors import PcError, Refused
 from ..k8s.limits import is_quota_error
 from ..reasons import rule_of
 from ..server.shard_calls import read_shards
 from ..server.shards import Shard, stores_messages
-from . import fence, layout
+from . import layout
 from .layout import CopySet, LogEnd, Logs
 from .make import BackupRun, Copy
 from .volume import VolumeCopy
@@ -62,7 +63,7 @@ def capture_volumes(run: BackupRun, previous_bytes: t.Mapping[int, int]) -> Capt
     """
     for attempt in range(1, ATTEMPTS + 1):
         captured = _capture_once(run, previous_bytes, attempt)
-        changes = fence.moved(captured.main.before, captured.main.after)
+        changes = commit_index.moved(captured.main.before, captured.main.after)
         if run.wish.source != "snapshot":
             for volume in captured.volumes.values():
                 if changes and not volume.is_main:
@@ -116,9 +117,9 @@ def _capture_once(run: BackupRun, previous_bytes: t.Mapping[int, int], attempt: 
     else:
         pod = f"{observer.name}-{main.ordinal}"
         captured.shards = read_shards(run.kube, observer.namespace, pod, observer.profile)
-        caught_up = fence.caught_up_ordinals(observation, verdict, run.raft.limits)
+        caught_up = commit_index.caught_up_ordinals(observation, verdict, run.raft.limits)
         for member in observation.members:
-            if member is not main and fence.has_usable_pvc(member):
+            if member is not main and commit_index.has_usable_pvc(member):
                 volumes[member.ordinal] = _plan_other(
                     run, member, member.ordinal in caught_up, previous_bytes
                 )

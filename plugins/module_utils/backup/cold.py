@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 
 from ..aliases import Object
 from ..cluster.content import Pace, log_ends, matters, measure_pace, too_fast
+from ..copies.commit_index import Marks
 from ..errors import Conflict, Refused, TimedOut, Unreachable
 from ..k8s.client import Kube, live_set
 from ..k8s.objects import ordinals_of
@@ -20,7 +21,6 @@ from ..operation import away
 from ..server.profiles import Snapshots
 from ..untrusted import natural
 from ..wait import attempts, retry_while_unreachable
-from .fence import Marks
 from .member import Fencing, Look
 from .plan import COLD
 

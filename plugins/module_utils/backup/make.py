@@ -15,14 +15,17 @@ from ..aliases import Object
 from ..cluster.content import matters
 from ..cluster.model import Member, Reason
 from ..cluster.observe import OFF
-from ..copies import copy
+from ..copies import commit_index, copy
 from ..copies.copy import Opener
 from ..copies.output import File
 from ..copies.runner import Runner
 from ..errors import PcError, Refused
 from ..k8s.client import Kube
-from ..k8s.objects import Taken, container_status, quantity, references, volume_claim
+from ..k8s.objects import container_status
+from ..k8s.pod_references import references
+from ..k8s.quantities import quantity
 from ..k8s.snapshots import Snapshots
+from ..k8s.volume_specs import Taken, volume_claim
 from ..server.calls import KeyValueClient, contents
 from ..server.content import Lists, count
 from ..server.metrics import GroupView
@@ -30,7 +33,6 @@ from ..server.profiles import container
 from ..volumes import model
 from ..volumes.observe import Storage
 from ..wait import retry_while_unreachable
-from . import fence as backup_fence
 from . import manifest, plan
 from .cold import Absence, Cold
 from .manifest import BackupRef, Content, Keys
@@ -214,16 +216,16 @@ class BackupRun:
             if self.witness.held is not None:
                 listed.append(contents(self.kube, observer.namespace, pod, observer.profile))
 
-        groups = backup_fence.group_facts(*copied.before)
+        groups = commit_index.group_facts(*copied.before)
         said = opener.open(live, copied.member.ordinal, claim, self.ref.named("open"), groups, ask)
         if isinstance(said, str):
             self.concerns.append(Reason("not_opened", f"the copy was not opened: {said}"))
             return None
 
         required = copied.fence if copied.is_caught_up else dict.fromkeys(copied.fence, 0)
-        doubts = backup_fence.doubts(said, required, groups)
+        doubts = commit_index.doubts(said, required, groups)
         if copied.was_read_live:
-            doubts += backup_fence.find_torn_logs(said, observer.profile.snapshots)
+            doubts += commit_index.find_torn_logs(said, observer.profile.snapshots)
         if doubts:
             raise Refused(doubts[0].code, doubts[0].message)
 
@@ -231,7 +233,7 @@ class BackupRun:
         self.say(f"the server opens the copy: {logs}")
         lists = listed[0] if listed else self.witness.why
         self._hold_against(copied, said, lists)
-        return backup_fence.copy_facts(said)
+        return commit_index.copy_facts(said)
 
     def _hold_against(self, copied: Copy, said: t.Mapping[str, GroupView], own: Lists | str) -> None:
         """Has the copy the records that the members had? :param own: its records, or why they are not known.
@@ -248,13 +250,13 @@ class BackupRun:
 
         group = profile.kv_group
         missing = self.witness.missing(copied.member, own)
-        if missing > sum(backup_fence.unapplied(said[name], end) for name, end in copied.fence.items()):
+        if missing > sum(commit_index.unapplied(said[name], end) for name, end in copied.fence.items()):
             text = (
                 f"{group}: the copy of member {copied.member.ordinal} lacks {missing} of the"
                 f" {count(self.witness.held)} records that were there before it was made and after it"
             )
             raise Refused("content_missing", text)
-        self.content = backup_fence.content_facts(group, said[group], own)
+        self.content = commit_index.content_facts(group, said[group], own)
         self.say(f"the copy has {count(own)} records, and all that the members had before it and after it")
 
     def clean(self) -> None:
@@ -289,8 +291,8 @@ def describe(maker: BackupRun, live: Object, copied: Copy, files: tuple[File, ..
         "level": level,
         "tools": {"collection": VERSION, **maker.runner.mover.images},
         "cluster": _cluster(maker, live, copied),
-        "groups": backup_fence.group_facts(*copied.before),
-        "after": backup_fence.group_facts(*copied.after),
+        "groups": commit_index.group_facts(*copied.before),
+        "after": commit_index.group_facts(*copied.after),
         "fence": copied.fence,
         "canary": {"key": plan.CANARY, "value": maker.id},
         **manifest.describe_files(files),

@@ -20,8 +20,9 @@ from datetime import datetime
 from ..aliases import Object
 from ..cluster.names import PREFIX
 from ..copies.output import File
-from ..k8s.objects import Taken
-from ..server.profiles import PROFILES
+from ..k8s.volume_specs import Taken
+from ..server.content import Digest
+from ..server.profiles import OWN_RECORDS, PROFILES
 from ..server.shards import stores_messages
 from ..untrusted import fits, natural, parse, parse_object
 from . import coverage
@@ -445,3 +446,11 @@ def part_of(name: str, found: str) -> str | None:
         if object_name(name, backup[0], part) == found:
             return part
     return None
+
+
+def recorded(paper: t.Mapping[str, t.Any]) -> Digest:
+    """What the manifest tells of the copy's records; nothing where its backup was made before there was any
+    such thing, or of a server that lists none. The server's own change by themselves as members start.
+    """
+    records = (paper.get("content") or {}).get("records", {})
+    return {initial: told for initial, told in records.items() if initial != OWN_RECORDS}

@@ -14,12 +14,12 @@ from ..cluster import verdict as cluster_verdict
 from ..cluster.model import Member, Observation, Reason, Verdict
 from ..cluster.observe import Observer
 from ..cluster.raft import Limits
+from ..copies import commit_index
 from ..errors import Refused, TimedOut
 from ..reasons import next_step, rule_of
 from ..server.calls import contents
 from ..server.content import Lists, in_both, lacking
 from ..wait import attempts, retry_while_unreachable
-from . import fence as backup_fence
 from . import plan
 from .plan import BackupOptions
 
@@ -69,9 +69,9 @@ class Fencing:
         fence: dict[str, int] = {}
         for _attempt in attempts(self.patience, LOOK_SECONDS):
             look = self.calm()
-            fence = fence or backup_fence.index(*look)
+            fence = fence or commit_index.index(*look)
             found = plan.member(*look, self.limits, self.wish)
-            behind = backup_fence.short(found, fence) if isinstance(found, Member) else [found]
+            behind = commit_index.short(found, fence) if isinstance(found, Member) else [found]
             if isinstance(found, Member) and not behind:
                 told = ", ".join(f"{name} at {mark}" for name, mark in sorted(fence.items()))
                 self.say(f"fence: {told}; member {found.ordinal} has it all")
@@ -86,7 +86,7 @@ class Fencing:
         """
         for _attempt in attempts(min(UNREST_SECONDS, self.patience), LOOK_SECONDS, self.check_lease):
             seen, verdict = self.look()
-            bars = backup_fence.blockers(verdict)
+            bars = commit_index.blockers(verdict)
             if not bars:
                 return seen, verdict
             lasting = [r for r in bars if not rule_of(r.code).passes]
@@ -141,7 +141,7 @@ class Witness:
 
     def _read(self, look: Look, source: Member | Reason, initials: t.Iterable[str]) -> Lists | None:
         observer = self.raft.observer
-        asked = backup_fence.witness(*look, self.raft.limits, source)
+        asked = commit_index.witness(*look, self.raft.limits, source)
         if asked is None or asked.pod is None:
             self.why = "no member is known to hold everything"
             return None

@@ -13,13 +13,13 @@ from ..cluster.claim_findings import growth
 from ..cluster.model import Claim, Member, Observation, Reason, Verdict
 from ..cluster.names import PREFIX, PROFILE
 from ..cluster.raft import Limits
+from ..copies import commit_index
 from ..copies.output import File
 from ..errors import Refused
 from ..k8s.ways_in import API_SERVERS
 from ..server.profiles import Profile
 from ..volumes import model
 from ..volumes.model import Facts
-from . import fence
 
 # on a StatefulSet that is one member short: how many it is to have again
 COLD = f"{PREFIX}cold-replicas"
@@ -52,13 +52,13 @@ class BackupOptions:
 def member(seen: Observation, verdict: Verdict, limits: Limits, want: BackupOptions) -> Member | Reason:
     """Whom to copy. A cold copy takes the highest ordinal: a StatefulSet can do without no other."""
     if want.source != "cold":
-        return fence.voter(seen, verdict, limits, want.ordinal)
+        return commit_index.voter(seen, verdict, limits, want.ordinal)
 
     last = seen.members[-1].ordinal if seen.members else None
     if want.ordinal not in (None, last):
         text = f"a cold copy is made of the highest ordinal, {last}, not of {want.ordinal}"
         return Reason("voter_not_fit", text, want.ordinal)
-    found = fence.voter(seen, verdict, limits, last)
+    found = commit_index.voter(seen, verdict, limits, last)
     if isinstance(found, Reason):
         return found
 
@@ -73,7 +73,7 @@ def refusals(
     seen: Observation, verdict: Verdict, claims: Facts, limits: Limits, want: BackupOptions
 ) -> list[Refused]:
     """Every reason against it; none is a go."""
-    found = [Refused(r.code, r.message) for r in fence.blockers(verdict)]
+    found = [Refused(r.code, r.message) for r in commit_index.blockers(verdict)]
     if found:
         return found
 

@@ -4,21 +4,25 @@
 
 from __future__ import annotations
 
+import contextlib
 import time
+import typing as t
 
 from ..aliases import Object, Options
 from ..cluster.model import Reason
 from ..cluster.observe import Observer
 from ..cluster.raft import Limits
 from ..context import ModuleContext
+from ..copies.commit_index import has_usable_pvc
+from ..copies.copy import when_written
 from ..copies.jobs import checked_repository
 from ..copies.options import mover_of
 from ..copies.runner import Runner
-from ..errors import BadInput, PcError
+from ..errors import BadInput, PcError, raise_first
 from ..k8s.client import live_set
 from ..k8s.objects import ordinals_of
 from ..k8s.snapshots import Snapshots
-from ..operation.lease import LazyLease, guard
+from ..operation.lease import LazyLease, guard, unfinished_restore
 from ..progress import Progress
 from ..server.calls import KeyValueClient
 from ..server.shard_calls import read_shards
@@ -28,7 +32,6 @@ from .all_volumes import describe_all_volumes
 from .capture import capture_volumes, verify_volumes
 from .catalog import Rules
 from .cold import Cold
-from .fence import has_usable_pvc
 from .gaps import name_members
 from .make import BackupRun, describe, new_id
 from .manifest import Keys
@@ -223,3 +226,46 @@ def result(job: ModuleContext, maker: BackupRun, facts: Object) -> Object:
         "removed": removed,
         "concerns": [r.row("code", "message") for r in concerns],
     }
+
+
+def back_up(job: ModuleContext) -> dict[str, t.Any]:
+    """Finish or remove what was left, look, refuse; then copy, prove and seal."""
+    want = job.params
+    progress = Progress(want["progress_file"])
+    wish = parse_options(want)
+    store = Store(job.kube, job.namespace, job.name)
+    known = store.keys(want["signing_key_file"])  # first: what was signed is never swept
+    raise_first(unfinished_restore(store.kube, store.namespace, store.name))
+
+    with contextlib.ExitStack() as stack:
+        lease = LazyLease(job, "backup", stack, progress.say)
+        maker = maker_of(job, wish, store, known, lease, progress)
+        left = store.leftovers(known)
+        if (left or maker.cold.away()) and not job.check_mode:
+            lease.take()
+            left = store.leftovers(known)  # anew: what another run was still making may be a backup by now
+            maker.snapshots.remove_all(left)
+            if maker.cold.bring():
+                maker.raft.settle()
+
+        refused, member = maker.preflight()
+        facts: dict[str, t.Any] = {
+            "grade": wish.grade,
+            "member": member.ordinal if member else None,
+            "cleaned": [f"{each['kind']}/{each['metadata']['name']}" for each in left],
+            "removed": [],
+        }
+        raise_first(refused)
+        if job.check_mode:
+            return {"changed": True, "state": "planned", **facts, **preview(maker, facts["member"])}
+        lease.take()
+
+        def attempt(settling: int) -> dict[str, t.Any]:
+            if not settling:
+                return result(job, maker, facts)
+            later = maker_of(job, wish, store, maker.keys, lease, progress, settling)
+            refused, member = later.preflight()
+            raise_first(refused)
+            return result(job, later, {**facts, "member": member.ordinal if member else None})
+
+        return when_written(attempt, wish.unwritten_seconds(job.profile), progress.say)

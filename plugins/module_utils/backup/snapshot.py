@@ -10,8 +10,8 @@ from ..aliases import Object, Options
 from ..copies.runner import Runner
 from ..errors import Refused
 from ..k8s.client import Kube
-from ..k8s.objects import Taken
 from ..k8s.snapshots import Snapshots, handle_of
+from ..k8s.volume_specs import Taken
 from ..untrusted import fits
 from . import manifest
 from .manifest import BACKUP, BESIDE, SET, BackupRef, Content, Signature, Stored

@@ -194,7 +194,7 @@ def _small(claim: Claim) -> bool:
     """Has it less than it asks for, or nobody knows how much?"""
     if claim.phase != "Bound" or claim.capacity == claim.size:
         return False
-    from ..k8s.objects import quantity  # here, not above: exact numbers load slowly, and few need them
+    from ..k8s.quantities import quantity  # here, not above: exact numbers load slowly, and few need them
 
     return not claim.capacity or quantity(claim.capacity) < quantity(claim.size)
 

@@ -12,8 +12,9 @@ from dataclasses import dataclass, field
 
 from ..aliases import Object, Options
 from ..errors import BadInput
+from ..k8s.asked import texts
 from ..k8s.limits import fitted
-from ..k8s.objects import quantity, texts
+from ..k8s.quantities import quantity
 from ..server.profiles import PROFILES, container
 from .names import PREFIX
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ..k8s.objects import ONLY_A_STATE
+from ..k8s.events import ONLY_A_STATE
 from ..server.profiles import PROFILES, Profile
 from ..server.versions import tag
 from . import claim_findings, names

@@ -8,6 +8,7 @@ import re
 import typing as t
 
 from ..aliases import Object
+from ..errors import Refused
 from .model import Member, Observation, Pod, Reason, SetView
 from .names import ASLEEP, BOOTSTRAP, FENCED, SCALING
 
@@ -128,3 +129,29 @@ def unsettled(annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
         yield Reason("scale_unfinished", "a change of the number of members was begun and has not ended")
     if FENCED in annotations:
         yield Reason("member_fenced", "a member is kept from starting: the others cannot lose one more")
+
+
+def stays_away(m: Member, seen: Observation) -> str:
+    """Why a member that is stopped would not come back as it is; empty where it would."""
+    if m.pod is None or seen.set is None:
+        return f"member {m.ordinal} has no pod"
+    if m.claim is None or m.claim.terminating:
+        return f"the claim of member {m.ordinal} is being deleted"
+    if seen.missing:
+        return f"member {m.ordinal} would wait for ConfigMap {seen.missing[0]}"
+    if m.ordinal in seen.nowhere_to_go:
+        return seen.nowhere_to_go[m.ordinal]
+    if not seen.set.observed or m.pod.revision != next_revision(m.ordinal, seen.set):
+        return f"member {m.ordinal} would come back on another revision"
+    return ""
+
+
+def update_under_way(seen: Observation) -> t.Iterator[Refused]:
+    """A pod that is made anew now may come back on another revision than it had."""
+    sts = seen.set
+    if sts is None:
+        return
+    old = [str(m.ordinal) for m in seen.members if m.pod and m.pod.revision != sts.update_revision]
+    if old:
+        text = f"an update is under way; not on the newest revision yet: {', '.join(old)}"
+        yield Refused("revisions_differ", text)

@@ -250,3 +250,15 @@ class Verdict:
     groups: tuple[GroupVerdict, ...]
     restarts: tuple[RestartVerdict, ...]
     concerns: tuple[Reason, ...] = ()  # worth knowing; does not speak against health
+
+
+class EvaluatedState(t.Protocol):
+    """An observation with its health result. The state of every operation has both."""
+
+    @property
+    def seen(self) -> Observation:
+        """The cluster at one moment."""
+
+    @property
+    def verdict(self) -> Verdict:
+        """The health result for that observation."""

@@ -438,3 +438,7 @@ def profile_statements(set_object: Object) -> dict[str, str]:
     if running := profiles.running(member):
         found["its members' command"] = running.name
     return found
+
+
+# label of all that a restore makes, and of the volumes that it keeps; the backup's id
+RESTORE = f"{PREFIX}restore"

@@ -12,10 +12,11 @@ from dataclasses import dataclass, field, replace
 from ..aliases import Object
 from ..errors import attempt
 from ..k8s.client import Found, Kube
+from ..k8s.connections import POOL
+from ..k8s.events import create_failure
 from ..k8s.facts import events_about
-from ..k8s.objects import create_failure, references
+from ..k8s.pod_references import references
 from ..k8s.rest import Reply
-from ..k8s.transport import POOL
 from ..server import calls, metrics
 from ..server.calls import Comparer
 from ..server.content import Comparison

@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..k8s.objects import selects
+from ..k8s.selectors import selects
 
 CORDON = {"key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule"}  # a cordoned node counts as so
 HOST, ZONE = "kubernetes.io/hostname", "topology.kubernetes.io/zone"

@@ -9,7 +9,7 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from ..errors import Forbidden, Unreachable
-from ..k8s.transport import POOL
+from ..k8s.connections import POOL
 from ..server.protocol import MalformedReply
 from ..server.shard_calls import read_offsets, read_shards
 from ..server.shards import Offsets, Shard, stores_messages

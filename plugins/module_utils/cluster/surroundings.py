@@ -12,8 +12,8 @@ from dataclasses import replace
 from ..aliases import Object
 from ..errors import PcError, attempt
 from ..k8s.client import Kube
+from ..k8s.events import event_time
 from ..k8s.facts import events_about
-from ..k8s.objects import event_time
 from ..k8s.pod_trouble import CRASHING
 from ..redact import LONGEST, WORDS, quoted
 from . import places

@@ -15,7 +15,9 @@ from datetime import datetime
 from ..aliases import Object
 from ..compat import UTC
 from ..k8s import pod_trouble
-from ..k8s.objects import container_status, event_time, owners, selects, true_conditions
+from ..k8s.events import event_time
+from ..k8s.objects import container_status, owners, true_conditions
+from ..k8s.selectors import selects
 from ..server.profiles import Profile, container
 from .model import Budget, Claim, Event, Mount, Node, Pod, Reason, SetView, Usage
 from .names import CLOSED, FINISHED, STAGED, claims_deleted_when, data_template

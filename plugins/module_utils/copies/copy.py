@@ -19,7 +19,8 @@ from ..errors import Forbidden, Invalid, PcError, Refused
 from ..k8s.client import Kube, missing_names
 from ..k8s.facts import events_about, known_servers
 from ..k8s.limits import is_quota_error
-from ..k8s.objects import NOWHERE, exit_code, references
+from ..k8s.objects import NOWHERE, exit_code
+from ..k8s.pod_references import references
 from ..k8s.pod_trouble import taken_away
 from ..k8s.ways_in import api_sources
 from ..nodes import spread

@@ -16,7 +16,7 @@ from dataclasses import dataclass, field
 from ..aliases import Object
 from ..cluster.names import PREFIX
 from ..errors import BadInput
-from ..k8s.objects import CONTAINER_SECURITY
+from ..k8s.security import CONTAINER_SECURITY
 
 DATA = "/data"  # where a volume is mounted
 SOURCE = "/source"  # and another, of which that one gets the files

@@ -15,7 +15,7 @@ from ..cluster.raft import LAG_SPEC
 from ..context import ModuleContext
 from ..errors import BadInput, PcError
 from ..k8s.asked import pinned, resources
-from ..k8s.objects import USER, project_user, security_like
+from ..k8s.security import USER, project_user, security_like
 from .jobs import Mover, checked_ca, checked_repository
 
 RESTIC, RCLONE = "restic/restic:0.18.1", "rclone/rclone:1.76.0"

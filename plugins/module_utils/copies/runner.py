@@ -14,13 +14,9 @@ from ..aliases import Object
 from ..cluster import names
 from ..errors import Conflict, Forbidden, PcError, Refused, TimedOut, Unauthorized, Unreachable
 from ..k8s.client import Found, Kube
+from ..k8s.events import create_failure, event_words
 from ..k8s.facts import events_about
-from ..k8s.objects import (
-    create_failure,
-    event_words,
-    exit_code,
-    true_conditions,
-)
+from ..k8s.objects import exit_code, true_conditions
 from ..k8s.pod_trouble import NEVER_RAN, NO_MEMORY, taken_away
 from ..reasons import next_step, rule_of
 from ..typed import new_values

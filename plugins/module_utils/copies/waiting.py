@@ -11,7 +11,7 @@ import re
 
 from ..aliases import Object
 from ..cluster import views
-from ..k8s.objects import event_words
+from ..k8s.events import event_words
 
 # a Secret, a key of it, or a claim that is not there: rarely does anybody bring it meanwhile
 MISTAKE = re.compile(r'CreateContainerConfigError|persistentvolumeclaim "[^"]*" not found')

@@ -14,10 +14,10 @@ from ..cluster import members as cluster_members
 from ..cluster.views import is_closed
 from ..errors import Forbidden, Refused, raise_first
 from ..k8s.client import Kube
+from ..k8s.connections import POOL
 from ..k8s.facts import api_servers, cluster_domain
 from ..k8s.objects import ordinals_of
 from ..k8s.permissions import ADMIN, GUARD, HEALTH, Right
-from ..k8s.transport import POOL
 from ..nodes import spread
 from ..nodes.observe import listed_nodes
 from ..volumes.model import EBS

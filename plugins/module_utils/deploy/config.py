@@ -10,7 +10,7 @@ import typing as t
 from ..aliases import Object, Options
 from ..cluster.names import is_copy
 from ..errors import BadInput
-from ..k8s.objects import Named, references
+from ..k8s.pod_references import Named, references
 from ..server import defaults, toml
 from ..server import keys as server_keys
 from ..server.defaults import Settings

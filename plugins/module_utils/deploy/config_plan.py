@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from ..aliases import Object, Options
 from ..errors import Refused
-from ..k8s.objects import texts
+from ..k8s.asked import texts
 from ..server import defaults
 from ..server.defaults import Settings
 from ..server.profiles import PROFILES, Profile

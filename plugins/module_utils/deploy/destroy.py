@@ -19,8 +19,10 @@ from ..cluster.names import TEMPLATE
 from ..context import ModuleContext
 from ..errors import Conflict, Forbidden, PcError, Refused, TimedOut, attempt, raise_first, retry_conflicts
 from ..k8s.client import Kube
-from ..k8s.objects import keeping, owners, selects_others
+from ..k8s.objects import owners
+from ..k8s.selectors import selects_others
 from ..k8s.snapshots import Snapshots
+from ..k8s.volume_commands import keeping
 from ..k8s.volumes import ClaimRef, claim_ref, is_for, patch_volume
 from ..server.profiles import PROFILES, container, running
 from ..volumes import data_note, protection

@@ -11,7 +11,9 @@ from ..aliases import Object
 from ..cluster import history
 from ..cluster.names import TEMPLATE
 from ..errors import Refused
-from ..k8s.objects import ordinals_of, project_user, quantity
+from ..k8s.objects import ordinals_of
+from ..k8s.quantities import quantity
+from ..k8s.security import project_user
 from ..server.profiles import Profile, container
 from ..volumes import data_note
 

@@ -14,8 +14,8 @@ from .. import errors
 from ..aliases import Object, Options
 from ..cluster import dress
 from ..cluster.names import FIRST_ORDINAL, PROFILE, TEMPLATE
-from ..k8s.asked import resources, size
-from ..k8s.objects import CONTAINER_SECURITY, USER, pod_security, texts
+from ..k8s.asked import resources, size, texts
+from ..k8s.security import CONTAINER_SECURITY, USER, pod_security
 from ..nodes import spread
 from ..server import keys, versions
 from ..server.profiles import PROFILES, Profile, Version

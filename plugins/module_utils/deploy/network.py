@@ -8,8 +8,8 @@ import copy
 import typing as t
 
 from ..aliases import Object
-from ..k8s.objects import selects
 from ..k8s.rest import FIELD_MANAGER
+from ..k8s.selectors import selects
 from ..k8s.ways_in import API_SERVERS, ways_in
 from ..server.profiles import Profile
 from .settings import Cluster

@@ -15,7 +15,8 @@ from ..cluster.names import CLAIMS, bootstrap_target, claim_name, profile_refusa
 from ..errors import Refused
 from ..k8s import rest
 from ..k8s.limits import claims_need, exceeded_quotas
-from ..k8s.objects import ordinals_of, quantity
+from ..k8s.objects import ordinals_of
+from ..k8s.quantities import quantity
 from ..nodes import spread
 from ..server import versions
 from ..server.profiles import container

@@ -12,7 +12,7 @@ from ..aliases import Object
 from ..cluster import history, names
 from ..errors import Conflict, Forbidden, Refused
 from ..k8s.client import Kube
-from ..k8s.objects import Named
+from ..k8s.pod_references import Named
 from ..operation.lease import Lease
 from . import config
 from .settings import Cluster

@@ -12,7 +12,8 @@ import typing as t
 from ..aliases import Object
 from ..cluster import names
 from ..errors import Refused
-from ..k8s.objects import freeing, quantity
+from ..k8s.quantities import quantity
+from ..k8s.volume_commands import freeing
 from ..volumes import data_note
 from ..volumes.model import volume_view
 from .settings import Cluster

@@ -8,7 +8,7 @@ import typing as t
 
 from ..aliases import Object, Options
 from ..errors import BadInput, Refused
-from ..k8s.objects import texts
+from ..k8s.asked import texts
 from ..untrusted import natural
 from ..volumes.model import EBS
 from .config import near

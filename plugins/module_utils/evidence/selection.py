@@ -14,7 +14,8 @@ from dataclasses import dataclass
 from ..aliases import Object
 from ..cluster.names import labels as cluster_labels
 from ..k8s import rest
-from ..k8s.objects import owners, selects
+from ..k8s.objects import owners
+from ..k8s.selectors import selects
 from ..redact import Redactor
 from ..server.profiles import Profile
 

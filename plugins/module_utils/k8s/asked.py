@@ -8,7 +8,7 @@ import re
 
 from ..aliases import Map, Object
 from ..errors import BadInput
-from .objects import quantity
+from .quantities import quantity
 
 LEAST = 2**20  # bytes: nothing here runs or is kept in less, so that a unit was forgotten
 
@@ -59,3 +59,24 @@ def pinned(option: str, value: str, example: str) -> str:
         raise BadInput(option, value, "names no fixed tag and no digest", hint, "image_unpinned")
 
     return value
+
+
+def texts(option: str, given: Map) -> dict[str, str]:
+    """Values that Kubernetes wants as strings, of what YAML has made of them: a truth value is ``true`` or
+    ``false``, as its readers compare it.
+
+    :raises BadInput: one has no text; it is not told, since it may be a secret.
+    """
+    found = {}
+    for name, value in given.items():
+        if isinstance(value, bool):
+            found[str(name)] = str(value).lower()
+        elif isinstance(value, (str, int, float)):
+            found[str(name)] = str(value)
+        else:
+            kind = "a table" if isinstance(value, dict) else "a list"
+            hint = "write the text that it is to have"
+            if value is None:
+                kind, hint = "null", f'write {name}: "" for an empty one'
+            raise BadInput(f"{option}.{name}", "...", f"is {kind}, and has to be a string", hint)
+    return found

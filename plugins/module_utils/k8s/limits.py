@@ -9,7 +9,8 @@ import typing as t
 from fractions import Fraction
 
 from ..aliases import Object
-from .objects import quantity, selects
+from .quantities import quantity
+from .selectors import selects
 
 BOUNDED = {"cpu": 1000, "memory": 1}  # resource -> how much of it is written as 1 of its smallest part
 OF_PODS = ("Container", "Pod")  # a pod of ours has one container

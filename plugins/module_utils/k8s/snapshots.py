@@ -15,7 +15,7 @@ from ..aliases import Object
 from ..errors import Conflict, PcError, Refused, TimedOut, retry_conflicts
 from ..wait import retry_while_unreachable
 from .client import Kube
-from .objects import Taken
+from .volume_specs import Taken
 from .volumes import let_go_with
 
 API = "snapshot.storage.k8s.io/v1"

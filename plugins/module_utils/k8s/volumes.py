@@ -11,7 +11,7 @@ import typing as t
 from ..aliases import Object
 from ..errors import Conflict, Refused, retry_conflicts
 from .client import Kube
-from .objects import reclaim
+from .volume_specs import reclaim
 
 
 class ClaimRef(t.NamedTuple):

@@ -14,10 +14,11 @@ from ..cluster.shard_loss import Loss
 from ..context import ModuleContext
 from ..copies.jobs import Mover
 from ..copies.options import rclone_mover
+from ..copies.seed_options import parse_discard_messages
 from ..operation.stepper import Stepper
 from ..operation.steps import Action, Look
 from ..replace.act import find_message_loss
-from ..replace.run import goal_of, parse_discard_messages, replace_member
+from ..replace.run import goal_of, replace_member
 from ..replace.seed import SEED
 from . import fence
 
@@ -78,3 +79,8 @@ class Fence(Stepper):
     def step(self, look: Look) -> Action:
         """See ``fence``."""
         return fence.fence(look, self.ordinal, self.mover) if self.fenced else fence.lift(look, self.ordinal)
+
+
+def set_fence(job: ModuleContext) -> Object:
+    """Fence a member or lift its fence, and return the result of ``pc_fence``."""
+    return Fence(job).result()

@@ -14,14 +14,14 @@ from dataclasses import dataclass
 
 from ..aliases import Object
 from ..cluster import content, members, names, views
+from ..cluster.members import stays_away
 from ..cluster.model import Member, Pod, Reason
 from ..copies.isolation import beside_members
 from ..operation import notes, pods, steps
+from ..operation.away import Costs
 from ..operation.model import Hold
 from ..operation.notes import Held
 from ..operation.steps import Action, Create, Delete, Done, Look
-from ..replace.pause import stays_away
-from ..upgrade.forecast import Costs
 
 HELD = f"{names.PREFIX}held"  # annotation of the pod that holds a leader
 # Election results are random. Three rounds are the average, and about 1 run in 10,000 needs more than this.

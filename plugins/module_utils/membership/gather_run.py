@@ -11,15 +11,16 @@ from ..cluster import names, shard_loss
 from ..cluster.model import Reason
 from ..cluster.shard_loss import Loss
 from ..context import ModuleContext
+from ..copies.seed_options import parse_discard_messages
 from ..deploy import fresh
 from ..errors import Refused, after
 from ..k8s.client import live_set
+from ..operation.costs import read_costs
 from ..operation.stepper import Stepper, confirmed
 from ..operation.steps import Action, Create, Look
 from ..replace.act import find_message_loss
-from ..replace.run import goal_of, parse_discard_messages, replace_member
+from ..replace.run import goal_of, replace_member
 from ..replace.seed import SEED
-from ..upgrade.costs import read_costs
 from . import gather
 from .gather import Goal, Reseed
 

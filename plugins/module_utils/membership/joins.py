@@ -12,18 +12,17 @@ import typing as t
 from dataclasses import dataclass
 
 from ..aliases import Object
-from ..backup.fence import voter
 from ..cluster import content, members, names
 from ..cluster.model import Member, Reason
 from ..cluster.raft import heads
-from ..k8s.objects import reclaim
-from ..operation import notes, pods, steps
+from ..copies.commit_index import voter
+from ..k8s.volume_specs import reclaim
+from ..operation import notes, pods, raft_membership, steps
+from ..operation.away import SEEDS
 from ..operation.model import Hold
 from ..operation.notes import NOBODY, Scaling
+from ..operation.raft_membership import OUTSIDE, STALLED, Membership
 from ..operation.steps import Action, Ask, Create, Look, Patch, Write
-from ..replace import interlock
-from ..replace.interlock import OUTSIDE, STALLED, Membership
-from ..replace.seed import SEEDS
 from ..server import protocol
 from ..volumes.model import volume_view
 from . import shard_moves
@@ -130,7 +129,7 @@ def join(look: Look, note: Scaling, goal: Goal) -> Action:
     if unled := _unled(look):
         return steps.patiently(look, *unled)
 
-    membership = interlock.membership_of(m, look.seen, look.verdict)
+    membership = raft_membership.membership_of(m, look.seen, look.verdict)
     if membership.votes != membership.heads.keys():
         return _take_in(look, note, membership)
     line = f"{look.name(ordinal)}  votes in every group, and has proven itself"
@@ -194,7 +193,7 @@ def _take_in(look: Look, note: Scaling, membership: Membership) -> Action:
     """One that starts empty may join by itself, and is given time for it."""
     m, profile = membership.member, look.profile
     seeded = bool(note.seed) and m.claim is not None and m.claim.volume == note.seed
-    half = interlock.stalled_join(membership, look.times.limits, bool(profile.learner_path))
+    half = raft_membership.stalled_join(membership, look.times.limits, bool(profile.learner_path))
     at_once = seeded or (profile.learner_path and half != OUTSIDE)
     others = [r for r in steps.ill(look, [m.ordinal]) if r.member is not None]
 
@@ -212,7 +211,7 @@ def _take_in(look: Look, note: Scaling, membership: Membership) -> Action:
     if seeded and content.overtaken(look.seen, look.verdict, look.roll.pace, ends, JOIN_SECONDS):
         return _undo(look, note, "has a copy that is too old for the log by now")
 
-    address, name = interlock.address(membership, look.seen), look.name(m.ordinal)
+    address, name = raft_membership.address(membership, look.seen), look.name(m.ordinal)
     if not address:
         return Hold.of(Reason("peers_unknown", "raft does not know the members by their pods' names"))
     if profile.learner_path and half != STALLED:
@@ -232,7 +231,7 @@ def leave(look: Look, note: Scaling, shards: ShardState) -> Action:
 
     member = look.profile.member_id(ordinal)
     if member in _voters(look):
-        if len(_voters(look)) < interlock.FEWEST:
+        if len(_voters(look)) < raft_membership.FEWEST:
             return noted(
                 look, note._replace(leaving=NOBODY, joining=ordinal), f"{name}  votes already, and stays"
             )
@@ -258,9 +257,9 @@ def leave(look: Look, note: Scaling, shards: ShardState) -> Action:
 
 
 def _needed(look: Look, m: Member) -> list[Reason]:
-    membership = interlock.membership_of(m, look.seen, look.verdict)
-    against = interlock.blockers(membership, look.seen, look.verdict, look.times.limits)
-    lacking = interlock.others_incomplete(m.ordinal, look.seen)
+    membership = raft_membership.membership_of(m, look.seen, look.verdict)
+    against = raft_membership.blockers(membership, look.seen, look.verdict, look.times.limits)
+    lacking = raft_membership.others_incomplete(m.ordinal, look.seen)
     lacking += filter(None, [content.disputed(look.seen)])  # it may be the one that has it all
     return [*lacking, *against, *led_wrongly(look, [m.ordinal])]
 

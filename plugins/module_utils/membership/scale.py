@@ -7,13 +7,13 @@ from __future__ import annotations
 import typing as t
 
 from ..cluster import claim_findings, content, history, members, names
+from ..cluster.members import update_under_way
 from ..cluster.model import Reason
 from ..operation import notes, steps
+from ..operation.away import AGE_SECONDS
 from ..operation.model import Hold
 from ..operation.notes import NOBODY, Scaling
 from ..operation.steps import Action, Done, Look, Patch
-from ..replace.pause import AGE_SECONDS
-from ..upgrade.checks import update_under_way
 from ..volumes import data_note
 from . import joins, peers
 from .joins import Goal, noted

@@ -14,19 +14,20 @@ from ..cluster.observe import NOT_STARTED
 from ..cluster.shard_loss import Loss
 from ..cluster.shard_survey import read_placement, survey_shards
 from ..context import ModuleContext
+from ..copies.seed_options import copier_of, parse_discard_messages
+from ..copies.snapshot_clone import VolumeCopier
 from ..deploy import fresh
 from ..deploy.settings import odd
 from ..errors import Conflict, raise_first, retry_conflicts
 from ..k8s.client import live_set
 from ..k8s.limits import claims_need, exceeded_quotas
-from ..k8s.objects import ordinals_of, quantity, removal
+from ..k8s.objects import ordinals_of
+from ..k8s.quantities import quantity
+from ..k8s.volume_commands import removal
 from ..operation import notes
 from ..operation.reconcile import Pass
 from ..operation.stepper import Stepper
 from ..operation.steps import CLAIM, VOLUME, Action, Look, Patch, Write
-from ..replace.copying import VolumeCopier
-from ..replace.model import State
-from ..replace.run import copier_of, parse_discard_messages
 from ..server.profiles import EMPTY
 from . import joins, scale
 from .gather_run import after_gathering
@@ -101,7 +102,7 @@ class Scale(Stepper):
             return False
 
         nobody = Member(new.start, 0, None, None, NOT_STARTED, NOT_STARTED, None, NOT_STARTED)
-        against = self._copier(look).rehearse(State(look.seen, look.verdict, None), nobody)
+        against = self._copier(look).rehearse(look, nobody)
         if new and hollow and purged:
             raise_first(against)
         return not against or (hollow and purged)
@@ -154,8 +155,7 @@ class Scale(Stepper):
     def write(self, action: Write, look: Look) -> None:
         """Its own actions too."""
         if isinstance(action, MakeSeed):
-            state = State(look.seen, look.verdict, None)
-            made = self._copier(look).make(action.source, state, ReplacementNote(action.note.joining))
+            made = self._copier(look).make(action.source, look, ReplacementNote(action.note.joining))
             retry_conflicts(lambda: self._note_seed(action.note, made.volume))
         elif isinstance(action, HandOver):
             self._copier(look).hand_over(action.note.seed, look.sts.claim(action.note.joining))

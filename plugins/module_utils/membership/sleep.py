@@ -12,13 +12,12 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import claim_findings, names, views
+from ..cluster.members import update_under_way
 from ..cluster.model import Reason
-from ..operation import notes, steps
+from ..operation import client_access, notes, steps
 from ..operation.model import Hold
 from ..operation.notes import Asleep
 from ..operation.steps import Action, Done, Look, Patch
-from ..restore import clients
-from ..upgrade.checks import update_under_way
 from .gather import led
 
 
@@ -111,9 +110,9 @@ def policy(look: Look) -> Object | None:
 def admit(look: Look) -> Patch | None:
     """Let clients in again, where they are kept away."""
     live = policy(look)
-    if live is None or not clients.is_narrow(live):
+    if live is None or not client_access.is_narrow(live):
         return None
-    return Patch("clients are let in", live, clients.widened(live, {}))
+    return Patch("clients are let in", live, client_access.widened(live, {}))
 
 
 def wake_refusals(look: Look) -> t.Iterator[Reason]:
@@ -157,8 +156,8 @@ def wake(look: Look, servers: t.Sequence[str]) -> Action:
 
     if [m.ordinal for m in look.seen.members] != list(note.ordinals):
         live = policy(look)
-        if live and not clients.is_narrow(live):
-            return Patch("clients are kept away", live, clients.narrowed(live, "wake", servers))
+        if live and not client_access.is_narrow(live):
+            return Patch("clients are kept away", live, client_access.narrowed(live, "wake", servers))
         return steps.patch_set(look, "the members start", {}, **ordinals_from(note.first, len(note.volumes)))
 
     if first := steps.start(look, note.ordinals) or steps.unproven(look):

@@ -70,3 +70,8 @@ class Waking(Stepper):
     def step(self, look: Look) -> Action:
         """See ``sleep``."""
         return sleep.wake(look, self._servers)
+
+
+def hibernate_or_wake(job: ModuleContext) -> Object:
+    """Stop or start all members, and return the result of ``pc_hibernate``."""
+    return Hibernation(job).result() if job.params["state"] == "asleep" else Waking(job).result()

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import statistics
 import typing as t
+from dataclasses import dataclass
 
 from ..cluster.content import MARGIN
 from ..cluster.model import Pod
@@ -111,3 +112,35 @@ def _steps(receipt: t.Mapping[str, t.Any]) -> list[t.Mapping[str, t.Any]]:
     """Of a receipt as it was stored, which others may have edited."""
     steps = receipt.get("steps")
     return [step for step in steps if isinstance(step, dict)] if isinstance(steps, list) else []
+
+
+AGE_SECONDS = 20.0  # from the moment that a serving source is copied until a member on the copy follows
+
+
+SEEDS = 3  # of one run
+
+
+@dataclass(frozen=True)
+class Costs:
+    """What decides how long writes wait; milliseconds.
+
+    ``away_ms``: from the end of a member's process until it serves again. ``election_ms``: the configured
+    shortest and longest timeout. ``settle_ms``: from the first vote until writes are taken. ``upsets``:
+    elections that a returning member costs, since it was cut off and has raised its term meanwhile.
+    ``cut_off_seconds``: for how long that may be.
+    """
+
+    away_ms: int
+    election_ms: tuple[int, int]
+    settle_ms: int = 0
+    upsets: float = 0.0
+    cut_off_seconds: int = 0
+
+    def first_vote(self, followers: int) -> int:
+        """When the first follower loses patience, on average: after the lease, the least of their draws."""
+        shortest, longest = self.election_ms
+        return longest + shortest + (longest - shortest) // (followers + 1)
+
+    def election(self, followers: int) -> int:
+        """How long writes wait for another leader."""
+        return self.first_vote(followers) + self.settle_ms

@@ -11,16 +11,16 @@ import typing as t
 from dataclasses import dataclass
 
 from ..aliases import Object
-from ..backup import fence, manifest, plan
+from ..backup import manifest, plan
 from ..backup.make import BackupRun, Copy, describe
 from ..backup.manifest import SURVIVOR, Content
 from ..cluster import members, views
 from ..cluster.model import Claim, Member
 from ..cluster.observe import NOT_STARTED
-from ..copies import copy
+from ..copies import commit_index, copy
 from ..copies.copy import Opener
 from ..errors import Refused, raise_first
-from ..k8s.objects import Taken
+from ..k8s.volume_specs import Taken
 from ..operation.steps import Look
 from ..server import versions
 from ..server.calls import contents
@@ -133,12 +133,12 @@ class Examiner:
         view, groups = survivor.groups[group], survivors.group_facts(survivor)
         held = {
             "group": group,
-            "unapplied": fence.unapplied(view, view.last_log or 0),
+            "unapplied": commit_index.unapplied(view, view.last_log or 0),
             "records": survivor.records,
         }
         return {
             SURVIVOR: survivor.ordinal,
-            "opened": fence.copy_facts(survivor.groups),
+            "opened": commit_index.copy_facts(survivor.groups),
             "groups": groups,
             "after": groups,
             "canary": None,

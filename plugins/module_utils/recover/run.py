@@ -21,11 +21,15 @@ from ..cluster import names, shard_loss
 from ..cluster.model import Reason
 from ..cluster.shard_survey import survey_shards
 from ..context import ModuleContext
+from ..copies.seed_options import parse_discard_messages
 from ..deploy import remains, settings
 from ..deploy.in_use import has_shard_failover
 from ..errors import Refused, after, raise_first
+from ..expand import decide
 from ..k8s import asked
-from ..k8s.objects import freeing, quantity, reserve
+from ..k8s.quantities import quantity
+from ..k8s.volume_commands import freeing
+from ..k8s.volume_specs import reserve
 from ..k8s.volumes import ClaimRef, is_for, patch_volume
 from ..membership import peers
 from ..membership.gather_run import after_gathering
@@ -33,10 +37,10 @@ from ..operation.lease import unfinished_restore
 from ..operation.stepper import Stepper, confirmed
 from ..operation.steps import CLAIM, VOLUME, Action, Look
 from ..progress import Progress
-from ..replace.run import goal_of, parse_discard_messages, replace_member
+from ..replace.run import goal_of, replace_member
 from ..replace.seed import AUTO
 from ..server.shards import stores_messages
-from ..volumes import data_note, expand
+from ..volumes import data_note
 from ..volumes.observe import Storage
 from . import states, survivors
 from .examine import Examiner
@@ -197,7 +201,7 @@ class Recovery(Stepper):
             return _handed_on(job, [line], "rollback")
 
         claims = Storage(job.kube, job.namespace, job.name).look()
-        if (full := sorted(expand.full(claims))) and (template := expand.chosen(claims)):
+        if (full := sorted(decide.full(claims))) and (template := decide.chosen(claims)):
             text = f"the volumes of members {full} are full"
             if quantity(asked.size("size", job.params["size"] or template.size)) <= quantity(template.size):
                 raise Refused("volume_full", text, f"name more than {template.size}: ``pc_storage_size``")

@@ -13,7 +13,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster import claim_findings, members, names
 from ..cluster.model import Member, Reason
-from ..k8s.objects import reclaim, reserve
+from ..k8s.volume_specs import reclaim, reserve
 from ..membership import peers, sleep
 from ..operation import pods, steps
 from ..operation.model import Hold

@@ -11,9 +11,9 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
+from ..backup.manifest import recorded
 from ..cluster.content import was_filled
 from ..errors import Refused
-from ..restore.verify import recorded
 from ..server.content import Digest, count_digested, short_of
 from ..server.metrics import GroupView
 from ..server.profiles import EMPTY, OWN_RECORDS, Profile

@@ -18,20 +18,20 @@ from ..cluster.observe import Observer
 from ..cluster.shard_loss import Loss
 from ..cluster.shard_survey import survey_shards
 from ..copies.copy import UNWRITTEN
+from ..copies.file_clone import FileCopier, bytes_to_copy
+from ..copies.pod_blocker import Holder
+from ..copies.snapshot_clone import Seed, VolumeCopier
 from ..deploy.in_use import has_shard_failover
 from ..errors import Conflict, PcError, Refused, Unreachable, attempt, raise_first
 from ..k8s.client import Kube, live_set
-from ..k8s.objects import reclaim
+from ..k8s.volume_specs import reclaim
 from ..k8s.volumes import ClaimRef, is_for, patch_volume
 from ..operation.model import Stability
+from ..operation.raft_membership import without_own
 from ..operation.reconcile import Operation, Pass
 from ..server import calls, protocol
 from ..volumes.model import Volume, volume_view
 from . import decide, messages, pause, seed, steps
-from .copying import Seed, VolumeCopier
-from .files import FileCopier, bytes_to_copy
-from .holding import Holder
-from .interlock import without_own
 from .model import (
     Action,
     AddFinalizer,

@@ -13,10 +13,11 @@ from ..cluster import names
 from ..cluster.model import Claim, Reason
 from ..cluster.names import HELD, HOLD, LEFT, RELEASED, SEEDED, ReplacementNote
 from ..errors import Refused
-from ..k8s.objects import removal
+from ..k8s.volume_commands import removal
+from ..operation import raft_membership
 from ..reasons import rule_of
 from ..volumes.model import Volume
-from . import decide, interlock, pause, seed
+from . import decide, pause, seed
 from .model import Goal, State
 from .steps import begun
 
@@ -55,7 +56,7 @@ def _against(look: State, goal: Goal, live: Object | None) -> list[Reason]:
     if note is None:
         found = list(decide.blockers(look, goal, case.membership))
     else:
-        against = interlock.blockers(
+        against = raft_membership.blockers(
             case.membership, look.seen, look.verdict, goal.limits, keeps_vote=note.by_copy
         )
         found = [r for r in against if not rule_of(r.code).passes]  # an election is waited for

@@ -15,12 +15,12 @@ from ..cluster import content, members, names
 from ..cluster.model import Member, Observation, Reason, SetView, Verdict
 from ..cluster.names import DONE, HELD, HOLD, LEFT, RELEASED, SEEDED, ReplacementNote
 from ..cluster.verdict import behind
-from ..operation import model
+from ..operation import model, raft_membership
 from ..operation.model import Hold, Wait, timed_out
+from ..operation.raft_membership import OUTSIDE, WAITING, Membership, membership_of
 from ..reasons import rule_of
 from ..volumes.model import Volume
-from . import interlock, messages, pause, seed
-from .interlock import OUTSIDE, WAITING, Membership, membership_of
+from . import messages, pause, seed
 from .model import (
     Action,
     Done,
@@ -67,7 +67,9 @@ def _next(look: State, goal: Goal) -> Action:
     if note.phase == HELD and compared and not goal.discard and (given_back := _given_back(membership, note)):
         return given_back
 
-    against = interlock.blockers(membership, look.seen, look.verdict, goal.limits, keeps_vote=note.by_copy)
+    against = raft_membership.blockers(
+        membership, look.seen, look.verdict, goal.limits, keeps_vote=note.by_copy
+    )
     if against:
         return patiently(look, goal, *against)
     if note.phase == HELD:
@@ -153,9 +155,9 @@ def blockers(look: State, goal: Goal, membership: Membership) -> tuple[Reason, .
     """Everything against beginning."""
     m = membership.member
     found = list(
-        interlock.blockers(membership, look.seen, look.verdict, goal.limits, keeps_vote=goal.by_copy)
+        raft_membership.blockers(membership, look.seen, look.verdict, goal.limits, keeps_vote=goal.by_copy)
     )
-    unknown = content.whole(m, look.seen) is None and not interlock.held_up(m, look.verdict)
+    unknown = content.whole(m, look.seen) is None and not raft_membership.held_up(m, look.verdict)
     if unknown and not goal.discard:
         found += [reason for reason in content.doubts(look.seen) if reason.member == m.ordinal]
     else:
@@ -196,7 +198,7 @@ def _going(look: State, goal: Goal, membership: Membership, note: ReplacementNot
             return first
         if pod is not None and names.held(claim.finalizers):
             return stop(pod, look, goal)
-        if interlock.fenced(membership.member, look.seen):
+        if raft_membership.fenced(membership.member, look.seen):
             return LiftFence()
 
     if membership.votes and not note.by_copy:
@@ -230,7 +232,7 @@ def _paused(look: State, goal: Goal, membership: Membership, note: ReplacementNo
     if look.hold is not None and not look.hold.terminating:
         return EndHold(source.ordinal)
 
-    against = interlock.blockers(membership, look.seen, look.verdict, goal.limits, keeps_vote=True)
+    against = raft_membership.blockers(membership, look.seen, look.verdict, goal.limits, keeps_vote=True)
     if against or source.pod.terminating:
         text = f"member {source.ordinal}, which was stopped to be copied, does not follow yet"
         own = [reason for reason in look.verdict.reasons if reason.member == source.ordinal]
@@ -248,7 +250,7 @@ def _ready_to_start(look: State, goal: Goal, m: Member) -> Action | None:
 
 
 def _leave(look: State, goal: Goal) -> Action:
-    leads = interlock.leader(look.verdict)
+    leads = raft_membership.leader(look.verdict)
     if leads is not None and look.gain.waited < goal.step_timeout:
         return Leave(leads)
     refused = look.memory.refused or "the leader has not answered"
@@ -291,13 +293,13 @@ def _coming(look: State, goal: Goal, membership: Membership, note: ReplacementNo
         return anew(m, look, goal, note, why)
     if content.whole(m, look.seen) is False and not is_behind:
         return _incomplete(m, look, goal, note)
-    if interlock.held_up(m, look.verdict) and look.gain.waited >= goal.patience:
+    if raft_membership.held_up(m, look.verdict) and look.gain.waited >= goal.patience:
         return anew(m, look, goal, note, "has come back, and its leader does not end to fill it")
     if first := _half_way(look, goal, membership, note):
         return first
 
-    next_in_line = interlock.others_incomplete(m.ordinal, look.seen)
-    next_in_line += interlock.others_aside(look.seen, look.verdict)
+    next_in_line = raft_membership.others_incomplete(m.ordinal, look.seen)
+    next_in_line += raft_membership.others_aside(look.seen, look.verdict)
     against = [reason for reason in look.verdict.reasons if reason not in next_in_line]
     if note.seed:  # a member that starts on a copy keeps its vote, so it does not join
         against = [reason for reason in against if reason.code != "join_blocked"]
@@ -329,15 +331,15 @@ def _half_way(look: State, goal: Goal, membership: Membership, note: Replacement
     """For a member whose join has stopped; one that joins by itself is given time for it."""
     half = look.memory.half
     patient = look.memory.half_for < goal.patience
-    if not half or interlock.blockers(membership, look.seen, look.verdict, goal.limits):
+    if not half or raft_membership.blockers(membership, look.seen, look.verdict, goal.limits):
         return None
     if patient and (half == OUTSIDE or not goal.taken_in):
         return None
     if half == OUTSIDE:
         return anew(membership.member, look, goal, note, "has data, and no group knows it")
 
-    leads = interlock.leader(look.verdict)
-    address = interlock.address(membership, look.seen)
+    leads = raft_membership.leader(look.verdict)
+    address = raft_membership.address(membership, look.seen)
     if leads is None or not address or look.gain.waited >= goal.step_timeout:
         return None
     return Join(leads, address, new=half == WAITING)
@@ -349,7 +351,7 @@ def remember(before: Memory, look: State, goal: Goal, wrote: bool = False, refus
     """
     stability = model.track(before.roll, look.seen, look.verdict)
     case = case_of(look, goal)
-    half = interlock.stalled_join(case.membership, goal.limits, goal.taken_in) if case else ""
+    half = raft_membership.stalled_join(case.membership, goal.limits, goal.taken_in) if case else ""
     seeds = case.note.seeds if case and case.note else 0
     half_for = 0.0
     if half and half == before.half and not wrote and not refused:

@@ -13,13 +13,14 @@ import typing as t
 from dataclasses import replace
 
 from ..cluster import content, members
-from ..cluster.model import Member, Observation, Pod, Reason
+from ..cluster.members import stays_away
+from ..cluster.model import Member, Pod, Reason
 from ..errors import Refused
 from ..operation import away
+from ..operation.away import AGE_SECONDS
 from .model import Goal, State
 
 MEMBERS = 3  # of more, two are not enough to stop writes
-AGE_SECONDS = 20.0  # from the moment that a serving source is copied until a member on the copy follows
 # A pod that proves or makes the copy, and the members' own; between them the volumes' controllers work.
 STARTS = 2
 VOLUME_SECONDS = 4.0
@@ -107,21 +108,6 @@ def _against(look: State, goal: Goal) -> str:
     others = [m for m in look.seen.members if m.ordinal != goal.ordinal]
     said = [stays_away(m, look.seen) for m in others if goal.source in (None, m.ordinal)]
     return "; ".join(said) if all(said) else ""
-
-
-def stays_away(m: Member, seen: Observation) -> str:
-    """Why a member that is stopped would not come back as it is; empty where it would."""
-    if m.pod is None or seen.set is None:
-        return f"member {m.ordinal} has no pod"
-    if m.claim is None or m.claim.terminating:
-        return f"the claim of member {m.ordinal} is being deleted"
-    if seen.missing:
-        return f"member {m.ordinal} would wait for ConfigMap {seen.missing[0]}"
-    if m.ordinal in seen.nowhere_to_go:
-        return seen.nowhere_to_go[m.ordinal]
-    if not seen.set.observed or m.pod.revision != members.next_revision(m.ordinal, seen.set):
-        return f"member {m.ordinal} would come back on another revision"
-    return ""
 
 
 def pod_to_stop(source: Member, now: State) -> Pod:

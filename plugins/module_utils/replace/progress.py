@@ -13,9 +13,9 @@ from ..cluster import names
 from ..cluster.names import DONE, LEFT, RELEASED, SEEDED
 from ..operation import progress
 from ..operation.model import Hold, Wait
+from ..operation.raft_membership import Membership
 from ..reasons import rule_of
 from . import decide
-from .interlock import Membership
 from .model import (
     Action,
     AddFinalizer,

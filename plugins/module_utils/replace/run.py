@@ -8,62 +8,33 @@ import contextlib
 import time
 import typing as t
 
-from ..aliases import Object, Say
+from ..aliases import Object
 from ..cluster import names, shard_loss
 from ..cluster.content import MEASURE_SECONDS
-from ..cluster.dress import DRESS_SPEC
 from ..cluster.members import find, leaving
 from ..cluster.model import Observation
 from ..cluster.observe import Observer
 from ..cluster.shard_loss import Loss
 from ..context import ModuleContext
-from ..copies.options import RCLONE_SPEC, rclone_mover
+from ..copies.seed_options import copier_of, parse_discard_messages
 from ..deploy import destroy
 from ..errors import (
-    BadInput,
     PcError,
     Refused,
     after,
     raise_first,
 )
-from ..nodes import dead, dead_act
-from ..operation import reconcile
+from ..operation import raft_membership, reconcile
 from ..operation.lease import LazyLease, guard, unfinished_restore
 from ..operation.model import Hold
 from ..operation.reconcile import End, Ended, Loop
-from ..operation.stepper import WAIT_SPEC, times_of
+from ..operation.stepper import times_of
 from ..progress import Progress
-from ..untrusted import natural
 from ..volumes import data_note_act
-from . import checks, decide, interlock, messages, seed
+from . import checks, dead_node, dead_node_run, decide, messages, seed
 from .act import Replacement, find_message_loss
-from .copying import VolumeCopier
 from .model import Done, Goal, Memory, State
 from .progress import groups
-
-SEED_SPEC: dict[str, t.Any] = {
-    "snapshot_class": {"type": "str", "default": ""},
-    "pause_writes": {"type": "int", "default": 0},
-    "discard_messages": {"type": "list", "elements": "str", "default": []},
-    **RCLONE_SPEC,
-    **WAIT_SPEC,
-    **DRESS_SPEC,
-}
-
-
-def parse_discard_messages(job: ModuleContext) -> frozenset[int]:
-    """Return the ordinals of the members whose messages the user gives up.
-
-    :raises BadInput: an entry is not the name of a pod of this StatefulSet.
-    """
-    ordinals = set()
-    for pod in filter(None, map(str.strip, job.params["discard_messages"])):
-        ordinal = natural(pod.rpartition("-")[2])
-        if ordinal is None or pod != f"{job.name}-{ordinal}":
-            hint = f"set ``pc_discard_messages`` to pod names such as {job.name}-1, separated by commas"
-            raise BadInput("discard_messages", pod, f"is not a pod of {job.name}", hint, "not_confirmed")
-        ordinals.add(ordinal)
-    return frozenset(ordinals)
 
 
 def goal_of(job: ModuleContext, ordinal: int, discard: bool, source: int | None = None) -> Goal:
@@ -84,17 +55,6 @@ def goal_of(job: ModuleContext, ordinal: int, discard: bool, source: int | None 
         source=source,
         cut_off_seconds=profile.cut_off_seconds,
         discard_messages=ordinal in parse_discard_messages(job),
-    )
-
-
-def copier_of(
-    job: ModuleContext, observer: Observer, live: Object | None, say: Say, check_lease: t.Callable[[], None]
-) -> VolumeCopier:
-    """Who makes seeds by those options. :param live: the StatefulSet."""
-    want = job.params
-    mover = rclone_mover(job, {names.SEED: job.name}, live["spec"]["template"]["spec"] if live else {})
-    return VolumeCopier(
-        job.kube, observer, want["snapshot_class"], say, check_lease, want["step_timeout"], mover
     )
 
 
@@ -242,7 +202,7 @@ def _told(
     if isinstance(ended.action, Hold):
         raise reconcile.refusal("the replacement", ended.action, facts)
 
-    for left in interlock.others_incomplete(goal.ordinal, ended.state.seen):
+    for left in raft_membership.others_incomplete(goal.ordinal, ended.state.seen):
         way_out = f"run ``replace_member`` for that one now: ``pc_ordinal={left.member}``"
         raise Refused(left.code, f"{text}; but {left.message}", way_out, partial={**facts, "state": state})
     return {**facts, "state": state, "summary": text}
@@ -250,7 +210,7 @@ def _told(
 
 def from_dead_node(job: ModuleContext, goal: Goal, fill: str) -> dict[str, t.Any]:
     """The result of ``pc_replace_member`` with ``node_off``: a new volume only where its own will not do."""
-    wanted = dead.Goal(
+    wanted = dead_node.Goal(
         goal.ordinal,
         job.params["node_off"],
         goal.stable_seconds,
@@ -265,7 +225,7 @@ def from_dead_node(job: ModuleContext, goal: Goal, fill: str) -> dict[str, t.Any
         raise_first(refusals)
         return messages.build_plan_steps(loss, job.name)
 
-    left, needs_volume = dead_act.leave(job, wanted, check_messages)
+    left, needs_volume = dead_node_run.leave(job, wanted, check_messages)
     if not needs_volume:
         return left
 

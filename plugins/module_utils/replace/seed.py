@@ -14,18 +14,19 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ..backup.fence import incomplete_members, voter
-from ..cluster import content, names
+from ..cluster import content, members, names
 from ..cluster.model import Claim, Member, Observation, Reason, Verdict
 from ..cluster.names import HELD, RELEASED, ReplacementNote
+from ..copies.commit_index import incomplete_members, voter
+from ..operation import raft_membership
+from ..operation.away import SEEDS
 from ..operation.model import Hold, Wait
+from ..operation.raft_membership import Membership
 from ..server.profiles import ADDITIVE, EMPTY
-from . import interlock, pause
-from .interlock import Membership
+from . import pause
 from .model import Action, CopyVolume, DiscardCopy, Goal, HandOver, RemoveFinalizer, State, WriteNote
 from .steps import patiently, stop
 
-SEEDS = 3  # of one run
 LARGE = 2 << 20  # bytes of records; a snapshot of 5 MB was seen that is never done
 
 AUTO, SEED, JOIN = FILLS = "auto", "seed", "join"
@@ -48,13 +49,13 @@ def by_size(m: Member, seen: Observation, verdict: Verdict) -> bool:
     """Does it hang on how much there is whether one is made? Where snapshots end, if they are small, a member
     is back sooner that joins anew: one that keeps its vote may be cut off for minutes.
     """
-    return seen.snapshots.carry == ADDITIVE and not interlock.held_up(m, verdict)
+    return seen.snapshots.carry == ADDITIVE and not raft_membership.held_up(m, verdict)
 
 
 def against_empty(membership: Membership, seen: Observation, verdict: Verdict) -> str:
     """Why the others might not fill an empty volume, in words; nothing where they do."""
     fault = FAULTS.get(seen.snapshots.carry, "") if content.purged(seen.members) else ""
-    if not fault and any(interlock.join_blockers(membership, verdict)):
+    if not fault and any(raft_membership.join_blockers(membership, verdict)):
         return "it could neither leave nor join while different members lead the groups"
     return fault
 
@@ -141,9 +142,11 @@ def _stopped(look: State, goal: Goal, best: Member) -> Action:
     others = [m.ordinal for m in look.seen.members] if goal.source is None else []
     for ordinal in (best.ordinal, *others):
         source = _source(look, replace(goal, source=ordinal))
-        if isinstance(source, Member) and not pause.stays_away(source, look.seen):
+        if isinstance(source, Member) and not members.stays_away(source, look.seen):
             return CopyVolume(source, pause.hold_seconds(look, goal))
-    return patiently(look, goal, Reason("pause_impossible", pause.stays_away(best, look.seen), best.ordinal))
+    return patiently(
+        look, goal, Reason("pause_impossible", members.stays_away(best, look.seen), best.ordinal)
+    )
 
 
 def _source(look: State, goal: Goal) -> Member | Reason:

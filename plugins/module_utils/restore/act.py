@@ -13,10 +13,11 @@ from ..aliases import Object
 from ..cluster import names
 from ..errors import Conflict, Forbidden, PcError, raise_first
 from ..k8s.client import Kube
-from ..k8s.objects import discard, reclaim, reserve
+from ..k8s.volume_specs import discard, reclaim, reserve
 from ..k8s.volumes import patch_volume
 from ..nodes import spread
 from ..nodes.observe import listed_nodes
+from ..operation import client_access
 from ..operation.model import Gain
 from ..operation.reconcile import Operation, Pass
 from ..reasons import rule_of
@@ -230,14 +231,14 @@ class Executor:
             own = journal.like["labels"]
             self.kube.create(clients.own_policy(journal, own, self.servers))
         else:
-            self._patch_policy(journal, live, clients.narrowed(live, journal.backup, self.servers))
+            self._patch_policy(journal, live, client_access.narrowed(live, journal.backup, self.servers))
 
     def _widen(self, look: State, _action: model.AdmitClients) -> None:
         journal = _journal(look)
         policies = self.eye.seen.policies
         live = policies.get(journal.name)
-        if live is not None and clients.is_narrow(live):
-            self._patch_policy(journal, live, clients.widened(live, journal.policy))
+        if live is not None and client_access.is_narrow(live):
+            self._patch_policy(journal, live, client_access.widened(live, journal.policy))
 
         own = policies.get(names.restore_note(self.wanted.name))
         if own is not None:

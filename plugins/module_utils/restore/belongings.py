@@ -16,9 +16,9 @@ from ..cluster import names
 from ..deploy import network
 from ..deploy.settings import Cluster
 from ..errors import Refused
-from ..k8s.objects import references
+from ..k8s.pod_references import references
 from ..nodes import spread
-from .clients import narrowed
+from ..operation.client_access import narrowed
 from .journal import Journal
 
 # In which they are made.

@@ -4,63 +4,14 @@
 
 from __future__ import annotations
 
-import json
 import typing as t
 
 from ..aliases import Object
-from ..cluster.names import PREFIX, restore_note
-from ..k8s.objects import selects
+from ..cluster.names import restore_note
+from ..k8s.selectors import selects
 from ..k8s.ways_in import api_sources, cidr_of, ways_in
-from ..untrusted import parse
-from .journal import RESTORE, Journal
+from .journal import Journal
 from .journal import labels as journal_labels
-
-BEFORE = f"{PREFIX}ingress"  # annotation of a narrowed network policy: as it was
-
-
-def narrowed(policy: Object, backup: str, servers: t.Sequence[str] = ()) -> Object:
-    """The patch by which only peers and the API server's proxy still get in.
-
-    :param servers: where that comes from, as far as it is known.
-    """
-    peers = {"podSelector": policy["spec"].get("podSelector", {})}
-    asking = api_sources(policy, servers)
-    unnamed = [each for each in ways_in(servers) if each not in asking]  # one that is new, or a clone's
-    rules = []
-    for rule in policy["spec"].get("ingress") or []:
-        # A rule without a source lets everybody in; one that is left with none has to go.
-        sources = rule.get("from") or [peers, *asking]
-        kept = [source for source in sources if source in asking or source == peers] + unnamed
-        if kept:
-            rules.append({**rule, "from": kept})
-
-    before = json.dumps(policy["spec"].get("ingress"))
-    return {
-        "metadata": {"annotations": {RESTORE: backup, BEFORE: before}},
-        "spec": {"ingress": rules or [{"from": [peers]}]},
-    }
-
-
-def widened(policy: Object, original: Object) -> Object:
-    """The patch by which it is as it was, which the policy itself says: whoever may write a journal may not
-    let anybody in.
-
-    :param original: as the journal has it, for one that an earlier version has narrowed, or that somebody has
-        written over.
-    """
-    try:
-        ingress = parse(policy["metadata"]["annotations"].get(BEFORE))
-    except ValueError:
-        ingress = (original.get("spec") or {}).get("ingress")
-    return {
-        "metadata": {"annotations": {RESTORE: None, BEFORE: None}},
-        "spec": {"ingress": ingress},
-    }
-
-
-def is_narrow(policy: Object) -> bool:
-    """Is it the narrow one?"""
-    return RESTORE in policy["metadata"].get("annotations", {})
 
 
 def own_policy(journal: Journal, own: t.Mapping[str, str], api_servers: t.Iterable[str]) -> Object:

@@ -25,7 +25,8 @@ from ..deploy import admin_secret
 from ..deploy.settings import Cluster
 from ..errors import BadInput, Forbidden, PcError, Refused, retry_conflicts
 from ..k8s.client import Kube
-from ..k8s.objects import ordinals_of, reserve
+from ..k8s.objects import ordinals_of
+from ..k8s.volume_specs import reserve
 from ..k8s.volumes import ClaimRef, is_for, patch_volume
 from ..operation.lease import Lease, guard
 from ..operation.model import UNWATCHED
@@ -104,7 +105,7 @@ class Driller:
             f"{self.scratch}: {journal.replicas} members on the copy; the names that they know lead to"
             " each other alone"
         )
-        if not verify.recorded(self.paper):
+        if not manifest.recorded(self.paper):
             self.say(verify.NOT_RECORDED)
         if later:
             self._wait_for_first_members()
@@ -220,7 +221,7 @@ class Driller:
 
     def _lost(self) -> tuple[Reason, ...]:
         """Which copies lack records; asked until none does. Nobody else reaches them: nothing is new."""
-        wanted = verify.recorded(self.paper)
+        wanted = manifest.recorded(self.paper)
         if self.compared or not wanted:
             return ()
         said = {}

@@ -20,12 +20,10 @@ from dataclasses import asdict, dataclass, field
 from ..aliases import Object
 from ..backup import manifest
 from ..backup.manifest import BackupRef
-from ..cluster.names import JOURNAL, PREFIX, claim_name, restore_note
+from ..cluster.names import JOURNAL, PREFIX, RESTORE, claim_name, restore_note
 from ..errors import Refused
 from ..untrusted import fits, parse_object
 
-# label of all that a restore makes, and of the volumes that it keeps; the backup's id
-RESTORE = f"{PREFIX}restore"
 KEPT = f"{PREFIX}kept"  # annotation of a volume that was kept: since when, and whose it was
 SIGNATURE = "journal.hmac"  # beside the journal's text
 DONE, ROLLED_BACK = "done", "rolled_back"

@@ -19,7 +19,10 @@ from ..backup import manifest
 from ..cluster.names import PREFIX, data_template
 from ..copies import isolation
 from ..errors import Refused
-from ..k8s.objects import NOWHERE, quantity, references, volume_claim
+from ..k8s.objects import NOWHERE
+from ..k8s.pod_references import references
+from ..k8s.quantities import quantity
+from ..k8s.volume_specs import volume_claim
 from ..server.profiles import Profile
 from ..volumes import data_note
 from . import verify

@@ -17,18 +17,20 @@ from ..cluster import names as cluster_names
 from ..cluster import verdict as cluster_verdict
 from ..cluster import views
 from ..cluster.model import Reason
+from ..cluster.names import RESTORE
 from ..cluster.observe import Observer
 from ..cluster.raft import Limits
 from ..errors import PcError, Refused
 from ..k8s.client import Kube
-from ..k8s.transport import POOL
+from ..k8s.connections import POOL
+from ..operation import client_access
 from ..server.calls import KeyValueClient, contents
 from ..server.protocol import MalformedReply
 from ..volumes.model import volume_view
-from . import belongings, clients, objects, verify
+from . import belongings, objects, verify
 from . import journal as restore_journal
 from .first_members import have_first_members_caught_up
-from .journal import RESTORE, Journal, Old, Seal
+from .journal import Journal, Old, Seal
 from .model import NARROW, NONE, OPEN, Memory, State, in_place
 
 NEW_KEY = "placement-center-restore"  # the first write that restored members take
@@ -161,7 +163,7 @@ class RestoreObserver:
     def _original(self, journal: Journal) -> Object:
         """The network policy as it is when no restore is under way."""
         live = self.seen.policies.get(journal.name)
-        if live is not None and not clients.is_narrow(live):
+        if live is not None and not client_access.is_narrow(live):
             return {"spec": live["spec"]}
 
         if journal.policy or not self.paper:
@@ -173,7 +175,7 @@ class RestoreObserver:
         name = self.observer.name
         live = self.seen.policies.get(name)
         if live is not None:
-            return NARROW if clients.is_narrow(live) else OPEN
+            return NARROW if client_access.is_narrow(live) else OPEN
         if cluster_names.restore_note(name) in self.seen.policies:
             return NARROW
         return NONE if journal is not None and journal.policy else OPEN
@@ -272,7 +274,7 @@ class RestoreObserver:
         """Which members lack records of the backup. More than it had is none: a run before this one may have
         written, and where no network policy is heeded clients have, too.
         """
-        wanted = verify.recorded(self.paper)
+        wanted = manifest.recorded(self.paper)
         if not wanted:
             return ()
         observer = self.observer

@@ -14,7 +14,7 @@ from ..cluster.names import AUTO, FIRST, data_template, note, profile_refusals, 
 from ..cluster.views import container
 from ..errors import Refused
 from ..k8s.limits import claims_need, exceeded_quotas
-from ..k8s.objects import removal
+from ..k8s.volume_commands import removal
 from ..operation.model import Hold, Wait
 from ..reasons import rule_of
 from ..server import versions
@@ -262,7 +262,7 @@ def plan(
         lines.append(f"  goes on with a restore that was begun at {journal.began}: {unfinished}")
     lines += [f"  lost: {loss_line(row)}" for row in lost]
     lines += [f"  {line}" for line in about_messages]
-    if not verify.recorded(paper):
+    if not manifest.recorded(paper):
         lines.append(f"  {verify.NOT_RECORDED}")
 
     for ordinal in journal.ordinals:

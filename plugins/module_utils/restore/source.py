@@ -28,7 +28,7 @@ from ..copies.output import File
 from ..copies.runner import Runner
 from ..errors import Conflict, Refused
 from ..k8s.client import Kube
-from ..k8s.objects import reclaim
+from ..k8s.volume_specs import reclaim
 from ..k8s.volumes import ClaimRef, patch_volume
 from ..progress import Progress
 from ..reasons import rule_of

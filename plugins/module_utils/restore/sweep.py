@@ -15,7 +15,7 @@ from ..aliases import Object
 from ..backup import manifest
 from ..errors import Conflict, Forbidden, Refused, TimedOut
 from ..k8s.client import Kube
-from ..k8s.objects import discard
+from ..k8s.volume_specs import discard
 from ..k8s.volumes import ClaimRef, claim_ref, patch_volume
 from . import objects
 

@@ -13,12 +13,12 @@ import re
 import typing as t
 
 from ..aliases import Object
+from ..backup.manifest import recorded
 from ..cluster.model import Observation, Reason, Verdict
 from ..cluster.raft import heads
 from ..copies.jobs import map_key
-from ..server.content import Digest, Lists, count_digested, digest, lost_records, short_of
+from ..server.content import Lists, count_digested, digest, lost_records, short_of
 from ..server.metrics import GroupView
-from ..server.profiles import OWN_RECORDS
 from ..untrusted import parse
 
 ORIGINAL = "original."  # before the key of a file that is kept as the backup has it
@@ -187,14 +187,6 @@ def canary(mark: t.Mapping[str, str], said: Canaries) -> tuple[Reason, ...]:
 
 LOST = "content_lost"
 NOT_RECORDED = "content not recorded: whether the members hold every record is told by files and raft alone"
-
-
-def recorded(paper: t.Mapping[str, t.Any]) -> Digest:
-    """What the manifest tells of the copy's records; nothing where its backup was made before there was any
-    such thing, or of a server that lists none. The server's own change by themselves as members start.
-    """
-    records = (paper.get("content") or {}).get("records", {})
-    return {initial: told for initial, told in records.items() if initial != OWN_RECORDS}
 
 
 def content(

@@ -15,8 +15,8 @@ from functools import partial
 
 from ..errors import Forbidden, PcError, Refused, Unreachable
 from ..k8s.client import Kube
+from ..k8s.connections import POOL
 from ..k8s.rest import Reply
-from ..k8s.transport import POOL
 from ..wait import attempts
 from . import metrics, protocol, records
 from .content import (

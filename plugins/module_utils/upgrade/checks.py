@@ -33,17 +33,6 @@ def foreign(seen: Observation, namespace: str) -> t.Iterator[Refused]:
         )
 
 
-def update_under_way(seen: Observation) -> t.Iterator[Refused]:
-    """A pod that is made anew now may come back on another revision than it had."""
-    sts = seen.set
-    if sts is None:
-        return
-    old = [str(m.ordinal) for m in seen.members if m.pod and m.pod.revision != sts.update_revision]
-    if old:
-        text = f"an update is under way; not on the newest revision yet: {', '.join(old)}"
-        yield Refused("revisions_differ", text)
-
-
 def nowhere_to_go(seen: Observation, going: t.Container[int]) -> t.Iterator[Refused]:
     """Members that would go and not come back, as while somebody works on their nodes."""
     for ordinal, why in sorted(seen.nowhere_to_go.items()):

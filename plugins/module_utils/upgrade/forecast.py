@@ -11,41 +11,15 @@ is a lease of the longest election timeout, and on top of it the timeout that ea
 from __future__ import annotations
 
 import typing as t
-from dataclasses import dataclass
 
 from ..cluster import members as cluster_members
 from ..cluster.content import window
 from ..cluster.model import Observation, Verdict
+from ..operation.away import Costs
 from ..server.versions import tag
 from . import candidates
 
 AUTO = "auto"  # the order that is expected to cost less
-
-
-@dataclass(frozen=True)
-class Costs:
-    """What decides how long writes wait; milliseconds.
-
-    ``away_ms``: from the end of a member's process until it serves again. ``election_ms``: the configured
-    shortest and longest timeout. ``settle_ms``: from the first vote until writes are taken. ``upsets``:
-    elections that a returning member costs, since it was cut off and has raised its term meanwhile.
-    ``cut_off_seconds``: for how long that may be.
-    """
-
-    away_ms: int
-    election_ms: tuple[int, int]
-    settle_ms: int = 0
-    upsets: float = 0.0
-    cut_off_seconds: int = 0
-
-    def first_vote(self, followers: int) -> int:
-        """When the first follower loses patience, on average: after the lease, the least of their draws."""
-        shortest, longest = self.election_ms
-        return longest + shortest + (longest - shortest) // (followers + 1)
-
-    def election(self, followers: int) -> int:
-        """How long writes wait for another leader."""
-        return self.first_vote(followers) + self.settle_ms
 
 
 class Forecast(t.NamedTuple):

@@ -17,7 +17,8 @@ from ..aliases import Object
 from ..cluster import members, names
 from ..cluster.history import without
 from ..cluster.model import Reason
-from ..k8s.objects import container_status, quantity
+from ..k8s.objects import container_status
+from ..k8s.quantities import quantity
 from ..operation import steps
 from ..operation.model import Hold
 from ..operation.steps import Action, Done, Look, Write

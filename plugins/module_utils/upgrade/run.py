@@ -12,6 +12,7 @@ from dataclasses import replace
 from ..cluster import members, report
 from ..cluster import verdict as cluster_verdict
 from ..cluster.content import matters
+from ..cluster.members import update_under_way
 from ..cluster.model import Observation, Reason, Verdict
 from ..cluster.names import STAGED
 from ..cluster.observe import Observer
@@ -22,6 +23,7 @@ from ..errors import BadInput, PcError, Refused, attempt, raise_first
 from ..k8s.client import live_set
 from ..operation import away, model, receipt, records
 from ..operation.canary import CanaryWriter
+from ..operation.costs import read_costs
 from ..operation.lease import LazyLease, unfinished_restore
 from ..operation.model import Hold, Stability
 from ..operation.receipt import Receipt
@@ -31,8 +33,6 @@ from ..volumes.claims import note_data
 from ..volumes.data_note import of_members
 from . import stage
 from .act import Update
-from .checks import update_under_way
-from .costs import read_costs
 from .decide import WORDS, Action, Goal, ReplacePod, RestoreStrategy, State, decide, remember
 from .forecast import rest_of
 from .progress import record

@@ -24,7 +24,7 @@ from ..deploy.settings import Cluster
 from ..errors import Refused
 from ..k8s.client import Kube, missing_names
 from ..k8s.facts import but_for_new_nodes
-from ..k8s.objects import references
+from ..k8s.pod_references import references
 from ..server import versions
 from ..server.profiles import Profile
 from ..volumes.record import passing

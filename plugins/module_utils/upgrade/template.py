@@ -14,8 +14,7 @@ from ..cluster.names import FINISHED, PREVIOUS, RESTARTING, RETURNING, STAGED, S
 from ..deploy import config, manifests, settings
 from ..deploy.kept_settings import MemberConfig
 from ..deploy.settings import Cluster
-from ..k8s.asked import resources
-from ..k8s.objects import texts
+from ..k8s.asked import resources, texts
 from ..server import defaults, toml, versions
 from ..server.defaults import Settings
 from ..server.keys import KEYS

@@ -12,7 +12,7 @@ from ..cluster.claim_findings import about
 from ..cluster.model import Claim, Mount, Reason
 from ..cluster.names import claim_name
 from ..cluster.views import intruders
-from ..k8s.objects import quantity
+from ..k8s.quantities import quantity
 from .model import (
     Class,
     Facts,

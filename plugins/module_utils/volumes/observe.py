@@ -25,8 +25,9 @@ from ..cluster.views import (
 )
 from ..errors import attempt
 from ..k8s.client import Kube
-from ..k8s.objects import event_time, event_words, newest_event, ordinals_of
-from ..k8s.transport import POOL
+from ..k8s.connections import POOL
+from ..k8s.events import event_time, event_words, newest_event
+from ..k8s.objects import ordinals_of
 from .model import Facts, Owner, Template, Volume, class_view, volume_view
 
 T = t.TypeVar("T")

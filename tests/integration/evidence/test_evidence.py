@@ -20,6 +20,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.context 
     CLUSTER_SPEC,
     ModuleContext,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence.run import collect_evidence
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import EVIDENCE, Right
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_evidence
 
@@ -57,7 +58,7 @@ def collect(cluster: Cluster, dest: pathlib.Path, **options: t.Any) -> Object:
         for spec in (AUTH_SPEC, CLUSTER_SPEC, pc_evidence.SPEC)
         for name, option in spec.items()
     }
-    return pc_evidence.work(
+    return collect_evidence(
         ModuleContext({**defaults, "namespace": cluster.namespace, "dest": str(dest), **options}, False)
     )
 

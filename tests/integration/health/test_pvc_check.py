@@ -13,6 +13,7 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.check import check_pvcs
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_pvc_check
 
 from tests.integration.support.access.operator_account import Operator
@@ -30,7 +31,7 @@ def check(cluster: Cluster, **options: t.Any) -> Object:
     """One answer without the seconds that Ansible takes to start; an error as ``run`` would tell it."""
     mine = {name: option.get("default") for name, option in pc_pvc_check.SPEC.items()}
     try:
-        return pc_pvc_check.work(
+        return check_pvcs(
             ModuleContext({**DEFAULTS, **mine, "namespace": cluster.namespace, **options}, False)
         )
     except PcError as exc:

@@ -18,7 +18,7 @@ from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.transport import POOL
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.connections import POOL
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.calls import Comparer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.protocol import framed, text

@@ -15,6 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.context 
     ModuleContext,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
+from ansible_collections.robustmq.placement_center.plugins.module_utils.status.health import check_health
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_health
 
 from tests.integration.support.cluster import Object
@@ -43,7 +44,7 @@ def again(given: ModuleContext) -> Object:
     """
     start = time.monotonic()
     try:
-        found = pc_health.work(given)
+        found = check_health(given)
     except PcError as exc:
         found = {
             "failed": True,

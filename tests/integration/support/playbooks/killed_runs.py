@@ -124,9 +124,12 @@ def main(name: str, given: str, *died: str) -> None:
     module = importlib.import_module(f"ansible_collections.{COLLECTION}.plugins.modules.{name}")
     usual = {key: option.get("default") for key, option in (AUTH_SPEC | CLUSTER_SPEC | module.SPEC).items()}
     job = ModuleContext({**usual, **json.loads(given)}, False)
+    with mock.patch.object(module, "run") as start:
+        module.main()
+    work = start.call_args.args[0]
     with dying(died):
         try:
-            module.work(job)
+            work(job)
         except PcError as exc:
             sys.exit(f"{exc.reason}: {exc} ({exc.hint})")
 

@@ -19,7 +19,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils import c
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import custom_checks
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import MissingLibrary
 from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence import oc
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import transport
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import connections, transport
 
 from tests.messages import mentions
 
@@ -27,10 +27,10 @@ OTHER = {"kubeconfig": {"clusters": []}, "proxy": "http://p"}  # not plain, so k
 
 # the module that cannot be imported, who wants it, what is to be typed
 CASES: list[tuple[str, t.Callable[[], t.Any], str]] = [
-    ("kubernetes", lambda: transport.through_core(OTHER), "PYTHON -m pip install kubernetes, or "),
+    ("kubernetes", lambda: connections.through_core(OTHER), "PYTHON -m pip install kubernetes, or "),
     (
         "ansible_collections.kubernetes.core.plugins.module_utils.k8s",
-        lambda: transport.through_core(OTHER),
+        lambda: connections.through_core(OTHER),
         "ansible-galaxy collection install kubernetes.core",
     ),
     (

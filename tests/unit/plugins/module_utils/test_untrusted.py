@@ -20,8 +20,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.m
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import output
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.expand import plan
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import expiry, rest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import quantity
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import quantity
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import notes
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import Redactor
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report import facts
@@ -36,7 +37,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.untruste
     parse,
     parse_object,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import expand_plan
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -223,7 +223,7 @@ class Reader(t.NamedTuple):
     refuses: tuple[type[Exception], ...] = ()
 
 
-SET_AGAIN = note(expand_plan.read, names.recreate_note("pc"), "set")
+SET_AGAIN = note(plan.read, names.recreate_note("pc"), "set")
 READERS = {
     "groups": Reader(answers, "groups"),
     "health": Reader(lambda said: metrics.ready(200, said), "health"),

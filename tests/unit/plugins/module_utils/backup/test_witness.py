@@ -9,12 +9,13 @@ from array import array
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import fence, manifest, member
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifest, member
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.make import BackupRun, Copy
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.member import Fencing, Witness
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.plan import BackupOptions
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import Observer
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import commit_index
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import (
     Comparison,
@@ -30,7 +31,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from tests.messages import mentions
 
 from ..cluster.test_verdict import LIMITS, three, view
-from .test_fence import look
+from ..copies.test_commit_index import look
 
 WISH = BackupOptions("snapshot", "snapshot", grade_c=False, ordinal=None, allow_small=False)
 
@@ -177,14 +178,14 @@ ASKED: list[tuple[str, dict[int, Comparison], list[int]]] = [
 def test_who_is_asked_is_another_whole_member(found: dict[int, Comparison], wanted: list[int]) -> None:
     seen, verdict = look()
     seen = replace(seen, snapshots=Snapshots(EMPTY, 1000), content=found)
-    unknown = fence.voter(*look(m1=None), LIMITS)
-    asked = [fence.witness(seen, verdict, LIMITS, source) for source in (*seen.members, unknown)]
+    unknown = commit_index.voter(*look(m1=None), LIMITS)
+    asked = [commit_index.witness(seen, verdict, LIMITS, source) for source in (*seen.members, unknown)]
     assert [m.ordinal if m else None for m in asked] == wanted
 
 
 def test_what_a_manifest_tells_of_records_is_short_and_signed() -> None:
     many: Lists = {initial: array("Q", [2**64 - 1] * 9) for initial in INITIALS}
-    content = fence.content_facts("metadata_0", view(3), many)
+    content = commit_index.content_facts("metadata_0", view(3), many)
     text = manifest.canonical({"content": content})
     assert len(text) + len(INITIALS) * len("00000000") <= 8192, "a billion records of each kind"
     paper = {"schema": manifest.SCHEMA_ONE_VOLUME, "id": "b", "content": content}

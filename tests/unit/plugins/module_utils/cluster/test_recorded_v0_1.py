@@ -18,8 +18,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     Member,
     Observation,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import interlock
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.interlock import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import raft_membership
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.raft_membership import (
     STALLED,
     WAITING,
     membership_of,
@@ -95,8 +95,8 @@ def test_a_new_member_waits_to_be_taken_in_and_is_reached_as_its_peers_are(
 ) -> None:
     seen = recorded(name)
     it = membership_of(seen.members[1], seen, cluster_verdict.judge(seen, LIMITS))
-    assert interlock.stalled_join(it, LIMITS, taken_in=True) == half
-    assert interlock.address(it, seen) == address
+    assert raft_membership.stalled_join(it, LIMITS, taken_in=True) == half
+    assert raft_membership.address(it, seen) == address
 
 
 def test_an_address_is_not_taken_from_the_new_member_itself() -> None:
@@ -109,7 +109,7 @@ def test_an_address_is_not_taken_from_the_new_member_itself() -> None:
         seen, members=(seen.members[0], dataclasses.replace(seen.members[1], raft=raft), seen.members[2])
     )
     it = membership_of(seen.members[1], seen, cluster_verdict.judge(seen, LIMITS))
-    assert interlock.address(it, seen) == "pc-2:1228"
+    assert raft_membership.address(it, seen) == "pc-2:1228"
 
 
 def test_an_emptied_voter_does_not_serve() -> None:

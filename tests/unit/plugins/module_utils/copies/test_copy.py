@@ -12,11 +12,13 @@ import typing as t
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import fence as backup_fence
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     INDEX,
     data_template,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import (
+    commit_index as backup_fence,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.copy import pod
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import NOWHERE
@@ -26,9 +28,9 @@ from hypothesis import strategies as st
 
 from tests.messages import mentions
 
-from ..backup.test_fence import look
 from ..cluster.test_verdict import view
 from ..contract import CONTRACT_SET
+from .test_commit_index import look
 
 Object = dict[str, t.Any]
 LABELS = manifest.labels("placement-center", "20261125-070501-4f3a")

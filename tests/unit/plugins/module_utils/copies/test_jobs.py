@@ -15,7 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import Mover, Task
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import pod_security
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.security import pod_security
 
 Object = dict[str, t.Any]
 MOVER = Mover(

@@ -8,7 +8,7 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import config
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import references
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.pod_references import references
 
 NAMED: list[tuple[str, dict[str, t.Any], dict[tuple[str, str], bool]]] = [
     ("nothing", {"containers": [{}]}, {}),

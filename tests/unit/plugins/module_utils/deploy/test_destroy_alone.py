@@ -10,9 +10,11 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import destroy
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.destroy_run import (
+    destroy_cluster,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
-from ansible_collections.robustmq.placement_center.plugins.modules import pc_destroy
 
 from tests.messages import mentions
 
@@ -61,7 +63,7 @@ def destroyed(cluster: Cluster, check_mode: bool = False) -> Object:
     params = {"confirm": "pc", "name": "pc", "namespace": "n", "delete_claims": False, "wait_timeout": 5}
     job = ModuleContext(params, check_mode)
     job.__dict__["kube"] = cluster  # in place of the connection that it would make
-    return pc_destroy.work(job)
+    return destroy_cluster(job)
 
 
 def test_the_policy_goes_after_the_pods_and_the_lease_is_had_meanwhile() -> None:

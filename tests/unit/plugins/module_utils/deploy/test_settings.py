@@ -17,7 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy i
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.asked import resources, size
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import quantity
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import quantity
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import keys as server_keys
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 

@@ -10,7 +10,7 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PREFIX
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import existing, settings
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import SCC_USERS
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.security import SCC_USERS
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import data_note
 
 NEWER = "robustmq/placement-center:0.4.0"

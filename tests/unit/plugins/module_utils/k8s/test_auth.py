@@ -15,7 +15,10 @@ import kubernetes
 import pytest
 import yaml
 from ansible_collections.kubernetes.core.plugins.module_utils import args_common
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import auth, transport
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import (
+    auth,
+    connections,
+)
 
 Map = dict[str, t.Any]
 
@@ -164,7 +167,7 @@ def test_both_ways_lead_to_the_same_place(
     monkeypatch.setattr(
         kubernetes.config.kube_config, "KUBE_CONFIG_DEFAULT_LOCATION", env.get("KUBECONFIG", "")
     )
-    mine, theirs = auth.plain(options, os.environ), transport.through_core(options)
+    mine, theirs = auth.plain(options, os.environ), connections.through_core(options)
     assert mine is not None
     pool = theirs.pool.connection_pool_kw
     assert mine.host == theirs.host

@@ -8,7 +8,7 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.limits import fitted
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import quantity
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import quantity
 from hypothesis import given
 from hypothesis import strategies as st
 

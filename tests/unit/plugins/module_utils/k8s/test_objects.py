@@ -8,7 +8,7 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import texts
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.asked import texts
 
 from tests.messages import are_distinct
 

@@ -11,7 +11,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.limi
     counting_quotas,
     exceeded_quotas,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import quantity
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import quantity
 
 Object = dict[str, t.Any]
 ASKS: Object = {"containers": [{"resources": {"requests": {"cpu": "1"}}}]}

@@ -9,7 +9,10 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import discard, reclaim
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.volume_specs import (
+    discard,
+    reclaim,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.volumes import (
     ClaimRef,
     is_for,

@@ -18,11 +18,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.membersh
     sleep,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import notes, steps
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.away import Costs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import (
     Look,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import Comparison
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.forecast import Costs
 from hypothesis import given
 from hypothesis import strategies as st
 

@@ -33,11 +33,17 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.replace_run import (
+    run_replacement,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
     Gain,
     Hold,
     Wait,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.raft_membership import (
+    without_own,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.checks import (
     kept,
@@ -45,7 +51,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
     refusals,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import decide, remember
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.interlock import without_own
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
     Action,
     AddFinalizer,
@@ -496,7 +501,7 @@ def test_a_name_that_is_not_the_members_is_refused_before_anything_is_read() -> 
     params = {name: option.get("default") for name, option in pc_replace_member.SPEC.items()}
     job = ModuleContext({**params, "namespace": "n", "name": "pc", "ordinal": 1, "discard": "pc-0"}, False)
     with pytest.raises(BadInput, check=lambda error: mentions(error, "discard", "pc-0", "pc-1")) as refused:
-        pc_replace_member.work(job)
+        run_replacement(job)
     assert refused.value.reason == "not_confirmed"
 
 

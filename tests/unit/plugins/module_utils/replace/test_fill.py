@@ -22,6 +22,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     Stability,
     Wait,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.raft_membership import (
+    without_own,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import act, seed
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.act import Replacement
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.checks import (
@@ -33,7 +36,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
     case_of,
     decide,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.interlock import without_own
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
     Memory,
     State,

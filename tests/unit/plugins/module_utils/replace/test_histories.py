@@ -16,9 +16,11 @@ from dataclasses import dataclass, field, replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.snapshot_clone import (
+    VolumeCopier,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import seed
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.copying import VolumeCopier
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
     Action,
     CopyVolume,
@@ -35,7 +37,7 @@ from hypothesis import strategies as st
 from tests.unit.examples import count_examples
 
 from ..cluster.test_verdict import claim as bound
-from .test_copy_rights import AWAY, copying
+from ..copies.test_clone_rights import AWAY, copying
 from .test_fill import judged
 from .test_seed import HOLLOW, Hollow, Seeding
 from .test_simulation import IDS, TARGET, Group, World
@@ -199,6 +201,6 @@ def test_this_world_shows_what_a_copy_beside_a_process_that_runs_on_would_do(
             return True
 
     monkeypatch.setattr(VolumeCopier, "stopped_for_good", lambda *_node: None)
-    monkeypatch.setattr(seed.interlock, "blockers", lambda *_all, **_how: ())
+    monkeypatch.setattr(seed.raft_membership, "blockers", lambda *_all, **_how: ())
     with pytest.raises(AssertionError, match="no majority has it"):
         history(Unlucky([Group(1)], cut_off=True), ["nothing"] * 60)

@@ -14,14 +14,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     Placement,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.seed_options import (
+    parse_discard_messages,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold, Wait
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import messages
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import decide
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import WriteNote
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.run import (
-    parse_discard_messages,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import Comparison
 
 from ..cluster.test_shard_loss import shard

@@ -18,8 +18,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import HELD, SEEDED
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
+from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import replace_run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import away
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.raft_membership import (
+    without_own,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import seed
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.interlock import without_own
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
     Action,
     CopyVolume,
@@ -37,7 +41,6 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
     Snapshots,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import Volume
-from ansible_collections.robustmq.placement_center.plugins.modules import pc_replace_member
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -246,10 +249,10 @@ def test_a_source_is_refused_by_its_name(
 def test_a_named_source_means_a_copy(fill: str, source: int | None, meant: str) -> None:
     want = {"fill": fill, "seed_from": source, "ordinal": 1}
     if meant:
-        assert pc_replace_member._fill(want) == meant
+        assert replace_run._fill(want) == meant
         return
     with pytest.raises(BadInput, match="seed_from"):
-        pc_replace_member._fill(want)
+        replace_run._fill(want)
 
 
 @pytest.mark.parametrize("source, copied", [(None, 2), (0, 0), (2, 2)])
@@ -273,7 +276,7 @@ def test_quick_writers_are_named_before_anybody_stops() -> None:
 
 def test_writers_that_grow_quicker_meanwhile_cost_three_copies_at_most() -> None:
     made = hollow(rush=140)
-    assert ended(made) == "log_window" and made.copies == seed.SEEDS
+    assert ended(made) == "log_window" and made.copies == away.SEEDS
     note = t.cast(names.ReplacementNote, names.read_replacement(made.annotations))
     assert note.phase == HELD and made.pod is None, "nobody starts on what is too old"
     made.rush = 0

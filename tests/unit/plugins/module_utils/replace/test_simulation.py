@@ -23,12 +23,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import HOLD
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.raft_membership import (
+    without_own,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.checks import (
     finished,
     refusals,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import decide, remember
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.interlock import without_own
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
     Action,
     AddFinalizer,

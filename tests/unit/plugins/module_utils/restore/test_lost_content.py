@@ -9,7 +9,8 @@ import typing as t
 from dataclasses import fields
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import fence
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import commit_index
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import (
     drill,
     objects,
@@ -32,7 +33,7 @@ COPY = {**lists(w="abc", x="de"), "/": lists(o="op")["o"]}
 
 def paper(applied: int = 100) -> dict[str, t.Any]:
     """That of a copy whose log ends at 100."""
-    content = fence.content_facts("g", view(3, applied=applied), COPY)
+    content = commit_index.content_facts("g", view(3, applied=applied), COPY)
     return t.cast("dict[str, t.Any]", json.loads(json.dumps({**PAPER, "content": content})))
 
 
@@ -75,8 +76,8 @@ def test_a_manifest_without_content_is_read_and_says_so_once(older: dict[str, t.
         )
         return sum(verify.NOT_RECORDED in line for line in told)
 
-    assert (verify.recorded(older), lines(older)) == ({}, 1)
-    assert (set(verify.recorded(paper())), lines(paper())) == ({"w", "x"}, 0)
+    assert (manifest.recorded(older), lines(older)) == ({}, 1)
+    assert (set(manifest.recorded(paper())), lines(paper())) == ({"w", "x"}, 0)
 
 
 class Marker:
@@ -126,6 +127,6 @@ def test_a_drill_demands_exactly_what_the_copy_had_and_asks_until_it_is_there(
 
 def test_a_restored_member_that_is_missing_sessions_of_the_backup_is_named() -> None:
     copy = {**COPY, "sessions": lists(s="abc")["s"], APPLIED: lists(a="a")["a"]}
-    with_sessions = {**PAPER, "content": fence.content_facts("g", view(3, applied=100), copy)}
+    with_sessions = {**PAPER, "content": commit_index.content_facts("g", view(3, applied=100), copy)}
     found = verify.content(with_sessions, {0: copy, 1: {**copy, "sessions": lists(s="a")["s"]}}, alone=True)
     assert [(r.code, r.member) for r in found] == [("content_lost", 1)]

@@ -13,9 +13,9 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PROFILE
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import client_access
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import (
     belongings,
-    clients,
     objects,
     verify,
 )
@@ -242,21 +242,24 @@ def test_what_is_lost_is_said_to_the_entry() -> None:
 
 
 def test_only_peers_and_addresses_get_in_meanwhile() -> None:
-    patch = clients.narrowed(POLICY, "b")
+    patch = client_access.narrowed(POLICY, "b")
     assert patch["spec"]["ingress"] == [{"from": [PEERS, SERVER], "ports": [{"port": 1228}]}]
     everybody = {**POLICY, "spec": {**POLICY["spec"], "ingress": [{}]}}
-    assert clients.narrowed(everybody, "b")["spec"]["ingress"] == [
+    assert client_access.narrowed(everybody, "b")["spec"]["ingress"] == [
         {"from": [{"podSelector": POLICY["spec"]["podSelector"]}]}
     ]
     made = belongings.again(POLICY, WANTED)
-    assert clients.is_narrow(made) and not clients.is_narrow(POLICY)
+    assert client_access.is_narrow(made) and not client_access.is_narrow(POLICY)
     assert (
-        clients.widened(made, {"spec": {"ingress": [{}]}})["spec"]["ingress"] == POLICY["spec"]["ingress"]
+        client_access.widened(made, {"spec": {"ingress": [{}]}})["spec"]["ingress"]
+        == POLICY["spec"]["ingress"]
     ), "whatever a journal says"
-    made["metadata"]["annotations"].pop(clients.BEFORE)
-    assert clients.widened(made, POLICY)["spec"]["ingress"] == POLICY["spec"]["ingress"], "narrowed before"
-    made["metadata"]["annotations"][clients.BEFORE] = "["
-    assert clients.widened(made, POLICY)["spec"]["ingress"] == POLICY["spec"]["ingress"], "written over"
+    made["metadata"]["annotations"].pop(client_access.BEFORE)
+    assert client_access.widened(made, POLICY)["spec"]["ingress"] == POLICY["spec"]["ingress"], (
+        "narrowed before"
+    )
+    made["metadata"]["annotations"][client_access.BEFORE] = "["
+    assert client_access.widened(made, POLICY)["spec"]["ingress"] == POLICY["spec"]["ingress"], "written over"
 
 
 def test_objects_are_made_in_their_order_and_without_members() -> None:

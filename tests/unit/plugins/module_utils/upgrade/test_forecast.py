@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.away import Costs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.forecast import (
-    Costs,
     Forecast,
     forecast,
     lines,

@@ -9,8 +9,9 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import Object
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.away import Costs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import resize
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.forecast import Costs, cheaper
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.forecast import cheaper
 
 from tests.messages import are_distinct, mentions
 

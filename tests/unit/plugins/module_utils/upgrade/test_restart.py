@@ -8,6 +8,7 @@ import dataclasses
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import members
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     PAUSED,
@@ -263,7 +264,7 @@ def test_where_more_is_written_than_the_log_keeps_another_restarts_beside_it() -
 def test_only_who_goes_may_be_ill_and_no_update_is_under_way() -> None:
     def refused(seen: Observation, *going: int) -> list[str]:
         first = [m for m in seen.members if m.ordinal in going]
-        found = [*checks.update_under_way(seen), *checks.unhealthy(seen, judge(seen, LIMITS), first)]
+        found = [*members.update_under_way(seen), *checks.unhealthy(seen, judge(seen, LIMITS), first)]
         return [each.reason for each in found]
 
     ill = look("bbb", 0, spec=AT_REST, m1=DEAD)

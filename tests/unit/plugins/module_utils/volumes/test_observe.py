@@ -10,7 +10,6 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import views
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Mount, Reason
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Unreachable
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import objects
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import findings, observe
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import Volume
@@ -190,6 +189,6 @@ def test_a_refusal_is_not_hidden_by_the_waiting_that_follows_it() -> None:
         event("Warning", "ProvisioningFailed", "2026-01-02"),
         event("Normal", "ExternalProvisioning", "2026-01-03"),
     ]
-    assert objects.event_words(events, "u") == "ProvisioningFailed: words"
-    assert objects.event_words(events[2:], "u") == "ExternalProvisioning: words"
-    assert objects.event_words(events, "other") == ""
+    assert events.event_words(events, "u") == "ProvisioningFailed: words"
+    assert events.event_words(events[2:], "u") == "ExternalProvisioning: words"
+    assert events.event_words(events, "other") == ""

@@ -16,9 +16,9 @@ from ..cluster import content, members, names, places
 from ..cluster.model import Member, Observation, Pod, Reason, Verdict
 from ..cluster.places import out_of_service
 from ..cluster.raft import Limits
+from ..nodes.drain import Surroundings
 from ..operation import model
 from ..operation.model import Hold, Stability, Wait
-from .drain import Surroundings
 
 SILENCE = 15.0  # seconds for which a node, or an autoscaler, has to say nothing
 UNASKED = ("forbidden", "unreachable")  # silence says nothing where the API server has asked nobody

@@ -13,14 +13,13 @@ from dataclasses import dataclass
 from ..aliases import Object
 from ..cluster import places, views
 from ..cluster.content import log_ends
-from ..cluster.model import Claim, Member
+from ..cluster.model import Claim, EvaluatedState, Member
 from ..cluster.names import ReplacementNote
-from ..copies import jobs
 from ..errors import PcError, Refused
 from ..k8s.client import live_set
-from ..k8s.objects import quantity
-from .copying import Seed, VolumeCopier
-from .model import State
+from ..k8s.quantities import quantity
+from . import jobs
+from .snapshot_clone import Seed, VolumeCopier
 
 
 def bytes_to_copy(copier: VolumeCopier, source: Member) -> int | None:
@@ -66,7 +65,7 @@ class FileCopier:
 
     copier: VolumeCopier
 
-    def rehearse(self, source: Member, m: Member, look: State) -> None:
+    def rehearse(self, source: Member, m: Member, look: EvaluatedState) -> None:
         """:raises PcError: no copy could be made for ``m``, or its pod could not run on one."""
         copier = self.copier
         origin = t.cast(Claim, source.claim)
@@ -83,7 +82,7 @@ class FileCopier:
         task = jobs.rclone(f"{self.copier.observer.name}-seed-trial-{secrets.token_hex(3)}", "version")
         self.copier.runner.good(task._replace(node=node))
 
-    def make(self, source: Member, look: State, note: ReplacementNote, hold: Object) -> Seed:
+    def make(self, source: Member, look: EvaluatedState, note: ReplacementNote, hold: Object) -> Seed:
         """A copy of the source that ``hold`` keeps stopped. :raises PcError: nothing of it is left."""
         copier = self.copier
         origin = t.cast(Claim, source.claim)
@@ -97,7 +96,7 @@ class FileCopier:
         copier.say(f"the copy is on {volume}, each file compared, after {time.monotonic() - began:.0f} s")
         return Seed(volume, log_ends(look.seen, look.verdict))
 
-    def _has_place(self, origin: Claim, m: Member, look: State) -> None:
+    def _has_place(self, origin: Claim, m: Member, look: EvaluatedState) -> None:
         """The copy is made where the source's volume is, and the member has to run there."""
         kube = self.copier.kube
         volume = kube.get("PersistentVolume", origin.volume)

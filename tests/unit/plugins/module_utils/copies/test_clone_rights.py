@@ -14,15 +14,17 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import HELD
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.places import OUT_OF_SERVICE
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import Mover
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.snapshot_clone import (
+    VolumeCopier,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.copying import VolumeCopier
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import State
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import Answer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-from .test_seed import hollow
-from .test_simulation import LIMITS
+from ..replace.test_seed import hollow
+from ..replace.test_simulation import LIMITS
 
 Object = dict[str, t.Any]
 Right = tuple[str, str]  # verb, resource

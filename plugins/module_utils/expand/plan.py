@@ -21,13 +21,15 @@ from ..cluster.model import Claim, Usage
 from ..cluster.names import labels, recreate_note
 from ..errors import Refused
 from ..k8s.limits import Need, exceeded_quotas
-from ..k8s.objects import ordinals_of, quantity
+from ..k8s.objects import ordinals_of
+from ..k8s.quantities import quantity
 from ..k8s.rest import FIELD_MANAGER
 from ..operation.model import Hold, Wait
 from ..reasons import rule_of
 from ..untrusted import fits, parse, parse_object
-from . import findings, model
-from .expand import (
+from ..volumes import findings, model
+from ..volumes.model import Facts
+from .decide import (
     FAILED,
     GROWN,
     SMALL,
@@ -41,7 +43,6 @@ from .expand import (
     ordered,
     place,
 )
-from .model import Facts
 
 
 def refusals(look: State, goal: Goal, quotas: t.Sequence[Object]) -> list[Refused]:

@@ -10,12 +10,12 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import copying
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.copying import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import snapshot_clone
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.snapshot_clone import (
     Seed,
     VolumeCopier,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 
 MADE = Seed("volume", {})
 
@@ -53,7 +53,7 @@ def test_a_short_copy_is_made_once_more(
     monkeypatch: pytest.MonkeyPatch, unwritten: int, ends: list[t.Any], reason: str, waits: int
 ) -> None:
     waited: list[float] = []
-    monkeypatch.setattr(copying.copy, "on_disk", lambda *asked: nullcontext(waited.append(asked[-1])))
+    monkeypatch.setattr(snapshot_clone.copy, "on_disk", lambda *asked: nullcontext(waited.append(asked[-1])))
     monkeypatch.setattr(Copier, "ends", list(ends))
     observer = SimpleNamespace(name="pc", profile=SimpleNamespace(unwritten_seconds=unwritten))
     nothing = t.cast(t.Any, None)

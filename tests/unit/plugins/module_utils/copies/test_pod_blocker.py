@@ -8,21 +8,21 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import SEED
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import pod_blocker
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import holding
 
 from tests.messages import mentions
 
-from .test_copy_rights import Recorded, copying
+from .test_clone_rights import Recorded, copying
 
 
-def held() -> tuple[Recorded, holding.Holder]:
+def held() -> tuple[Recorded, pod_blocker.Holder]:
     """Member 2 is held for member 1; no scheduler places anything."""
     kube, copier, _look = copying()
     kube.live["StatefulSet", "pc"]["status"] = {"observedGeneration": 1, "updateRevision": "r"}
     spec = {"containers": [{"name": "hold", "image": "pc:1"}]}
     kube.create({"kind": "Pod", "metadata": {"name": "pc-seed-hold", "labels": {SEED: "pc"}}, "spec": spec})
-    return kube, holding.Holder(t.cast(t.Any, kube), copier.observer, 1, 1.0)
+    return kube, pod_blocker.Holder(t.cast(t.Any, kube), copier.observer, 1, 1.0)
 
 
 @pytest.mark.parametrize(
@@ -31,7 +31,7 @@ def held() -> tuple[Recorded, holding.Holder]:
 def test_a_pod_is_made_anew_where_the_scheduler_misses_the_end_of_the_hold(
     monkeypatch: pytest.MonkeyPatch, node: str, anew: bool
 ) -> None:
-    monkeypatch.setattr(holding, "PLACED_SECONDS", 0)
+    monkeypatch.setattr(pod_blocker, "PLACED_SECONDS", 0)
     kube, holder = held()
     holder.make_pod(2)
     waiting = kube.live["Pod", "pc-2"]
@@ -42,7 +42,7 @@ def test_a_pod_is_made_anew_where_the_scheduler_misses_the_end_of_the_hold(
 
 
 def test_no_hold_ends_with_its_source_left_without_a_pod(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(holding, "PLACED_SECONDS", 0)
+    monkeypatch.setattr(pod_blocker, "PLACED_SECONDS", 0)
     kube, holder = held()
     holder.end(2)
     assert ("Pod", "pc-2") in kube.live and ("Pod", "pc-1") not in kube.live

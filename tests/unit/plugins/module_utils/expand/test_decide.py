@@ -17,14 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     Usage,
     Verdict,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
-    WRITES,
-    Gain,
-    Hold,
-    Wait,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import expand_plan
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.expand import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.expand.decide import (
     Action,
     Ask,
     Done,
@@ -37,21 +30,27 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
     remember,
     whole,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.expand_plan import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.expand.plan import (
+    STEPS as RESIZE_STEPS,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.expand.plan import (
     plan,
     progress_lines,
     refusals,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import (
-    Class,
-    Facts,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
+    WRITES,
+    Gain,
+    Hold,
+    Wait,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import Class, Facts
 from hypothesis import given
 from hypothesis import strategies as st
 
 from tests.messages import mentions
 
-from .test_findings import DATA, NOW, OWNER, claim, facts, without
+from ..volumes.test_findings import DATA, NOW, OWNER, claim, facts, without
 
 GIB = 1 << 30
 GOAL = Goal("2Gi", stable_seconds=3, step_timeout=60, patience=5)
@@ -284,7 +283,7 @@ def test_a_line_for_each_change_of_a_claim_and_for_nothing_else() -> None:
     (line,) = lines
     assert line.startswith("data-pc-2  1Gi -> 2Gi  ") and line.endswith(", 00:00")
     for after, words in (
-        (PENDING, expand_plan.STEPS["NodeResizePending"]),
+        (PENDING, RESIZE_STEPS["NodeResizePending"]),
         (facts(grown(2)), "1.00Gi"),
         (ONE, "2.00Gi"),
     ):

@@ -13,14 +13,14 @@ from ..aliases import Object
 from ..cluster import names, views
 from ..cluster.model import Member, Pod
 from ..cluster.observe import Observer
-from ..copies.isolation import beside_members
-from ..copies.waiting import kept
 from ..errors import Conflict, Refused, TimedOut, Unreachable
 from ..k8s.client import Kube, live_set
 from ..k8s.facts import events_about
 from ..operation import pods
 from ..operation.stepper import next_pod
 from ..wait import attempts
+from .isolation import beside_members
+from .waiting import kept
 
 LOOK_SECONDS = 0.1
 CHECK_SECONDS = 1.0

@@ -9,10 +9,10 @@ from dataclasses import replace
 from ..cluster.model import Observation
 from ..errors import PcError
 from ..k8s.client import Kube
-from ..operation import away, records
 from ..server import keys, toml
 from ..server.profiles import Profile
-from .forecast import Costs
+from . import away, records
+from .away import Costs
 
 
 def read_costs(kube: Kube, namespace: str, seen: Observation, profile: Profile, config_map: str) -> Costs:

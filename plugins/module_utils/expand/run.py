@@ -4,29 +4,35 @@
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
+from dataclasses import replace
 
 from ..aliases import Object, Say
 from ..cluster.model import Reason, Usage
 from ..cluster.observe import PURGED, Observer
 from ..cluster.raft import Limits
 from ..context import ModuleContext
-from ..errors import Conflict, PcError, Refused, Unreachable, attempt, raise_first
-from ..k8s.objects import quantity
+from ..errors import Conflict, PcError, Refused, Unreachable, after, attempt, raise_first
+from ..k8s import asked
+from ..k8s.quantities import quantity
 from ..operation import reconcile
-from ..operation.lease import unfinished_restore
+from ..operation.lease import LazyLease, guard, unfinished_restore
 from ..operation.model import Hold
 from ..operation.reconcile import End, Ended, Loop
+from ..progress import Progress
+from ..upgrade.run import restart_one
+from ..volumes import record, record_act
+from ..volumes.observe import Storage
 from ..wait import attempts
-from . import expand_act, expand_plan, record, record_act
-from .expand import Goal, Memory, State, chosen, ordered, whole
-from .expand_act import Expansion
-from .observe import Storage
+from . import act, plan
+from .act import Expansion
+from .decide import Goal, Memory, State, chosen, ordered, whole
 
 SETTLE_SECONDS = 60.0  # a set that was made again finds its pods within seconds
 
 
-def expansion(job: ModuleContext, goal: Goal, say: Say, check_lease: t.Callable[[], None]) -> Expansion:
+def build_expansion(job: ModuleContext, goal: Goal, say: Say, check_lease: t.Callable[[], None]) -> Expansion:
     """What the loop is to carry out."""
     observer = Observer(job.kube, job.namespace, job.name, job.profile, measure=False)
     limits = Limits(job.params["max_lag"], job.profile.quorum_ack_stale_ms, 0)
@@ -42,7 +48,7 @@ def grown(job: ModuleContext, loop: Loop[State], expansion: Expansion, repaired:
         if not refused:
             break
     template = chosen(look.claims)
-    planned = expand_plan.plan(look, goal)
+    planned = plan.plan(look, goal)
     facts: Object = {
         "receipt_path": "",
         "concerns": [],
@@ -76,7 +82,7 @@ def grown(job: ModuleContext, loop: Loop[State], expansion: Expansion, repaired:
 def _first(job: ModuleContext, expansion: Expansion) -> tuple[State, list[Refused]]:
     look = expansion.look(Memory(), False)
     quotas = job.kube.find("ResourceQuota", job.namespace).items
-    return look, expand_plan.refusals(look, expansion.goal, quotas)
+    return look, plan.refusals(look, expansion.goal, quotas)
 
 
 def _rehearsed(job: ModuleContext, template: str, goal: Goal) -> list[Refused]:
@@ -85,7 +91,7 @@ def _rehearsed(job: ModuleContext, template: str, goal: Goal) -> list[Refused]:
     if live is None:
         return []
     try:
-        expand_act.rehearse(job.kube, live, template, goal.size)
+        act.rehearse(job.kube, live, template, goal.size)
     except (Conflict, Unreachable):
         raise
     except PcError as exc:
@@ -128,3 +134,45 @@ def _recorded(job: ModuleContext) -> list[str]:
     observer = Observer(job.kube, job.namespace, job.name, job.profile, measure=False, content=PURGED)
     found = attempt(Reason, record_act.record_claims, observer, job.check_mode)
     return [found.message] if isinstance(found, Reason) else record.warnings(found)
+
+
+def expand_volumes(job: ModuleContext) -> dict[str, t.Any]:
+    """Grow; a member whose file system does not while it is mounted is restarted, and it goes on."""
+    want = job.params
+    size = asked.size("size", want["size"])
+    goal = Goal(size, want["stable_seconds"], want["step_timeout"], want["wait_patience"], want["measure"])
+    while True:
+        with after(changed=bool(goal.restarted)):
+            try:
+                done = _grown(job, goal)
+                return {**done, "changed": done["changed"] or bool(goal.restarted)}
+            except Refused as held:
+                if held.reason != "resize_offline" or not want["restart"]:
+                    raise
+                ordinal = held.partial["reasons"][0]["member"]
+
+        with after(changed=True):
+            restart_one(job, ordinal)
+        goal = replace(goal, restarted=goal.restarted | {ordinal})
+
+
+def _grown(job: ModuleContext, goal: Goal) -> dict[str, t.Any]:
+    """Finish what was begun, look, refuse; then grow."""
+    progress = Progress(job.params["progress_file"])
+    say = progress.say
+    with contextlib.ExitStack() as stack:
+        lease = LazyLease(job, "expand", stack, say)
+        check_lease = guard(lease, progress)
+        unfinished = act.pending(job.kube, job.namespace, job.name) is not None
+        if unfinished and not job.check_mode:
+            lease.take()
+            unfinished = act.repair(job.kube, job.namespace, job.name, say, check_lease)
+        expansion = build_expansion(job, goal, say, check_lease)  # now: the set itself says its profile
+        loop = Loop(expansion, lease, progress)
+        try:
+            return grown(job, loop, expansion, unfinished)
+        except PcError as exc:
+            exc.partial["changed"] = bool(
+                exc.partial.get("changed") or loop.writes or (unfinished and not job.check_mode)
+            )
+            raise

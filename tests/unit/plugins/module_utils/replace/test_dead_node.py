@@ -14,22 +14,20 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import Limits
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
-from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import (
-    dead,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
     Gain,
     Hold,
     Stability,
     Wait,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import dead_node
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import Answer
 
 from ..cluster.test_places import Object, pod, volume
 from ..cluster.test_verdict import recorded
-from .test_outage import around
+from ..nodes.test_outage import around
 
-GOAL = dead.Goal(3, "n2", stable_seconds=5)
+GOAL = dead_node.Goal(3, "n2", stable_seconds=5)
 
 
 def look(
@@ -39,10 +37,10 @@ def look(
     on: str = "n2",
     going: bool = False,
     local: bool = False,
-    watched: float = dead.SILENCE,
+    watched: float = dead_node.SILENCE,
     trouble: str = "",
     steady: float | None = None,
-) -> dead.State:
+) -> dead_node.State:
     """Of node n2 and member 3. :param answer: why that gives none; empty where it does."""
     places = around("abc", "012")._replace(volumes={3: volume(HOST, "n2") if local else {"spec": {}}})
     node = places.nodes["n2"]
@@ -57,7 +55,7 @@ def look(
         m = replace(m, raft=None, raft_error=Answer(False, answer))
     seen = replace(seen, members=(*others, m))
     roll = Stability(gain=Gain(waited=watched), steady={} if steady is None else {3: steady})
-    return dead.State(seen, judge(seen, Limits()), places, pod(), roll, watched)
+    return dead_node.State(seen, judge(seen, Limits()), places, pod(), roll, watched)
 
 
 MOVED: Object = {"tainted": True, "on": "n0", "answer": ""}
@@ -72,21 +70,21 @@ CASES: dict[str, tuple[Object, t.Any]] = {
     "nobody may ask the member": ({"answer": "forbidden"}, "forbidden"),
     "the member is elsewhere": ({"on": "n0"}, "not_its_node"),
     "one look proves nothing": ({"watched": 0}, Wait),
-    "it stays silent": ({}, dead.Taint),
-    "the pod tolerates the taint": ({"tainted": True}, dead.Evict),
+    "it stays silent": ({}, dead_node.Taint),
+    "the pod tolerates the taint": ({"tainted": True}, dead_node.Evict),
     "the pod is not yet removed": ({"tainted": True, "going": True}, Wait),
-    "its volume stays behind": (STRANDED, dead.Done(moved=False)),
+    "its volume stays behind": (STRANDED, dead_node.Done(moved=False)),
     "an autoscaler has had no time": (STRANDED | {"watched": 1}, Wait),
     "an autoscaler brings a node": (STRANDED | {"trouble": ""}, Wait),
     "its volume is on its way": ({"tainted": True, "on": "n0"}, Wait),
     "it is not yet proven": (MOVED | {"steady": 1}, Wait),
-    "it is proven": (MOVED | {"steady": 5}, dead.Done(moved=True)),
+    "it is proven": (MOVED | {"steady": 5}, dead_node.Done(moved=True)),
 }
 
 
 @pytest.mark.parametrize("facts, expected", CASES.values(), ids=CASES)
 def test_what_is_done_next(facts: Object, expected: t.Any) -> None:
-    action = dead.decide(look(**facts), GOAL)
+    action = dead_node.decide(look(**facts), GOAL)
     assert expected in ((action.reasons[0].code,) if isinstance(action, Hold) else (action, type(action)))
 
 
@@ -94,9 +92,9 @@ def test_no_volume_is_given_up_for_a_cordon() -> None:
     state = look()
     for node in state.around.nodes.values():
         node["spec"]["unschedulable"] = True
-    assert dead.keeps_volume(state, GOAL) and dead.refusal(state, GOAL)
+    assert dead_node.keeps_volume(state, GOAL) and dead_node.refusal(state, GOAL)
 
 
 def test_it_goes_on_where_the_cloud_deletes_the_node_and_does_not_begin_without_one() -> None:
     state, goal = look(**MOVED, steady=5), replace(GOAL, node="deleted")
-    assert dead.decide(state, goal) == dead.Done(moved=True) and dead.refusal(state, goal)
+    assert dead_node.decide(state, goal) == dead_node.Done(moved=True) and dead_node.refusal(state, goal)

@@ -12,26 +12,27 @@ from copy import deepcopy
 from dataclasses import dataclass
 
 from ..aliases import Object, Say
-from ..backup import fence
-from ..backup.fence import Marks
 from ..cluster.content import log_ends
-from ..cluster.model import Claim, Member
+from ..cluster.model import Claim, EvaluatedState, Member
 from ..cluster.names import SEED, SEED_KINDS, ReplacementNote, data_template, hold_pod
 from ..cluster.observe import Observer
 from ..cluster.places import out_of_service
-from ..copies import copy, isolation
-from ..copies.copy import Opener
-from ..copies.jobs import Mover
-from ..copies.runner import Runner
 from ..errors import PcError, Refused, TimedOut, Unreachable
 from ..k8s.client import Kube, live_set
+from ..k8s.events import event_words
 from ..k8s.facts import events_about
-from ..k8s.objects import Taken, discard, event_words, quantity, reclaim, reserve, true_conditions
+from ..k8s.objects import true_conditions
+from ..k8s.quantities import quantity
 from ..k8s.snapshots import Snapshots
+from ..k8s.volume_specs import Taken, discard, reclaim, reserve
 from ..k8s.volumes import ClaimRef, claim_ref, let_go_with, patch_volume
 from ..server.metrics import GroupView
 from ..wait import attempts, stand_by
-from .model import State
+from . import commit_index, copy, isolation
+from .commit_index import Marks
+from .copy import Opener
+from .jobs import Mover
+from .runner import Runner
 
 NODE = "volume.kubernetes.io/selected-node"  # where a claim's volume is to be, without a pod that asks for it
 
@@ -77,7 +78,7 @@ class VolumeCopier:
         """What all carries that is made on the way."""
         return {SEED: self.observer.name}
 
-    def make(self, source: Member, look: State, note: ReplacementNote) -> Seed:
+    def make(self, source: Member, look: EvaluatedState, note: ReplacementNote) -> Seed:
         """A copy of ``source``'s volume for the member that has stopped.
 
         :raises Refused: it could not be made, or lacks what was committed; nothing of it is left.
@@ -90,7 +91,7 @@ class VolumeCopier:
 
         return copy.when_written(attempt, self.observer.profile.unwritten_seconds, self.say)
 
-    def of_stopped(self, source: Member, look: State, note: ReplacementNote) -> Seed:
+    def of_stopped(self, source: Member, look: EvaluatedState, note: ReplacementNote) -> Seed:
         """The same of a source that was prepared, and has stopped since."""
 
         def attempt(settling: int) -> Seed:
@@ -100,7 +101,7 @@ class VolumeCopier:
 
         return copy.when_written(attempt, UNMOUNT_SECONDS, self.say)
 
-    def prepare(self, source: Member, look: State, note: ReplacementNote) -> None:
+    def prepare(self, source: Member, look: EvaluatedState, note: ReplacementNote) -> None:
         """Back when the source has all that the member may have acknowledged.
 
         :raises Refused: nobody knows that the member has stopped. :raises TimedOut: the source stays behind.
@@ -136,7 +137,7 @@ class VolumeCopier:
                 "node_not_ready", text, f"bring it back; or switch it off, and say ``pc_node_off={node}``"
             )
 
-    def _made(self, name: str, source: Member, look: State, node: str) -> Seed:
+    def _made(self, name: str, source: Member, look: EvaluatedState, node: str) -> Seed:
         """Two claims of one snapshot: one to be opened, and one that nobody has ever started on."""
         began = time.monotonic()
         wanted = log_ends(look.seen, look.verdict)
@@ -151,9 +152,9 @@ class VolumeCopier:
         if place:
             self.kube.create(self.claim(name, sts, origin, taken, place))
 
-        groups = fence.group_facts(look.seen, look.verdict)
+        groups = commit_index.group_facts(look.seen, look.verdict)
         found = self._opened(sts, source, twin, f"{name}-open", groups)
-        doubts = fence.doubts(found, wanted, groups)
+        doubts = commit_index.doubts(found, wanted, groups)
         if doubts:
             raise Refused(doubts[0].code, doubts[0].message)
 
@@ -181,12 +182,12 @@ class VolumeCopier:
             raise Refused("not_opened", f"the copy could not be proven: {found}")
         return found
 
-    def rehearse(self, look: State, m: Member) -> list[Refused]:
+    def rehearse(self, look: EvaluatedState, m: Member) -> list[Refused]:
         """Why no copy could be made once the member has stopped: what is made for one is tried now."""
         sts = live_set(self.kube, self.observer.namespace, self.observer.name)
         origins = [o.claim for o in look.seen.members if o.claim and o.ordinal != m.ordinal]
         name = f"{self.observer.name}-seed-{m.ordinal}"
-        doubt = isolation.reachable(fence.group_facts(look.seen, look.verdict))
+        doubt = isolation.reachable(commit_index.group_facts(look.seen, look.verdict))
         if doubt:
             return [Refused("not_opened", f"no copy could be proven: {doubt}")]
         if not origins:

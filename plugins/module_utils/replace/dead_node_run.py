@@ -17,14 +17,14 @@ from ..cluster.verdict import judge
 from ..context import ModuleContext
 from ..errors import PcError, Refused
 from ..k8s.client import live_set
+from ..nodes.observe import surroundings
 from ..operation import model, reconcile
 from ..operation.lease import LazyLease
 from ..operation.model import Hold, Stability, Wait
 from ..operation.reconcile import End, Loop, Operation, Pass
 from ..progress import Progress
-from . import dead
-from .dead import Done, Evict, Goal, State, Taint
-from .observe import surroundings
+from . import dead_node
+from .dead_node import Done, Evict, Goal, State, Taint
 
 TAINT = {"key": OUT_OF_SERVICE, "value": "nodeshutdown", "effect": "NoExecute"}
 
@@ -53,13 +53,13 @@ class Departure(Operation[State]):
 
         earlier = before.state.roll if before else Stability()
         tracked = model.track(earlier, seen, look.verdict)
-        roll = model.gained(earlier, tracked, dead.facts(look, self.goal), bool(before and before.wrote))
+        roll = model.gained(earlier, tracked, dead_node.facts(look, self.goal), bool(before and before.wrote))
         watched = model.watched(before.state.watched, seen.at - before.state.at) if before else 0.0
         return replace(look, roll=roll, watched=watched)
 
     def decide(self, state: State) -> t.Any:
         """See ``dead``."""
-        return dead.decide(state, self.goal)
+        return dead_node.decide(state, self.goal)
 
     def lines(self, state: State, action: t.Any) -> t.Iterator[str]:
         """The taint, and each new thing that is waited for."""
@@ -108,14 +108,14 @@ def leave(job: ModuleContext, goal: Goal, check_messages: t.Callable[[Observatio
     """
     departure = Departure(job, goal)
     look = departure.observe(None)
-    if reason := dead.refusal(look, goal):
+    if reason := dead_node.refusal(look, goal):
         raise Refused(reason.code, reason.message)
-    message_steps = [] if dead.keeps_volume(look, goal) else check_messages(look.seen)
+    message_steps = [] if dead_node.keeps_volume(look, goal) else check_messages(look.seen)
     if not out_of_service(node := look.around.nodes[goal.node]):
         departure.taint(node, dry_run=True)
 
     member = f"{job.name}-{goal.ordinal}"
-    plan = dead.plan(look, goal, member)
+    plan = dead_node.plan(look, goal, member)
     back = f"once it has been started anew: ``kubectl taint node {goal.node} {OUT_OF_SERVICE}-``"
     facts: Object = {"member": member, "plan": plan, "groups": [], "kept": [], "receipt_path": ""}
     facts["concerns"] = [f"node {goal.node} stays out of service; {back}"]

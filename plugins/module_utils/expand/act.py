@@ -16,11 +16,11 @@ from ..cluster.raft import Limits
 from ..errors import Conflict, PcError, Refused, retry_conflicts
 from ..k8s.client import Kube, live_set
 from ..operation.reconcile import Operation, Pass
+from ..volumes.observe import Storage
 from ..wait import attempts, retry_while_unreachable
-from . import expand_plan
-from .expand import Action, Ask, Done, Goal, Memory, State, chosen, decide, remember
-from .expand_plan import progress_lines
-from .observe import Storage
+from . import plan
+from .decide import Action, Ask, Done, Goal, Memory, State, chosen, decide, remember
+from .plan import progress_lines
 
 LOOK_SECONDS = 1.0
 
@@ -113,7 +113,7 @@ def rehearse(kube: Kube, live: Object, template: str, size: str) -> None:
 
     :raises PcError: it would not; the words are its own.
     """
-    kube.create(expand_plan.trial(expand_plan.again(live, template, size)), dry_run=True)
+    kube.create(plan.trial(plan.again(live, template, size)), dry_run=True)
     kube.delete({**live, "kind": "StatefulSet"}, dry_run=True)
 
 
@@ -125,11 +125,11 @@ def recreate(
     :raises Conflict: it was changed since it was read; nothing was done.
     """
     meta = live["metadata"]
-    wanted = expand_plan.again(live, template, size)
+    wanted = plan.again(live, template, size)
     doubt = _doubt(kube, wanted)
     if doubt:  # whoever had to finish it from the note could not
         raise Conflict(f"StatefulSet {meta['name']} cannot be made again yet: {doubt}")
-    kube.apply(expand_plan.note(live, wanted), force=True)
+    kube.apply(plan.note(live, wanted), force=True)
     say(f"{meta['name']}: deleted without its pods, to be made again with claims of {size}")
     kube.delete({**live, "kind": "StatefulSet"}, orphan=True)
     # An API server that is away for a moment is no reason to leave the members without a set.
@@ -151,7 +151,7 @@ def repair(kube: Kube, namespace: str, name: str, say: Say, check_lease: t.Calla
     found = pending(kube, namespace, name)
     if found is None:
         return False
-    uid, wanted, managers = expand_plan.read(found)
+    uid, wanted, managers = plan.read(found)
     live = _once_gone(kube, namespace, name, uid, check_lease)
     made = live is None
     check_lease()
@@ -159,12 +159,12 @@ def repair(kube: Kube, namespace: str, name: str, say: Say, check_lease: t.Calla
         doubt = _doubt(kube, wanted)
         if doubt:
             text = f"ConfigMap {found['metadata']['name']} is not followed: {doubt}"
-            raise Refused("recreate_pending", text, expand_plan.REPAIR)
+            raise Refused("recreate_pending", text, plan.REPAIR)
         with contextlib.suppress(Conflict):  # somebody was quicker
             kube.create(wanted)
             say(f"{name}: made again; its pods are its own as before")
         live = kube.get("StatefulSet", name, namespace)
-    if live is not None and live["metadata"]["uid"] != uid and managers and expand_plan.fresh(live):
+    if live is not None and live["metadata"]["uid"] != uid and managers and plan.fresh(live):
         _give_back(kube, namespace, name, managers)
     kube.delete({**found, "kind": "ConfigMap"})
     return made
@@ -174,7 +174,7 @@ def _doubt(kube: Kube, wanted: Object) -> str:
     """Why this is not the set that the members have, or had."""
     namespace = wanted["metadata"]["namespace"]
     revisions = kube.find("ControllerRevision", namespace).items
-    return expand_plan.doubts(wanted, revisions, kube.find("Pod", namespace).items)
+    return plan.doubts(wanted, revisions, kube.find("Pod", namespace).items)
 
 
 def _once_gone(
@@ -201,7 +201,7 @@ def _give_back(kube: Kube, namespace: str, name: str, managers: list[Object]) ->
     def write() -> None:
         live = kube.get("StatefulSet", name, namespace)
         if live is not None:
-            kube.merge("StatefulSet", namespace, name, expand_plan.given_back(live, managers))
+            kube.merge("StatefulSet", namespace, name, plan.given_back(live, managers))
 
     with contextlib.suppress(Conflict):
         retry_conflicts(write, 10)  # the controller writes the status of a new set several times at first

@@ -11,11 +11,11 @@ from dataclasses import dataclass, field, replace
 
 from ..cluster.claim_findings import awaits_node, forgone, growth, unmeasurable
 from ..cluster.model import Claim, Observation, Reason, Usage, Verdict
-from ..k8s.objects import quantity
+from ..k8s.quantities import quantity
 from ..operation import model
 from ..operation.model import Hold, Wait
-from . import findings
-from .model import Facts, Template
+from ..volumes import findings
+from ..volumes.model import Facts, Template
 
 FRESH_SECONDS = 60  # a warning that is older may be of an attempt before this one
 KUBELET_SECONDS = 180  # within which a kubelet has tried to grow a file system that is mounted

@@ -17,9 +17,9 @@ from ..cluster.content import differences, doubts, whole
 from ..cluster.model import Member, Observation, Reason, Verdict
 from ..cluster.raft import Limits, caught_up, empty, follows, heads, lag, majorities
 from ..cluster.verdict import without_reasons
-from ..operation import notes
 from ..reasons import rule_of
 from ..server.metrics import GroupView
+from . import notes
 
 FEWEST = 3  # voters from which one may be taken
 # How the new member stands when its join has stopped on the way.

@@ -1,0 +1,38 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The result of ``pc_backup_info``: every known backup, checked against its signature."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..context import ModuleContext
+from ..copies.options import mover_of
+from ..copies.runner import Runner
+from ..progress import Progress
+from . import catalog, manifest
+from .store import Store
+
+
+def list_backups(job: ModuleContext) -> dict[str, t.Any]:
+    """Read, hold against hash and signature, tell."""
+    store = Store(job.kube, job.namespace, job.name)
+    known = store.keys(job.params["signing_key_file"])
+    found = store.all(known, _reader(job) if job.params["repository"] else None)
+    rows = [catalog.row(each, known, job.kube.now()) for each in found]
+    newest = next((row for row in rows if row["counts"]), {})
+    left = [f"{o['kind']}/{o['metadata']['name']}" for o in store.leftovers(known)]
+    ids = [manifest.key_id(key) for key in known or ()]
+    return {"changed": False, "backups": rows, "newest": newest, "unfinished": left, "signing_keys": ids}
+
+
+def _reader(job: ModuleContext) -> Runner:
+    template = (
+        (job.kube.get("StatefulSet", job.name, job.namespace) or {})
+        .get("spec", {})
+        .get("template", {})
+        .get("spec", {})
+    )
+    mover = mover_of(job, manifest.labels(job.name, "info"), template)
+    say = Progress(job.params["progress_file"]).say
+    return Runner(job.kube, mover, say, lambda: None, job.params["step_timeout"])

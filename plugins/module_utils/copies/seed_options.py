@@ -1,0 +1,53 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The options of every operation that may clone a volume or discard one."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object, Say
+from ..cluster import names
+from ..cluster.dress import DRESS_SPEC
+from ..cluster.observe import Observer
+from ..context import ModuleContext
+from ..errors import BadInput
+from ..operation.stepper import WAIT_SPEC
+from ..untrusted import natural
+from .options import RCLONE_SPEC, rclone_mover
+from .snapshot_clone import VolumeCopier
+
+SEED_SPEC: dict[str, t.Any] = {
+    "snapshot_class": {"type": "str", "default": ""},
+    "pause_writes": {"type": "int", "default": 0},
+    "discard_messages": {"type": "list", "elements": "str", "default": []},
+    **RCLONE_SPEC,
+    **WAIT_SPEC,
+    **DRESS_SPEC,
+}
+
+
+def parse_discard_messages(job: ModuleContext) -> frozenset[int]:
+    """Return the ordinals of the members whose messages the user gives up.
+
+    :raises BadInput: an entry is not the name of a pod of this StatefulSet.
+    """
+    ordinals = set()
+    for pod in filter(None, map(str.strip, job.params["discard_messages"])):
+        ordinal = natural(pod.rpartition("-")[2])
+        if ordinal is None or pod != f"{job.name}-{ordinal}":
+            hint = f"set ``pc_discard_messages`` to pod names such as {job.name}-1, separated by commas"
+            raise BadInput("discard_messages", pod, f"is not a pod of {job.name}", hint, "not_confirmed")
+        ordinals.add(ordinal)
+    return frozenset(ordinals)
+
+
+def copier_of(
+    job: ModuleContext, observer: Observer, live: Object | None, say: Say, check_lease: t.Callable[[], None]
+) -> VolumeCopier:
+    """Who makes seeds by those options. :param live: the StatefulSet."""
+    want = job.params
+    mover = rclone_mover(job, {names.SEED: job.name}, live["spec"]["template"]["spec"] if live else {})
+    return VolumeCopier(
+        job.kube, observer, want["snapshot_class"], say, check_lease, want["step_timeout"], mover
+    )

@@ -1,0 +1,34 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Parses Kubernetes quantities. Pure."""
+
+from __future__ import annotations
+
+import re
+from fractions import Fraction
+
+_SUFFIXES = {
+    "": Fraction(1),
+    "n": Fraction(1, 10**9),
+    "u": Fraction(1, 10**6),
+    "m": Fraction(1, 1000),
+    **{s: Fraction(1000**i) for i, s in enumerate(["k", "M", "G", "T", "P", "E"], 1)},
+    **{s: Fraction(1024**i) for i, s in enumerate(["Ki", "Mi", "Gi", "Ti", "Pi", "Ei"], 1)},
+}
+LONGEST = 50  # characters of a quantity
+_QUANTITY = re.compile(r"([0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:[eE]([+-]?[0-9]{1,2}))?([numkMGTPE]i?|Ki)?")
+
+
+def quantity(text: object) -> Fraction:
+    """A Kubernetes quantity (``20Gi``, ``500m``, ``1e3``) as an exact number.
+
+    :raises ValueError: it is none.
+    """
+    said = str(text).strip()
+    match = _QUANTITY.fullmatch(said) if len(said) <= LONGEST else None
+    if match is not None:
+        number, exponent, suffix = match.groups(default="")
+        if suffix in _SUFFIXES and not (exponent and suffix):
+            power = Fraction(10) ** int(exponent or 0)
+            return Fraction(number) * power * _SUFFIXES[suffix]
+    raise ValueError(f"{said[:LONGEST]!r} is no Kubernetes quantity")

@@ -1,0 +1,58 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One call of ``pc_drill``: checks a backup, test-restores it and records the result."""
+
+from __future__ import annotations
+
+import time
+import typing as t
+
+from ..backup import gaps, manifest
+from ..backup.store import Store
+from ..context import ModuleContext
+from ..errors import raise_first
+from ..operation.lease import Lease, unfinished_restore
+from ..progress import Progress
+from . import belongings, drill, objects, plan, source, sweep
+from .sweep import Drills
+
+
+def run_drill(job: ModuleContext) -> dict[str, t.Any]:
+    """Find the backup, refuse; then restore it elsewhere, prove it, remove it, sign it."""
+    drills = Drills(job.namespace, job.name, job.params["scratch"])
+    drill.check_place(job, drills)
+    progress, store = Progress(job.params["progress_file"]), Store(job.kube, job.namespace, job.name)
+    known = store.keys(job.params["signing_key_file"])
+    stored, wrong = source.find(job, job.params["backup_id"], known, False, progress)
+    profile = plan.profile(stored.paper, job.params["profile"])
+    raise_first(plan.manifest_refusals(stored.id, wrong, plan.RestoreOptions(profile)))
+    raise_first(plan.other_profile(stored.paper, profile))
+    raise_first(belongings.refusals(stored.paper, job.name))
+    objects.hosts(stored.paper, profile)
+    raise_first(unfinished_restore(job.kube, job.namespace, job.name))
+    raise_first(drill.privileged(job, stored))
+    drill.check_volumes(job, stored)
+    facts: dict[str, t.Any] = {
+        "concerns": [warning.row("code", "message") for warning in gaps.list_warnings(stored.paper)],
+        "id": stored.id,
+        "scratch": drills.prepared or objects.scratch_name(job.name, stored.id),
+    }
+    if job.check_mode:
+        left = [f"{o['kind']}/{o['metadata']['name']}" for o in sweep.leftovers(job.kube, drills)]
+        facts["summary"] = f"backup {stored.id} would be proven"
+        return {"changed": True, "state": "planned", "proven": "", "cleaned": left, **facts}
+    began = time.monotonic()
+    with Lease(job.kube, job.namespace, f"{job.name}-drill", "drill", tell=progress.say) as lease:
+        proven, cleaned = drill.drilled(job, drills, profile, stored, lease, progress)
+    if known:  # without one no backup is found
+        store.prove(stored, manifest.proof(stored.id, proven, known[0]))
+    facts["summary"] = f"backup {stored.id} is proven: a cluster was restored from it, and is gone again"
+    progress.say(facts["summary"])
+    return {
+        "changed": True,
+        "state": "done",
+        "proven": proven,
+        "cleaned": cleaned,
+        "seconds": round(time.monotonic() - began, 1),
+        **facts,
+    }

@@ -1,0 +1,157 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The result of ``pc_health``: observes the cluster once, or waits until it is healthy."""
+
+from __future__ import annotations
+
+import typing as t
+from dataclasses import replace
+
+from ..cluster import report, shard_loss
+from ..cluster import verdict as cluster_verdict
+from ..cluster.claim_findings import LEAST_FREE
+from ..cluster.custom_checks import Checks
+from ..cluster.findings import without_right
+from ..cluster.model import Observation, Reason, Verdict
+from ..cluster.observe import Observer
+from ..cluster.raft import Limits
+from ..cluster.shard_survey import survey_shards
+from ..context import ModuleContext
+from ..deploy import node_address
+from ..deploy.in_use import read_broker_access, read_template_config
+from ..errors import BadInput, Refused
+from ..progress import Progress
+from ..redact import readable
+from ..server.profiles import PROFILES
+from ..wait import Clock, Patience, Waited, until_stable
+
+Look = tuple[Observation, Verdict]
+MAX_SHARDS_MEASURED = 64  # one request each; enough for the system topics
+
+
+def check_health(job: ModuleContext) -> dict[str, t.Any]:
+    """Look until it is healthy, hopeless or too late; report the last look."""
+    want = job.params
+    checks = Checks(want["checks"])
+    _refuse(want)
+    given = want["min_free_percent"]
+    least = LEAST_FREE if given is None else given
+    observer = Observer(
+        job.kube,
+        job.namespace,
+        job.name,
+        job.profile_of(None),
+        measure=least > 0,
+        content=want["content"],
+        profile_of=job.profile_of,
+    )
+    progress, version = Progress(want["progress_file"]), ""
+
+    def look() -> Look:
+        nonlocal version
+        seen = observer.look()
+        if given is None:
+            seen = without_right(seen)
+        version = seen.version
+        stale = PROFILES[seen.profile].quorum_ack_stale_ms
+        limits = Limits(want["max_lag"], stale, least, proof=want["must_pass"])
+        verdict = cluster_verdict.judge(seen, limits)
+        verdict = cluster_verdict.with_reasons(verdict, checks.failures(report.result(seen, verdict)))
+        if ends := job.kube.login_ends():
+            verdict = cluster_verdict.with_concern(verdict, Reason("login_ends", ends))
+        if want["wait_timeout"]:
+            progress.tell(report.lines(seen, verdict))
+        elif want["measure_timeout"] and cluster_verdict.unmeasured(seen, verdict):
+            progress.tell([f"waits: {r.code}: {r.message}" for r in verdict.reasons])
+        return seen, verdict
+
+    def measured(last: Look, _passed: float) -> bool:
+        return not cluster_verdict.unmeasured(*last)
+
+    stuck = Patience[Look](want["wait_patience"], lambda pair: cluster_verdict.stuck(pair[1]))
+    waited = until_stable(
+        look,
+        good=lambda pair: pair[1].healthy,
+        give_up=stuck if want["wait_timeout"] else measured,
+        stable=want["stable_seconds"],
+        timeout=want["wait_timeout"] or want["measure_timeout"],
+        clock=Clock(pause=lambda seconds: job.kube.wait_for_change("Pod", job.namespace, version, seconds)),
+    )
+    seen, verdict = waited.last
+    live = job.kube.get("StatefulSet", job.name, job.namespace) if seen.set else None
+    observer = replace(observer, profile=job.profile_of(live))
+    single_copies, warnings = (None, []) if want["wait_timeout"] else _find_single_copies(observer, seen)
+    broker = None
+    if live:
+        config = read_template_config(job.kube, observer.profile, live)
+        broker = read_broker_access(job.kube, observer.profile, live["metadata"], config)
+        warnings += node_address.list_warnings(observer.profile, config, bool(single_copies))
+    for warning in warnings:
+        verdict = cluster_verdict.with_concern(verdict, warning)
+    return _told(waited, verdict, single_copies, broker, want)
+
+
+def _find_single_copies(
+    observer: Observer, seen: Observation
+) -> tuple[list[dict[str, t.Any]] | None, list[Reason]]:
+    """Return the members that have the only copy of a shard (None if unknown), and the warnings."""
+    placement = survey_shards(observer, seen, {m.id for m in seen.members}, limit=MAX_SHARDS_MEASURED)
+    if placement is None:
+        text = "no member lists the message shards, so it is unknown which topics have only one copy"
+        answers = any(m.raft for m in seen.members)  # otherwise the reasons already explain it
+        return None, [Reason("single_copy_topics", text)] if answers else []
+
+    losses = shard_loss.find_single_copies(placement, seen)
+    warnings = [shard_loss.build_warning(loss, observer.name) for loss in losses]
+    return [shard_loss.build_row(loss) for loss in losses], warnings
+
+
+def _refuse(want: dict[str, t.Any]) -> None:
+    if want["stable_seconds"] >= max(1, want["wait_timeout"]):
+        hint = (
+            "give ``wait_timeout`` (``pc_step_timeout``) more than ``stable_seconds`` (``pc_stable_seconds``)"
+        )
+        raise BadInput(
+            "stable_seconds",
+            want["stable_seconds"],
+            f"does not fit into a wait of {want['wait_timeout']} s",
+            hint,
+        )
+    if not 0 <= (want["min_free_percent"] or 0) < 100:
+        raise BadInput(
+            "min_free_percent",
+            want["min_free_percent"],
+            "is no percentage below 100",
+            "give 0 to ask nothing of the volumes",
+        )
+
+
+def _told(
+    waited: Waited[Look],
+    verdict: Verdict,
+    single_copies: list[dict[str, t.Any]] | None,
+    broker: dict[str, t.Any] | None,
+    want: dict[str, t.Any],
+) -> dict[str, t.Any]:
+    """The result, or the refusal that carries it."""
+    seen, _verdict = waited.last
+    broker_line = [{"text": readable(broker["summary"]), "state": "note"}] if broker else []
+    facts = {
+        "broker": broker,
+        "single_copy_topics": single_copies,
+        "changed": False,
+        "summary": report.summary(seen, verdict),
+        "screen": [*report.screen(seen, verdict), *broker_line],
+        "waited_seconds": round(waited.seconds, 1),
+        **report.result(seen, verdict),
+    }
+    if want["must_pass"] and not waited.held:
+        reasons = verdict.reasons or (Reason("not_stable", "it was not healthy for long enough"),)
+        first = next((r for r in reasons if r.code == cluster_verdict.stuck(verdict)), reasons[0])
+        late = f" after {waited.seconds:.0f} s" if want["wait_timeout"] else ""
+        raise Refused(
+            first.code,
+            f"the cluster is not healthy{late}: {first.code}: {first.message}",
+            partial=facts,
+        )
+    return facts

@@ -1,0 +1,57 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The result of ``pc_placement``: how members are spread, and what an outage would cost."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..aliases import Object
+from ..cluster import report
+from ..cluster.observe import Observer
+from ..cluster.raft import Limits
+from ..cluster.shard_survey import survey_shards
+from ..cluster.verdict import judge
+from ..context import ModuleContext
+from ..k8s.client import live_set
+from ..nodes import observe, outage
+from ..operation.costs import read_costs
+from ..redact import readable
+
+
+def check_placement(job: ModuleContext) -> dict[str, t.Any]:
+    """Look at the nodes; at the members only where an outage is asked about."""
+    live = live_set(job.kube, job.namespace, job.name)
+    around = observe.at_a_glance(job.kube, live)
+    concerns = (*outage.concerns(around, live), *observe.unenforced(job.kube, around.nodes.values()))
+    outages, election_ms = _outages(job, live) if job.params["what_if"] else ([], 0)
+
+    screen = [(text, "note") for text in report.advice(concerns)]
+    for each in outages:
+        screen += [
+            (text, "bad" if each.stopped else "good") for text in outage.lines(job.name, each, election_ms)
+        ]
+
+    return {
+        "changed": False,
+        "concerns": [report.with_next(each) for each in concerns],
+        "outages": [
+            {**each._asdict(), "moves": [move._asdict() for move in each.moves], "election_ms": election_ms}
+            for each in outages
+        ],
+        "screen": [{"text": readable(text), "state": state} for text, state in screen],
+    }
+
+
+def _outages(job: ModuleContext, live: Object) -> tuple[list[outage.Outage], int]:
+    """Those that were asked about, and the milliseconds of an election."""
+    profile = job.profile_of(live)
+    observer = Observer(job.kube, job.namespace, job.name, profile, measure=False)
+    seen = observer.look()
+    verdict = judge(seen, Limits(quorum_ack_ms=profile.quorum_ack_stale_ms, min_free_percent=0))
+    around = observe.surroundings(job.kube, live, seen)
+    costs = read_costs(job.kube, job.namespace, seen, profile, seen.set.config_map if seen.set else "")
+
+    placement = survey_shards(observer, seen, {m.id for m in seen.members})
+    found = [outage.what_if(place, around, seen, verdict, placement) for place in job.params["what_if"]]
+    return found, costs.election(max(1, len(seen.members) - 1))

@@ -1,0 +1,84 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One call of ``pc_rollback``: restores an earlier pod template and moves the members back to it."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..cluster import history, views
+from ..cluster.model import Observation
+from ..context import ModuleContext
+from ..deploy import in_use, plan, settings
+from ..errors import raise_first
+from ..k8s.client import live_set
+from ..operation.lease import Lease, unfinished_restore
+from ..progress import Progress
+from ..server import versions
+from . import stage
+from .pull import bring_back
+from .run import goal_of, left_alone, roll
+
+
+def roll_back(job: ModuleContext) -> dict[str, t.Any]:
+    """Find the revision, put its template back, bring the members back."""
+    kube = job.kube
+    live = live_set(kube, job.namespace, job.name)
+    if job.params["unfinished_only"] and not history.unfinished(live):
+        return left_alone(job)
+    revisions = history.owned(kube.find("ControllerRevision", job.namespace).items, live)
+    target = history.target(revisions, live, job.params["revision"])
+    template = history.template_of(target)
+    staged = stage.rehearse(
+        kube,
+        live,
+        template,
+        stage.Rules(leader_last=True, state="rolling-back", returning=target["metadata"]["name"]),
+    )
+    pods = views.owned(kube.find("Pod", job.namespace).items, live).values()
+    running = {views.container(p["spec"], job.profile.container)["image"] for p in pods}
+    wanted = views.container(template["spec"], job.profile.container)["image"]
+    moved = [
+        r
+        for r in versions.refusals(job.profile, running, wanted, True, True)
+        if r.reason == "storage_format_moved"
+    ]
+    what = f"revision {target['metadata']['name']}"
+    where = settings.Cluster(
+        job.namespace, job.name, live["spec"].get("replicas", 1), "cluster.local", job.profile
+    )
+    again = stage.copy_again(kube, where, template)
+    raise_first(
+        [*moved, *stage.unable(kube, staged, again, what), *stage.other_peers(kube, job.profile, staged)]
+    )
+    change = in_use.TemplateChange(kube, job.profile, live, template, again)
+    if not history.unfinished(live):  # an unfinished change of the raft groups must be undone
+        raise_first(change.refusals())
+    facts = {
+        "warnings": change.open_engine_port(dry_run=True),
+        "revision": target["metadata"]["name"],
+        "changes": sorted(
+            plan.changed_paths("", live["spec"]["template"], staged.would_be["spec"]["template"])
+        ),
+    }
+    if job.check_mode:
+        raise_first(unfinished_restore(job.kube, job.namespace, job.name))
+        return {
+            "changed": staged.changed,
+            "state": "planned",
+            "next_action": "stage" if staged.changed else "step",
+            **facts,
+        }
+    if staged.changed:
+        say = Progress(job.params["progress_file"]).say
+        with Lease(kube, job.namespace, job.name, "rollback", tell=say):
+            bring_back(kube, job.profile, staged.would_be, wanted, pods, say)
+            change.open_engine_port(dry_run=False)
+            stage.apply(kube, again or stage.plain_config(kube, where, template), force=False)
+            stage.write(kube, staged)
+
+    def goal(seen: Observation) -> t.Any:
+        return goal_of(job, False, None, back=True)
+
+    done = roll(job, goal, "rolling-back", "rollback")
+    return {**done, **facts, "changed": staged.changed or done["changed"]}

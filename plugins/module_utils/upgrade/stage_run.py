@@ -1,0 +1,129 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One call of ``pc_stage``: checks a new pod template and writes it without restarting a member."""
+
+from __future__ import annotations
+
+import typing as t
+from dataclasses import replace
+
+from ..aliases import Object
+from ..cluster import members, views
+from ..cluster.raft import Limits
+from ..context import ModuleContext
+from ..deploy import config, in_use, manifests, settings
+from ..deploy import plan as deploy_plan
+from ..errors import Refused, raise_first
+from ..k8s.client import live_set
+from ..operation.costs import read_costs
+from ..operation.lease import Lease, unfinished_restore
+from ..progress import Progress
+from . import resize_run, stage
+from . import template as upgrade_template
+from .forecast import lines, plan
+from .pull import bring_image
+
+
+def stage_template(job: ModuleContext) -> dict[str, t.Any]:
+    """Check, look, rehearse, refuse; then bring the image and write."""
+    want = job.params
+    if want["image"]:
+        settings.image(want["image"])
+    config.log_level(want["log_level"])
+    if want["probes"] is not None:
+        manifests.probes(job.profile, want["probes"], None)
+    kube, progress = job.kube, Progress(want["progress_file"])
+    live = live_set(kube, job.namespace, job.name)
+    where = settings.Cluster(
+        job.namespace, job.name, live["spec"].get("replicas", 1), "cluster.local", job.profile
+    )
+    config_map = views.config_volume(live["spec"]["template"])["configMap"]["name"]
+    again = stage.copy_again(kube, where, live["spec"]["template"])
+    configs = stage.changed_configs(kube, where, live["spec"]["template"], want, again)
+    template = want["template"] or upgrade_template.changed(
+        where, live["spec"]["template"], want, configs[-1]["metadata"]["name"] if configs else ""
+    )
+    rules = stage.Rules(want["allow_downgrade"], want["allow_unknown_version"])
+    staged = stage.rehearse(kube, live, template, rules)
+    configs = [*configs, *again]
+    limits = Limits(want["max_lag"], job.profile.quorum_ack_stale_ms, want["min_free_percent"])
+    seen, verdict = stage.look(
+        kube, job.namespace, job.name, job.profile, limits, records_installs=not job.check_mode
+    )
+    costs = read_costs(kube, job.namespace, seen, job.profile, config_map)
+    container = views.container(staged.would_be["spec"]["template"]["spec"], job.profile.container)
+    made = plan(seen, verdict, container["image"], want["order"], costs, job.profile.clients_feel)
+    if made["order"] == "leader_last":
+        staged = stage.rehearse(kube, live, template, replace(rules, leader_last=True))
+    warnings: list[str] = []
+    if staged.changed:
+        change = in_use.TemplateChange(kube, job.profile, live, staged.would_be["spec"]["template"], configs)
+        raise_first(change.refusals())
+        made["notes"] += resize_run.notes(job, live, staged.would_be["spec"]["template"])
+        raise_first(unfinished_restore(job.kube, job.namespace, job.name))
+        stage.apply(kube, configs, want["force"], dry_run=True)
+        raise_first(
+            [*stage.refusals(kube, job.profile, seen, verdict, staged, rules, configs), *_insurance(job)]
+        )
+        warnings = change.open_engine_port(dry_run=True)
+        for line in lines(made):
+            progress.say(line)
+        if not job.check_mode:
+            _write(job, seen, staged, configs, change, progress)
+    elif again or (seen.set and members.outdated(seen, seen.set)):  # a canary may have waited for days
+        raise_first(stage.unable(kube, staged, again))
+        if not job.check_mode:
+            stage.apply(kube, again, want["force"])
+    return {
+        "changed": staged.changed or bool(again),
+        "staged": views.digest(staged.would_be["spec"]["template"]),
+        "previous": upgrade_template.previous(live),
+        "changes": sorted(
+            deploy_plan.changed_paths("", live["spec"]["template"], staged.would_be["spec"]["template"])
+        ),
+        "plan": made,
+        "warnings": warnings,
+    }
+
+
+def _insurance(job: ModuleContext) -> list[Refused]:
+    """Is there a backup to return to, as young and as proven as was asked for?"""
+    want = job.params
+    if not want["backup_max_age"] and not want["proof_max_age"]:
+        return []
+    # here: who asks for none need not load them
+    from ..backup import catalog
+    from ..backup.store import Store
+
+    store = Store(job.kube, job.namespace, job.name)
+    known = store.keys(want["signing_key_file"])
+    now = job.kube.now()
+    rows = [catalog.row(each, known, now) for each in store.all(known)]
+    return catalog.stale(rows, want["backup_max_age"], want["proof_max_age"], now)
+
+
+def _write(
+    job: ModuleContext,
+    seen: t.Any,
+    staged: stage.Staged,
+    configs: list[Object],
+    change: in_use.TemplateChange,
+    progress: Progress,
+) -> None:
+    image = views.container(staged.would_be["spec"]["template"]["spec"], job.profile.container)["image"]
+    pods = [m.pod for m in seen.members if m.pod and m.pod.node]
+    with Lease(job.kube, job.namespace, job.name, "stage", tell=progress.say):
+        if job.params["bring_image"]:
+            bring_image(
+                job.kube,
+                job.profile,
+                staged.would_be,
+                image,
+                {pod.node for pod in pods},
+                job.params["image_timeout"],
+                progress.say,
+                {pod.node for pod in pods if pod.image == image},
+            )
+        change.open_engine_port(dry_run=False)
+        stage.apply(job.kube, configs, job.params["force"])  # first: a revision never names what is not there
+        stage.write(job.kube, staged)

@@ -1,0 +1,44 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One call of ``pc_partition_step``: updates members to the staged revision."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..cluster.model import Observation
+from ..context import ModuleContext
+from ..errors import BadInput, after
+from ..k8s.client import live_set
+from .resize_run import resized
+from .run import check_times, goal_of, roll, would_do
+
+
+def step_partition(job: ModuleContext) -> dict[str, t.Any]:
+    """Find out how far to go, then go."""
+    live = live_set(job.kube, job.namespace, job.name)
+    leader_last = live["spec"].get("updateStrategy", {}).get("type") == "OnDelete"
+
+    def goal(seen: Observation) -> t.Any:
+        return goal_of(job, leader_last, _most(job.params["to"], seen, leader_last))
+
+    if job.check_mode:
+        return would_do(job, goal)
+
+    check_times(job)
+    first = resized(job, live) if job.params["in_place"] and job.params["to"] == "all" else {}
+    with after(changed=bool(first.get("changed"))):
+        done = roll(job, goal, "rolling", "update")
+    return {**done, **{name: first[name] for name in ("changed", "receipt_path") if first and not done[name]}}
+
+
+def _most(to: str, seen: Observation, leader_last: bool) -> int | None:
+    """How many members may be on the staged revision at the end; None is all."""
+    done = sum(1 for m in seen.members if seen.set and m.pod and m.pod.revision == seen.set.update_revision)
+    if to in ("all", "next", "canary"):
+        return {"all": None, "next": done + 1, "canary": max(1, done)}[to]
+    ordinals = [str(m.ordinal) for m in seen.members]
+    if to not in ordinals or leader_last:
+        hint = "use next or all" if leader_last else f"ordinals are {', '.join(ordinals)}; or use next or all"
+        raise BadInput("to", to, "is no way to say how far", hint)
+    return len(ordinals) - ordinals.index(to)

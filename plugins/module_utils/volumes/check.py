@@ -1,0 +1,40 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The result of ``pc_pvc_check``: checks the PVCs and their volumes once."""
+
+from __future__ import annotations
+
+import typing as t
+from dataclasses import replace
+
+from ..cluster.claim_findings import LEAST_FREE, forgone
+from ..context import ModuleContext
+from ..errors import BadInput, Refused
+from . import findings, report
+from .observe import Storage
+
+
+def check_pvcs(job: ModuleContext) -> dict[str, t.Any]:
+    """Look once; report."""
+    given, former = job.params["min_free_percent"], job.params["previous"]
+    least = LEAST_FREE if given is None else given
+    if not 0 <= least <= 100:
+        raise BadInput("min_free_percent", least, "is no percentage", "give 0 to 100; 0 asks for nothing")
+    rows = former.get("claims", [])
+    if (former and "claims" not in former) or not isinstance(rows, list):
+        raise BadInput(
+            "previous",
+            sorted(former),
+            "is no result of this module",
+            "give a registered result as it is, or {} for none",
+        )
+    seen = Storage(job.kube, job.namespace, job.name).look()
+    if given is None:
+        seen = replace(seen, claims={name: forgone(claim, seen.at) for name, claim in seen.claims.items()})
+    found = findings.judge(seen, least)
+    facts = {"changed": False, **report.result(seen, found, rows)}
+    if job.params["must_pass"] and found.reasons:
+        first = found.reasons[0]
+        text = f"the claims are not as they should be: {first.code}: {first.message}"
+        raise Refused(first.code, text, partial=facts)
+    return facts
