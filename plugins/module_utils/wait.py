@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import time
 import typing as t
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 
 from .errors import Unreachable, Unserved
 
@@ -19,33 +19,6 @@ class Clock:
 
     now: t.Callable[[], float] = time.monotonic
     pause: t.Callable[[float], None] = time.sleep
-
-
-def stand_by(seconds: float, check: t.Callable[[], None], clock: Clock = Clock()) -> None:
-    """Let time pass. :param check: called meanwhile; raises where this run may not go on."""
-    end = clock.now() + seconds
-    while (left := end - clock.now()) > 0:
-        check()
-        clock.pause(min(left, 1.0))
-
-
-def retry_while_unreachable(
-    ask: t.Callable[[], T], seconds: float, alive: t.Callable[[], None], clock: Clock = Clock()
-) -> T:
-    """The answer to a question that changes nothing, asked again for at most ``seconds`` while the API server
-    is away.
-
-    :param alive: raises where this run may not go on. :raises Unreachable: it was away for longer.
-    """
-    start = clock.now()
-    while True:
-        try:
-            return ask()
-        except Unreachable as away:
-            if clock.now() - start > min(seconds, away.worth):
-                raise
-        alive()
-        clock.pause(1.0)
 
 
 def attempts(
@@ -64,6 +37,58 @@ def attempts(
         if clock.now() > end:
             return
         clock.pause(pause)
+
+
+@dataclass(frozen=True)
+class Waiter:
+    """How an operation waits: for a limited time, and only while the run may continue."""
+
+    timeout_seconds: float
+    check: t.Callable[[], None] = lambda: None  # raises when the run must stop, as after a lost Lease
+    clock: Clock = field(default_factory=Clock)
+
+    def poll(self, pause_seconds: float, limit_seconds: float | None = None) -> t.Iterator[None]:
+        """Yield once per attempt. If the loop runs to its end, the wait has timed out.
+
+        :param limit_seconds: used instead of ``timeout_seconds``.
+        """
+        seconds = self.timeout_seconds if limit_seconds is None else limit_seconds
+        return attempts(seconds, pause_seconds, self.check, self.clock)
+
+    def retry(self, request: t.Callable[[], T]) -> T:
+        """Return the result of a request that is safe to repeat. Repeat it while the API server is down.
+
+        :raises Unreachable: the API server stayed down for longer than the timeout.
+        """
+        start = self.clock.now()
+        while True:
+            try:
+                return request()
+            except Unreachable as error:
+                if self.clock.now() - start > min(self.timeout_seconds, error.worth):
+                    raise
+            self.check()
+            self.clock.pause(1.0)
+
+    def sleep(self, seconds: float) -> None:
+        """Let time pass, and check once a second that the run may continue."""
+        end = self.clock.now() + seconds
+        while (remaining := end - self.clock.now()) > 0:
+            self.check()
+            self.clock.pause(min(remaining, 1.0))
+
+    def with_check(self, extra_check: t.Callable[[], object]) -> Waiter:
+        """Return a waiter that also stops when ``extra_check`` raises."""
+
+        def check_both() -> None:
+            self.check()
+            extra_check()
+
+        return replace(self, check=check_both)
+
+    def without_check(self) -> Waiter:
+        """Return a waiter for cleanup that must finish even after the run was told to stop."""
+        return Waiter(self.timeout_seconds, clock=self.clock)
 
 
 AWAY = "waits: unreachable: the API server does not answer"

@@ -104,10 +104,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import MOVER_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.drill_run import run_drill
+from ansible_collections.robustmq.placement_center.plugins.module_utils.timing import STABLE_SPEC
 
 SPEC: dict[str, t.Any] = {
     "backup_id": {"type": "str", "default": "latest"},
-    "stable_seconds": {"type": "int", "default": 10},
+    **STABLE_SPEC,
     "scratch": {"type": "str", "default": ""},
     **MOVER_SPEC,
     **DRESS_SPEC,

@@ -267,13 +267,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import LAG_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.status.health import check_health
+from ansible_collections.robustmq.placement_center.plugins.module_utils.timing import PATIENCE_SPEC
 
 SPEC: dict[str, t.Any] = {
     **LAG_SPEC,
     "stable_seconds": {"type": "int", "default": 0},
     "wait_timeout": {"type": "int", "default": 0},
     "measure_timeout": {"type": "int", "default": 0},
-    "wait_patience": {"type": "int", "default": 15},
+    **PATIENCE_SPEC,
     "min_free_percent": {"type": "int"},
     "content": {"type": "str", "choices": [AUTO, FULL, OFF], "default": AUTO},
     "checks": {

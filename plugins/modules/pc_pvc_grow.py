@@ -151,20 +151,16 @@ refusals:
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import LABELS_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import LAG_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.expand.run import expand_volumes
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.run_context import WAIT_SPEC
 
 SPEC: dict[str, t.Any] = {
     "size": {"type": "str", "required": True},
     "restart": {"type": "bool", "default": True},
     "measure": {"type": "bool", "default": True},
-    "stable_seconds": {"type": "int", "default": 10},
-    "step_timeout": {"type": "int", "default": 900},
+    **WAIT_SPEC,
     "wait_patience": {"type": "int", "default": 30},
-    **LAG_SPEC,
-    "receipt_dest": {"type": "path"},
-    "progress_file": {"type": "path"},
     **LABELS_SPEC,
 }
 

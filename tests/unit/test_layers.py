@@ -21,7 +21,7 @@ OURS = "ansible_collections.robustmq.placement_center.plugins.module_utils"
 LAYERS = [
     "reasons",
     "errors aliases redact untrusted",
-    "compat wait files typed progress",
+    "compat wait files typed progress timing",
     "k8s",
     "server",
     "cluster",
@@ -103,6 +103,8 @@ EDGES = {
     "operation.lease",
     "operation.reconcile",
     "operation.records",
+    "operation.run_context",
+    "operation.runner",
     "operation.stepper",
     "progress",
     "recover.examine",
@@ -119,6 +121,7 @@ EDGES = {
     "restore.drill_run",
     "restore.first_members",
     "restore.observe",
+    "restore.planning",
     "restore.rehearsal",
     "restore.run",
     "restore.source",
@@ -132,6 +135,7 @@ EDGES = {
     "upgrade.act",
     "upgrade.pause",
     "upgrade.pull",
+    "upgrade.recorder",
     "upgrade.resize_run",
     "upgrade.restart_run",
     "upgrade.rollback_run",
@@ -279,6 +283,26 @@ def test_the_outside_has_one_door(outside: str, door: set[str]) -> None:
 def test_what_an_older_python_lacks_is_taken_from_the_file_that_says_so() -> None:
     pattern = re.compile(r"^ *from datetime import .*\bUTC\b", re.MULTILINE)
     assert {path.stem for path in ROOT.rglob("*.py") if pattern.search(path.read_text())} == {"compat"}
+
+
+@pytest.mark.parametrize(
+    "call, caller",
+    [("Lease", "operation.run_context"), ("Loop", "operation.runner"), ("records.leave", "operation.runner")],
+)
+def test_one_file_takes_the_lease_and_one_runs_the_loop_and_writes_the_receipt(call, caller):
+    def has_call(path):
+        nodes = ast.walk(ast.parse(path.read_text()))
+        return any(isinstance(node, ast.Call) and ast.unparse(node.func) == call for node in nodes)
+
+    assert {name for name, path in FILES.items() if has_call(path)} == {caller}
+
+
+@pytest.mark.parametrize("path", sorted(ROOT.glob("modules/pc_*.py")), ids=lambda path: path.stem)
+def test_a_module_contains_no_logic(path):
+    definitions = ast.parse(path.read_text()).body
+    assert {node.name for node in definitions if isinstance(node, (ast.FunctionDef, ast.ClassDef))} <= {
+        "main"
+    }
 
 
 def test_only_one_file_ends_a_module() -> None:

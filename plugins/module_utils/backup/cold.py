@@ -20,7 +20,7 @@ from ..k8s.sets import patch_beside_pods
 from ..operation import away
 from ..server.profiles import Snapshots
 from ..untrusted import natural
-from ..wait import attempts, retry_while_unreachable
+from ..wait import Waiter
 from .member import Fencing, Look
 from .plan import COLD
 
@@ -56,7 +56,7 @@ class Absence:
         if not matters(self._snapshots):
             return []
 
-        for _attempt in attempts(self.raft.patience, PAUSE_SECONDS):
+        for _attempt in self.raft.waiter.poll(PAUSE_SECONDS):
             seen, verdict = self._measured(self.raft.calm())
             if self.pace.rates:
                 break
@@ -102,8 +102,7 @@ class Cold:
     namespace: str
     name: str
     say: t.Callable[[str], None]
-    check_lease: t.Callable[[], None]
-    patience: float
+    waiter: Waiter
 
     def away(self) -> bool:
         """Has a run before this one sent a member away and not brought it back?"""
@@ -128,25 +127,21 @@ class Cold:
 
     def _gone(self, pod: str) -> None:
         """Wait until it is."""
-        for _attempt in attempts(self.patience, 0, self.check_lease):
-            found = retry_while_unreachable(
-                lambda: self.kube.get("Pod", pod, self.namespace), self.patience, self.check_lease
-            )
+        for _attempt in self.waiter.poll(0):
+            found = self.waiter.retry(lambda: self.kube.get("Pod", pod, self.namespace))
             if found is None:
                 return
             version = found["metadata"]["resourceVersion"]
             self.kube.wait_for_change("Pod", self.namespace, version, PAUSE_SECONDS, pod)
 
-        text = f"pod {pod} has not stopped within {self.patience:.0f} s"
+        text = f"pod {pod} has not stopped within {self.waiter.timeout_seconds:.0f} s"
         raise TimedOut(text, "look after its node; the next run brings the member back")
 
     def bring(self) -> bool:
         """As many members as before, if nobody has chosen another number meanwhile; True if one was away."""
-        end = time.monotonic() + self.patience
+        end = time.monotonic() + self.waiter.timeout_seconds
         while True:
-            live = retry_while_unreachable(
-                lambda: live_set(self.kube, self.namespace, self.name), self.patience, lambda: None
-            )
+            live = self.waiter.without_check().retry(lambda: live_set(self.kube, self.namespace, self.name))
             meta = live["metadata"]
             note = meta.get("annotations", {}).get(COLD)
             if note is None:

@@ -9,7 +9,7 @@ import typing as t
 from ..context import ModuleContext
 from ..copies.options import mover_of
 from ..copies.runner import Runner
-from ..progress import Progress
+from ..wait import Waiter
 from . import catalog, manifest
 from .store import Store
 
@@ -34,5 +34,4 @@ def _reader(job: ModuleContext) -> Runner:
         .get("spec", {})
     )
     mover = mover_of(job, manifest.labels(job.name, "info"), template)
-    say = Progress(job.params["progress_file"]).say
-    return Runner(job.kube, mover, say, lambda: None, job.params["step_timeout"])
+    return Runner(job.kube, mover, job.progress.say, Waiter(job.params["step_timeout"]))

@@ -32,7 +32,7 @@ from ..server.metrics import GroupView
 from ..server.profiles import container
 from ..volumes import model
 from ..volumes.observe import Storage
-from ..wait import retry_while_unreachable
+from ..wait import Waiter
 from . import manifest, plan
 from .cold import Absence, Cold
 from .manifest import BackupRef, Content, Keys
@@ -66,7 +66,7 @@ def new_id(now: float) -> str:
 
 @dataclass
 class BackupRun:
-    """Makes one backup. ``check_lease`` is asked before each step and raises where this run may not go on."""
+    """Makes one backup."""
 
     kube: Kube
     store: Store
@@ -78,8 +78,7 @@ class BackupRun:
     cold: Cold
     marker: KeyValueClient
     say: t.Callable[[str], None]
-    check_lease: t.Callable[[], None]
-    patience: float
+    waiter: Waiter
     id: str
     clock_offset: float  # seconds by which the cluster's clock is ahead of ours: backups go by the cluster's
     keys: Keys | None = None  # that a manifest may be signed with; None until there is one
@@ -131,22 +130,13 @@ class BackupRun:
         """Watches the log while a member is away; what the others hold is compared when it is back."""
         return Absence(replace(self.raft, observer=replace(self.raft.observer, content=OFF)))
 
-    def patiently(self, ask: t.Callable[[], T]) -> T:
-        """The answer to what may be asked or written twice, also where the API server is away meanwhile."""
-        return retry_while_unreachable(ask, self.patience, self.check_lease)
-
     @contextlib.contextmanager
     def needing(self, check: t.Callable[[], object]) -> t.Iterator[None]:
         """While this lasts, whatever runs ends as soon as ``check`` raises: a snapshot that is read is gone,
         or a member that is away has to come back.
         """
-        before, check_lease = self.runner, self.check_lease
-
-        def still() -> None:
-            check_lease()
-            check()
-
-        self.runner = replace(before, check_lease=still)
+        before = self.runner
+        self.runner = replace(before, waiter=self.waiter.with_check(check))
         try:
             yield
         finally:
@@ -192,7 +182,7 @@ class BackupRun:
         name = self.ref.named(part)
         wanted = {**like, "size": max(like["size"], str(least), key=quantity)}
         pvc = volume_claim(self.ref.namespace, name, self.ref.labels, wanted, snapshot)
-        copy.create_within_quota(self.kube, pvc, QUOTA_SECONDS, self.check_lease)
+        copy.create_within_quota(self.kube, pvc, QUOTA_SECONDS, self.waiter)
         return name
 
     def drop(self, claim: str) -> None:
@@ -207,9 +197,7 @@ class BackupRun:
         :raises Refused: the copy lacks what was committed, or does not open.
         """
         observer = self.raft.observer
-        opener = Opener(
-            observer, self.ref.labels, self.check_lease, self.patience, quota_seconds=QUOTA_SECONDS
-        )
+        opener = Opener(observer, self.ref.labels, self.waiter, quota_seconds=QUOTA_SECONDS)
         listed: list[Lists | str] = []
 
         def ask(pod: str) -> None:

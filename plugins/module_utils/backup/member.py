@@ -19,7 +19,7 @@ from ..errors import Refused, TimedOut
 from ..reasons import next_step, rule_of
 from ..server.calls import contents
 from ..server.content import Lists, in_both, lacking
-from ..wait import attempts, retry_while_unreachable
+from ..wait import Waiter
 from . import plan
 from .plan import BackupOptions
 
@@ -32,20 +32,17 @@ UNREST_SECONDS = 60.0  # that an election may last; RobustMQ's take up to 36
 
 @dataclass(frozen=True)
 class Fencing:
-    """Looks at raft around a copy; elections are waited for. ``check_lease`` raises where this run may not go
-    on; ``patience`` in seconds.
-    """
+    """Looks at raft around a copy; elections are waited for."""
 
     observer: Observer
     limits: Limits
     wish: BackupOptions
     say: t.Callable[[str], None]
-    check_lease: t.Callable[[], None]
-    patience: float
+    waiter: Waiter
 
     def look(self) -> Look:
         """One look, judged."""
-        seen = retry_while_unreachable(self.observer.look, self.patience, self.check_lease)
+        seen = self.waiter.retry(self.observer.look)
         return seen, cluster_verdict.judge(seen, self.limits)
 
     def settle(self) -> None:
@@ -53,7 +50,7 @@ class Fencing:
 
         :raises TimedOut: it is not.
         """
-        for _attempt in attempts(self.patience, LOOK_SECONDS, self.check_lease):
+        for _attempt in self.waiter.poll(LOOK_SECONDS):
             _seen, verdict = self.look()
             if verdict.healthy:
                 return
@@ -67,7 +64,7 @@ class Fencing:
         :raises Refused: there is none. :raises TimedOut: it does not catch up.
         """
         fence: dict[str, int] = {}
-        for _attempt in attempts(self.patience, LOOK_SECONDS):
+        for _attempt in self.waiter.poll(LOOK_SECONDS):
             look = self.calm()
             fence = fence or commit_index.index(*look)
             found = plan.member(*look, self.limits, self.wish)
@@ -84,7 +81,7 @@ class Fencing:
         """A look at a raft whose groups have one leader and one membership each; an election is waited
         for.
         """
-        for _attempt in attempts(min(UNREST_SECONDS, self.patience), LOOK_SECONDS, self.check_lease):
+        for _attempt in self.waiter.poll(LOOK_SECONDS, min(UNREST_SECONDS, self.waiter.timeout_seconds)):
             seen, verdict = self.look()
             bars = commit_index.blockers(verdict)
             if not bars:

@@ -4,14 +4,11 @@
 
 from __future__ import annotations
 
-import contextlib
 import time
 import typing as t
 
 from ..aliases import Object, Options
 from ..cluster.model import Reason
-from ..cluster.observe import Observer
-from ..cluster.raft import Limits
 from ..context import ModuleContext
 from ..copies.commit_index import has_usable_pvc
 from ..copies.copy import when_written
@@ -22,8 +19,7 @@ from ..errors import BadInput, PcError, raise_first
 from ..k8s.client import live_set
 from ..k8s.objects import ordinals_of
 from ..k8s.snapshots import Snapshots
-from ..operation.lease import LazyLease, guard, unfinished_restore
-from ..progress import Progress
+from ..operation.run_context import RunContext
 from ..server.calls import KeyValueClient
 from ..server.shard_calls import read_shards
 from ..server.shards import stores_messages
@@ -88,16 +84,16 @@ def make(maker: BackupRun, key: bytes, previous: Object | None) -> Object:
     main = captured.volumes[captured.main.member.ordinal]
 
     # What may have taken hours is not given up for an API server that is away for a moment.
-    paper = maker.patiently(lambda: describe(maker, live, captured.main, main.files, main.to_manifest()))
+    paper = maker.waiter.retry(lambda: describe(maker, live, captured.main, main.files, main.to_manifest()))
     if stores_messages(maker.raft.observer.profile):
         paper = describe_all_volumes(captured, paper)
     maker.suffix = ""
     seal = manifest.sign(paper, key)
-    maker.check_lease()
+    maker.waiter.check()
     if method.APART:  # its Jobs take it from there
-        maker.patiently(lambda: store.write(paper, seal, finished=False))
+        maker.waiter.retry(lambda: store.write(paper, seal, finished=False))
     method.keep_manifest(maker.runner, maker.ref, paper, seal)
-    maker.patiently(lambda: store.write(paper, seal, finished=True))
+    maker.waiter.retry(lambda: store.write(paper, seal, finished=True))
     return paper
 
 
@@ -109,28 +105,16 @@ def _sizes_by_ordinal(previous: Object, ordinals: range) -> dict[int, int]:
 
 
 def maker_of(
-    job: ModuleContext,
-    wish: BackupOptions,
-    store: Store,
-    keys: Keys | None,
-    lease: LazyLease,
-    progress: Progress,
-    settling: int = 0,
+    run: RunContext, wish: BackupOptions, store: Store, keys: Keys | None, settling: int = 0
 ) -> BackupRun:
     """All parts of one backup. :param settling: seconds between the fence and the snapshot."""
-    want = job.params
-    patience = want["step_timeout"]
-    check_lease = guard(lease, progress)
+    job, want = run.module, run.module.params
     clock_offset = job.kube.clock_offset()
     backup = new_id(time.time() + clock_offset)
     template = live_set(job.kube, job.namespace, job.name)["spec"]["template"]["spec"]
     mover = mover_of(job, manifest.labels(job.name, backup), template)
-    observer = Observer(
-        job.kube, job.namespace, job.name, job.profile, measure=False, records_installs=not job.check_mode
-    )
-    limits = Limits(want["max_lag"], job.profile.quorum_ack_stale_ms, 0)
-    raft = Fencing(observer, limits, wish, progress.say, check_lease, patience)
-
+    observer = job.new_observer(records_installs=not job.check_mode)
+    raft = Fencing(observer, job.health_limits(), wish, run.log, run.waiter)
     verify = want.get("verify", True)
     if not verify and stores_messages(job.profile):
         # Without opening the copies, only a synced disk shows that they fit together.
@@ -141,13 +125,12 @@ def maker_of(
         raft=raft,
         witness=Witness(raft),
         wish=wish,
-        runner=Runner(job.kube, mover, progress.say, check_lease, patience),
-        snapshots=Snapshots(job.kube, job.namespace, check_lease, patience),
-        cold=Cold(job.kube, job.namespace, job.name, progress.say, check_lease, patience),
+        runner=Runner(job.kube, mover, run.log, run.waiter),
+        snapshots=Snapshots(job.kube, job.namespace, run.waiter),
+        cold=Cold(job.kube, job.namespace, job.name, run.log, run.waiter),
         marker=KeyValueClient(job.kube, job.namespace, job.profile),
-        say=progress.say,
-        check_lease=check_lease,
-        patience=patience,
+        say=run.log,
+        waiter=run.waiter,
         id=backup,
         keys=keys,
         clock_offset=clock_offset,
@@ -231,18 +214,16 @@ def result(job: ModuleContext, maker: BackupRun, facts: Object) -> Object:
 def back_up(job: ModuleContext) -> dict[str, t.Any]:
     """Finish or remove what was left, look, refuse; then copy, prove and seal."""
     want = job.params
-    progress = Progress(want["progress_file"])
     wish = parse_options(want)
     store = Store(job.kube, job.namespace, job.name)
     known = store.keys(want["signing_key_file"])  # first: what was signed is never swept
-    raise_first(unfinished_restore(store.kube, store.namespace, store.name))
 
-    with contextlib.ExitStack() as stack:
-        lease = LazyLease(job, "backup", stack, progress.say)
-        maker = maker_of(job, wish, store, known, lease, progress)
+    with RunContext(job, "backup") as run:
+        run.reject_unfinished_restore()
+        maker = maker_of(run, wish, store, known)
         left = store.leftovers(known)
         if (left or maker.cold.away()) and not job.check_mode:
-            lease.take()
+            run.take()
             left = store.leftovers(known)  # anew: what another run was still making may be a backup by now
             maker.snapshots.remove_all(left)
             if maker.cold.bring():
@@ -258,14 +239,14 @@ def back_up(job: ModuleContext) -> dict[str, t.Any]:
         raise_first(refused)
         if job.check_mode:
             return {"changed": True, "state": "planned", **facts, **preview(maker, facts["member"])}
-        lease.take()
+        run.take()
 
         def attempt(settling: int) -> dict[str, t.Any]:
             if not settling:
                 return result(job, maker, facts)
-            later = maker_of(job, wish, store, maker.keys, lease, progress, settling)
+            later = maker_of(run, wish, store, maker.keys, settling)
             refused, member = later.preflight()
             raise_first(refused)
             return result(job, later, {**facts, "member": member.ordinal if member else None})
 
-        return when_written(attempt, wish.unwritten_seconds(job.profile), progress.say)
+        return when_written(attempt, wish.unwritten_seconds(job.profile), run.log)

@@ -164,4 +164,4 @@ def forget(runner: Runner, ref: BackupRef, now: str, old: t.Sequence[Object]) ->
 
 
 def _snapshots(runner: Runner) -> Snapshots:
-    return Snapshots(runner.kube, runner.mover.namespace, runner.check_lease, runner.patience)
+    return Snapshots(runner.kube, runner.mover.namespace, runner.waiter)

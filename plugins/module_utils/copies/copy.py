@@ -26,7 +26,7 @@ from ..k8s.ways_in import api_sources
 from ..nodes import spread
 from ..redact import LONGEST, WORDS, quoted
 from ..server.metrics import GroupView
-from ..wait import attempts, retry_while_unreachable, stand_by
+from ..wait import Waiter
 from . import isolation, jobs, output
 from .output import File
 from .runner import Runner
@@ -67,13 +67,13 @@ def on_disk(runner: Runner, name: str, source: Member, settling: float) -> t.Ite
         try:
             if settling and source.claim and source.pod:
                 task = jobs.syncing(
-                    name, source.claim.name, source.pod.node, round(settling + runner.patience)
+                    name, source.claim.name, source.pod.node, round(settling + runner.waiter.timeout_seconds)
                 )
                 stack.enter_context(runner.beside(task, jobs.SYNCED, settling))
         except PcError as exc:
-            runner.check_lease()
+            runner.waiter.check()
             runner.say(f"waits up to {settling:.0f} s for the disk, which cannot be synced: {exc}")
-            stand_by(written - time.monotonic(), runner.check_lease)
+            runner.waiter.sleep(written - time.monotonic())
         yield
 
 
@@ -139,11 +139,11 @@ LOOK_SECONDS = 0.5
 ROOM_SECONDS = 120.0  # for one more member: a copy that nobody can open is a concern, and no failure
 
 
-def create_within_quota(kube: Kube, obj: Object, seconds: float, check_lease: t.Callable[[], None]) -> Object:
+def create_within_quota(kube: Kube, obj: Object, seconds: float, waiter: Waiter) -> Object:
     """Create an object and return it. While a ResourceQuota rejects it, try again for this long."""
     deadline = time.monotonic() + seconds
     while True:
-        check_lease()
+        waiter.check()
         try:
             return kube.create(obj)
         except PcError as error:
@@ -164,8 +164,7 @@ class Opener:
 
     observer: Observer
     labels: t.Mapping[str, str]
-    check_lease: t.Callable[[], None]
-    patience: float  # seconds for the whole of it
+    waiter: Waiter
     frees_claim: bool = True  # wait until the pod is gone: somebody else needs its claim
     quota_seconds: float = 0.0  # how long to wait for a ResourceQuota to allow the pod
 
@@ -196,7 +195,7 @@ class Opener:
             self.isolate()
         except (Forbidden, Invalid) as exc:  # an account's rights, or a policy of the cluster
             return f"it may not be kept apart from others: {exc}"
-        made = create_within_quota(kube, wanted, self.quota_seconds, self.check_lease)
+        made = create_within_quota(kube, wanted, self.quota_seconds, self.waiter)
         try:
             said = self._asked(name)
             if not isinstance(said, str):
@@ -222,10 +221,8 @@ class Opener:
         start = time.monotonic()
         why = "it has not started"
         while True:
-            self.check_lease()
-            found = retry_while_unreachable(
-                lambda: kube.get("Pod", name, namespace), self.patience, self.check_lease
-            )
+            self.waiter.check()
+            found = self.waiter.retry(lambda: kube.get("Pod", name, namespace))
             if found is None:
                 raise Refused("mover_killed", f"pod {name} was deleted by somebody")
 
@@ -247,7 +244,7 @@ class Opener:
             waited = time.monotonic() - start
             if stuck and waited > min(patience_with(stuck), ROOM_SECONDS):
                 return self._words(found, member)
-            if waited > self.patience:
+            if waited > self.waiter.timeout_seconds:
                 if not view.started:
                     return self._words(found, member)
                 text = f"the server runs on the copy and does not answer: {why}"
@@ -262,6 +259,6 @@ class Opener:
     def _gone(self, name: str) -> None:
         """Its volume is free once it is."""
         kube = self.observer.kube
-        for _attempt in attempts(self.patience, LOOK_SECONDS):
+        for _attempt in self.waiter.without_check().poll(LOOK_SECONDS):
             if kube.get("Pod", name, self.observer.namespace) is None:
                 return

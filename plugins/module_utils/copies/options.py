@@ -16,6 +16,7 @@ from ..context import ModuleContext
 from ..errors import BadInput, PcError
 from ..k8s.asked import pinned, resources
 from ..k8s.security import USER, project_user, security_like
+from ..timing import STEP_TIMEOUT_SPEC
 from .jobs import Mover, checked_ca, checked_repository
 
 RESTIC, RCLONE = "restic/restic:0.18.1", "rclone/rclone:1.76.0"
@@ -33,7 +34,7 @@ MOVER_SPEC: dict[str, t.Any] = {
     **RCLONE_SPEC,
     "signing_key_file": {"type": "path", "no_log": False},  # its name
     **LAG_SPEC,
-    "step_timeout": {"type": "int", "default": 900},
+    **STEP_TIMEOUT_SPEC,
     "progress_file": {"type": "path"},
 }
 

@@ -83,15 +83,14 @@ class Holder:
             text = f"the hold of member {source.ordinal} has ended before its copy was made; it starts again"
             raise Refused("pause_exceeded", text)
 
-    def guard(self, source: Member, check_lease: t.Callable[[], None]) -> t.Callable[[], None]:
-        """For whoever waits while the source is held: raises where that is of no use any more."""
-        asked = time.monotonic()
+    def build_check(self, source: Member) -> t.Callable[[], None]:
+        """Return a check that raises once the source is no longer blocked. It reads at most once a second."""
+        last_read = time.monotonic()
 
         def check() -> None:
-            nonlocal asked
-            check_lease()
-            if time.monotonic() - asked > CHECK_SECONDS:
-                asked = time.monotonic()
+            nonlocal last_read
+            if time.monotonic() - last_read > CHECK_SECONDS:
+                last_read = time.monotonic()
                 self.demand(source)
 
         return check

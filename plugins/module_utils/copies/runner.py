@@ -20,7 +20,7 @@ from ..k8s.objects import exit_code, true_conditions
 from ..k8s.pod_trouble import NEVER_RAN, NO_MEMORY, taken_away
 from ..reasons import next_step, rule_of
 from ..typed import new_values
-from ..wait import attempts, retry_while_unreachable
+from ..wait import Waiter
 from . import jobs, output
 from .jobs import RETRIES, Mover, Task
 from .waiting import NOT_MADE, kept, patience_with, way_out
@@ -59,15 +59,13 @@ class Seen(t.NamedTuple):
 class Runner:
     """Runs tasks one after the other.
 
-    ``check_lease`` is asked at every look and raises where this run must end; ``patience`` is how long in
-    seconds a task may stand still.
+    The waiter's timeout is how long a task may go without progress.
     """
 
     kube: Kube
     mover: Mover
     say: t.Callable[[str], None]
-    check_lease: t.Callable[[], None]
-    patience: float
+    waiter: Waiter
     adopt: bool = False  # go on with the same Job of a run that was killed; another of its name goes first
 
     def run(self, task: Task, told: t.Callable[[str], str] = lambda log: "", patience: float = 0) -> Ended:
@@ -81,12 +79,12 @@ class Runner:
         start = time.monotonic()
         made = self._begun(task)
         try:
-            last = self._followed(task, told, min(patience or self.patience, self.patience))
+            last = self._followed(
+                task, told, min(patience or self.waiter.timeout_seconds, self.waiter.timeout_seconds)
+            )
             if last.taken.startswith(NEVER_RAN):
                 raise _stuck(task, last.taken)
-            log = retry_while_unreachable(
-                lambda: self._log(last.pod, task.program), self.patience, self.check_lease
-            )
+            log = self.waiter.retry(lambda: self._log(last.pod, task.program))
         finally:
             with contextlib.suppress(PcError):
                 self.kube.delete({**made, "kind": "Job"})
@@ -115,7 +113,7 @@ class Runner:
         """
         made = self._begun(task)
         try:
-            for _attempt in attempts(seconds, 0, self.check_lease):
+            for _attempt in self.waiter.poll(0, seconds):
                 seen = self._look(task)
                 if seen.ended or ready in seen.words:
                     break
@@ -166,7 +164,7 @@ class Runner:
         if live is not None:
             self.kube.delete({**live, "kind": "Job"})
 
-        for _attempt in attempts(self.patience, 0, self.check_lease):
+        for _attempt in self.waiter.poll(0):
             pods = self._pods(name)
             if not pods.items and self.kube.get("Job", name, self.mover.namespace) is None:
                 return
@@ -189,8 +187,8 @@ class Runner:
         before: set[str] = set()  # what was so before is no progress
         pods: set[str] = set()
         while True:
-            self.check_lease()
-            seen = retry_while_unreachable(lambda: self._look(task), self.patience, self.check_lease)
+            self.waiter.check()
+            seen = self.waiter.retry(lambda: self._look(task))
             if seen.ended:
                 return seen
             if seen.held:  # its Job repeats the program once the pod is gone
@@ -225,7 +223,7 @@ class Runner:
         """How many seconds it may stand where it is."""
         if seen.running:
             return running
-        return min(self.patience, patience_with(seen.stuck))
+        return min(self.waiter.timeout_seconds, patience_with(seen.stuck))
 
     def _look(self, task: Task) -> Seen:
         """Its newest pod, and what the program in it says: a sidecar that was put beside it may run on."""

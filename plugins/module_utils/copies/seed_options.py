@@ -6,13 +6,12 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Object, Say
+from ..aliases import Object
 from ..cluster import names
 from ..cluster.dress import DRESS_SPEC
-from ..cluster.observe import Observer
 from ..context import ModuleContext
 from ..errors import BadInput
-from ..operation.stepper import WAIT_SPEC
+from ..operation.run_context import WAIT_SPEC, RunContext
 from ..untrusted import natural
 from .options import RCLONE_SPEC, rclone_mover
 from .snapshot_clone import VolumeCopier
@@ -42,12 +41,11 @@ def parse_discard_messages(job: ModuleContext) -> frozenset[int]:
     return frozenset(ordinals)
 
 
-def copier_of(
-    job: ModuleContext, observer: Observer, live: Object | None, say: Say, check_lease: t.Callable[[], None]
-) -> VolumeCopier:
-    """Who makes seeds by those options. :param live: the StatefulSet."""
-    want = job.params
+def copier_of(run: RunContext, live: Object | None) -> VolumeCopier:
+    """Return the volume copier that these options describe.
+
+    :param live: the StatefulSet.
+    """
+    job = run.module
     mover = rclone_mover(job, {names.SEED: job.name}, live["spec"]["template"]["spec"] if live else {})
-    return VolumeCopier(
-        job.kube, observer, want["snapshot_class"], say, check_lease, want["step_timeout"], mover
-    )
+    return VolumeCopier(run.kube, run.observer, job.params["snapshot_class"], run.log, run.waiter, mover)

@@ -27,7 +27,7 @@ from ..k8s.snapshots import Snapshots
 from ..k8s.volume_specs import Taken, discard, reclaim, reserve
 from ..k8s.volumes import ClaimRef, claim_ref, let_go_with, patch_volume
 from ..server.metrics import GroupView
-from ..wait import attempts, stand_by
+from ..wait import Waiter
 from . import commit_index, copy, isolation
 from .commit_index import Marks
 from .copy import Opener
@@ -51,27 +51,24 @@ class Seed(t.NamedTuple):
 
 @dataclass(frozen=True)
 class VolumeCopier:
-    """Copies volumes of one cluster's members. ``check_lease`` raises where this run may not go on;
-    ``patience`` in seconds.
-    """
+    """Copies volumes of one cluster's members."""
 
     kube: Kube
     observer: Observer
     snapshot_class: str
     say: Say
-    check_lease: t.Callable[[], None]
-    patience: float
+    waiter: Waiter
     mover: Mover
 
     @property
     def runner(self) -> Runner:
         """Of its Jobs."""
-        return Runner(self.kube, self.mover, self.say, self.check_lease, self.patience)
+        return Runner(self.kube, self.mover, self.say, self.waiter)
 
     @property
     def snapshots(self) -> Snapshots:
         """Those of its namespace."""
-        return Snapshots(self.kube, self.observer.namespace, self.check_lease, self.patience)
+        return Snapshots(self.kube, self.observer.namespace, self.waiter)
 
     @property
     def labels(self) -> dict[str, str]:
@@ -95,7 +92,7 @@ class VolumeCopier:
         """The same of a source that was prepared, and has stopped since."""
 
         def attempt(settling: int) -> Seed:
-            stand_by(settling, self.check_lease)
+            self.waiter.sleep(settling)
             with self.making(note) as name:
                 return self._made(name, source, look, note.node)
 
@@ -170,7 +167,7 @@ class VolumeCopier:
 
     @property
     def _opener(self) -> Opener:
-        return Opener(self.observer, self.labels, self.check_lease, self.patience, frees_claim=False)
+        return Opener(self.observer, self.labels, self.waiter, frees_claim=False)
 
     def _opened(
         self, sts: Object, source: Member, claim: str, pod: str, groups: Object
@@ -222,7 +219,7 @@ class VolumeCopier:
     def _reached(self, source: Member, wanted: Marks) -> None:
         """Wait until a member's log has all that its leaders had. :raises TimedOut: it does not get there."""
         pod = source.pod.name if source.pod else ""
-        for _attempt in attempts(self.patience, LOOK_SECONDS, self.check_lease):
+        for _attempt in self.waiter.poll(LOOK_SECONDS):
             views, _why = self.observer.raft(pod)
             has = {group: view.last_log or 0 for group, view in (views or {}).items()}
             if all(has.get(group, -1) >= mark for group, mark in wanted.items()):
@@ -281,16 +278,16 @@ class VolumeCopier:
         """The volume behind a claim. :raises TimedOut: it gets none."""
         start = time.monotonic()
         while True:
-            self.check_lease()
+            self.waiter.check()
             live = self.kube.get("PersistentVolumeClaim", claim, self.observer.namespace)
             if live is None:
                 raise Refused("claim_missing", f"{claim} was deleted by somebody")
             if live.get("status", {}).get("phase") == "Bound":
                 return str(live["spec"]["volumeName"])
             waited = time.monotonic() - start
-            if waited > min(self.patience, UNMADE_SECONDS):
+            if waited > min(self.waiter.timeout_seconds, UNMADE_SECONDS):
                 said = self._said_of(live)
-                if said.startswith("ProvisioningFailed") or waited > self.patience:
+                if said.startswith("ProvisioningFailed") or waited > self.waiter.timeout_seconds:
                     raise TimedOut(f"{claim} gets no volume: {said}", self._says_why(claim))
             version = live["metadata"]["resourceVersion"]
             namespace = self.observer.namespace
@@ -358,7 +355,7 @@ class VolumeCopier:
     def _delete_claim(self, name: str) -> None:
         """Delete a claim of our own, and be back when it is gone."""
         claim: Object = {}
-        for _attempt in attempts(self.patience, LOOK_SECONDS, self.check_lease):
+        for _attempt in self.waiter.poll(LOOK_SECONDS):
             live = self.kube.get("PersistentVolumeClaim", name, self.observer.namespace) if name else None
             if live is None or live["metadata"].get("labels", {}).get(SEED) != self.observer.name:
                 return

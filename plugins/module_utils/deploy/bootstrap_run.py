@@ -12,14 +12,12 @@ from ..aliases import Object, Options
 from ..cluster import names, report
 from ..cluster import verdict as cluster_verdict
 from ..cluster.model import Observation, Reason, SetView, Verdict
-from ..cluster.observe import Observer
-from ..cluster.raft import Limits
 from ..context import ModuleContext
 from ..errors import Conflict, PcError, Refused, Unreachable, retry_conflicts
 from ..k8s.client import Kube
-from ..progress import Progress
 from ..server import calls, protocol
 from ..server.profiles import Profile
+from ..timing import PATIENCE_SPEC, STEP_TIMEOUT_SECONDS
 from ..wait import Clock, Patience, until_stable
 from . import bootstrap, manifests, settings
 from .bootstrap import Action, Finish, FinishJoin, Scale, Wait
@@ -27,8 +25,8 @@ from .kept_settings import Files
 from .settings import Cluster
 
 SPEC: dict[str, t.Any] = {
-    "wait_timeout": {"type": "int", "default": 900},
-    "wait_patience": {"type": "int", "default": 15},
+    "wait_timeout": {"type": "int", "default": STEP_TIMEOUT_SECONDS},
+    **PATIENCE_SPEC,
     "progress_file": {"type": "path"},
 }
 JOIN_SECONDS = 10.0  # a join that makes no progress for this long was interrupted
@@ -107,9 +105,9 @@ class Bootstrap:
 
     def __init__(self, job: ModuleContext, profile: Profile) -> None:
         self._job, self._profile = job, profile
-        self._observer = Observer(job.kube, job.namespace, job.name, profile, measure=False)
-        self._limits = Limits(quorum_ack_ms=profile.quorum_ack_stale_ms, min_free_percent=0)
-        self._progress = Progress(job.params["progress_file"])
+        self._observer = job.new_observer(profile)
+        self._limits = job.health_limits(profile)
+        self._progress = job.progress
         self._join_stalled = Patience[State](JOIN_SECONDS, _unfinished_join_code)
         self._pods_version = ""
         self.wrote = False

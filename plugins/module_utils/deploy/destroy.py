@@ -28,7 +28,7 @@ from ..server.profiles import PROFILES, container, running
 from ..volumes import data_note, protection
 from ..volumes.claims import delete_claim, note_data, retain
 from ..volumes.data_note import DataNote
-from ..wait import Clock, until_stable
+from ..wait import Clock, Waiter, until_stable
 from . import in_use, kept_settings
 
 LAST = ("NetworkPolicy", protection.POLICY, protection.BINDING)
@@ -407,7 +407,7 @@ def _delete(job: ModuleContext, found: Found, claims: list[Object]) -> list[str]
 
 def _not_removed(job: ModuleContext, copies: t.Sequence[Object]) -> list[str]:
     """Remove temporary copies with their volumes; returns kind and name of those that stay."""
-    snapshots = Snapshots(job.kube, job.namespace, lambda: None, job.params["wait_timeout"])
+    snapshots = Snapshots(job.kube, job.namespace, Waiter(job.params["wait_timeout"]))
     left = []
     for each in copies:
         try:

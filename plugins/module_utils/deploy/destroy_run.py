@@ -4,12 +4,11 @@
 
 from __future__ import annotations
 
-import contextlib
 import typing as t
 
 from ..context import ModuleContext
-from ..errors import BadInput, Forbidden, raise_first
-from ..operation.lease import Lease, unfinished_restore
+from ..errors import BadInput, Forbidden
+from ..operation.run_context import RunContext
 from . import destroy
 
 NO_LEASE_WARNING = (
@@ -28,13 +27,13 @@ def destroy_cluster(job: ModuleContext) -> dict[str, t.Any]:
             "type the name to destroy it: ``pc_confirm``",
             "not_confirmed",
         )
-    raise_first(unfinished_restore(job.kube, job.namespace, job.name))
-    with contextlib.ExitStack() as stack:
+    with RunContext(job, "destroy") as run:
+        run.reject_unfinished_restore()
         found = destroy.find(job.kube, job.namespace, job.name)
         warnings = []
         if not job.check_mode and (found.objects or found.copies):
             try:
-                stack.enter_context(Lease(job.kube, job.namespace, job.name, "destroy"))
+                run.take()
             except Forbidden:  # an earlier release's Role has no right on Leases
                 warnings.append(NO_LEASE_WARNING)
             found = destroy.find(job.kube, job.namespace, job.name)  # who had it may have changed much

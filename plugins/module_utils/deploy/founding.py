@@ -22,7 +22,7 @@ from ..context import ModuleContext
 from ..errors import Conflict, Refused, TimedOut
 from ..k8s.client import Kube
 from ..k8s.objects import true_conditions
-from ..operation.lease import Lease
+from ..operation.run_context import leased
 from ..server import versions
 from ..server.profiles import PROFILES, Profile, container
 from ..volumes import data_note
@@ -248,12 +248,12 @@ def scaled_refusal(where: Cluster, step: Step) -> Refused:
     )
 
 
-def bring_back(kube: Kube, where: Cluster, check_mode: bool) -> list[Object]:
+def bring_back(job: ModuleContext, where: Cluster) -> list[Object]:
     """Scale the set to all of its members; returns that action.
 
     :raises Refused: another operation is at work, which may have scaled it.
     """
-    if not check_mode:
-        with Lease(kube, where.namespace, where.name, "deploy"):
-            kube.merge("StatefulSet", where.namespace, where.name, {"spec": {"replicas": where.replicas}})
+    if not job.check_mode:
+        with leased(job, "deploy"):
+            job.kube.merge("StatefulSet", where.namespace, where.name, {"spec": {"replicas": where.replicas}})
     return [{"action": "scale", "kind": "StatefulSet", "name": where.name}]

@@ -10,10 +10,11 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import history, names
+from ..context import ModuleContext
 from ..errors import Conflict, Forbidden, Refused
 from ..k8s.client import Kube
 from ..k8s.pod_references import Named
-from ..operation.lease import Lease
+from ..operation.run_context import leased
 from . import config
 from .settings import Cluster
 
@@ -50,16 +51,19 @@ def _is_old(obj: Object, where: Cluster, current: t.Container[Named]) -> bool:
     return names.is_copy(obj, where.name) and named not in current
 
 
-def prune(kube: Kube, where: Cluster, coming: Object | None, current: t.Container[Named]) -> list[Object]:
+def prune(
+    job: ModuleContext, where: Cluster, coming: Object | None, current: t.Container[Named]
+) -> list[Object]:
     """Delete them; returns those that went. A staging writes its copies before its template, so it must not
     be at work meanwhile.
     """
+    kube = job.kube
     if not spare(kube, where, coming, current):
         return []
 
     gone = []
     try:
-        with Lease(kube, where.namespace, where.name, "prune", wait=0.0):
+        with leased(job, "prune", lease_wait_seconds=0.0):
             for each in spare(kube, where, coming, current):
                 kube.delete(each)
                 gone.append(each)

@@ -4,18 +4,19 @@
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 from dataclasses import dataclass, replace
 
 from ..cluster import dress, names
-from ..cluster.observe import PURGED, Observer
+from ..cluster.observe import PURGED
 from ..cluster.views import is_closed
 from ..context import ModuleContext
-from ..errors import Forbidden, after, raise_first
+from ..errors import Forbidden, PcError, after, raise_first
 from ..k8s.facts import but_for_new_nodes
 from ..k8s.tested_versions import version_warnings
 from ..nodes.observe import unenforced
-from ..operation.lease import open_budget
+from ..operation.run_context import leased
 from ..volumes import data_note, data_note_act, record, record_act
 from ..volumes.record import Recorded
 from . import (
@@ -125,7 +126,9 @@ def _write(job: ModuleContext, planned: Planned) -> None:
         )
     apply.perform(job.kube, statefulsets, planned.force)
     if any(step.live and is_closed(step.live) for step in planned.steps):
-        open_budget(job.kube, job.namespace, job.name)
+        # Taking the Lease allows evictions again after a killed operation. A running one does that itself.
+        with contextlib.suppress(PcError), leased(job, "deploy"):
+            pass
     if moved and moved.live and (patch := dress.remarked(moved.live, moved.would_be)):
         job.kube.merge("StatefulSet", job.namespace, job.name, patch)  # the rest of it is staged
 
@@ -136,7 +139,7 @@ def _members_brought(job: ModuleContext, planned: Planned) -> list[dict[str, str
     if planned.facts.founding:
         done += founding.renew(job.kube, planned.where, planned.facts, bool(planned.changed), job.check_mode)
     if planned.facts.scaled_in:
-        done += founding.bring_back(job.kube, planned.where, job.check_mode)
+        done += founding.bring_back(job, planned.where)
     return done
 
 
@@ -212,15 +215,7 @@ def _recorded(job: ModuleContext, planned: Planned, starting: bool) -> tuple[Rec
     """
     if starting or (not job.params["statefulset"] and _is_starting(job)):
         return Recorded(wrote=job.check_mode, left=tuple(planned.where.claims)), [], []
-    observer = Observer(
-        job.kube,
-        job.namespace,
-        job.name,
-        job.profile_of(None),
-        measure=False,
-        content=PURGED,
-        profile_of=job.profile_of,
-    )
+    observer = job.new_observer(job.profile_of(None), content=PURGED, profile_of=job.profile_of)
     return record_act.record_claims(observer, job.check_mode), *data_note_act.note_members(
         observer, job.check_mode
     )
@@ -242,7 +237,10 @@ def _pruned(
     if facts.config_map is not None and not job.params["config"]:  # else it is among the steps
         current.add(("ConfigMap", manifests.config_copy(where, facts.config_map.get("data", {}))))
     coming = {"spec": template["spec"]} if template else None
-    gone = (prune.spare if job.check_mode else prune.prune)(job.kube, where, coming, current)
+    if job.check_mode:
+        gone = prune.spare(job.kube, where, coming, current)
+    else:
+        gone = prune.prune(job, where, coming, current)
     return [{"action": "delete", "kind": o["kind"], "name": o["metadata"]["name"]} for o in gone]
 
 

@@ -17,7 +17,7 @@ from ..errors import Conflict, PcError, Refused, retry_conflicts
 from ..k8s.client import Kube, live_set
 from ..operation.reconcile import Operation, Pass
 from ..volumes.observe import Storage
-from ..wait import attempts, retry_while_unreachable
+from ..wait import Waiter
 from . import plan
 from .decide import Action, Ask, Done, Goal, Memory, State, chosen, decide, remember
 from .plan import progress_lines
@@ -35,7 +35,7 @@ class Expansion(Operation[State]):
     limits: Limits
     goal: Goal
     say: Say
-    check_lease: t.Callable[[], None]  # raises where this run may not go on
+    waiter: Waiter
     resumed: bool = False  # a run before this one has changed something
     phases: dict[str, str] = field(default_factory=dict)  # claim -> what was last said of it
     asked: dict[str, float] = field(default_factory=dict)  # claim -> Unix time at which it was asked to grow
@@ -97,7 +97,7 @@ class Expansion(Operation[State]):
             raise Conflict("the StatefulSet was changed since it was looked at")
         try:
             recreate(
-                self.kube, live, template.name if template else "", self.goal.size, self.say, self.check_lease
+                self.kube, live, template.name if template else "", self.goal.size, self.say, self.waiter
             )
         except PcError as exc:
             exc.partial.setdefault("changed", True)
@@ -117,9 +117,7 @@ def rehearse(kube: Kube, live: Object, template: str, size: str) -> None:
     kube.delete({**live, "kind": "StatefulSet"}, dry_run=True)
 
 
-def recreate(
-    kube: Kube, live: Object, template: str, size: str, say: Say, check_lease: t.Callable[[], None]
-) -> None:
+def recreate(kube: Kube, live: Object, template: str, size: str, say: Say, waiter: Waiter) -> None:
     """Delete exactly this version, leaving its pods, and make it with larger claims.
 
     :raises Conflict: it was changed since it was read; nothing was done.
@@ -133,8 +131,8 @@ def recreate(
     say(f"{meta['name']}: deleted without its pods, to be made again with claims of {size}")
     kube.delete({**live, "kind": "StatefulSet"}, orphan=True)
     # An API server that is away for a moment is no reason to leave the members without a set.
-    retry_while_unreachable(
-        lambda: repair(kube, meta["namespace"], meta["name"], say, check_lease), LEAVE_SECONDS, check_lease
+    replace(waiter, timeout_seconds=LEAVE_SECONDS).retry(
+        lambda: repair(kube, meta["namespace"], meta["name"], say, waiter)
     )
 
 
@@ -143,18 +141,18 @@ def pending(kube: Kube, namespace: str, name: str) -> Object | None:
     return kube.get("ConfigMap", names.recreate_note(name), namespace)
 
 
-def repair(kube: Kube, namespace: str, name: str, say: Say, check_lease: t.Callable[[], None]) -> bool:
+def repair(kube: Kube, namespace: str, name: str, say: Say, waiter: Waiter) -> bool:
     """Finish it from the note; True where the set was not there.
 
-    :param check_lease: raises where another operation has the cluster: the old set may take minutes to go.
+    :param waiter: stops the wait when another operation has the cluster: the old set may take minutes to go.
     """
     found = pending(kube, namespace, name)
     if found is None:
         return False
     uid, wanted, managers = plan.read(found)
-    live = _once_gone(kube, namespace, name, uid, check_lease)
+    live = _once_gone(kube, namespace, name, uid, waiter)
     made = live is None
-    check_lease()
+    waiter.check()
     if live is None:
         doubt = _doubt(kube, wanted)
         if doubt:
@@ -177,14 +175,12 @@ def _doubt(kube: Kube, wanted: Object) -> str:
     return plan.doubts(wanted, revisions, kube.find("Pod", namespace).items)
 
 
-def _once_gone(
-    kube: Kube, namespace: str, name: str, uid: str, check_lease: t.Callable[[], None]
-) -> Object | None:
+def _once_gone(kube: Kube, namespace: str, name: str, uid: str, waiter: Waiter) -> Object | None:
     """The set that is there, if it is not one that is just being deleted.
 
     :raises Refused: it does not go.
     """
-    for _attempt in attempts(LEAVE_SECONDS, GONE_SECONDS, check_lease):
+    for _attempt in waiter.poll(GONE_SECONDS, LEAVE_SECONDS):
         live = kube.get("StatefulSet", name, namespace)
         if live is None or live["metadata"]["uid"] != uid or "deletionTimestamp" not in live["metadata"]:
             return live

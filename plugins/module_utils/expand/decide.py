@@ -14,6 +14,7 @@ from ..cluster.model import Claim, Observation, Reason, Usage, Verdict
 from ..k8s.quantities import quantity
 from ..operation import model
 from ..operation.model import Hold, Wait
+from ..timing import Timing
 from ..volumes import findings
 from ..volumes.model import Facts, Template
 
@@ -24,13 +25,10 @@ SMALL, GROWING, FAILED, UNMEASURED, GROWN = "small", "growing", "failed", "unmea
 
 
 @dataclass(frozen=True)
-class Goal:
+class Goal(Timing):
     """How large, and how patiently; times in seconds."""
 
     size: str
-    stable_seconds: float = 0.0
-    step_timeout: float = 900.0
-    patience: float = 15.0
     measure: bool = True  # the kubelet's own figure is asked for, else the claim's status is believed
     restarted: frozenset[int] = frozenset()  # ordinals, by this run, so that their file systems grow
 

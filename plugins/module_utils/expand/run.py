@@ -4,23 +4,21 @@
 
 from __future__ import annotations
 
-import contextlib
 import typing as t
 from dataclasses import replace
+from functools import cached_property
 
-from ..aliases import Object, Say
+from ..aliases import Object
 from ..cluster.model import Reason, Usage
-from ..cluster.observe import PURGED, Observer
-from ..cluster.raft import Limits
+from ..cluster.observe import PURGED
 from ..context import ModuleContext
 from ..errors import Conflict, PcError, Refused, Unreachable, after, attempt, raise_first
 from ..k8s import asked
 from ..k8s.quantities import quantity
-from ..operation import reconcile
-from ..operation.lease import LazyLease, guard, unfinished_restore
-from ..operation.model import Hold
-from ..operation.reconcile import End, Ended, Loop
-from ..progress import Progress
+from ..operation.reconcile import Ended
+from ..operation.run_context import RunContext
+from ..operation.runner import Ending, Plan, Procedure, run_procedure
+from ..timing import read_timing
 from ..upgrade.run import restart_one
 from ..volumes import record, record_act
 from ..volumes.observe import Storage
@@ -32,57 +30,112 @@ from .decide import Goal, Memory, State, chosen, ordered, whole
 SETTLE_SECONDS = 60.0  # a set that was made again finds its pods within seconds
 
 
-def build_expansion(job: ModuleContext, goal: Goal, say: Say, check_lease: t.Callable[[], None]) -> Expansion:
-    """What the loop is to carry out."""
-    observer = Observer(job.kube, job.namespace, job.name, job.profile, measure=False)
-    limits = Limits(job.params["max_lag"], job.profile.quorum_ack_stale_ms, 0)
-    storage = Storage(job.kube, job.namespace, job.name)
-    return Expansion(job.kube, storage, observer, limits, goal, say, check_lease)
+def expand_volumes(job: ModuleContext) -> Object:
+    """Grow the PVCs and return the result of ``pc_pvc_grow``.
+
+    A member whose file system does not grow while it is mounted is restarted, and the expansion continues.
+    """
+    params = job.params
+    goal = Goal(asked.size("size", params["size"]), params["measure"], **read_timing(params))
+    while True:
+        with after(changed=bool(goal.restarted)):
+            try:
+                result = run_procedure(_Expand(job, goal))
+                return {**result, "changed": result["changed"] or bool(goal.restarted)}
+            except Refused as stop:
+                if stop.reason != "resize_offline" or not params["restart"]:
+                    raise
+                ordinal = stop.partial["reasons"][0]["member"]
+
+        with after(changed=True):
+            restart_one(job, ordinal)
+        goal = replace(goal, restarted=goal.restarted | {ordinal})
 
 
-def grown(job: ModuleContext, loop: Loop[State], expansion: Expansion, repaired: bool) -> dict[str, t.Any]:
-    """The growth itself, from the first look on."""
-    goal = expansion.goal
-    for _attempt in attempts(SETTLE_SECONDS if repaired and not job.check_mode else 0.0, 1.0):
-        look, refused = _first(job, expansion)
-        if not refused:
-            break
-    template = chosen(look.claims)
-    planned = plan.plan(look, goal)
-    facts: Object = {
-        "receipt_path": "",
-        "concerns": [],
-        "plan": planned,
-        "repaired": repaired,
-        "template": {"from": template.size if template else "", "to": goal.size},
-    }
-    small = template is None or quantity(template.size) != quantity(goal.size)
-    needed = small or bool(planned) or not whole(look.claims)
-    if needed:
-        raise_first(unfinished_restore(job.kube, job.namespace, job.name))
-        raise_first(refused)
-        raise_first(_rehearsed(job, template.name if template else "", goal))
-    if not (needed or repaired) or job.check_mode:
-        told = "would have" if needed else "has"
-        return {
-            "changed": needed or repaired,
-            "state": "planned" if job.check_mode else "done",
-            "summary": f"every claim {told} {goal.size}",
-            **facts,
-            "claims": _claims(look, {}),
+class _Expand(Procedure[State]):
+    """One run of the expansion loop."""
+
+    title = "the growth"
+    receipt_keys = ("plan", "claims", "template")
+
+    def __init__(self, job: ModuleContext, goal: Goal) -> None:
+        super().__init__(RunContext(job, "expand"))
+        self._job = job
+        self._goal = goal
+        self._refusals: list[Refused] = []
+        self._template_name = ""
+        self._needs_growth = False
+
+    @cached_property
+    def _expansion(self) -> Expansion:
+        """Built only after a repair, because the profile is read from the StatefulSet."""
+        job, run = self._job, self.run
+        storage = Storage(job.kube, job.namespace, job.name)
+        observer, limits = job.new_observer(), job.health_limits()
+        return Expansion(job.kube, storage, observer, limits, self._goal, run.log, run.waiter)
+
+    def plan(self) -> Plan:
+        """Recreate a StatefulSet that a killed run had deleted, then compare the PVCs with the size."""
+        goal = self._goal
+        repaired = self._repair()
+        for _attempt in attempts(SETTLE_SECONDS if self.changed else 0.0, 1.0):
+            state = self._expansion.look(Memory(), False)
+            quotas = self.run.kube.find("ResourceQuota", self._job.namespace).items
+            self._refusals = plan.refusals(state, goal, quotas)
+            if not self._refusals:
+                break
+
+        template = chosen(state.claims)
+        steps = plan.plan(state, goal)
+        self._template_name = template.name if template else ""
+        template_differs = template is None or quantity(template.size) != quantity(goal.size)
+        self._needs_growth = template_differs or bool(steps) or not whole(state.claims)
+        self.result |= {
+            "plan": steps,
+            "repaired": repaired,
+            "template": {"from": template.size if template else "", "to": goal.size},
+            "claims": _claims(state, {}),
         }
-    loop.lease.take()  # before the loop's first look, since it may have to be waited for
-    began = job.kube.now()
-    expansion.resumed = repaired
-    ended = loop.run()
-    facts |= {"changed": repaired or ended.writes > 0, "claims": _claims(ended.state, expansion.seconds)}
-    return _told(job, ended, began, facts)
+        summary = f"every claim {'would have' if self._needs_growth else 'has'} {goal.size}"
+        return Plan(self._needs_growth or repaired, {"summary": summary})
 
+    def _repair(self) -> bool:
+        """Return whether the StatefulSet was recreated, or in check mode may have to be."""
+        job, run = self._job, self.run
+        if act.pending(job.kube, job.namespace, job.name) is None:
+            return False
+        if job.check_mode:
+            return True
+        run.take()
+        self.changed = act.repair(job.kube, job.namespace, job.name, run.log, run.waiter)
+        return self.changed
 
-def _first(job: ModuleContext, expansion: Expansion) -> tuple[State, list[Refused]]:
-    look = expansion.look(Memory(), False)
-    quotas = job.kube.find("ResourceQuota", job.namespace).items
-    return look, plan.refusals(look, expansion.goal, quotas)
+    def check(self) -> None:
+        """Check the preconditions, and dry-run the recreation of the StatefulSet."""
+        if self._needs_growth:
+            raise_first(self._refusals)
+            raise_first(_rehearsed(self._job, self._template_name, self._goal))
+
+    def start(self) -> Expansion:
+        """Return the expansion."""
+        self._expansion.resumed = self.changed
+        return self._expansion
+
+    def update_result(self, ended: Ended[State]) -> None:
+        """Report each PVC's final size and how long it took to grow."""
+        self.result["claims"] = _claims(ended.state, self._expansion.seconds)
+
+    def describe_end(self, ended: Ended[State]) -> Ending:
+        """Name the new size."""
+        return Ending("done", f"every claim has {self._goal.size}")
+
+    def follow_up(self, ended: Ended[State]) -> None:
+        """Record which PVCs the members use. A failure to do so is only a warning."""
+        if ended.writes:
+            observer = self._job.new_observer(content=PURGED)
+            recorded = attempt(Reason, record_act.record_claims, observer, False)
+            warnings = [recorded.message] if isinstance(recorded, Reason) else record.warnings(recorded)
+            self.result["concerns"] += warnings
 
 
 def _rehearsed(job: ModuleContext, template: str, goal: Goal) -> list[Refused]:
@@ -112,67 +165,3 @@ def _claims(look: State, seconds: t.Mapping[str, float]) -> list[Object]:
         }
         rows.append({**row, "seconds": seconds.get(claim.name)})
     return rows
-
-
-def _told(job: ModuleContext, ended: Ended[State], began: float, facts: Object) -> dict[str, t.Any]:
-    """The result; a hold is a failure."""
-    text = f"every claim has {facts['template']['to']}"
-    if ended.writes:
-        end = End.of("expand", began, ended.state.claims.at, ended.action, "done", text)
-        kept = {name: facts[name] for name in ("plan", "claims", "template")}
-        facts["receipt_path"], concerns = reconcile.record(job, end, kept)
-        facts["concerns"] = [r.message for r in concerns]
-    if isinstance(ended.action, Hold):
-        raise reconcile.refusal("the growth", ended.action, facts)
-    if ended.writes:
-        facts["concerns"] += _recorded(job)
-    return {**facts, "state": "done", "summary": text}
-
-
-def _recorded(job: ModuleContext) -> list[str]:
-    """Record which claims the members stand on, now that all are there; why that failed undoes no growth."""
-    observer = Observer(job.kube, job.namespace, job.name, job.profile, measure=False, content=PURGED)
-    found = attempt(Reason, record_act.record_claims, observer, job.check_mode)
-    return [found.message] if isinstance(found, Reason) else record.warnings(found)
-
-
-def expand_volumes(job: ModuleContext) -> dict[str, t.Any]:
-    """Grow; a member whose file system does not while it is mounted is restarted, and it goes on."""
-    want = job.params
-    size = asked.size("size", want["size"])
-    goal = Goal(size, want["stable_seconds"], want["step_timeout"], want["wait_patience"], want["measure"])
-    while True:
-        with after(changed=bool(goal.restarted)):
-            try:
-                done = _grown(job, goal)
-                return {**done, "changed": done["changed"] or bool(goal.restarted)}
-            except Refused as held:
-                if held.reason != "resize_offline" or not want["restart"]:
-                    raise
-                ordinal = held.partial["reasons"][0]["member"]
-
-        with after(changed=True):
-            restart_one(job, ordinal)
-        goal = replace(goal, restarted=goal.restarted | {ordinal})
-
-
-def _grown(job: ModuleContext, goal: Goal) -> dict[str, t.Any]:
-    """Finish what was begun, look, refuse; then grow."""
-    progress = Progress(job.params["progress_file"])
-    say = progress.say
-    with contextlib.ExitStack() as stack:
-        lease = LazyLease(job, "expand", stack, say)
-        check_lease = guard(lease, progress)
-        unfinished = act.pending(job.kube, job.namespace, job.name) is not None
-        if unfinished and not job.check_mode:
-            lease.take()
-            unfinished = act.repair(job.kube, job.namespace, job.name, say, check_lease)
-        expansion = build_expansion(job, goal, say, check_lease)  # now: the set itself says its profile
-        loop = Loop(expansion, lease, progress)
-        try:
-            return grown(job, loop, expansion, unfinished)
-        except PcError as exc:
-            exc.partial["changed"] = bool(
-                exc.partial.get("changed") or loop.writes or (unfinished and not job.check_mode)
-            )
-            raise

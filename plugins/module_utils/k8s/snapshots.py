@@ -13,7 +13,7 @@ from dataclasses import dataclass
 
 from ..aliases import Object
 from ..errors import Conflict, PcError, Refused, TimedOut, retry_conflicts
-from ..wait import retry_while_unreachable
+from ..wait import Waiter
 from .client import Kube
 from .volume_specs import Taken
 from .volumes import let_go_with
@@ -31,8 +31,7 @@ class Snapshots:
 
     kube: Kube
     namespace: str
-    check_lease: t.Callable[[], None]
-    patience: float  # seconds that one may take
+    waiter: Waiter
 
     def class_for(self, driver: str, wanted: str) -> str:
         """The class to use: the one that is named, else the only one of the driver or its default.
@@ -108,7 +107,7 @@ class Snapshots:
         failing = 0.0
         behind = ""
         while True:
-            self.check_lease()
+            self.waiter.check()
             found = self.demand(name)
             status = found.get("status", {})
             content = status.get("boundVolumeSnapshotContentName", "")
@@ -129,8 +128,8 @@ class Snapshots:
             if now - start > UNSEEN and not status and not found["metadata"].get("finalizers"):
                 text = f"VolumeSnapshot {name}: no snapshot controller has looked at it for {UNSEEN:.0f} s"
                 raise Refused("snapshot_failed", text, "install one, or bring it back; then run again")
-            if now - start > self.patience:
-                text = f"VolumeSnapshot {name} is not ready after {self.patience:.0f} s"
+            if now - start > self.waiter.timeout_seconds:
+                text = f"VolumeSnapshot {name} is not ready after {self.waiter.timeout_seconds:.0f} s"
                 raise TimedOut(text, "look after the snapshot controller and the driver; then run again")
 
             version = found["metadata"]["resourceVersion"]
@@ -148,9 +147,7 @@ class Snapshots:
 
         :raises Refused: somebody is, or has.
         """
-        found = retry_while_unreachable(
-            lambda: self.kube.get("VolumeSnapshot", name, self.namespace), self.patience, self.check_lease
-        )
+        found = self.waiter.retry(lambda: self.kube.get("VolumeSnapshot", name, self.namespace))
         if found is None or "deletionTimestamp" in found["metadata"]:
             raise Refused("snapshot_gone", f"VolumeSnapshot {name} was deleted by somebody")
         return found

@@ -108,7 +108,7 @@ class Scale(Stepper):
         return not against or (hollow and purged)
 
     def _copier(self, look: Look) -> VolumeCopier:
-        return copier_of(self.job, self.observer, look.live, self.progress.say, self.check_lease)
+        return copier_of(self.context, look.live)
 
     def reads(self, look: Look) -> t.Iterator[Object | None]:
         """The configuration, and the volumes of whoever is on its way."""
@@ -167,7 +167,7 @@ class Scale(Stepper):
     def _note_seed(self, note: notes.Scaling, volume: str) -> None:
         """After something that has lasted the set has another version."""
         job = self.job
-        self.check_lease()
+        self.context.waiter.check()
         live = live_set(job.kube, job.namespace, job.name)
         if notes.read(notes.Scaling, live["metadata"].get("annotations") or {}, names.SCALING) != note:
             raise Conflict("the note of this change was changed by somebody")

@@ -16,12 +16,10 @@ import threading
 import time
 import typing as t
 
-from ..aliases import Object, Say
+from ..aliases import Object
 from ..cluster import names
-from ..context import ModuleContext
 from ..errors import Conflict, Forbidden, PcError, Refused, Unreachable, raise_first
 from ..k8s.client import Kube
-from ..progress import Progress
 from . import budget
 from .lease_rules import (
     DURATION,
@@ -30,28 +28,8 @@ from .lease_rules import (
     describe_holder,
     holder_of,
     micro_time,
-    not_allowed_to_act,
     taken,
 )
-
-
-class LeaseOwner(t.Protocol):
-    """A Lease, as far as it matters here."""
-
-    @property
-    def lost(self) -> str:
-        """Who has it instead; empty while nobody has."""
-
-
-def guard(lease: LeaseOwner, progress: Progress) -> t.Callable[[], None]:
-    """Raises where this run may not go on: its Lease is somebody else's, or nobody waits for it any more."""
-
-    def check_lease() -> None:
-        reason = not_allowed_to_act(not lease.lost, progress.abandoned)
-        if reason is not None:
-            raise Refused(reason.code, f"stopped: {reason.message}")
-
-    return check_lease
 
 
 def unfinished_restore(kube: Kube, namespace: str, name: str) -> list[Refused]:
@@ -68,8 +46,12 @@ def unfinished_restore(kube: Kube, namespace: str, name: str) -> list[Refused]:
     return [Refused("restore_unfinished", f"a restore from backup {backup} is under way")] if backup else []
 
 
-class LeaseHolder(LeaseOwner, t.Protocol):
-    """Whoever keeps the right to act."""
+class LeaseHolder(t.Protocol):
+    """What the loop needs from the Lease."""
+
+    @property
+    def lost(self) -> str:
+        """Who has the Lease instead of this run; empty if it was not lost."""
 
     def take(self) -> None:
         """Get it, if it is not had yet."""
@@ -83,6 +65,7 @@ RENEW = 5.0  # seconds between two renewals
 # A write that began while the Lease was held must have landed before another may take it: the rest is one
 # request's time.
 FRESH = DURATION - 5.0
+WAIT_SECONDS = LONGEST + 5.0  # how long to wait for a Lease that is no longer renewed
 LOOK = 1.0  # seconds between two looks at another's Lease
 HINT = (
     "wait until it has ended; an update can be stopped between two members by the playbook ``pause``; a Lease"
@@ -109,7 +92,7 @@ class Lease:
         namespace: str,
         name: str,
         operation: str,
-        wait: float = LONGEST + 5.0,
+        wait: float = WAIT_SECONDS,
         tell: t.Callable[[str], None] = lambda line: None,
     ) -> None:
         """:param wait: seconds that a Lease which stands still is waited for. :param tell: told once when
@@ -248,51 +231,8 @@ class Lease:
         self._version = made["metadata"]["resourceVersion"]
 
 
-def open_budget(kube: Kube, namespace: str, name: str) -> None:
-    """Open one that a killed operation has left closed, as whoever takes the Lease does; one that is at work
-    does it in the end.
-    """
-    with contextlib.suppress(PcError), Lease(kube, namespace, name, "deploy"):
-        pass
-
-
 def _mark(lease: Object | None) -> tuple[str, ...]:
     """Changes whenever its holder shows a sign of life; the first part is the holder."""
     if not lease:
         return ()
     return holder_of(lease), str(lease.get("spec", {}).get("renewTime"))
-
-
-class LazyLease:
-    """The Lease, taken when the first write is due."""
-
-    def __init__(
-        self, job: ModuleContext, operation: str, stack: contextlib.ExitStack, say: Say, closes: bool = False
-    ) -> None:
-        """:param closes: the disruption budget, so that nobody else evicts a member meanwhile."""
-        self._closes = closes
-        self._job = job
-        self._operation = operation
-        self._stack = stack
-        self._say = say
-        self._lease: Lease | None = None
-
-    def take(self) -> None:
-        """:raises Refused: another operation has it, or a restore is to be finished first."""
-        if self._lease is None:
-            job = self._job
-            lease = Lease(job.kube, job.namespace, job.name, self._operation, tell=self._say)
-            self._lease = self._stack.enter_context(lease)
-            if self._closes:
-                closed = budget.closed(job.kube, job.namespace, job.name, self._say, lambda: self.held)
-                self._stack.enter_context(closed)
-
-    @property
-    def lost(self) -> str:
-        """Who has it instead of us; empty while nobody has."""
-        return self._lease.lost if self._lease else ""
-
-    @property
-    def held(self) -> bool:
-        """May we act now?"""
-        return self._lease is not None and self._lease.held

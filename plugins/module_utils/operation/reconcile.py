@@ -14,16 +14,12 @@ import time
 import typing as t
 from dataclasses import dataclass
 
-from ..aliases import Map
-from ..cluster.model import Reason
-from ..context import ModuleContext
 from ..errors import Conflict, PcError, Refused, Unauthorized, Unreachable, Unserved
+from ..timing import Timing
 from ..wait import away_line, observe_or_wait
-from . import records
 from .lease import LeaseHolder
 from .lease_rules import not_allowed_to_act
 from .model import Hold, Wait
-from .receipt import Receipt
 
 # Seconds after which an observation is not acted on: the Lease of a run that was killed is waited for.
 OLD_SECONDS = 1.0
@@ -41,14 +37,6 @@ S = t.TypeVar("S", bound=State)
 S_contra = t.TypeVar("S_contra", contravariant=True)
 
 
-class Goal(t.Protocol):
-    """How an operation is to go, as far as the loop asks."""
-
-    @property
-    def step_timeout(self) -> float:
-        """Seconds that a step may last, and for which the API server may be away."""
-
-
 class Pass(t.NamedTuple, t.Generic[S]):
     """One time round the loop."""
 
@@ -62,7 +50,7 @@ class Operation(abc.ABC, t.Generic[S]):
 
     ends: t.ClassVar[tuple[type, ...]]  # actions after which nothing is left to do; a Hold always is one
     pause: t.ClassVar[float]  # seconds until an API server that is away is asked again
-    goal: Goal
+    goal: Timing
 
     @abc.abstractmethod
     def observe(self, before: Pass[S] | None) -> S:
@@ -260,63 +248,3 @@ class Loop(t.Generic[S]):
             raise failure
         self.cause = failure
         return turned
-
-
-# What it leaves when it ends: a receipt, an Event on the set, and its holds as a refusal
-
-
-class End(t.NamedTuple):
-    """How an operation ended; times in Unix seconds."""
-
-    operation: str
-    began: float
-    ended: float
-    state: str
-    text: str  # for people, in one sentence
-    code: str = ""  # the reason; empty where it ended well
-
-    @classmethod
-    def of(cls, operation: str, began: float, ended: float, action: t.Any, state: str, text: str) -> End:
-        """A hold tells its first reason, anything else ``state`` and ``text``."""
-        if isinstance(action, Hold):
-            first = action.reasons[0]
-            return cls(operation, began, ended, "held", first.message, first.code)
-        return cls(operation, began, ended, state, text)
-
-
-def record(job: ModuleContext, end: End, facts: Map) -> tuple[str, list[Reason]]:
-    """Leaves the receipt and the Event; the receipt's path, and what could not be kept."""
-    receipt = Receipt(
-        end.operation,
-        job.name,
-        job.namespace,
-        end.began,
-        end.ended,
-        end.state,
-        end.code,
-        requests=job.kube.requests,
-        facts=facts,
-    )
-    path, concerns = records.leave(job.kube, receipt, job.params["receipt_dest"])
-    return path, [*concerns, *_tell(job, end)]
-
-
-def _tell(job: ModuleContext, end: End) -> list[Reason]:
-    """The Event; a failure to write it hides no other."""
-    try:
-        live = job.kube.get("StatefulSet", job.name, job.namespace)
-    except PcError as exc:
-        return [Reason("event_not_written", str(exc))]
-    if live is None:
-        return []
-    kind = "Warning" if end.code else "Normal"
-    untold = records.tell(job.kube, live, kind, end.code or end.operation, end.text)
-    return [untold] if untold else []
-
-
-def refusal(what: str, held: Hold, facts: Map) -> Refused:
-    """A hold as the failure that it is; ``what`` names the operation in a sentence."""
-    first = held.reasons[0]
-    text = f"{what} holds: {first.code}: {first.message}"
-    rows = [reason.row() for reason in held.reasons]
-    return Refused(first.code, text, partial={"state": "held", **facts, "reasons": rows})

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import abc
-import contextlib
 import time
 import typing as t
 from dataclasses import replace
@@ -13,43 +12,34 @@ from dataclasses import replace
 from ..aliases import Object
 from ..cluster import content, history, members, views
 from ..cluster.model import Reason
-from ..cluster.observe import Observer
-from ..cluster.raft import LAG_SPEC, Limits
 from ..cluster.verdict import judge, without_reasons
 from ..context import ModuleContext
-from ..errors import BadInput, PcError, Refused, Unreachable, raise_first
+from ..errors import BadInput, Refused, Unreachable, raise_first
 from ..k8s import rest
 from ..k8s.client import Kube, live_set
 from ..k8s.sets import patch_beside_pods
 from ..k8s.volumes import patch_volume
-from ..progress import Progress
 from ..reasons import rule_of
 from ..server import calls
 from ..server.profiles import Profile
+from ..timing import read_timing
 from ..wait import attempts
-from . import model, pods, reconcile, steps
-from .lease import LazyLease, guard, unfinished_restore
+from . import model, pods, steps
 from .model import Hold, Stability, Wait
-from .reconcile import End, Ended, Loop, Operation, Pass
+from .receipt import Receipt
+from .reconcile import Ended, Operation, Pass
+from .run_context import RunContext
+from .runner import Ending, Plan, Procedure, run_procedure
 from .steps import CLAIM, VOLUME, Action, Ask, Create, Delete, Done, Look, MakePod, Patch, Times, Write
 
-WAIT_SPEC: dict[str, t.Any] = {
-    "stable_seconds": {"type": "int", "default": 10},
-    "step_timeout": {"type": "int", "default": 900},
-    "wait_patience": {"type": "int", "default": 15},
-    **LAG_SPEC,
-    "receipt_dest": {"type": "path"},
-    "progress_file": {"type": "path"},
-}
 STARTING = ("pod_not_ready", "port_closed", "not_in_service", "leaders_differ", "lagging")  # of one just back
 
 
 def times_of(job: ModuleContext) -> Times:
     """What the options of ``WAIT_SPEC`` mean."""
-    want, profile = job.params, job.profile
-    lasting = model.lasting(want["step_timeout"], profile.cut_off_seconds, want["stable_seconds"])
-    limits = Limits(want["max_lag"], profile.quorum_ack_stale_ms, 0)
-    return Times(want["stable_seconds"], lasting, want["wait_patience"], limits)
+    timing = Times(job.health_limits(), **read_timing(job.params))
+    timeout = model.lasting(timing.step_timeout, job.profile.cut_off_seconds, timing.stable_seconds)
+    return replace(timing, step_timeout=timeout)
 
 
 def confirmed(job: ModuleContext) -> bool:
@@ -91,19 +81,9 @@ class Stepper(Operation[Look]):
     def __init__(self, job: ModuleContext) -> None:
         self.job = job
         self.goal = times_of(job)
-        self.progress = Progress(job.params["progress_file"])
-        self.observer = Observer(
-            job.kube,
-            job.namespace,
-            job.name,
-            job.profile,
-            measure=False,
-            leaving=members.leaving,
-            records_installs=not job.check_mode,
-        )
-        self.stack = contextlib.ExitStack()
-        self.lease = LazyLease(job, self.operation, self.stack, self.progress.say, closes=True)
-        self.check_lease = guard(self.lease, self.progress)
+        self.context = RunContext(job, self.operation, blocks_evictions=True)
+        self.progress = job.progress
+        self.observer = self.context.observer
         self.written: list[Write] = []
         self._pace = content.Pace()
         self._said = ""
@@ -145,49 +125,7 @@ class Stepper(Operation[Look]):
 
         :raises PcError: it is refused, or holds.
         """
-        job = self.job
-        raise_first(unfinished_restore(job.kube, job.namespace, job.name))
-        raise_first([Refused(r.code, r.message) for r in self.refusals(look)])
-
-        plan = self.plan(look)
-        facts: Object = {"changed": bool(plan), "plan": plan, "receipt_path": "", "concerns": []}
-        if plan:
-            raise_first(list(self._denied()))
-            self.progress.tell([f"plan: {line}" for line in plan])
-        if job.check_mode:
-            return {**facts, "state": "planned", "summary": plan[0] if plan else at_rest}
-
-        with self.stack:
-            if plan or look.seen.budget_closed:  # by a run that was killed; who has the Lease opens it
-                self.lease.take()
-            if not plan:
-                return {**facts, "state": "done", "summary": at_rest}
-            try:
-                return self._told(look.at, Loop(self, self.lease, self.progress).run(), facts)
-            except PcError as exc:
-                exc.partial["changed"] = bool(self.written)
-                raise
-
-    def _denied(self) -> t.Iterator[Refused]:
-        for verb, kind in self.rights:
-            group, plural = rest.resource(kind)
-            if not self.job.kube.allowed(verb, group, plural, "" if kind == VOLUME else self.job.namespace):
-                hint = "grant ``docs/permissions/membership.yml``"
-                yield Refused("forbidden", f"this user may not {verb} {plural}", hint)
-
-    def _told(self, began: float, ended: Ended[Look], facts: Object) -> Object:
-        summary = ended.action.summary if isinstance(ended.action, Done) else ""
-        facts["changed"] = bool(self.written)
-        if self.written:
-            end = End.of(self.operation, began, ended.state.at, ended.action, "done", summary)
-            done = [each.line for each in self.written]
-            kept = {"cluster": self.job.name, "plan": facts["plan"], "done": done}
-            facts["receipt_path"], unkept = reconcile.record(self.job, end, kept)
-            facts["concerns"] = [each.message for each in unkept]
-
-        if isinstance(ended.action, Hold):
-            raise reconcile.refusal(self.operation, ended.action, facts)
-        return {**facts, "state": "done", "summary": summary}
+        return run_procedure(_StepperProcedure(self, look, at_rest))
 
     # One pass
 
@@ -280,6 +218,53 @@ class Stepper(Operation[Look]):
             patch_beside_pods(kube, live, patch)
         else:
             kube.merge(live["kind"], namespace, meta["name"], patch)
+
+
+class _StepperProcedure(Procedure[Look]):
+    """Connects a Stepper to the runner."""
+
+    def __init__(self, stepper: Stepper, first: Look, idle_summary: str) -> None:
+        super().__init__(stepper.context)
+        self.title = stepper.operation
+        self._stepper = stepper
+        self._first = first
+        self._idle_summary = idle_summary
+
+    def plan(self) -> Plan:
+        """Check the stepper's preconditions even if nothing is left to do: its plan assumes them."""
+        self.run.reject_unfinished_restore()
+        raise_first([Refused(r.code, r.message) for r in self._stepper.refusals(self._first)])
+
+        lines = self.result["plan"] = self._stepper.plan(self._first)
+        summary = lines[0] if lines else self._idle_summary
+        return Plan(bool(lines), {"summary": summary}, self._first.seen.budget_closed)
+
+    def check(self) -> None:
+        """Check the account's permissions, then show the plan."""
+        raise_first(list(self._find_missing_rights()))
+        self.run.module.progress.tell([f"plan: {line}" for line in self.result["plan"]])
+
+    def _find_missing_rights(self) -> t.Iterator[Refused]:
+        job = self.run.module
+        for verb, kind in self._stepper.rights:
+            group, plural = rest.resource(kind)
+            if not job.kube.allowed(verb, group, plural, "" if kind == VOLUME else job.namespace):
+                hint = "grant ``docs/permissions/membership.yml``"
+                yield Refused("forbidden", f"this user may not {verb} {plural}", hint)
+
+    def start(self) -> Stepper:
+        """Return the stepper."""
+        return self._stepper
+
+    def describe_end(self, ended: Ended[Look]) -> Ending:
+        """Use the summary of the last action."""
+        return Ending("done", ended.action.summary)
+
+    def build_receipt(self, ending: Ending, started_at: float, ended_at: float) -> Receipt:
+        """Return a receipt with the plan and every write."""
+        done = [write.line for write in self._stepper.written]
+        facts = {"cluster": self.run.module.name, "plan": self.result.get("plan", []), "done": done}
+        return replace(super().build_receipt(ending, self._first.at, ended_at), facts=facts)
 
 
 def _by_name(found: t.Iterable[Object | None]) -> dict[tuple[str, str], Object]:

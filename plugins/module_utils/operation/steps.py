@@ -20,6 +20,7 @@ from ..k8s.objects import owners
 from ..reasons import rule_of
 from ..server.profiles import PROFILES, Profile
 from ..server.protocol import Call
+from ..timing import Timing
 from . import model
 from .model import Hold, Stability, Wait
 from .pods import REVISION
@@ -29,12 +30,9 @@ PLACED_SECONDS = 2.0  # for the scheduler, once nothing keeps a pod from its nod
 
 
 @dataclass(frozen=True)
-class Times:
+class Times(Timing):
     """How patiently an operation goes, in seconds, and what it takes for healthy."""
 
-    stable_seconds: float = 0.0
-    step_timeout: float = 900.0
-    patience: float = 15.0
     limits: Limits = field(default_factory=Limits)
 
 

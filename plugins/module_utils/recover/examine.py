@@ -94,7 +94,7 @@ class Examiner:
         def ask(pod: str) -> None:
             listed.append(contents(maker.kube, observer.namespace, pod, observer.profile))
 
-        opener = Opener(observer, maker.ref.labels, maker.check_lease, maker.patience)
+        opener = Opener(observer, maker.ref.labels, maker.waiter)
         known = {"": {"nodes": self.peers}}
         said = opener.open(self.look.live, ordinal, claim, maker.ref.named(f"open{ordinal}"), known, ask)
         maker.drop(claim)
@@ -122,7 +122,7 @@ class Examiner:
 
         maker.keys = maker.keys or maker.store.make_key()
         seal = manifest.sign(paper, maker.keys[0])
-        maker.check_lease()
+        maker.waiter.check()
         maker.method.keep_manifest(maker.runner, maker.ref, paper, seal)
         maker.store.write(paper, seal, finished=True)
         return maker.id

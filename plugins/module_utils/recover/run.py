@@ -36,7 +36,6 @@ from ..membership.gather_run import after_gathering
 from ..operation.lease import unfinished_restore
 from ..operation.stepper import Stepper, confirmed
 from ..operation.steps import CLAIM, VOLUME, Action, Look
-from ..progress import Progress
 from ..replace.run import goal_of, replace_member
 from ..replace.seed import AUTO
 from ..server.shards import stores_messages
@@ -70,13 +69,13 @@ def recovered(job: ModuleContext) -> Object:
 
     if looking.check_mode and done["plan"]:
         summary = f"nothing was changed; to do it, type pc_confirm={job.name}"
-        Progress(job.params["progress_file"]).say(summary)
+        job.progress.say(summary)
         done |= {"changed": job.check_mode, "state": "planned", "summary": summary, "then": []}
     return {**NOTHING_FOLLOWS, **done}
 
 
 def _handed_on(job: ModuleContext, plan: list[str], *then: str, **facts: t.Any) -> Object:
-    Progress(job.params["progress_file"]).tell([f"plan: {line}" for line in plan])
+    job.progress.tell([f"plan: {line}" for line in plan])
     return {"changed": False, "state": "done", "summary": plan[0], "plan": plan, "then": list(then), **facts}
 
 
@@ -165,7 +164,7 @@ class Recovery(Stepper):
             return other
 
         if not found.majority and not self.plan(look):
-            with self.stack:
+            with self.context:
                 return self._from_survivor(look, may_copy)
 
         if found.majority:
@@ -232,7 +231,7 @@ class Recovery(Stepper):
         left = self._candidates()
         store = Store(job.kube, job.namespace, job.name)
         keys = store.keys(job.params["signing_key_file"])
-        maker = maker_of(job, SNAPSHOT, store, keys, self.lease, self.progress)
+        maker = maker_of(self.context, SNAPSHOT, store, keys)
         examiner = Examiner(maker, look, peers.listed(look))
         for ordinal in left:
             examiner.rehearse(ordinal)
@@ -245,7 +244,7 @@ class Recovery(Stepper):
             plan += self._describe_message_loss(look, overwritten, hands_over=False)
             return _handed_on(job, [*plan, way, "without --check it opens copies, and tells what is lost"])
 
-        self.lease.take()
+        self.context.take()
         maker.snapshots.remove_all(store.leftovers(keys))
         backup = next((b.paper for b in store.all(keys) if not catalog.reason(b, keys) and not b.lost), None)
         try:

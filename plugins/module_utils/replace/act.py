@@ -235,11 +235,11 @@ class Replacement(Operation[State]):
         self.held = source.ordinal
         hold = self.holder.begin(source, action.hold_seconds)
         pod = pause.pod_to_stop(source, replace(look, seen=self.observer.look()))
-        self.copier.check_lease()
+        self.copier.waiter.check()
         self.goal = replace(self.goal, pause_seconds=0)  # it was allowed once
         self.holder.renew(source.ordinal, pod)
 
-        copier = replace(self.copier, check_lease=self.holder.guard(source, self.copier.check_lease))
+        copier = replace(self.copier, waiter=self.copier.waiter.with_check(self.holder.build_check(source)))
         if by_files:
             made = FileCopier(copier).make(source, look, note, hold)
         else:

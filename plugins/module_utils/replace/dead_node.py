@@ -19,6 +19,7 @@ from ..cluster.raft import Limits
 from ..nodes.drain import Surroundings
 from ..operation import model
 from ..operation.model import Hold, Stability, Wait
+from ..timing import Timing
 
 SILENCE = 15.0  # seconds for which a node, or an autoscaler, has to say nothing
 UNASKED = ("forbidden", "unreachable")  # silence says nothing where the API server has asked nobody
@@ -26,13 +27,11 @@ SIGNS_OF_LIFE = ("port_closed", "garbled")  # only a node that runs refuses a co
 
 
 @dataclass(frozen=True)
-class Goal:
+class Goal(Timing):
     """Which member, on which node; times in seconds."""
 
     ordinal: int
     node: str
-    stable_seconds: float = 0.0
-    step_timeout: float = 900.0
     limits: Limits = field(default_factory=Limits)
     discard: bool = False  # its volume is given up, whoever reaches it
 

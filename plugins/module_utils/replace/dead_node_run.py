@@ -4,28 +4,28 @@
 
 from __future__ import annotations
 
-import contextlib
 import time
 import typing as t
 from dataclasses import replace
 
 from ..aliases import Object
 from ..cluster.model import Observation
-from ..cluster.observe import Observer
 from ..cluster.places import OUT_OF_SERVICE, out_of_service
 from ..cluster.verdict import judge
 from ..context import ModuleContext
-from ..errors import PcError, Refused
+from ..errors import Refused
 from ..k8s.client import live_set
 from ..nodes.observe import surroundings
-from ..operation import model, reconcile
-from ..operation.lease import LazyLease
-from ..operation.model import Hold, Stability, Wait
-from ..operation.reconcile import End, Loop, Operation, Pass
-from ..progress import Progress
+from ..operation import model
+from ..operation.model import Stability, Wait
+from ..operation.receipt import Receipt
+from ..operation.reconcile import Ended, Operation, Pass
+from ..operation.run_context import RunContext
+from ..operation.runner import Ending, Plan, Procedure, run_procedure
 from . import dead_node
 from .dead_node import Done, Evict, Goal, State, Taint
 
+RECEIPT_NAME = "node_off"
 TAINT = {"key": OUT_OF_SERVICE, "value": "nodeshutdown", "effect": "NoExecute"}
 
 
@@ -39,7 +39,7 @@ class Departure(Operation[State]):
     def __init__(self, job: ModuleContext, goal: Goal) -> None:
         self.job = job
         self.goal = goal
-        self._observer = Observer(job.kube, job.namespace, job.name, job.profile, measure=False)
+        self._observer = job.new_observer()
         self._waits_for = ""
 
     def observe(self, before: Pass[State] | None) -> State:
@@ -106,49 +106,67 @@ def leave(job: ModuleContext, goal: Goal, check_messages: t.Callable[[Observatio
         steps about the messages that are lost, or raises Refused.
     :raises PcError: the node lives, is another's, or the last; or it holds.
     """
-    departure = Departure(job, goal)
-    look = departure.observe(None)
-    if reason := dead_node.refusal(look, goal):
-        raise Refused(reason.code, reason.message)
-    message_steps = [] if dead_node.keeps_volume(look, goal) else check_messages(look.seen)
-    if not out_of_service(node := look.around.nodes[goal.node]):
-        departure.taint(node, dry_run=True)
-
-    member = f"{job.name}-{goal.ordinal}"
-    plan = dead_node.plan(look, goal, member)
-    back = f"once it has been started anew: ``kubectl taint node {goal.node} {OUT_OF_SERVICE}-``"
-    facts: Object = {"member": member, "plan": plan, "groups": [], "kept": [], "receipt_path": ""}
-    facts["concerns"] = [f"node {goal.node} stays out of service; {back}"]
-    if job.check_mode:
-        summary = f"{member} {'would leave' if plan else 'has left'} node {goal.node}"
-        facts["plan"] = [*message_steps, *plan]  # in a real run the replacement reports them
-        return Left({**facts, "changed": bool(plan), "state": "planned", "summary": summary})
-    return _run(departure, facts, look.seen.budget_closed)
+    procedure = _LeaveNode(Departure(job, goal), check_messages)
+    return Left(run_procedure(procedure), procedure.needs_volume)
 
 
-def _run(departure: Departure, facts: Object, closed: bool) -> Left:
-    job = departure.job
-    progress = Progress(job.params["progress_file"])
-    began = job.kube.now()
-    with contextlib.ExitStack() as stack:
-        loop = Loop(departure, LazyLease(job, "replace_member", stack, progress.say, closes=True), progress)
-        if closed:  # by a run that was killed; who has the Lease opens it in the end
-            loop.lease.take()
-        try:
-            ended = loop.run()
-        except PcError as exc:
-            exc.partial["changed"] = bool(loop.writes)
-            raise
+class _LeaveNode(Procedure[State]):
+    """One run of the loop that moves a member off a node that is switched off."""
 
-    text = f"{facts['member']} has left node {departure.goal.node}"
-    if ended.writes:
-        end = End.of("node_off", began, ended.state.at, ended.action, "done", text)
-        told = {name: facts[name] for name in ("member", "plan", "kept", "groups")}
-        facts["receipt_path"], unkept = reconcile.record(job, end, told)
-        progress.tell(facts["concerns"])
-        facts["concerns"] += [each.message for each in unkept]
+    title = "the replacement"
+    receipt_keys = ("member", "plan", "kept", "groups")
+    always_loops = True
 
-    facts["changed"] = ended.writes > 0
-    if isinstance(ended.action, Hold):
-        raise reconcile.refusal("the replacement", ended.action, facts)
-    return Left({**facts, "state": "done", "summary": f"{text}, and serves"}, not ended.action.moved)
+    def __init__(self, departure: Departure, check_messages: t.Callable[[Observation], list[Object]]) -> None:
+        super().__init__(RunContext(departure.job, "replace_member", blocks_evictions=True))
+        self.needs_volume = False
+        self._departure = departure
+        self._check_messages = check_messages
+        goal = departure.goal
+        self._node = goal.node
+        self._member = f"{departure.job.name}-{goal.ordinal}"
+        command = f"kubectl taint node {goal.node} {OUT_OF_SERVICE}-"
+        self._reminder = (
+            f"node {goal.node} stays out of service; once it has been started anew: ``{command}``"
+        )
+
+    def plan(self) -> Plan:
+        """Check that the node is really off, and dry-run its taint."""
+        departure, goal = self._departure, self._departure.goal
+        state = departure.observe(None)
+        if reason := dead_node.refusal(state, goal):
+            raise Refused(reason.code, reason.message)
+        message_steps = [] if dead_node.keeps_volume(state, goal) else self._check_messages(state.seen)
+        if not out_of_service(node := state.around.nodes[goal.node]):
+            departure.taint(node, dry_run=True)
+
+        steps = dead_node.plan(state, goal, self._member)
+        self.result |= {"member": self._member, "plan": steps, "groups": [], "kept": []}
+        self.result["concerns"] = [self._reminder]
+        summary = f"{self._member} {'would leave' if steps else 'has left'} node {goal.node}"
+        # In a real run, the replacement that follows reports the steps about messages.
+        preview = {"summary": summary, "plan": [*message_steps, *steps]}
+        return Plan(bool(steps), preview, state.seen.budget_closed)
+
+    def start(self) -> Departure:
+        """Return the operation."""
+        return self._departure
+
+    def update_result(self, ended: Ended[State]) -> None:
+        """Remind the user of the taint."""
+        if ended.writes:
+            self.run.log(self._reminder)
+
+    def describe_end(self, ended: Ended[State]) -> Ending:
+        """Name the member and the node."""
+        return Ending(
+            "done", f"{self._member} has left node {self._node}, and serves", event_reason=RECEIPT_NAME
+        )
+
+    def build_receipt(self, ending: Ending, started_at: float, ended_at: float) -> Receipt:
+        """Return a receipt with its own name, because a replacement of the volume may follow."""
+        return replace(super().build_receipt(ending, started_at, ended_at), operation=RECEIPT_NAME)
+
+    def follow_up(self, ended: Ended[State]) -> None:
+        """Remember whether the member could take its volume along."""
+        self.needs_volume = not ended.action.moved

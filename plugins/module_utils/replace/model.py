@@ -15,18 +15,16 @@ from ..cluster.raft import Limits
 from ..cluster.shard_loss import NO_SHARDS, Placement
 from ..operation import model
 from ..operation.model import Hold, Wait
+from ..timing import Timing
 from ..volumes.model import Volume
 
 
 @dataclass(frozen=True)
-class Goal:
+class Goal(Timing):
     """Which member, and how patiently; times in seconds."""
 
     ordinal: int
     discard: bool = False  # it is meant although the member serves
-    stable_seconds: float = 0.0
-    step_timeout: float = 900.0
-    patience: float = 15.0
     taken_in: bool = False  # a new member waits until it is taken in, and asks nobody
     by_copy: bool = False  # where it begins: with a copy of a whole voter's volume, and its vote kept
     source: int | None = None  # the ordinal of that voter; None: whoever fits best

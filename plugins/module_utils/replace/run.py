@@ -4,14 +4,14 @@
 
 from __future__ import annotations
 
-import contextlib
 import time
 import typing as t
+from functools import cached_property
 
 from ..aliases import Object
 from ..cluster import names, shard_loss
 from ..cluster.content import MEASURE_SECONDS
-from ..cluster.members import find, leaving
+from ..cluster.members import find
 from ..cluster.model import Observation
 from ..cluster.observe import Observer
 from ..cluster.shard_loss import Loss
@@ -19,21 +19,19 @@ from ..context import ModuleContext
 from ..copies.seed_options import copier_of, parse_discard_messages
 from ..deploy import destroy
 from ..errors import (
-    PcError,
     Refused,
     after,
     raise_first,
 )
-from ..operation import raft_membership, reconcile
-from ..operation.lease import LazyLease, guard, unfinished_restore
-from ..operation.model import Hold
-from ..operation.reconcile import End, Ended, Loop
+from ..operation import raft_membership
+from ..operation.reconcile import Ended
+from ..operation.run_context import RunContext
+from ..operation.runner import Ending, Plan, Procedure, run_procedure
 from ..operation.stepper import times_of
-from ..progress import Progress
 from ..volumes import data_note_act
 from . import checks, dead_node, dead_node_run, decide, messages, seed
 from .act import Replacement, find_message_loss
-from .model import Done, Goal, Memory, State
+from .model import Goal, Memory, State
 from .progress import groups
 
 
@@ -43,9 +41,9 @@ def goal_of(job: ModuleContext, ordinal: int, discard: bool, source: int | None 
     return Goal(
         ordinal,
         discard,
-        times.stable_seconds,
-        times.step_timeout,
-        times.patience,
+        stable_seconds=times.stable_seconds,
+        step_timeout=times.step_timeout,
+        patience=times.patience,
         taken_in=bool(profile.learner_path),
         namespace=job.namespace,
         limits=times.limits,
@@ -63,31 +61,93 @@ def replace_member(job: ModuleContext, goal: Goal, fill: str) -> dict[str, t.Any
 
     :param fill: one of ``seed.FILLS``. :raises PcError: it was refused, or holds.
     """
-    want = job.params
-    observer = Observer(
-        job.kube,
-        job.namespace,
-        job.name,
-        job.profile,
-        measure=False,
-        leaving=leaving,
-        records_installs=not job.check_mode,
-    )
-    progress = Progress(want["progress_file"])
-    live = job.kube.get("StatefulSet", job.name, job.namespace)
-    with contextlib.ExitStack() as stack:
-        lease = LazyLease(job, "replace_member", stack, progress.say, closes=True)
-        copier = copier_of(job, observer, live, progress.say, guard(lease, progress))
-        replacement = Replacement(job.kube, observer, copier, goal, fill)
-        loop = Loop(replacement, lease, progress)
-        try:
-            return _replaced(job, loop, replacement, live)
-        except PcError as exc:
-            exc.partial["changed"] = bool(exc.partial.get("changed") or loop.writes)
-            raise
-        finally:
-            if not lease.lost:
-                replacement.end_pause()
+    return run_procedure(_Replace(job, goal, fill))
+
+
+class _Replace(Procedure[State]):
+    """One run of the replacement loop."""
+
+    title = "the replacement"
+    receipt_keys = ("member", "plan", "kept", "groups")
+
+    def __init__(self, job: ModuleContext, goal: Goal, fill: str) -> None:
+        run = RunContext(job, "replace_member", blocks_evictions=True)
+        super().__init__(run)
+        self._job = job
+        self._member = f"{job.name}-{goal.ordinal}"
+        self._statefulset = job.kube.get("StatefulSet", job.name, job.namespace)
+        self._replacement = Replacement(job.kube, run.observer, copier_of(run, self._statefulset), goal, fill)
+        self._loss_refusals: list[Refused] = []
+        self._earlier_volumes: list[str] = []
+
+    @cached_property
+    def _first(self) -> State:
+        return _measured(self._replacement)
+
+    @property
+    def _goal(self) -> Goal:
+        """The first observation completes the goal, so read this only after ``_first``."""
+        return self._replacement.goal
+
+    def plan(self) -> Plan:
+        """List the steps that are left, and the messages that they would lose."""
+        state, name = self._first, self._job.name
+        steps = checks.plan(state, self._goal)
+        loss = Loss()
+        if steps:
+            loss, self._loss_refusals = _assess_messages(self.run.observer, state.seen, self._goal)
+        steps = [*messages.build_plan_steps(loss, name), *steps]
+
+        volumes = self._earlier_volumes = _left(self._job, state, self._goal)
+        if volumes and steps:
+            self.run.log(
+                f"{self._member}  {len(volumes)} of its volumes are set aside already: {', '.join(volumes)}"
+            )
+        self.result |= {
+            "member": self._member,
+            "plan": steps,
+            "concerns": shard_loss.format_plan_lines(loss, name),
+            **_facts(state, self._goal, volumes),
+        }
+        finished = checks.finished(state, self._goal)
+        summary = f"{self._member} {'is whole' if finished else 'would be replaced'}"
+        return Plan(not finished, {"summary": summary}, state.seen.budget_closed)
+
+    def check(self) -> None:
+        """Check the preconditions, dry-run the writes, and show which messages are lost."""
+        raise_first([*checks.refusals(self._first, self._goal, self._statefulset), *self._loss_refusals])
+        raise_first(self._replacement.rehearse(self._first))
+        for line in self.result["concerns"]:
+            self.run.log(line)
+
+    def start(self) -> Replacement:
+        """Return the replacement."""
+        return self._replacement
+
+    def clean_up(self) -> None:
+        """Let a source member that was stopped for the copy start again."""
+        if not self.run.lost:
+            self._replacement.end_pause()
+
+    def update_result(self, ended: Ended[State]) -> None:
+        """Report the member's raft groups and the volumes that were retained."""
+        self.result |= _facts(ended.state, self._goal, self._earlier_volumes)
+
+    def describe_end(self, ended: Ended[State]) -> Ending:
+        """Name the member and the retained volumes."""
+        return Ending("undone" if ended.action.undone else "done", self._format_summary())
+
+    def _format_summary(self) -> str:
+        retained = "".join(f"; volume {each['volume']} is kept" for each in self.result["kept"])
+        return f"{self._member} serves{retained}"
+
+    def follow_up(self, ended: Ended[State]) -> None:
+        """Annotate the new PVC, and fail if another member is still missing records."""
+        if ended.writes:
+            self.add_concerns(data_note_act.note_new(self._job.new_observer()))
+        for other in raft_membership.others_incomplete(self._goal.ordinal, ended.state.seen):
+            hint = f"run ``replace_member`` for that one now: ``pc_ordinal={other.member}``"
+            raise Refused(other.code, f"{self._format_summary()}; but {other.message}", hint)
 
 
 def _measured(replacement: Replacement) -> State:
@@ -100,48 +160,6 @@ def _measured(replacement: Replacement) -> State:
         look = replacement.look(look.memory)
         replacement.pace = look.memory.roll.pace
     return look
-
-
-def _replaced(
-    job: ModuleContext, loop: Loop[State], replacement: Replacement, live: Object | None
-) -> dict[str, t.Any]:
-    """The replacement itself, from the first look on."""
-    look = _measured(replacement)
-    goal = replacement.goal
-    planned = checks.plan(look, goal)
-    loss, loss_refusals = _assess_messages(replacement.observer, look.seen, goal) if planned else (Loss(), [])
-    planned = [*messages.build_plan_steps(loss, job.name), *planned]
-    facts: Object = {
-        "member": f"{job.name}-{goal.ordinal}",
-        "plan": planned,
-        "receipt_path": "",
-        "concerns": shard_loss.format_plan_lines(loss, job.name),
-    }
-    before = _left(job, look, goal)
-    if before and planned:
-        loop.say(
-            f"{facts['member']}  {len(before)} of its volumes are set aside already: {', '.join(before)}"
-        )
-    done = checks.finished(look, goal)
-    if not done:
-        raise_first(unfinished_restore(job.kube, job.namespace, job.name))
-        raise_first([*checks.refusals(look, goal, live), *loss_refusals])
-        raise_first(replacement.rehearse(look))
-        for line in facts["concerns"]:
-            loop.say(line)
-    if done and look.seen.budget_closed and not job.check_mode:
-        loop.lease.take()  # the run that was killed has left it so, and who has the Lease opens it in the end
-    if done or job.check_mode:
-        return {
-            "changed": not done,
-            "state": "planned" if job.check_mode else "done",
-            "summary": f"{facts['member']} {'is whole' if done else 'would be replaced'}",
-            **facts,
-            **_facts(look, goal, before),
-        }
-    loop.lease.take()  # before the loop's first look, since it may have to be waited for
-    began = job.kube.now()
-    return _told(job, loop.run(), began, goal, facts, before)
 
 
 def _assess_messages(observer: Observer, seen: Observation, goal: Goal) -> tuple[Loss, list[Refused]]:
@@ -181,44 +199,17 @@ def _facts(look: State, goal: Goal, before: list[str]) -> Object:
     }
 
 
-def _told(
-    job: ModuleContext, ended: Ended[State], began: float, goal: Goal, facts: Object, before: list[str]
-) -> dict[str, t.Any]:
-    """The result; a hold is a failure."""
-    facts = {**facts, **_facts(ended.state, goal, before), "changed": ended.writes > 0}
-    undone = isinstance(ended.action, Done) and ended.action.undone
-    state = "undone" if undone else "done"
-    kept = "".join(f"; volume {each['volume']} is kept" for each in facts["kept"])
-    text = f"{facts['member']} serves{kept}"
-    if ended.writes:
-        end = End.of("replace_member", began, ended.state.seen.at, ended.action, state, text)
-        facts["receipt_path"], concerns = reconcile.record(
-            job, end, {name: facts[name] for name in ("member", "plan", "kept", "groups")}
-        )
-        if not isinstance(ended.action, Hold):
-            observer = Observer(job.kube, job.namespace, job.name, job.profile, measure=False)
-            concerns += data_note_act.note_new(observer)
-        facts["concerns"] = [*facts["concerns"], *(r.message for r in concerns)]
-    if isinstance(ended.action, Hold):
-        raise reconcile.refusal("the replacement", ended.action, facts)
-
-    for left in raft_membership.others_incomplete(goal.ordinal, ended.state.seen):
-        way_out = f"run ``replace_member`` for that one now: ``pc_ordinal={left.member}``"
-        raise Refused(left.code, f"{text}; but {left.message}", way_out, partial={**facts, "state": state})
-    return {**facts, "state": state, "summary": text}
-
-
 def from_dead_node(job: ModuleContext, goal: Goal, fill: str) -> dict[str, t.Any]:
     """The result of ``pc_replace_member`` with ``node_off``: a new volume only where its own will not do."""
     wanted = dead_node.Goal(
         goal.ordinal,
         job.params["node_off"],
-        goal.stable_seconds,
-        goal.step_timeout,
         goal.limits,
         goal.discard,
+        stable_seconds=goal.stable_seconds,
+        step_timeout=goal.step_timeout,
     )
-    observer = Observer(job.kube, job.namespace, job.name, job.profile, measure=False)
+    observer = job.new_observer()
 
     def check_messages(seen: Observation) -> list[Object]:
         loss, refusals = _assess_messages(observer, seen, goal)

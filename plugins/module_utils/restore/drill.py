@@ -28,13 +28,12 @@ from ..k8s.client import Kube
 from ..k8s.objects import ordinals_of
 from ..k8s.volume_specs import reserve
 from ..k8s.volumes import ClaimRef, is_for, patch_volume
-from ..operation.lease import Lease, guard
 from ..operation.model import UNWATCHED
-from ..progress import Progress
+from ..operation.run_context import RunContext
 from ..server.calls import KeyValueClient, contents
 from ..server.profiles import Profile
 from ..server.protocol import MalformedReply
-from ..wait import attempts, retry_while_unreachable
+from ..wait import Waiter
 from . import belongings, objects, rehearsal, source, sweep, verify
 from .first_members import have_first_members_caught_up
 from .objects import Scratch
@@ -46,7 +45,7 @@ LOOK_SECONDS = 0.5
 
 @dataclass
 class Driller:
-    """Proves one backup. ``check_lease`` raises where this run may not go on."""
+    """Proves one backup."""
 
     kube: Kube
     profile: Profile
@@ -55,8 +54,7 @@ class Driller:
     filler: Filler
     limits: Limits
     say: t.Callable[[str], None]
-    check_lease: t.Callable[[], None]
-    patience: float
+    waiter: Waiter
     stable: float
     volumes: dict[int, str] = field(default_factory=dict)
     compared: bool = False  # every copy has the records of the manifest
@@ -163,7 +161,7 @@ class Driller:
     def _wait_for_first_members(self) -> None:
         """:raises Refused: the members that start first do not catch up with each other."""
         observer = Observer(self.kube, self.scratch, self.journal.name, self.profile, measure=False)
-        for _attempt in attempts(self.patience, LOOK_SECONDS, self.check_lease):
+        for _attempt in self.waiter.poll(LOOK_SECONDS):
             if have_first_members_caught_up(observer, self.paper):
                 return
         first = name_members(manifest.read_layout(self.paper).start_first)
@@ -183,9 +181,9 @@ class Driller:
         observer = Observer(self.kube, self.scratch, self.journal.name, self.profile, measure=False)
         since = 0.0
         told = ""
-        for _attempt in attempts(self.patience, LOOK_SECONDS, self.check_lease):
+        for _attempt in self.waiter.poll(LOOK_SECONDS):
             asked = time.monotonic()
-            doubts = retry_while_unreachable(lambda: self._doubts(observer), self.patience, self.check_lease)
+            doubts = self.waiter.retry(lambda: self._doubts(observer))
             if doubts or time.monotonic() - asked > UNWATCHED:
                 since = 0.0
             elif not since:
@@ -274,12 +272,10 @@ def privileged(job: ModuleContext, stored: Stored) -> list[Refused]:
     return belongings.privilege_refusals(copies, job.kube.get("StatefulSet", job.name, job.namespace))
 
 
-def drilled(
-    job: ModuleContext, drills: Drills, profile: Profile, stored: Stored, lease: Lease, progress: Progress
-) -> tuple[str, list[str]]:
+def drilled(run: RunContext, drills: Drills, profile: Profile, stored: Stored) -> tuple[str, list[str]]:
     """When it was proven, and what had been left before; what was made is removed, however it ends."""
+    job = run.module
     want, paper = job.params, stored.paper
-    check_lease = guard(lease, progress)
     cleaned = sweep.remove(job.kube, drills, want["step_timeout"])
     sts = belongings.set_of(paper) or {}
     template = data_template(sts)
@@ -297,20 +293,10 @@ def drilled(
         prepared=drills.prepared,
     )
     mover = source.mover_for(job, objects.labels(job.namespace, job.name), paper)
-    runner = Runner(job.kube, mover, progress.say, check_lease, want["step_timeout"])
-    filler = Filler(job.kube, runner, paper, profile, progress.say)
-    limits = Limits(want["max_lag"], profile.quorum_ack_stale_ms, 0)
+    filler = Filler(job.kube, Runner(job.kube, mover, run.log, run.waiter), paper, profile, run.log)
+    limits = job.health_limits(profile)
     driller = Driller(
-        job.kube,
-        profile,
-        paper,
-        journal,
-        filler,
-        limits,
-        progress.say,
-        check_lease,
-        want["step_timeout"],
-        want["stable_seconds"],
+        job.kube, profile, paper, journal, filler, limits, run.log, run.waiter, want["stable_seconds"]
     )
     rehearsal.rehearse(job.kube, paper, profile, journal, mover, sts)
     try:

@@ -11,8 +11,8 @@ from ..backup import gaps, manifest
 from ..backup.store import Store
 from ..context import ModuleContext
 from ..errors import raise_first
-from ..operation.lease import Lease, unfinished_restore
-from ..progress import Progress
+from ..operation.lease import unfinished_restore
+from ..operation.run_context import leased
 from . import belongings, drill, objects, plan, source, sweep
 from .sweep import Drills
 
@@ -21,7 +21,7 @@ def run_drill(job: ModuleContext) -> dict[str, t.Any]:
     """Find the backup, refuse; then restore it elsewhere, prove it, remove it, sign it."""
     drills = Drills(job.namespace, job.name, job.params["scratch"])
     drill.check_place(job, drills)
-    progress, store = Progress(job.params["progress_file"]), Store(job.kube, job.namespace, job.name)
+    progress, store = job.progress, Store(job.kube, job.namespace, job.name)
     known = store.keys(job.params["signing_key_file"])
     stored, wrong = source.find(job, job.params["backup_id"], known, False, progress)
     profile = plan.profile(stored.paper, job.params["profile"])
@@ -42,8 +42,8 @@ def run_drill(job: ModuleContext) -> dict[str, t.Any]:
         facts["summary"] = f"backup {stored.id} would be proven"
         return {"changed": True, "state": "planned", "proven": "", "cleaned": left, **facts}
     began = time.monotonic()
-    with Lease(job.kube, job.namespace, f"{job.name}-drill", "drill", tell=progress.say) as lease:
-        proven, cleaned = drill.drilled(job, drills, profile, stored, lease, progress)
+    with leased(job, "drill", lease_scope=f"{job.name}-drill") as run:
+        proven, cleaned = drill.drilled(run, drills, profile, stored)
     if known:  # without one no backup is found
         store.prove(stored, manifest.proof(stored.id, proven, known[0]))
     facts["summary"] = f"backup {stored.id} is proven: a cluster was restored from it, and is gone again"

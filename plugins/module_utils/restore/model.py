@@ -11,6 +11,7 @@ from ..cluster import claim_findings, names
 from ..cluster.model import Claim, Pod, Reason, SetView
 from ..operation import model
 from ..operation.model import Hold, Wait
+from ..timing import Timing
 from ..volumes.model import Volume
 from .journal import Journal
 
@@ -21,14 +22,12 @@ LOOK_LASTS = 30.0
 
 
 @dataclass(frozen=True)
-class Goal:
+class Goal(Timing):
     """What this run is for; times in seconds."""
 
     run: str
     back: bool = False
     guard: bool = True  # clients can be kept away
-    stable_seconds: float = 0.0
-    step_timeout: float = 900.0
     recovery: bool = False  # it stands on a quorum that is lost
     start_first: tuple[int, ...] = ()  # ordinals that must catch up before the other members start
 

@@ -1,395 +1,157 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One restore: its plan (the backup that is meant, why it may not be, what would be lost), the parts that do
-it, and its result.
-"""
+"""One call of ``pc_restore``: runs the plan from ``planning`` and reports the result."""
 
 from __future__ import annotations
 
 import contextlib
-import secrets
-import time
 import typing as t
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from ..aliases import Object
 from ..backup import manifest
-from ..backup.manifest import Keys, Stored
 from ..backup.store import Store
-from ..cluster import names
-from ..cluster.model import Observation, Reason
-from ..cluster.observe import Observer
-from ..cluster.raft import Limits
+from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..copies.runner import Runner
-from ..deploy import admin_secret, settings
-from ..errors import BadInput, Conflict, PcError, Refused, raise_first
+from ..errors import Conflict, PcError, Refused
 from ..k8s.facts import known_servers
-from ..k8s.objects import ordinals_of
-from ..operation import reconcile
-from ..operation.lease import LazyLease, guard
-from ..operation.model import Hold
-from ..operation.reconcile import End, Ended, Loop
-from ..progress import Progress
-from ..server.calls import KeyValueClient
-from ..server.profiles import Profile
-from ..server.shard_calls import read_shards
-from ..server.shards import Shard
+from ..operation.reconcile import Ended
+from ..operation.run_context import RunContext
+from ..operation.runner import Ending, Plan, Procedure, run_procedure
+from ..timing import read_timing
 from ..volumes import data_note_act
-from . import belongings, messages, objects, source, verify
 from . import journal as restore_journal
 from . import plan as restore_plan
+from . import source
 from .act import Executor, Restoration
-from .journal import DONE, ROLLED_BACK, Journal, Seal
-from .model import Goal, State, not_ours, stands
-from .observe import RestoreObserver
+from .journal import DONE, ROLLED_BACK, Journal
+from .model import Goal, State
+from .planning import (
+    RestorePlan,
+    build_observer,
+    check,
+    find_profile,
+    make_plan,
+    make_rollback_plan,
+)
 from .source import Filler
 
 
-@dataclass(frozen=True)
-class Plan:
-    """What would be done. ``journal`` is that of a restore that is under way, or of one that would begin."""
+def restore_cluster(job: ModuleContext) -> Object:
+    """Return the result of ``pc_restore``: the plan, or with both confirmations the restore itself.
 
-    paper: Object
-    journal: Journal
-    seal: Seal
-    lines: tuple[str, ...]
-    lost: tuple[Object, ...] = ()
-    confirmed: bool = False
-    there: frozenset[str] = frozenset()  # volumes of before
-    made: tuple[str, ...] = ()
-    over: bool = False  # it was done before
-    stored: Stored | None = None
-    concerns: tuple[Reason, ...] = ()
-
-
-def check(job: ModuleContext) -> None:
-    """:raises BadInput: options that cannot work."""
-    want = job.params
-    if want["confirm_name"] and want["confirm_name"] != job.name:
-        raise BadInput(
-            "confirm_name",
-            want["confirm_name"],
-            f"is not the cluster's name {job.name}",
-            "type the name to restore it: ``pc_confirm``",
-            "not_confirmed",
-        )
-    if not (want["backup_id"] or want["rollback"]):
-        raise BadInput(
-            "backup_id",
-            "",
-            "names no backup",
-            "give an exact id as pc_backup_info lists them, or latest: ``pc_backup_id``",
-        )
-
-
-def _confirmed(job: ModuleContext, backup: str) -> bool:
-    """Has the operator typed both? :raises BadInput: another id was."""
-    want = job.params
-    if want["confirm_id"] and want["confirm_id"] != backup:
-        raise BadInput(
-            "confirm_id",
-            want["confirm_id"],
-            f"is not the backup's id {backup}",
-            "type the id that the plan names: ``pc_confirm_backup``",
-            "not_confirmed",
-        )
-    return bool(want["confirm_name"] and want["confirm_id"]) and not job.check_mode
-
-
-def _known(job: ModuleContext, keys: Keys | None) -> tuple[Journal | None, Seal]:
-    """The journal that is there, and what proves it.
-
-    :raises Refused: it is not to be believed.
+    :raises Refused: the restore cannot start, has stopped, or was rolled back after a failure.
     """
-    found = job.kube.get("ConfigMap", names.restore_note(job.name), job.namespace)
-    data = (found or {}).get("data") or {}
-    text = data.get(names.JOURNAL, "")
-    accepted = text if job.params["accept_unsigned"] else ""
-
-    seal = Seal(job.namespace, job.name, keys or (), accepted)
-    journal = seal.read(found) if found else None
-    return journal, seal
+    check(job)
+    keys = Store(job.kube, job.namespace, job.name).keys(job.params["signing_key_file"])
+    make = make_rollback_plan if job.params["rollback"] else make_plan
+    return run_procedure(_Restore(job, make(job, keys, job.progress)))
 
 
-def make_plan(job: ModuleContext, keys: Keys | None, progress: Progress) -> Plan:
-    """The plan of a restore, told.
+class _Restore(Procedure[State]):
+    """One run of the restore loop, forwards or as a rollback."""
 
-    :raises Refused: it may not be.
-    """
-    want = job.params
-    known, seal = _known(job, keys)
-    unfinished = known if known is not None and not known.ended else None
-    wanted = want["backup_id"]
-    if unfinished is not None:
-        _same(unfinished, wanted)
-        wanted = unfinished.backup
+    title = "the restore"
+    receipt_keys = ("backup", "plan", "lost", "kept", "made")
 
-    stored, wrong = source.find(job, wanted, keys, want["accept_unsigned"], progress)
-    paper = stored.paper
-    profile = restore_plan.profile(paper, want["profile"])
-    wish = restore_plan.RestoreOptions(profile, want["clone"], want["accept_unsigned"], want["recovery"])
-    raise_first(restore_plan.manifest_refusals(stored.id, wrong, wish))
-    raise_first(belongings.refusals(paper, job.name))
-    facts = source.gather(job, paper, progress, unfinished is not None)
-    refused = restore_plan.refusals(paper, facts, wish)
-    sts = facts.sts or belongings.set_of(paper)
-    if sts is None:
-        raise_first(refused)
+    def __init__(self, job: ModuleContext, plan: RestorePlan) -> None:
+        super().__init__(RunContext(job, "restore"))
+        self._job = job
+        self._plan = plan
+        self._journal = plan.journal
 
-    journal = unfinished or new_journal(job, paper, sts or {})
-    where = settings.Cluster(job.namespace, job.name, journal.replicas, "cluster.local", profile)
-    if not refused:
-        own = belongings.served(paper, where)
-        paper = admin_secret.completed(job.kube, where, own, facts.sts, want["admin_secret"])
-    plan = _filled(job, stored, paper, journal, known, seal)
-    for line in plan.lines:
-        progress.say(line)
-    raise_first(refused)
+    def plan(self) -> Plan:
+        """Without both confirmations, the run ends with the plan and changes nothing."""
+        plan = self._plan
+        lines = list(plan.lines)
+        if not plan.over:
+            lines.append(restore_plan.confirmation(plan.journal))
+        self.result = _facts(plan, plan.journal, plan.there)
+        preview = {"state": DONE if plan.over else "planned", "plan": lines, "summary": lines[-1]}
+        return Plan(plan.confirmed and not plan.over, preview)
 
-    concerns = plan.concerns
-    if wrong:
-        concerns += (Reason(wrong, f"backup {stored.id}: {restore_plan.WORDS[wrong]}"),)
-    return replace(plan, confirmed=_confirmed(job, stored.id), concerns=concerns)
+    def prepare(self) -> None:
+        """Create the namespace if it was lost."""
+        kube, namespace = self.run.kube, self._job.namespace
+        if kube.get("Namespace", namespace) is None:
+            with contextlib.suppress(Conflict):
+                kube.create({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}})
 
-
-def _same(known: Journal, wanted: str) -> None:
-    """:raises Refused: something else has to be finished first."""
-    what = (
-        f"a restore from backup {known.backup} was begun at {known.began} and not finished:"
-        f" {restore_plan.stage(known)}"
-    )
-    if known.back:
-        raise Refused("rollback_unfinished", what)
-    if wanted not in ("latest", known.backup):
-        raise Refused("restore_unfinished", what)
-
-
-def _filled(
-    job: ModuleContext, stored: Stored, paper: Object, journal: Journal, known: Journal | None, seal: Seal
-) -> Plan:
-    """What is there beside what would be. :param paper: the backup's, with what it cannot have."""
-    eye = _eye(job, paper, seal)
-    look = _looked(eye, back=False)
-    seen = eye.observer.look() if eye.seen.sts and not journal.stopped else None
-    shown = journal if journal.stopped else eye.begun(journal)
-    made = eye.missing()
-
-    again = job.params["again"] or (known is not None and not stands(look, known))
-    if known is not None and known.ended == DONE and known.backup == stored.id and not again:
+    def start(self) -> Restoration:
+        """Return the restoration, and warn if clients cannot be blocked while it runs."""
+        restoration = _build_restoration(self.run, self._plan)
         text = (
-            f"{job.namespace}/{job.name} was restored from backup {stored.id} at {known.began};"
-            " again: true does it once more"
+            "there is no network policy to narrow, and where the API server comes from may not be read:"
+            " clients are not kept away"
         )
-        return Plan(paper, known, seal, (text,), there=look.kept, made=made, over=True, stored=stored)
+        if restoration.goal.guard:
+            text = restoration.executor.still_admitted()
+        if text:
+            concerns = (*self._plan.concerns, Reason("clients_not_kept_away", text))
+            self._plan = replace(self._plan, concerns=concerns)
 
-    newest = verify.newest(seen) if seen else journal.newest
-    lost = restore_plan.lost_entries(paper, newest)
-    unfinished = restore_plan.stage(journal) if journal is known else ""
-    warnings = messages.list_warnings(paper, _read_current_shards(eye.observer, seen, paper))
-    lines = restore_plan.plan(paper, shown, made, lost, unfinished, messages.describe(paper, warnings))
-    there = frozenset(old.volume for old in shown.old.values() if old.volume)
-    return Plan(
-        paper,
-        shown,
-        seal,
-        tuple(lines),
-        tuple(lost),
-        there=there,
-        made=made,
-        stored=stored,
-        concerns=tuple(warnings),
-    )
+        # This is what a run reports if the loop fails. The next run continues from the journal.
+        self.result = {**_facts(self._plan, self._journal, ()), "state": "held"}
+        return restoration
 
+    def update_result(self, ended: Ended[State]) -> None:
+        """Report what was lost and which old volumes are retained."""
+        self._journal = ended.state.journal or self._journal
+        self.result = _facts(self._plan, self._journal, ended.state.volumes)
 
-def _read_current_shards(observer: Observer, seen: Observation | None, paper: Object) -> list[Shard] | None:
-    """Return the shards of the running cluster if the manifest lists none. None if they are unknown."""
-    if seen is None or manifest.has_all_volumes(paper):
-        return None
-    pods = [member.pod.name for member in seen.members if member.pod and member.raft]
-    answers = (read_shards(observer.kube, observer.namespace, pod, observer.profile) for pod in pods)
-    # A member that lost its volume lists no shard, although the cluster has some.
-    return max(filter(None, answers), key=len, default=None)
+    def describe_end(self, ended: Ended[State]) -> Ending:
+        """A rollback is a success if the user asked for it, and a failure if an error caused it."""
+        backup, cause = self._journal.backup, ended.cause
+        if ended.action.state == DONE:
+            return Ending(DONE, f"restored from backup {backup}")
 
+        self.result |= {"lost": [], "kept": [], "members": self._journal.before or 0}
+        summary = f"the restore from backup {backup} was undone"
+        if cause is None:
+            return Ending(ROLLED_BACK, summary)
+        text = f"nothing was restored, and everything is as it was: {cause}"
+        error = Refused(cause.reason, text, cause.hint)
+        return Ending(ROLLED_BACK, f"{summary}: {cause}", cause.reason, error)
 
-def _looked(eye: RestoreObserver, back: bool) -> State:
-    """One look.
+    def needs_receipt(self, ending: Ending) -> bool:
+        """Every restore that got as far as its loop leaves a receipt."""
+        return True
 
-    :raises Refused: the journal names volumes of others.
-    """
-    look = eye.look()
-    foreign = not_ours(look, back)
-    if foreign is not None:
-        raise Refused(foreign.code, foreign.message)
-    return look
+    def add_concerns(self, concerns: t.Iterable[Reason]) -> None:
+        """Add each warning with its code."""
+        self.result["concerns"] += _told(concerns)
 
-
-def make_rollback_plan(job: ModuleContext, keys: Keys | None, progress: Progress) -> Plan:
-    """The plan of the way back, told.
-
-    :raises Refused: there is none.
-    """
-    known, seal = _known(job, keys)
-    where = f"{job.namespace}/{job.name}"
-    if known is None or (known.ended and not known.opened):
-        raise Refused("nothing_to_roll_back", f"no restore of {where} is under way")
-    if known.opened:
-        text = (
-            f"the restore from backup {known.backup} has let clients in: what they have written since would"
-            " be lost"
-        )
-        raise Refused("restore_opened", text)
-
-    lines = restore_plan.rollback(_looked(_eye(job, {}, seal), back=True), known)
-    for line in lines:
-        progress.say(line)
-    return Plan({}, known, seal, tuple(lines), confirmed=_confirmed(job, known.backup))
+    def follow_up(self, ended: Ended[State]) -> None:
+        """Store the manifest in the namespace if it was lost, and annotate the new PVCs."""
+        if ended.action.state == DONE:
+            job = self._job
+            self.add_concerns(_keep_paper(job, self._plan))
+            self.add_concerns(data_note_act.note_new(job.new_observer(find_profile(job, self._plan.paper))))
 
 
-def new_journal(job: ModuleContext, paper: Object, sts: Object) -> Journal:
-    """The journal of a restore that has not begun; what was there before comes with the first look."""
-    template = names.data_template(sts)
-    return Journal(
-        backup=paper["id"],
-        run=secrets.token_hex(4),
-        began=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
-        namespace=job.namespace,
-        name=job.name,
-        template=template,
-        first=ordinals_of(sts).start,
-        replicas=paper["cluster"]["replicas"],
-        before=None,
-        like=objects.like(paper, sts, template),
-    )
-
-
-def _profile(job: ModuleContext, paper: Object) -> Profile:
-    """The backup's; that of the set which is there on the way back, which reads no backup."""
-    return restore_plan.profile(paper, job.params["profile"]) if paper else job.profile
-
-
-def _eye(job: ModuleContext, paper: Object, seal: Seal) -> RestoreObserver:
-    profile = _profile(job, paper)
-    observer = Observer(job.kube, job.namespace, job.name, profile, measure=False)
-    limits = Limits(job.params["max_lag"], profile.quorum_ack_stale_ms, min_free_percent=0)
-    marker = KeyValueClient(job.kube, job.namespace, profile)
-    return RestoreObserver(job.kube, observer, limits, marker, paper, seal)
-
-
-def ensure_namespace(job: ModuleContext) -> None:
-    """Whatever comes next needs its namespace, the Lease too."""
-    if job.kube.get("Namespace", job.namespace) is None:
-        with contextlib.suppress(Conflict):
-            job.kube.create({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": job.namespace}})
-
-
-def restoration(job: ModuleContext, plan: Plan, lease: LazyLease, progress: Progress) -> Restoration:
-    """All parts of it."""
-    want = job.params
-    kube = job.kube
-    paper = plan.paper
-    journal = plan.journal
-
-    check_lease = guard(lease, progress)
+def _build_restoration(run: RunContext, plan: RestorePlan) -> Restoration:
+    job, kube, params = run.module, run.kube, run.module.params
+    paper, journal = plan.paper, plan.journal
     mover = source.mover_for(job, restore_journal.labels(job.name, journal.backup), paper)
-    runner = Runner(kube, mover, progress.say, check_lease, want["step_timeout"], adopt=True)
+    runner = Runner(kube, mover, run.log, run.waiter, adopt=True)
     servers = known_servers(kube)
-    eye = _eye(job, paper, plan.seal)
-    filler = Filler(kube, runner, paper, eye.observer.profile, progress.say)
+    eye = build_observer(job, paper, plan.seal)
+    filler = Filler(kube, runner, paper, eye.observer.profile, run.log)
 
     goal = Goal(
         run=journal.run,
-        back=want["rollback"],
-        recovery=want["recovery"],
+        back=params["rollback"],
+        recovery=params["recovery"],
         start_first=manifest.read_layout(paper).start_first,
         guard=servers is not None or bool(journal.policy),
-        stable_seconds=want["stable_seconds"],
-        step_timeout=want["step_timeout"],
+        **read_timing(params),
     )
     executor = Executor(kube, eye, filler, journal, servers or (), paper)
-    return Restoration(eye, executor, goal, undo=want["on_failure"] == "rollback")
+    return Restoration(eye, executor, goal, undo=params["on_failure"] == "rollback")
 
 
-# How it ends
-
-
-def planned_result(plan: Plan) -> Object:
-    """The result of a run that was not to do anything, or has nothing to do."""
-    lines = list(plan.lines)
-    if not plan.over:
-        lines.append(restore_plan.confirmation(plan.journal))
-    return {
-        "changed": False,
-        "state": DONE if plan.over else "planned",
-        **_facts(plan, plan.journal, plan.there),
-        "plan": lines,
-        "summary": lines[-1],
-    }
-
-
-def perform(job: ModuleContext, plan: Plan, loop: Loop[State], restoration: Restoration) -> Object:
-    """Do it, and tell how it ended.
-
-    :raises Refused: it holds, or was undone because of a failure.
-    """
-    text = (
-        "there is no network policy to narrow, and where the API server comes from may not be read:"
-        " clients are not kept away"
-    )
-    if restoration.goal.guard:
-        text = restoration.executor.still_admitted()
-    if text:
-        plan = replace(plan, concerns=(*plan.concerns, Reason("clients_not_kept_away", text)))
-
-    began = time.time()
-    try:
-        ended = loop.run()
-    except PcError as exc:
-        facts = {**_facts(plan, plan.journal, ()), "changed": loop.writes > 0}
-        _record(job, End("restore", began, time.time(), "failed", str(exc), exc.reason), facts)
-        exc.partial.update({**facts, "state": "held"})
-        raise
-
-    journal = ended.state.journal or plan.journal
-    facts = {**_facts(plan, journal, ended.state.volumes), "changed": ended.writes > 0}
-    if isinstance(ended.action, Hold):
-        _record(job, End.of("restore", began, ended.state.at, ended.action, "", ""), facts)
-        raise reconcile.refusal("the restore", ended.action, facts)
-    if ended.action.state != DONE:
-        return _undone(job, journal, ended, began, facts)
-
-    facts["concerns"] += _told(_keep_paper(job, plan))
-    text = f"restored from backup {journal.backup}"
-    _record(job, End("restore", began, ended.state.at, DONE, text), facts)
-    observer = Observer(job.kube, job.namespace, job.name, _profile(job, plan.paper), measure=False)
-    facts["concerns"] += _told(data_note_act.note_new(observer))
-    return {**facts, "state": DONE, "summary": text}
-
-
-def _undone(job: ModuleContext, journal: Journal, ended: Ended[State], began: float, facts: Object) -> Object:
-    facts = {**facts, "state": ROLLED_BACK, "lost": [], "kept": [], "members": journal.before or 0}
-    at = ended.state.at
-    cause = ended.cause
-    text = f"the restore from backup {journal.backup} was undone"
-    if cause is None:
-        _record(job, End("restore", began, at, ROLLED_BACK, text), facts)
-        return {**facts, "summary": text}
-
-    failed = End("restore", began, at, ROLLED_BACK, f"{text}: {cause}", cause.reason)
-    _record(job, failed, facts)
-    why = f"nothing was restored, and everything is as it was: {cause}"
-    raise Refused(cause.reason, why, cause.hint, facts)
-
-
-def _record(job: ModuleContext, end: End, facts: Object) -> None:
-    """The receipt's path and what could not be kept go into ``facts``."""
-    kept = {name: facts[name] for name in ("backup", "plan", "lost", "kept", "made")}
-    path, concerns = reconcile.record(job, end, kept)
-    facts["receipt_path"] = path
-    facts["concerns"] = [*facts["concerns"], *_told(concerns)]
-
-
-def _facts(plan: Plan, journal: Journal, there: t.Container[str]) -> Object:
+def _facts(plan: RestorePlan, journal: Journal, there: t.Container[str]) -> Object:
     paper = plan.paper
     backup: Object = {"id": journal.backup}
     lost = list(plan.lost)
@@ -413,7 +175,7 @@ def _told(reasons: t.Iterable[Reason]) -> list[Object]:
     return [r.row("code", "message") for r in reasons]
 
 
-def _keep_paper(job: ModuleContext, plan: Plan) -> tuple[Reason, ...]:
+def _keep_paper(job: ModuleContext, plan: RestorePlan) -> tuple[Reason, ...]:
     """A backup whose namespace was lost is known there again."""
     stored = plan.stored
     if stored is None or stored.where == "cluster":

@@ -33,6 +33,7 @@ from ..k8s.volumes import ClaimRef, patch_volume
 from ..progress import Progress
 from ..reasons import rule_of
 from ..server.profiles import Profile
+from ..wait import Waiter
 from . import belongings, objects, verify
 from .journal import Journal
 from .plan import Facts
@@ -103,7 +104,7 @@ def _unbelieved(backup: Stored, keys: Keys | None) -> bool:
 def _reader(job: ModuleContext, progress: Progress, paper: Object | None = None) -> Runner:
     """Runs the Jobs that only read; the next backup removes what a killed one leaves."""
     mover = mover_for(job, manifest.labels(job.name, "info"), paper)
-    return Runner(job.kube, mover, progress.say, lambda: None, job.params["step_timeout"])
+    return Runner(job.kube, mover, progress.say, Waiter(job.params["step_timeout"]))
 
 
 def mover_for(job: ModuleContext, labels: t.Mapping[str, str], paper: Object | None) -> Mover:
@@ -225,7 +226,7 @@ class Filler:
         place: Object | None,
         done: t.Callable[[int, str], None],
     ) -> None:
-        self.runner.check_lease()
+        self.runner.waiter.check()
         claim = journal.copy(ordinal)
         with contextlib.suppress(Conflict):
             self.kube.create(objects.copy_claim(journal, ordinal, snapshot))
@@ -247,7 +248,7 @@ class Filler:
     def _retained(self, namespace: str, claim: str) -> str:
         """The volume of a claim, which outlives it from now on."""
         live = self.kube.get("PersistentVolumeClaim", claim, namespace) or {"spec": {}}
-        self.runner.check_lease()
+        self.runner.waiter.check()
         volume = str(live["spec"].get("volumeName", ""))
         if not volume:
             raise Refused("claim_pending", f"{claim} is not bound")

@@ -20,7 +20,6 @@ from ..context import ModuleContext
 from ..deploy import node_address
 from ..deploy.in_use import read_broker_access, read_template_config
 from ..errors import BadInput, Refused
-from ..progress import Progress
 from ..redact import readable
 from ..server.profiles import PROFILES
 from ..wait import Clock, Patience, Waited, until_stable
@@ -36,16 +35,13 @@ def check_health(job: ModuleContext) -> dict[str, t.Any]:
     _refuse(want)
     given = want["min_free_percent"]
     least = LEAST_FREE if given is None else given
-    observer = Observer(
-        job.kube,
-        job.namespace,
-        job.name,
+    observer = job.new_observer(
         job.profile_of(None),
         measure=least > 0,
         content=want["content"],
         profile_of=job.profile_of,
     )
-    progress, version = Progress(want["progress_file"]), ""
+    progress, version = job.progress, ""
 
     def look() -> Look:
         nonlocal version

@@ -8,8 +8,6 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import report
-from ..cluster.observe import Observer
-from ..cluster.raft import Limits
 from ..cluster.shard_survey import survey_shards
 from ..cluster.verdict import judge
 from ..context import ModuleContext
@@ -46,9 +44,9 @@ def check_placement(job: ModuleContext) -> dict[str, t.Any]:
 def _outages(job: ModuleContext, live: Object) -> tuple[list[outage.Outage], int]:
     """Those that were asked about, and the milliseconds of an election."""
     profile = job.profile_of(live)
-    observer = Observer(job.kube, job.namespace, job.name, profile, measure=False)
+    observer = job.new_observer(profile)
     seen = observer.look()
-    verdict = judge(seen, Limits(quorum_ack_ms=profile.quorum_ack_stale_ms, min_free_percent=0))
+    verdict = judge(seen, job.health_limits(profile))
     around = observe.surroundings(job.kube, live, seen)
     costs = read_costs(job.kube, job.namespace, seen, profile, seen.set.config_map if seen.set else "")
 

@@ -21,19 +21,17 @@ from ..operation import model
 from ..operation.away import UNASKED, Away
 from ..operation.model import Hold, Stability, Wait
 from ..reasons import rule_of
+from ..timing import Timing
 from . import candidates
 from .standstill import Companion, next_back, window_kept
 
 
 @dataclass(frozen=True)
-class Goal:
+class Goal(Timing):
     """How the update is to go; times in seconds."""
 
     leader_last: bool = False
     most: int | None = None  # so many members may be on the update revision when it stops; None: all
-    stable_seconds: float = 0.0
-    step_timeout: float = 900.0
-    patience: float = 15.0
     rest: int | None = 0  # the partition at rest; None: the strategy stays as it is
     back: bool = False  # a rollback: the wanted revision has served before
     away: Away = UNASKED  # of one member

@@ -10,24 +10,23 @@ from dataclasses import replace
 from ..aliases import Object
 from ..cluster import history, members, report, views
 from ..cluster.model import Observation, Reason, Verdict
-from ..cluster.raft import Limits
 from ..context import ModuleContext
 from ..errors import BadInput, Refused, after, raise_first
 from ..k8s.client import live_set
 from ..nodes import drain
 from ..nodes.observe import surroundings
 from ..operation.costs import read_costs
-from ..operation.lease import Lease
+from ..operation.run_context import leased
 from ..progress import Progress
 from . import checks, forecast, restart, stage
-from .run import check_times, goal_of, roll, would_do
+from .run import check_times, goal_of, roll
 
 STATES = {"restart": "restarting", "drain": "draining"}  # what the StatefulSet says meanwhile
 
 
 def restart_members(job: ModuleContext) -> dict[str, t.Any]:
     """Look, then restart members, or those of some nodes."""
-    want, progress = job.params, Progress(job.params["progress_file"])
+    want, progress = job.params, job.progress
     if want["nodes"] is not None and not want["nodes"]:
         raise BadInput("nodes", [], "names no node", "name those that are to be free of members: ``pc_node``")
     if want["nodes"] and want["ordinal"] is not None:
@@ -38,13 +37,10 @@ def restart_members(job: ModuleContext) -> dict[str, t.Any]:
 
     operation = "drain" if want["nodes"] else "restart"
     if not job.check_mode:  # whoever is at work is named, and not what it makes of the members
-        with Lease(job.kube, job.namespace, job.name, operation, tell=progress.say):
+        with leased(job, operation):
             pass
     live = live_set(job.kube, job.namespace, job.name)
-    limits = Limits(want["max_lag"], job.profile.quorum_ack_stale_ms, want["min_free_percent"])
-    seen, verdict = stage.look(
-        job.kube, job.namespace, job.name, job.profile, limits, records_installs=not job.check_mode
-    )
+    seen, verdict = stage.look(job, records_installs=not job.check_mode)
     return (_drain if want["nodes"] else _restart)(job, Before(live, seen, verdict), progress)
 
 
@@ -126,8 +122,6 @@ def _go(
         rest=rest if rest or history.unfinished(before.live) else None,
         template=template,
     )
-    if job.check_mode:
-        return {**would_do(job, lambda _first: aim, chosen), "plan": plan}
     return {**roll(job, lambda _first: aim, STATES[operation], operation, chosen), "plan": plan}
 
 

@@ -12,8 +12,8 @@ from ..context import ModuleContext
 from ..deploy import in_use, plan, settings
 from ..errors import raise_first
 from ..k8s.client import live_set
-from ..operation.lease import Lease, unfinished_restore
-from ..progress import Progress
+from ..operation.lease import unfinished_restore
+from ..operation.run_context import leased
 from ..server import versions
 from . import stage
 from .pull import bring_back
@@ -70,8 +70,8 @@ def roll_back(job: ModuleContext) -> dict[str, t.Any]:
             **facts,
         }
     if staged.changed:
-        say = Progress(job.params["progress_file"]).say
-        with Lease(kube, job.namespace, job.name, "rollback", tell=say):
+        say = job.progress.say
+        with leased(job, "rollback"):
             bring_back(kube, job.profile, staged.would_be, wanted, pods, say)
             change.open_engine_port(dry_run=False)
             stage.apply(kube, again or stage.plain_config(kube, where, template), force=False)
@@ -80,5 +80,5 @@ def roll_back(job: ModuleContext) -> dict[str, t.Any]:
     def goal(seen: Observation) -> t.Any:
         return goal_of(job, False, None, back=True)
 
-    done = roll(job, goal, "rolling-back", "rollback")
-    return {**done, **facts, "changed": staged.changed or done["changed"]}
+    done = roll(job, goal, "rolling-back", "rollback", changed=staged.changed)
+    return {**done, **facts}

@@ -13,8 +13,7 @@ from ..cluster import views
 from ..cluster.members import unsettled
 from ..cluster.model import Observation, Verdict
 from ..cluster.names import STAGED
-from ..cluster.observe import Observer
-from ..cluster.raft import Limits
+from ..context import ModuleContext
 from ..deploy import fresh
 from ..deploy.config import of_another_version, peers
 from ..deploy.kept_settings import MemberConfig
@@ -141,13 +140,10 @@ def other_peers(kube: Kube, profile: Profile, staged: Staged) -> list[Refused]:
     ]
 
 
-def look(
-    kube: Kube, namespace: str, name: str, profile: Profile, limits: Limits, records_installs: bool = False
-) -> tuple[Observation, Verdict]:
+def look(job: ModuleContext, records_installs: bool) -> tuple[Observation, Verdict]:
     """A look, judged: the last one, where what speaks against health may pass by itself within seconds."""
-    observer = Observer(
-        kube, namespace, name, profile, measure=limits.min_free_percent > 0, records_installs=records_installs
-    )
+    limits = job.health_limits()
+    observer = job.new_observer(measure=limits.min_free_percent > 0, records_installs=records_installs)
 
     def judged() -> tuple[Observation, Verdict]:
         seen = observer.look()

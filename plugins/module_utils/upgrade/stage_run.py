@@ -9,14 +9,14 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..cluster import members, views
-from ..cluster.raft import Limits
 from ..context import ModuleContext
 from ..deploy import config, in_use, manifests, settings
 from ..deploy import plan as deploy_plan
 from ..errors import Refused, raise_first
 from ..k8s.client import live_set
 from ..operation.costs import read_costs
-from ..operation.lease import Lease, unfinished_restore
+from ..operation.lease import unfinished_restore
+from ..operation.run_context import leased
 from ..progress import Progress
 from . import resize_run, stage
 from . import template as upgrade_template
@@ -32,7 +32,7 @@ def stage_template(job: ModuleContext) -> dict[str, t.Any]:
     config.log_level(want["log_level"])
     if want["probes"] is not None:
         manifests.probes(job.profile, want["probes"], None)
-    kube, progress = job.kube, Progress(want["progress_file"])
+    kube, progress = job.kube, job.progress
     live = live_set(kube, job.namespace, job.name)
     where = settings.Cluster(
         job.namespace, job.name, live["spec"].get("replicas", 1), "cluster.local", job.profile
@@ -46,10 +46,7 @@ def stage_template(job: ModuleContext) -> dict[str, t.Any]:
     rules = stage.Rules(want["allow_downgrade"], want["allow_unknown_version"])
     staged = stage.rehearse(kube, live, template, rules)
     configs = [*configs, *again]
-    limits = Limits(want["max_lag"], job.profile.quorum_ack_stale_ms, want["min_free_percent"])
-    seen, verdict = stage.look(
-        kube, job.namespace, job.name, job.profile, limits, records_installs=not job.check_mode
-    )
+    seen, verdict = stage.look(job, records_installs=not job.check_mode)
     costs = read_costs(kube, job.namespace, seen, job.profile, config_map)
     container = views.container(staged.would_be["spec"]["template"]["spec"], job.profile.container)
     made = plan(seen, verdict, container["image"], want["order"], costs, job.profile.clients_feel)
@@ -112,7 +109,7 @@ def _write(
 ) -> None:
     image = views.container(staged.would_be["spec"]["template"]["spec"], job.profile.container)["image"]
     pods = [m.pod for m in seen.members if m.pod and m.pod.node]
-    with Lease(job.kube, job.namespace, job.name, "stage", tell=progress.say):
+    with leased(job, "stage"):
         if job.params["bring_image"]:
             bring_image(
                 job.kube,

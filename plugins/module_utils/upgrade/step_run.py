@@ -11,7 +11,7 @@ from ..context import ModuleContext
 from ..errors import BadInput, after
 from ..k8s.client import live_set
 from .resize_run import resized
-from .run import check_times, goal_of, roll, would_do
+from .run import check_times, goal_of, roll
 
 
 def step_partition(job: ModuleContext) -> dict[str, t.Any]:
@@ -23,7 +23,7 @@ def step_partition(job: ModuleContext) -> dict[str, t.Any]:
         return goal_of(job, leader_last, _most(job.params["to"], seen, leader_last))
 
     if job.check_mode:
-        return would_do(job, goal)
+        return roll(job, goal, "rolling", "update")
 
     check_times(job)
     first = resized(job, live) if job.params["in_place"] and job.params["to"] == "all" else {}

@@ -36,6 +36,7 @@ class Mood:
     clock: float = 0.0  # seconds by which it is ahead of ours
     away: bool = False  # every connection is closed without an answer
     edit: EDIT | None = None  # given the path and the answer's object, which it changes
+    rejects: t.Callable[[str, str, bytes], bool] | None = None  # given method, path and body; True is a 400
     random: random.Random = field(default_factory=lambda: random.Random(5))
     hurt: int = 0
     requests: int = 0
@@ -61,8 +62,12 @@ class _Handler(BaseHTTPRequestHandler):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         fate = mood.choose()
         time.sleep(mood.delay)
-        if fate == "fail":
-            self._fail()
+        if mood.rejects and mood.rejects(self.command, self.path, body):
+            self._send_status(400, "BadRequest")
+        elif fate == "fail" and mood.hurt % 2:
+            self._send_status(429, "TooManyRequests")
+        elif fate == "fail":
+            self._send_status(500, "InternalError")
         elif fate == "away" or (fate == "cut" and mood.hurt % 2):
             self.close_connection = True
         else:
@@ -103,9 +108,7 @@ class _Handler(BaseHTTPRequestHandler):
         edit(self.path, said)
         return json.dumps(said).encode()
 
-    def _fail(self) -> None:
-        overloaded = self.server.mood.hurt % 2
-        status, reason = (429, "TooManyRequests") if overloaded else (500, "InternalError")
+    def _send_status(self, status: int, reason: str) -> None:
         body = json.dumps(
             {
                 "kind": "Status",
@@ -117,7 +120,7 @@ class _Handler(BaseHTTPRequestHandler):
             }
         ).encode()
         self.send_response(status)
-        if overloaded:
+        if status == 429:
             self.send_header("Retry-After", "1")
         self.send_header("Content-Type", "application/json")
         self.send_header("Content-Length", str(len(body)))

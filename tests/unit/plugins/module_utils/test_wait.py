@@ -13,8 +13,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import (
     Clock,
     Patience,
+    Waiter,
     attempts,
-    stand_by,
     until_stable,
 )
 
@@ -125,5 +125,5 @@ def test_a_loop_goes_on_only_while_it_may() -> None:
 @pytest.mark.parametrize("seconds, checks", [(0.0, 0), (-3.0, 0), (2.5, 3)])
 def test_whoever_stands_by_may_be_called_off(seconds: float, checks: int) -> None:
     false, asked = False_(), list[float]()
-    stand_by(seconds, lambda: asked.append(false.time), false.clock())
+    Waiter(0, lambda: asked.append(false.time), false.clock()).sleep(seconds)
     assert (false.time, len(asked)) == (max(0.0, seconds), checks)

@@ -14,6 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import Observer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused, TimedOut
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 from tests.messages import mentions
 
@@ -40,7 +41,7 @@ def away(
     monkeypatch.setattr(cold, "CHECK_SECONDS", 0)
     written = Written(profile, rate)
     observer = t.cast(Observer, written)
-    return Absence(Fencing(observer, LIMITS, WISH, lambda line: None, lambda: None, patience)), written
+    return Absence(Fencing(observer, LIMITS, WISH, lambda line: None, Waiter(patience))), written
 
 
 @pytest.mark.parametrize(

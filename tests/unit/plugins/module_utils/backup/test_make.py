@@ -12,12 +12,12 @@ from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import make
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.make import BackupRun
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifest import BackupRef
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.volume import VolumeCopy
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 from ..cluster.test_verdict import three
 from .test_witness import WISH
@@ -36,8 +36,7 @@ def run(settling: int, **parts: t.Any) -> BackupRun:
         **given,
         wish=WISH,
         say=lambda _line: None,
-        check_lease=lambda: None,
-        patience=1.0,
+        waiter=Waiter(1.0),
         id="b",
         clock_offset=0.0,
         settling=settling,
@@ -65,8 +64,8 @@ def test_the_disk_gets_everything_before_the_cut(monkeypatch: pytest.MonkeyPatch
         yield
         done.append("no longer")
 
-    runner = SimpleNamespace(beside=beside, patience=1, say=print, check_lease=lambda: None)
-    monkeypatch.setattr(make.copy, "stand_by", lambda seconds, _check: done.append(seconds))
+    waiter = SimpleNamespace(timeout_seconds=1, check=lambda: None, sleep=done.append)
+    runner = SimpleNamespace(beside=beside, say=print, waiter=waiter)
     snapshots = SimpleNamespace(cut=lambda name, *_claim: done.append(name))
     backup = run(settling=75, runner=runner, snapshots=snapshots, raft=None)
     VolumeCopy(backup, three().members[2], "snapshot", None).capture(attempt=1)

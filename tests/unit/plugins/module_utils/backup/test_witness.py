@@ -27,6 +27,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
     PROFILES,
     Snapshots,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 from tests.messages import mentions
 
@@ -60,7 +61,7 @@ def witness(monkeypatch: pytest.MonkeyPatch, *readings: Lists | str) -> Witness:
     monkeypatch.setattr(member, "contents", contents)
     monkeypatch.setattr(member, "LOOK_SECONDS", 0)
     observer = t.cast(Observer, Observed())
-    return Witness(Fencing(observer, LIMITS, WISH, lambda line: None, lambda: None, 1.0))
+    return Witness(Fencing(observer, LIMITS, WISH, lambda line: None, Waiter(1.0)))
 
 
 # readings of the members, the first before the copy; what the copy has; how many records it lacks
@@ -121,8 +122,7 @@ def run(asked: Witness) -> tuple[BackupRun, list[str]]:
         witness=asked,
         wish=WISH,
         say=said.append,
-        check_lease=lambda: None,
-        patience=1.0,
+        waiter=Waiter(1.0),
         id="b",
         clock_offset=0.0,
     ), said

@@ -22,6 +22,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.clie
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import State
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import Answer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 from ..replace.test_seed import hollow
 from ..replace.test_simulation import LIMITS
@@ -132,7 +133,7 @@ def copying() -> tuple[Recorded, VolumeCopier, State]:
         raft=lambda _pod: (seen.members[2].raft, Answer(True)),
     )
     mover = Mover("n", {}, {}, {})
-    copier = VolumeCopier(t.cast(t.Any, kube), t.cast(t.Any, observer), "", print, lambda: None, 1.0, mover)
+    copier = VolumeCopier(t.cast(t.Any, kube), t.cast(t.Any, observer), "", print, Waiter(1.0), mover)
     return kube, copier, look
 
 

@@ -17,6 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.clie
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.selectors import selects
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import Answer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
+from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 from tests.messages import mentions
 
@@ -73,7 +74,7 @@ def opened(api: Api, groups: Object) -> t.Any:
         profile=PROFILES["contract"],
         raft=lambda _pod: (said, Answer(True)),
     )
-    opener = Opener(t.cast(t.Any, observer), {}, lambda: None, 1.0)
+    opener = Opener(t.cast(t.Any, observer), {}, Waiter(1.0))
     return opener.open(CONTRACT_SET, 0, "claim", "open", groups)
 
 

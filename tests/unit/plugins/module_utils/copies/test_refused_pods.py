@@ -13,6 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found, Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import next_step
+from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 from .test_jobs import MOVER
 from .test_output import UNTRUSTED
@@ -80,7 +81,7 @@ class Cluster:
 
 def test_a_pod_that_is_refused_is_told_at_once_with_the_way_out() -> None:
     cluster = Cluster([{"reason": "FailedCreate", "message": COMPUTE, "involvedObject": {"uid": "u"}}])
-    runs = runner.Runner(t.cast(Kube, cluster), MOVER, lambda _line: None, lambda: None, patience=900)
+    runs = runner.Runner(t.cast(Kube, cluster), MOVER, lambda _line: None, Waiter(900))
     with pytest.raises(Refused) as caught:
         runs.run(jobs.hashing("h", "data-pc-2"))
     assert caught.value.reason == "mover_stuck" and "must specify limits.cpu" in str(caught.value)
@@ -114,7 +115,7 @@ class Repeating(Cluster):
 
 def test_a_certificate_that_is_not_trusted_is_told_at_once() -> None:
     cluster = Repeating(UNTRUSTED)
-    runs = runner.Runner(t.cast(Kube, cluster), MOVER, lambda _line: None, lambda: None, patience=900)
+    runs = runner.Runner(t.cast(Kube, cluster), MOVER, lambda _line: None, Waiter(900))
     with pytest.raises(Refused) as caught:
         runs.run(jobs.restic("r", "cat", "config"))
     assert caught.value.reason == "repository_untrusted" and "pc_backup_ca" in caught.value.hint
@@ -150,7 +151,7 @@ SECRETS = [
 def test_a_line_end_in_the_secret_is_told_where_the_storage_refuses_it(
     cluster: Cluster, code: str, words: str
 ) -> None:
-    runs = runner.Runner(t.cast(Kube, cluster), MOVER, lambda _line: None, lambda: None, patience=900)
+    runs = runner.Runner(t.cast(Kube, cluster), MOVER, lambda _line: None, Waiter(900))
     refused = runs.refusal("repository_forbidden", "Access Denied.")
     assert refused.reason == code and words in refused.words and "Access Denied." in str(refused)
     assert runs.refusal("repository_full", "no space left").reason == "repository_full"

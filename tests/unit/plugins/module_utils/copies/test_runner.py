@@ -17,6 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.o
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.runner import Runner
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found, Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 Object = dict[str, t.Any]
 TASK = jobs.restic("list", "snapshots")
@@ -56,7 +57,7 @@ class Pods:
 
 def runner(kube: Pods) -> Runner:
     mover = Mover("ns", {}, {}, {"restic": "r"}, repository="s3:x", secret="s")
-    return Runner(t.cast(Kube, kube), mover, lambda line: None, lambda: None, 1.0)
+    return Runner(t.cast(Kube, kube), mover, lambda line: None, Waiter(1.0))
 
 
 OTHERS = {

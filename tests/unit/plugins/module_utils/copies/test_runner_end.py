@@ -11,6 +11,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.runner import Ended, Runner
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
+from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 from .test_jobs import MOVER
 
@@ -69,7 +70,7 @@ class Api:
 
 
 def run(api: Api) -> Ended:
-    return Runner(t.cast(t.Any, api), MOVER, lambda line: None, lambda: None, 5.0).run(TASK)
+    return Runner(t.cast(t.Any, api), MOVER, lambda line: None, Waiter(5.0)).run(TASK)
 
 
 @pytest.mark.parametrize("sidecar", [False, True], ids=["alone", "beside a sidecar that runs on"])

@@ -11,6 +11,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found, Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.pod_trouble import taken_away
+from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 from tests.messages import mentions
 
@@ -113,7 +114,7 @@ def ended(look: t.Callable[[int], Object], monkeypatch: pytest.MonkeyPatch) -> t
     """How a run ends, after how many seconds, and what was said meanwhile."""
     cluster, said = Cluster(look), list[str]()
     monkeypatch.setattr(runner.time, "monotonic", lambda: float(cluster.seconds))
-    runs = runner.Runner(t.cast(Kube, cluster), MOVER, said.append, lambda: None, patience=900)
+    runs = runner.Runner(t.cast(Kube, cluster), MOVER, said.append, Waiter(900))
     with pytest.raises(PcError) as caught:
         runs.good(jobs.restic("r", "snapshots"))
     return caught.value, cluster.seconds, said

@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.snapshots import Snapshots
+from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 Object = dict[str, t.Any]
 
@@ -42,7 +43,7 @@ class Contents:
 
 
 def snapshots(kube: Contents) -> Snapshots:
-    return Snapshots(t.cast(Kube, kube), "ns", lambda: None, 1.0)
+    return Snapshots(t.cast(Kube, kube), "ns", Waiter(1.0))
 
 
 SNAPSHOT: Object = {

@@ -112,7 +112,9 @@ def look(
     roll = Stability(
         gain=Gain(waited=waited), steady=dict.fromkeys(every.keys() - ill, 9.0), pace=Pace(rates=(rate,))
     )
-    return Look(seen, verdict, thing("StatefulSet", "pc", "u", spec=spec), named, Times(5), roll)
+    return Look(
+        seen, verdict, thing("StatefulSet", "pc", "u", spec=spec), named, Times(stable_seconds=5), roll
+    )
 
 
 def describe(action: steps.Action) -> set[str]:

@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import copy
 import typing as t
 from types import SimpleNamespace
@@ -14,7 +13,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.views import budgets
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import budget
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import LazyLease
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.run_context import (
+    RunContext,
+)
 
 Object = dict[str, t.Any]
 LABELS = {"app": "robustmq"}
@@ -70,8 +71,8 @@ def run(cluster: Cluster, closes: bool = True) -> list[str]:
     """An operation that writes; what it says."""
     said: list[str] = []
     job = t.cast(t.Any, SimpleNamespace(kube=cluster, namespace="ns", name="pc"))
-    with contextlib.ExitStack() as stack:
-        lease = LazyLease(job, "restart", stack, said.append, closes)
+    job.progress = SimpleNamespace(say=said.append)
+    with RunContext(job, "restart", blocks_evictions=closes) as lease:
         lease.take()
         if budget.KIND in cluster.kept and cluster.writable:
             assert cluster.closed is closes

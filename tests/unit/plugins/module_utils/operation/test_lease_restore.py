@@ -6,13 +6,14 @@ for the Lease, and was killed.
 
 from __future__ import annotations
 
-import contextlib
 import typing as t
 from types import SimpleNamespace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import LazyLease
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.run_context import (
+    RunContext,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal
 
 ID = "20261125-070501-4f3a"
@@ -41,8 +42,8 @@ class Cluster:
 
 def begin(cluster: Cluster, operation: str) -> None:
     job = t.cast(t.Any, SimpleNamespace(kube=cluster, namespace="ns", name="pc"))
-    with contextlib.ExitStack() as stack:
-        lease = LazyLease(job, operation, stack, print)
+    job.progress = SimpleNamespace(say=print)
+    with RunContext(job, operation) as lease:
         try:
             lease.take()
         except Refused:

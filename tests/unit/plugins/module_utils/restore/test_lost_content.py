@@ -120,8 +120,8 @@ def test_a_drill_demands_exactly_what_the_copy_had_and_asks_until_it_is_there(
     readings = [{**COPY, **lists(w="abcf")}] * 3 + [COPY] * 3
     monkeypatch.setattr(drill, "contents", lambda *_who: readings.pop(0))
     journal = objects.Scratch(**{f.name: getattr(WANTED, f.name) for f in fields(WANTED)})
-    parts: dict[str, t.Any] = dict.fromkeys(("kube", "profile", "filler", "say", "check_lease"))
-    driller = drill.Driller(**parts, paper=paper(), journal=journal, limits=LIMITS, patience=1.0, stable=1.0)
+    parts: dict[str, t.Any] = dict.fromkeys(("kube", "profile", "filler", "say", "waiter"))
+    driller = drill.Driller(**parts, paper=paper(), journal=journal, limits=LIMITS, stable=1.0)
     assert [[r.code for r in driller._lost()] for _look in range(3)] == [["content_lost"] * 3, [], []]
 
 

@@ -1,0 +1,127 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What one run of an operation shares: API client, progress, Lease, observer and waiter."""
+
+from __future__ import annotations
+
+import contextlib
+import typing as t
+from functools import cached_property
+
+from ..aliases import Say
+from ..cluster import members
+from ..cluster.observe import Observer
+from ..cluster.raft import LAG_SPEC
+from ..context import ModuleContext
+from ..errors import Refused, raise_first
+from ..k8s.client import Kube
+from ..timing import PATIENCE_SPEC, STABLE_SPEC, STEP_TIMEOUT_SPEC
+from ..wait import Waiter
+from . import budget
+from .lease import WAIT_SECONDS, Lease, unfinished_restore
+from .lease_rules import not_allowed_to_act
+
+# The options of every operation that waits for members and leaves a receipt.
+WAIT_SPEC: dict[str, t.Any] = {
+    **STABLE_SPEC,
+    **STEP_TIMEOUT_SPEC,
+    **PATIENCE_SPEC,
+    **LAG_SPEC,
+    "receipt_dest": {"type": "path"},
+    "progress_file": {"type": "path"},
+}
+
+
+class RunContext(contextlib.ExitStack):
+    """One run of an operation. Leaving the ``with`` block allows evictions again and releases the Lease.
+
+    The Lease is taken only when a write is due, so a run that has nothing to do writes nothing.
+    """
+
+    def __init__(
+        self,
+        job: ModuleContext,
+        operation: str,
+        blocks_evictions: bool = False,
+        lease_scope: str = "",
+        lease_wait_seconds: float = WAIT_SECONDS,
+    ) -> None:
+        """Prepare a run. Nothing is read or written yet.
+
+        :param operation: the name that the Lease and the receipt show.
+        :param blocks_evictions: set the PodDisruptionBudget to 0 while the Lease is held.
+        :param lease_scope: lock this name instead of the cluster, for work that may run beside an operation.
+        :param lease_wait_seconds: how long to wait for another run's Lease that is no longer renewed.
+        """
+        super().__init__()
+        self.module = job
+        self.operation = operation
+        self.log: Say = job.progress.say
+        self._blocks_evictions = blocks_evictions
+        self._lease_scope = lease_scope or job.name
+        self._lease_wait_seconds = lease_wait_seconds
+        self._lease: Lease | None = None
+
+    @property
+    def kube(self) -> Kube:
+        """The API client."""
+        return self.module.kube
+
+    @cached_property
+    def waiter(self) -> Waiter:
+        """Waits for at most ``step_timeout``, and stops when the Lease is lost or the playbook has ended."""
+        return Waiter(self.module.params["step_timeout"], self._check_may_continue)
+
+    @cached_property
+    def observer(self) -> Observer:
+        """Observes a cluster whose members this run stops and starts."""
+        job = self.module
+        return job.new_observer(
+            measure=job.health_limits().min_free_percent > 0,
+            leaving=members.leaving,
+            records_installs=not job.check_mode,
+        )
+
+    def reject_unfinished_restore(self) -> None:
+        """Raise Refused while a restore is unfinished, unless this run is the restore."""
+        if self.operation != "restore":
+            raise_first(unfinished_restore(self.kube, self.module.namespace, self.module.name))
+
+    def take(self) -> None:
+        """Take the Lease, unless this run already has it.
+
+        :raises Refused: another operation has the Lease, or a restore is unfinished.
+        """
+        if self._lease is not None:
+            return
+        namespace = self.module.namespace
+        lease = Lease(
+            self.kube, namespace, self._lease_scope, self.operation, self._lease_wait_seconds, self.log
+        )
+        self._lease = self.enter_context(lease)
+        if self._blocks_evictions:
+            name = self.module.name
+            self.enter_context(budget.closed(self.kube, namespace, name, self.log, lambda: self.held))
+
+    @property
+    def lost(self) -> str:
+        """Who has the Lease instead of this run; empty if it was not lost."""
+        return self._lease.lost if self._lease else ""
+
+    @property
+    def held(self) -> bool:
+        """Whether this run has the Lease and may write."""
+        return self._lease is not None and self._lease.held
+
+    def _check_may_continue(self) -> None:
+        reason = not_allowed_to_act(not self.lost, self.module.progress.abandoned)
+        if reason is not None:
+            raise Refused(reason.code, f"stopped: {reason.message}")
+
+
+@contextlib.contextmanager
+def leased(job: ModuleContext, operation: str, **settings: t.Any) -> t.Iterator[RunContext]:
+    """Hold the Lease for the length of a ``with`` block. The settings are those of ``RunContext``."""
+    with RunContext(job, operation, **settings) as run:
+        run.take()
+        yield run

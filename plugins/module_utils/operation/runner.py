@@ -1,0 +1,215 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs an operation from its plan to its result. Every operation that leaves a receipt goes through here.
+
+1. Plan. This only reads.
+2. If the plan has changes, check the preconditions.
+3. In check mode, or with nothing to do, return the plan.
+4. Take the Lease and run the loop in ``reconcile``.
+5. Write the receipt and the Event, also when the loop has failed.
+6. Return the result, or raise the failure with the result attached.
+"""
+
+from __future__ import annotations
+
+import abc
+import typing as t
+
+from ..aliases import Map, Object
+from ..cluster.model import Reason
+from ..errors import PcError, Refused
+from . import records
+from .model import Hold
+from .receipt import Receipt
+from .reconcile import Ended, Loop, Operation, S, Watcher
+from .run_context import RunContext
+
+
+class Plan(t.NamedTuple):
+    """What the first observation shows."""
+
+    has_changes: bool
+    result: Map  # extra return values for a run that ends with the plan, such as its summary
+    evictions_blocked: bool = False  # a killed run left the PodDisruptionBudget at 0
+
+
+class Ending(t.NamedTuple):
+    """How a run ended, as its receipt and Event record it."""
+
+    state: str
+    summary: str
+    code: str = ""  # the reason code; empty after a success
+    error: PcError | None = None  # raised once the receipt is written
+    event_reason: str = ""  # used if there is no code; the default is the operation's name
+
+
+class Procedure(abc.ABC, t.Generic[S]):
+    """The parts of a run that differ between operations. The runner calls them in the order below."""
+
+    title: str  # names the operation in a message, such as "the restore"
+    receipt_keys: tuple[str, ...] = ()  # the keys of ``result`` that the receipt stores
+    # True if only the loop can tell whether a write is due. The loop then always runs, and takes the Lease
+    # with its first write.
+    always_loops = False
+
+    def __init__(self, run: RunContext) -> None:
+        self.run = run
+        self.result: Object = {"receipt_path": "", "concerns": []}  # the return values known so far
+        self.changed = False  # set by a procedure that writes outside the loop
+        self.watchers: t.Sequence[Watcher[S]] = ()
+
+    @abc.abstractmethod
+    def plan(self) -> Plan:
+        """Observe the cluster and work out what is left to do."""
+
+    def check(self) -> None:
+        """Raise Refused if a precondition fails. Called only if the plan has changes, also in check mode."""
+
+    def prepare(self) -> None:
+        """Create what the Lease needs. Called just before it is taken."""
+
+    @abc.abstractmethod
+    def start(self) -> Operation[S]:
+        """Return the operation that the loop carries out."""
+
+    def clean_up(self) -> None:
+        """Undo what must not outlast the loop. Called however the loop ends."""
+
+    def update_result(self, ended: Ended[S]) -> None:
+        """Add what the last observation shows to ``result``."""
+
+    @abc.abstractmethod
+    def describe_end(self, ended: Ended[S]) -> Ending:
+        """Describe a loop that reached its end."""
+
+    def describe_stop(self, hold: Hold) -> Ending:
+        """Describe a loop that stopped before its end."""
+        first = hold.reasons[0]
+        return Ending("held", first.message, first.code, build_stop_error(self.title, hold.reasons))
+
+    def needs_receipt(self, ending: Ending) -> bool:
+        """Return whether this run leaves a receipt."""
+        return self.changed
+
+    def build_receipt(self, ending: Ending, started_at: float, ended_at: float) -> Receipt:
+        """Return the receipt. Times are Unix seconds."""
+        job = self.run.module
+        return Receipt(
+            self.run.operation,
+            job.name,
+            job.namespace,
+            started_at,
+            ended_at,
+            ending.state,
+            ending.code,
+            requests=job.kube.requests,
+            facts={key: self.result[key] for key in self.receipt_keys if key in self.result},
+        )
+
+    def add_concerns(self, concerns: t.Iterable[Reason]) -> None:
+        """Add warnings to ``result``, in the form that the module documents."""
+        self.result["concerns"] = [*self.result["concerns"], *(each.message for each in concerns)]
+
+    def follow_up(self, ended: Ended[S]) -> None:
+        """Do what comes after a success. The receipt is written, and the Lease is still held."""
+
+
+def run_procedure(procedure: Procedure[S]) -> Object:
+    """Run an operation and return the module's result.
+
+    :raises PcError: a precondition failed, the operation stopped, or a request failed.
+    """
+    with procedure.run as run:
+        loop: Loop[S] | None = None
+        started_at = run.kube.now()
+        try:
+            plan = procedure.plan()
+            if plan.has_changes:
+                run.reject_unfinished_restore()
+                procedure.check()
+            if not _begin(procedure, plan):
+                state = "planned" if run.module.check_mode else "done"
+                return {"changed": plan.has_changes, "state": state, **procedure.result, **plan.result}
+
+            started_at = run.kube.now()
+            loop = Loop(procedure.start(), run, run.module.progress, procedure.watchers)
+            ended = _run_loop(procedure, loop)
+        except PcError as error:
+            procedure.changed |= bool(error.partial.get("changed"))
+            if loop or procedure.changed:
+                ending = Ending("failed", str(error), error.reason)
+                _record(procedure, ending, started_at, run.kube.now())
+                error.partial = {**procedure.result, **error.partial, "changed": procedure.changed}
+            raise
+        return _finish(procedure, ended, started_at)
+
+
+def _begin(procedure: Procedure[S], plan: Plan) -> bool:
+    """Take the Lease if it is needed now, and return whether the loop must run."""
+    run = procedure.run
+    if run.module.check_mode:
+        return False
+
+    # Taking the Lease also repairs a PodDisruptionBudget that a killed run left at 0.
+    if plan.evictions_blocked or (plan.has_changes and not procedure.always_loops):
+        procedure.prepare()
+        run.take()
+    return plan.has_changes or procedure.always_loops
+
+
+def _run_loop(procedure: Procedure[S], loop: Loop[S]) -> Ended[S]:
+    try:
+        return loop.run()
+    finally:
+        procedure.changed |= loop.writes > 0
+        procedure.clean_up()
+
+
+def _finish(procedure: Procedure[S], ended: Ended[S], started_at: float) -> Object:
+    """Record a loop that ended or stopped, and return the result or raise the failure."""
+    procedure.update_result(ended)
+    action = ended.action
+    ending = procedure.describe_stop(action) if isinstance(action, Hold) else procedure.describe_end(ended)
+    _record(procedure, ending, started_at, ended.state.at or procedure.run.kube.now())
+
+    status = {"changed": procedure.changed, "state": ending.state}
+    try:
+        if ending.error:
+            raise ending.error
+        procedure.follow_up(ended)
+    except PcError as error:
+        error.partial = {**procedure.result, **error.partial, **status}
+        raise
+    return {"summary": ending.summary, **procedure.result, **status}
+
+
+def _record(procedure: Procedure[S], ending: Ending, started_at: float, ended_at: float) -> None:
+    """Write the receipt and the Event. A failure to write either is a warning, and hides no other error."""
+    if not procedure.needs_receipt(ending):
+        return
+    job = procedure.run.module
+    receipt = procedure.build_receipt(ending, started_at, ended_at)
+    procedure.result["receipt_path"], concerns = records.leave(job.kube, receipt, job.params["receipt_dest"])
+    procedure.add_concerns([*concerns, *_write_event(procedure.run, ending)])
+
+
+def _write_event(run: RunContext, ending: Ending) -> list[Reason]:
+    """Write the Event on the StatefulSet, and return a warning if that failed."""
+    try:
+        statefulset = run.kube.get("StatefulSet", run.module.name, run.module.namespace)
+    except PcError as error:
+        return [Reason("event_not_written", str(error))]
+    if statefulset is None:
+        return []
+
+    kind = "Warning" if ending.code else "Normal"
+    reason = ending.code or ending.event_reason or run.operation
+    warning = records.tell(run.kube, statefulset, kind, reason, ending.summary)
+    return [warning] if warning else []
+
+
+def build_stop_error(title: str, reasons: t.Sequence[Reason]) -> Refused:
+    """Return the error for an operation that stopped. The first reason gives its code and message."""
+    first = reasons[0]
+    text = f"{title} holds: {first.code}: {first.message}"
+    return Refused(first.code, text, partial={"reasons": [reason.row() for reason in reasons]})

@@ -1,0 +1,260 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Reads the cluster and the backup, and builds the plan of a restore or of its rollback."""
+
+from __future__ import annotations
+
+import secrets
+import time
+from dataclasses import dataclass, replace
+
+from ..aliases import Object
+from ..backup import manifest
+from ..backup.manifest import Keys, Stored
+from ..cluster import names
+from ..cluster.model import Observation, Reason
+from ..cluster.observe import Observer
+from ..context import ModuleContext
+from ..deploy import admin_secret, settings
+from ..errors import BadInput, Refused, raise_first
+from ..k8s.objects import ordinals_of
+from ..progress import Progress
+from ..server.calls import KeyValueClient
+from ..server.profiles import Profile
+from ..server.shard_calls import read_shards
+from ..server.shards import Shard
+from . import belongings, messages, objects, source, verify
+from . import plan as restore_plan
+from .journal import DONE, Journal, Seal
+from .model import State, not_ours, stands
+from .observe import RestoreObserver
+
+
+@dataclass(frozen=True)
+class RestorePlan:
+    """What would be done. ``journal`` is that of a restore that is under way, or of one that would begin."""
+
+    paper: Object
+    journal: Journal
+    seal: Seal
+    lines: tuple[str, ...]
+    lost: tuple[Object, ...] = ()
+    confirmed: bool = False
+    there: frozenset[str] = frozenset()  # volumes of before
+    made: tuple[str, ...] = ()
+    over: bool = False  # it was done before
+    stored: Stored | None = None
+    concerns: tuple[Reason, ...] = ()
+
+
+def check(job: ModuleContext) -> None:
+    """:raises BadInput: options that cannot work."""
+    want = job.params
+    if want["confirm_name"] and want["confirm_name"] != job.name:
+        raise BadInput(
+            "confirm_name",
+            want["confirm_name"],
+            f"is not the cluster's name {job.name}",
+            "type the name to restore it: ``pc_confirm``",
+            "not_confirmed",
+        )
+    if not (want["backup_id"] or want["rollback"]):
+        raise BadInput(
+            "backup_id",
+            "",
+            "names no backup",
+            "give an exact id as pc_backup_info lists them, or latest: ``pc_backup_id``",
+        )
+
+
+def _confirmed(job: ModuleContext, backup: str) -> bool:
+    """Has the operator typed both? :raises BadInput: another id was."""
+    want = job.params
+    if want["confirm_id"] and want["confirm_id"] != backup:
+        raise BadInput(
+            "confirm_id",
+            want["confirm_id"],
+            f"is not the backup's id {backup}",
+            "type the id that the plan names: ``pc_confirm_backup``",
+            "not_confirmed",
+        )
+    return bool(want["confirm_name"] and want["confirm_id"]) and not job.check_mode
+
+
+def _known(job: ModuleContext, keys: Keys | None) -> tuple[Journal | None, Seal]:
+    """The journal that is there, and what proves it.
+
+    :raises Refused: it is not to be believed.
+    """
+    found = job.kube.get("ConfigMap", names.restore_note(job.name), job.namespace)
+    data = (found or {}).get("data") or {}
+    text = data.get(names.JOURNAL, "")
+    accepted = text if job.params["accept_unsigned"] else ""
+
+    seal = Seal(job.namespace, job.name, keys or (), accepted)
+    journal = seal.read(found) if found else None
+    return journal, seal
+
+
+def make_plan(job: ModuleContext, keys: Keys | None, progress: Progress) -> RestorePlan:
+    """The plan of a restore, told.
+
+    :raises Refused: it may not be.
+    """
+    want = job.params
+    known, seal = _known(job, keys)
+    unfinished = known if known is not None and not known.ended else None
+    wanted = want["backup_id"]
+    if unfinished is not None:
+        _same(unfinished, wanted)
+        wanted = unfinished.backup
+
+    stored, wrong = source.find(job, wanted, keys, want["accept_unsigned"], progress)
+    paper = stored.paper
+    profile = restore_plan.profile(paper, want["profile"])
+    wish = restore_plan.RestoreOptions(profile, want["clone"], want["accept_unsigned"], want["recovery"])
+    raise_first(restore_plan.manifest_refusals(stored.id, wrong, wish))
+    raise_first(belongings.refusals(paper, job.name))
+    facts = source.gather(job, paper, progress, unfinished is not None)
+    refused = restore_plan.refusals(paper, facts, wish)
+    sts = facts.sts or belongings.set_of(paper)
+    if sts is None:
+        raise_first(refused)
+
+    journal = unfinished or new_journal(job, paper, sts or {})
+    where = settings.Cluster(job.namespace, job.name, journal.replicas, "cluster.local", profile)
+    if not refused:
+        own = belongings.served(paper, where)
+        paper = admin_secret.completed(job.kube, where, own, facts.sts, want["admin_secret"])
+    plan = _filled(job, stored, paper, journal, known, seal)
+    for line in plan.lines:
+        progress.say(line)
+    raise_first(refused)
+
+    concerns = plan.concerns
+    if wrong:
+        concerns += (Reason(wrong, f"backup {stored.id}: {restore_plan.WORDS[wrong]}"),)
+    return replace(plan, confirmed=_confirmed(job, stored.id), concerns=concerns)
+
+
+def _same(known: Journal, wanted: str) -> None:
+    """:raises Refused: something else has to be finished first."""
+    what = (
+        f"a restore from backup {known.backup} was begun at {known.began} and not finished:"
+        f" {restore_plan.stage(known)}"
+    )
+    if known.back:
+        raise Refused("rollback_unfinished", what)
+    if wanted not in ("latest", known.backup):
+        raise Refused("restore_unfinished", what)
+
+
+def _filled(
+    job: ModuleContext, stored: Stored, paper: Object, journal: Journal, known: Journal | None, seal: Seal
+) -> RestorePlan:
+    """What is there beside what would be. :param paper: the backup's, with what it cannot have."""
+    eye = build_observer(job, paper, seal)
+    look = _looked(eye, back=False)
+    seen = eye.observer.look() if eye.seen.sts and not journal.stopped else None
+    shown = journal if journal.stopped else eye.begun(journal)
+    made = eye.missing()
+
+    again = job.params["again"] or (known is not None and not stands(look, known))
+    if known is not None and known.ended == DONE and known.backup == stored.id and not again:
+        text = (
+            f"{job.namespace}/{job.name} was restored from backup {stored.id} at {known.began};"
+            " again: true does it once more"
+        )
+        return RestorePlan(paper, known, seal, (text,), there=look.kept, made=made, over=True, stored=stored)
+
+    newest = verify.newest(seen) if seen else journal.newest
+    lost = restore_plan.lost_entries(paper, newest)
+    unfinished = restore_plan.stage(journal) if journal is known else ""
+    warnings = messages.list_warnings(paper, _read_current_shards(eye.observer, seen, paper))
+    lines = restore_plan.plan(paper, shown, made, lost, unfinished, messages.describe(paper, warnings))
+    there = frozenset(old.volume for old in shown.old.values() if old.volume)
+    return RestorePlan(
+        paper,
+        shown,
+        seal,
+        tuple(lines),
+        tuple(lost),
+        there=there,
+        made=made,
+        stored=stored,
+        concerns=tuple(warnings),
+    )
+
+
+def _read_current_shards(observer: Observer, seen: Observation | None, paper: Object) -> list[Shard] | None:
+    """Return the shards of the running cluster if the manifest lists none. None if they are unknown."""
+    if seen is None or manifest.has_all_volumes(paper):
+        return None
+    pods = [member.pod.name for member in seen.members if member.pod and member.raft]
+    answers = (read_shards(observer.kube, observer.namespace, pod, observer.profile) for pod in pods)
+    # A member that lost its volume lists no shard, although the cluster has some.
+    return max(filter(None, answers), key=len, default=None)
+
+
+def _looked(eye: RestoreObserver, back: bool) -> State:
+    """One look.
+
+    :raises Refused: the journal names volumes of others.
+    """
+    look = eye.look()
+    foreign = not_ours(look, back)
+    if foreign is not None:
+        raise Refused(foreign.code, foreign.message)
+    return look
+
+
+def make_rollback_plan(job: ModuleContext, keys: Keys | None, progress: Progress) -> RestorePlan:
+    """The plan of the way back, told.
+
+    :raises Refused: there is none.
+    """
+    known, seal = _known(job, keys)
+    where = f"{job.namespace}/{job.name}"
+    if known is None or (known.ended and not known.opened):
+        raise Refused("nothing_to_roll_back", f"no restore of {where} is under way")
+    if known.opened:
+        text = (
+            f"the restore from backup {known.backup} has let clients in: what they have written since would"
+            " be lost"
+        )
+        raise Refused("restore_opened", text)
+
+    lines = restore_plan.rollback(_looked(build_observer(job, {}, seal), back=True), known)
+    for line in lines:
+        progress.say(line)
+    return RestorePlan({}, known, seal, tuple(lines), confirmed=_confirmed(job, known.backup))
+
+
+def new_journal(job: ModuleContext, paper: Object, sts: Object) -> Journal:
+    """The journal of a restore that has not begun; what was there before comes with the first look."""
+    template = names.data_template(sts)
+    return Journal(
+        backup=paper["id"],
+        run=secrets.token_hex(4),
+        began=time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime()),
+        namespace=job.namespace,
+        name=job.name,
+        template=template,
+        first=ordinals_of(sts).start,
+        replicas=paper["cluster"]["replicas"],
+        before=None,
+        like=objects.like(paper, sts, template),
+    )
+
+
+def find_profile(job: ModuleContext, paper: Object) -> Profile:
+    """The backup's; that of the set which is there on the way back, which reads no backup."""
+    return restore_plan.profile(paper, job.params["profile"]) if paper else job.profile
+
+
+def build_observer(job: ModuleContext, paper: Object, seal: Seal) -> RestoreObserver:
+    profile = find_profile(job, paper)
+    marker = KeyValueClient(job.kube, job.namespace, profile)
+    return RestoreObserver(
+        job.kube, job.new_observer(profile), job.health_limits(profile), marker, paper, seal
+    )

@@ -1,0 +1,36 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The timing options of all operations, and their defaults. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+from dataclasses import dataclass
+
+from .aliases import Options
+
+STABLE_SECONDS = 10
+STEP_TIMEOUT_SECONDS = 900
+PATIENCE_SECONDS = 15
+
+STABLE_SPEC: dict[str, t.Any] = {"stable_seconds": {"type": "int", "default": STABLE_SECONDS}}
+STEP_TIMEOUT_SPEC: dict[str, t.Any] = {"step_timeout": {"type": "int", "default": STEP_TIMEOUT_SECONDS}}
+PATIENCE_SPEC: dict[str, t.Any] = {"wait_patience": {"type": "int", "default": PATIENCE_SECONDS}}
+
+
+@dataclass(frozen=True, kw_only=True)
+class Timing:
+    """How long an operation waits, in seconds. The options of every operation inherit these fields."""
+
+    stable_seconds: float = 0.0  # how long the cluster must stay healthy after a step
+    step_timeout: float = STEP_TIMEOUT_SECONDS  # how long a step may go without progress
+    patience: float = PATIENCE_SECONDS  # how long one error state may last before the operation stops
+
+
+def read_timing(params: Options) -> dict[str, t.Any]:
+    """Return the fields of ``Timing`` from a module's parameters."""
+    return {
+        "stable_seconds": params["stable_seconds"],
+        "step_timeout": params["step_timeout"],
+        "patience": params.get("wait_patience", PATIENCE_SECONDS),
+    }

@@ -1,0 +1,85 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Every operation that fails after its first write leaves a receipt."""
+
+import json
+import pathlib
+import re
+
+import pytest
+
+from tests.integration.support.access.api_proxy import api_server
+from tests.integration.support.cluster import NAME, XFS
+
+NEW_IMAGE = "robustmq/placement-center:0.4.0"
+WRITTEN_KINDS = re.compile(r"/(statefulsets|pods|persistentvolumeclaims|configmaps)(/[^/?]+)?(\?|$)")
+
+
+class RejectAfterFirstWrite:
+    """Lets the first write through, then rejects every request that lists pods."""
+
+    def __init__(self):
+        self.has_written = False
+
+    def __call__(self, method, path, body):
+        if method != "GET" and WRITTEN_KINDS.search(path) and "dryRun" not in path and b"dryRun" not in body:
+            self.has_written = True
+        return self.has_written and method == "GET" and path.partition("?")[0].endswith("/pods")
+
+
+def prepare_upgrade(cluster):
+    assert cluster.module("pc_stage", image=NEW_IMAGE, bring_image=False)["changed"]
+    return {"to": "all"}
+
+
+def prepare_rollback(cluster):
+    prepare_upgrade(cluster)
+    return {}
+
+
+def prepare_wake(cluster):
+    assert cluster.module("pc_hibernate", stable_seconds=1)["changed"]
+    return {"state": "awake"}
+
+
+def prepare_restore(cluster):
+    backup_id = cluster.module("pc_backup")["id"]
+    return {"backup_id": backup_id, "confirm_name": NAME, "confirm_id": backup_id}
+
+
+# The receipt's operation -> the module, and a function that prepares the cluster and returns the options.
+OPERATIONS = {
+    "update": ("pc_partition_step", prepare_upgrade),
+    "rollback": ("pc_rollback", prepare_rollback),
+    "restart": ("pc_restart", lambda _cluster: {"ordinal": 2}),
+    "replace_member": ("pc_replace_member", lambda _cluster: {"ordinal": 2, "discard": f"{NAME}-2"}),
+    "expand": ("pc_pvc_grow", lambda _cluster: {"size": "2Gi"}),
+    "scale": ("pc_scale", lambda _cluster: {"replicas": 5}),
+    "fence": ("pc_fence", lambda _cluster: {"ordinal": 2}),
+    "hibernate": ("pc_hibernate", lambda _cluster: {}),
+    "wake": ("pc_hibernate", prepare_wake),
+    "restore": ("pc_restore", prepare_restore),
+}
+
+
+@pytest.mark.parametrize(
+    "operation",
+    [pytest.param(name, marks=[pytest.mark.core] if name == "replace_member" else []) for name in OPERATIONS],
+)
+def test_a_failure_after_the_first_write_leaves_a_receipt(cluster, operation, tmp_path):
+    deployed = cluster.play("deploy", **XFS)
+    assert deployed.code == 0, deployed.screen
+    module, prepare = OPERATIONS[operation]
+    options = {**prepare(cluster), "stable_seconds": 1, "step_timeout": 90, "receipt_dest": str(tmp_path)}
+
+    with api_server(rejects=RejectAfterFirstWrite()) as (connection, _behaviour):
+        result = cluster.module(module, **connection, **options)
+
+    assert result["failed"] and result["changed"], result
+    path = pathlib.Path(result["receipt_path"])
+    receipt = json.loads(path.read_text())
+    assert receipt["operation"].partition("-")[0] == operation
+    assert (receipt["state"], receipt["reason"]) == ("failed", result["reason"])
+    assert json.loads(cluster.get("configmap", f"{NAME}-receipts")["data"][path.name]) == receipt
+    assert not cluster.get("lease", f"{NAME}-operation")["spec"].get("holderIdentity")
+    assert cluster.get("poddisruptionbudget", NAME)["spec"]["maxUnavailable"] == 1

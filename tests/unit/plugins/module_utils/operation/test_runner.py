@@ -1,0 +1,205 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The runner takes the Lease when a write is due, and records every run that changed something."""
+
+import json
+from dataclasses import dataclass
+from types import SimpleNamespace
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Reason
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import (
+    Conflict,
+    Forbidden,
+    Invalid,
+    PcError,
+    Refused,
+    Unreachable,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.reconcile import Operation
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.run_context import (
+    RunContext,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.runner import (
+    Ending,
+    Plan,
+    Procedure,
+    run_procedure,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.progress import Progress
+from ansible_collections.robustmq.placement_center.plugins.module_utils.timing import Timing
+
+STATEFULSET = {"metadata": {"name": "pc", "namespace": "ns", "uid": "u", "resourceVersion": "7"}}
+STOP = Hold((Reason("lagging", "It lags.", 1, "g0"), Reason("no_leader", "There is no leader.")))
+WRITE = "write"
+
+
+@dataclass(frozen=True)
+class Done:
+    """The last action of a successful run."""
+
+
+class FakeKube:
+    """Keeps the objects that are created."""
+
+    requests = 3
+
+    def __init__(self, rejected_kinds=()):
+        self.rejected_kinds = rejected_kinds
+        self.created = {}
+        self.lease_released = False
+
+    def now(self):
+        return 1.0
+
+    def get(self, kind, *_where):
+        return STATEFULSET if kind == "StatefulSet" else None
+
+    def create(self, obj):
+        if obj["kind"] in self.rejected_kinds:
+            raise Forbidden("Not allowed.")
+        self.created[obj["kind"]] = obj
+        return {"metadata": {"resourceVersion": "1"}}
+
+    def merge(self, _kind, _namespace, _name, patch):
+        self.lease_released = patch["spec"] == {"holderIdentity": None}
+        return {"metadata": {"resourceVersion": "2"}}
+
+    def read_receipt(self):
+        (text,) = self.created["ConfigMap"]["data"].values()
+        return json.loads(text)
+
+
+class ScriptedOperation(Operation):
+    """Takes its actions from a list. An error in the list is raised by the write."""
+
+    ends = (Done,)
+    pause = 0.0
+    goal = Timing()
+
+    def __init__(self, actions):
+        self.actions = iter(actions)
+
+    def observe(self, before):
+        return SimpleNamespace(at=2.0)
+
+    def decide(self, state):
+        return next(self.actions)
+
+    def lines(self, state, action):
+        return ()
+
+    def act(self, action, state):
+        if isinstance(action, PcError):
+            raise action
+        return True
+
+    def idle(self, done):
+        return done
+
+
+class Scripted(Procedure):
+    title = "the test"
+    receipt_keys = ("plan",)
+
+    def __init__(self, kube, actions, check_mode=False, refusal=None, evictions_blocked=False):
+        job = SimpleNamespace(kube=kube, namespace="ns", name="pc", check_mode=check_mode)
+        job.params, job.progress = {"receipt_dest": ""}, Progress(None)
+        super().__init__(RunContext(job, "expand"))
+        self.actions, self.refusal, self.evictions_blocked = actions, refusal, evictions_blocked
+        self.cleaned_up = False
+
+    def plan(self):
+        self.result["plan"] = ["one step"]
+        return Plan(bool(self.actions), {"summary": "planned"}, self.evictions_blocked)
+
+    def check(self):
+        if self.refusal:
+            raise self.refusal
+
+    def start(self):
+        return ScriptedOperation(self.actions)
+
+    def clean_up(self):
+        self.cleaned_up = True
+
+    def describe_end(self, ended):
+        return Ending("done", "finished")
+
+
+def run_to_failure(procedure):
+    with pytest.raises(PcError) as failure:
+        run_procedure(procedure)
+    return failure.value
+
+
+def test_a_success_leaves_a_receipt_and_releases_the_lease():
+    kube = FakeKube()
+    result = run_procedure(Scripted(kube, [WRITE, Done()]))
+    assert (result["changed"], result["state"], result["summary"]) == (True, "done", "finished")
+    assert kube.read_receipt()["facts"] == {"plan": ["one step"]}
+    assert (kube.created["Event"]["type"], kube.created["Event"]["reason"]) == ("Normal", "Expand")
+    assert kube.lease_released
+
+
+@pytest.mark.parametrize(
+    "actions, check_mode, changed, state",
+    [([], False, False, "done"), ([], True, False, "planned"), ([WRITE, Done()], True, True, "planned")],
+)
+def test_check_mode_and_an_empty_plan_write_nothing(actions, check_mode, changed, state):
+    kube = FakeKube()
+    result = run_procedure(Scripted(kube, actions, check_mode))
+    assert (result["changed"], result["state"], kube.created) == (changed, state, {})
+
+
+@pytest.mark.parametrize("check_mode", [False, True])
+def test_a_failed_precondition_writes_nothing(check_mode):
+    kube = FakeKube()
+    error = run_to_failure(Scripted(kube, [WRITE], check_mode, Refused("lagging", "It lags.")))
+    assert (error.reason, error.partial, kube.created) == ("lagging", {}, {})
+
+
+def test_an_empty_plan_takes_the_lease_if_a_killed_run_left_evictions_blocked():
+    kube = FakeKube()
+    assert not run_procedure(Scripted(kube, [], evictions_blocked=True))["changed"]
+    assert kube.created.keys() == {"Lease"}
+
+
+@pytest.mark.parametrize(
+    "actions, state, code",
+    [
+        ([WRITE, STOP], "held", "lagging"),
+        ([WRITE, Invalid("Cannot log in with password=hunter2")], "failed", "invalid_object"),
+        ([Unreachable("Half of the step is done.", partial={"changed": True})], "failed", "unreachable"),
+    ],
+)
+def test_a_failure_after_a_write_leaves_a_receipt_and_an_event_without_secrets(actions, state, code):
+    kube = FakeKube()
+    procedure = Scripted(kube, actions)
+    error = run_to_failure(procedure)
+    assert (error.reason, error.partial["changed"], error.partial["plan"]) == (code, True, ["one step"])
+    assert (kube.read_receipt()["state"], kube.read_receipt()["reason"]) == (state, code)
+    assert kube.created["Event"]["type"] == "Warning" and "hunter2" not in str(kube.created)
+    assert procedure.cleaned_up and kube.lease_released
+
+
+@pytest.mark.parametrize("actions", [[STOP], [Invalid("No.")], [Conflict("Changed."), STOP]])
+def test_a_failure_before_the_first_write_leaves_no_receipt(actions):
+    kube = FakeKube()
+    assert not run_to_failure(Scripted(kube, actions)).partial["changed"]
+    assert kube.created.keys() == {"Lease"}
+
+
+def test_a_receipt_that_cannot_be_stored_is_a_warning_and_hides_no_failure():
+    error = run_to_failure(Scripted(FakeKube(["ConfigMap", "Event"]), [WRITE, Invalid("No.")]))
+    assert (error.reason, len(error.partial["concerns"])) == ("invalid_object", 2)
+
+
+def test_a_stop_returns_all_its_reasons():
+    error = run_to_failure(Scripted(FakeKube(), [STOP]))
+    assert error.partial["state"] == "held" and "It lags." in str(error)
+    assert error.partial["reasons"] == [
+        {"code": "lagging", "member": 1, "group": "g0", "message": "It lags."},
+        {"code": "no_leader", "member": None, "group": None, "message": "There is no leader."},
+    ]
