@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What a bare cluster still lacks: bindings and DNS."""
+"""Cluster add-ons: ClusterRoleBindings and DNS."""
 
 import json
 import socket
@@ -10,14 +10,14 @@ import typing as t
 from pathlib import Path
 
 from testbed import paths
-from testbed.api import Api
+from testbed.api import ApiClient
 from testbed.processes import Daemon
-from testbed.settings import BRIDGE_ADDRESS, DNS_DOMAIN, DNS_SERVICE, PAUSE_IMAGE
+from testbed.settings import BRIDGE_ADDRESS, DNS_DOMAIN, DNS_SERVICE_IP, PAUSE_IMAGE
 
-_RBAC = "rbac.authorization.k8s.io"
+_RBAC_API_GROUP = "rbac.authorization.k8s.io"
 
-# A lifetime of one second: a member's new address must be seen at once. Names outside the cluster do not
-# exist, so that a test never depends on the machine's resolver.
+# The TTL is one second, so that clients see a member's new address immediately. Names outside the cluster
+# return NXDOMAIN, so that no test depends on the host's resolver.
 COREFILE = f"""\
 {DNS_DOMAIN} in-addr.arpa {{
     bind {BRIDGE_ADDRESS}
@@ -40,18 +40,20 @@ COREFILE = f"""\
 """
 
 
-def _binding(name: str, role: str, subject: dict[str, str]) -> tuple[str, dict[str, t.Any]]:
-    return f"/apis/{_RBAC}/v1/clusterrolebindings/{name}", {
-        "apiVersion": f"{_RBAC}/v1",
+def _build_cluster_role_binding(
+    name: str, role: str, subject: dict[str, str]
+) -> tuple[str, dict[str, t.Any]]:
+    return f"/apis/{_RBAC_API_GROUP}/v1/clusterrolebindings/{name}", {
+        "apiVersion": f"{_RBAC_API_GROUP}/v1",
         "kind": "ClusterRoleBinding",
         "metadata": {"name": name},
-        "roleRef": {"apiGroup": _RBAC, "kind": "ClusterRole", "name": role},
-        "subjects": [{"apiGroup": _RBAC, **subject}],
+        "roleRef": {"apiGroup": _RBAC_API_GROUP, "kind": "ClusterRole", "name": role},
+        "subjects": [{"apiGroup": _RBAC_API_GROUP, **subject}],
     }
 
 
-def _dns_objects() -> list[tuple[str, dict[str, t.Any]]]:
-    """Describe the DNS service: CoreDNS runs on the host, so its endpoint is written by hand."""
+def _build_dns_objects() -> list[tuple[str, dict[str, t.Any]]]:
+    """Return the DNS Service and its EndpointSlice, which is static because CoreDNS runs on the host."""
     protocols = {"dns": "UDP", "dns-tcp": "TCP"}
     ports = [{"name": name, "protocol": protocol, "port": 53} for name, protocol in protocols.items()]
     namespace = "namespaces/kube-system"
@@ -59,7 +61,7 @@ def _dns_objects() -> list[tuple[str, dict[str, t.Any]]]:
         "apiVersion": "v1",
         "kind": "Service",
         "metadata": {"name": "kube-dns", "namespace": "kube-system"},
-        "spec": {"clusterIP": DNS_SERVICE, "ports": ports},
+        "spec": {"clusterIP": DNS_SERVICE_IP, "ports": ports},
     }
     endpoint = {
         "apiVersion": "discovery.k8s.io/v1",
@@ -79,26 +81,29 @@ def _dns_objects() -> list[tuple[str, dict[str, t.Any]]]:
     ]
 
 
-def apply_objects(api: Api) -> None:
-    """Write the objects: kubeadm's two bindings and DNS."""
+def apply_objects(api: ApiClient) -> None:
+    """Apply the two ClusterRoleBindings that kubeadm would create, and the DNS Service."""
     objects = [
-        _binding(
+        _build_cluster_role_binding(
             "kubeadm:cluster-admins", "cluster-admin", {"kind": "Group", "name": "kubeadm:cluster-admins"}
         ),
-        # Without it logs, exec, port-forward and node statistics are forbidden.
-        _binding(
+        # Without this binding, the kubelet forbids logs, exec, port-forward and node statistics.
+        _build_cluster_role_binding(
             "testbed:apiserver-kubelet",
             "system:kubelet-api-admin",
             {"kind": "User", "name": "kube-apiserver-kubelet-client"},
         ),
-        *_dns_objects(),
+        *_build_dns_objects(),
     ]
     for path, manifest in objects:
         api.apply(path, json.dumps(manifest))
 
 
-def name_firewall(api: Api) -> None:
-    """Write the DaemonSet by which kube-router is known elsewhere; here its pods idle, and it runs beside."""
+def apply_kube_router_placeholder(api: ApiClient) -> None:
+    """Apply a placeholder kube-router DaemonSet, by which clients detect that kube-router is installed.
+
+    The DaemonSet's pods are idle. The real firewall runs outside them, as a daemon on each node.
+    """
     labels = {"k8s-app": "kube-router"}
     pod = {"hostNetwork": True, "containers": [{"name": "idle", "image": PAUSE_IMAGE}]}
     manifest = {
@@ -113,26 +118,26 @@ def name_firewall(api: Api) -> None:
     api.apply("/apis/apps/v1/namespaces/kube-system/daemonsets/kube-router", json.dumps(manifest))
 
 
-def coredns(binary: Path) -> Daemon:
-    """Configure CoreDNS, on the host at the bridge's address."""
+def configure_coredns(binary: Path) -> Daemon:
+    """Write the Corefile and return the CoreDNS daemon, which listens on the host's bridge address."""
     config = paths.write_config("Corefile", COREFILE)
     return Daemon("coredns", [str(binary), f"-conf={config}"], {"GOGC": "60", "GOMEMLIMIT": "60MiB"})
 
 
-def dns_query(name: str) -> bytes:
-    """Build a DNS question for the IPv4 address of name."""
+def build_dns_query(name: str) -> bytes:
+    """Build a DNS query for the IPv4 address of ``name``."""
     labels = b"".join(bytes([len(label)]) + label.encode() for label in name.split("."))
     return struct.pack(">6H", 1, 0x0100, 1, 0, 0, 0) + labels + b"\0" + struct.pack(">2H", 1, 1)
 
 
-def dns_answers() -> bool:
-    """Ask the DNS service, through kube-proxy, where the API server is."""
+def is_dns_working() -> bool:
+    """Return whether the DNS Service, reached through kube-proxy, resolves the API server's name."""
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as client:
         client.settimeout(0.5)
         try:
-            client.sendto(dns_query(f"kubernetes.default.svc.{DNS_DOMAIN}"), (DNS_SERVICE, 53))
-            answer = client.recv(512)
+            client.sendto(build_dns_query(f"kubernetes.default.svc.{DNS_DOMAIN}"), (DNS_SERVICE_IP, 53))
+            response = client.recv(512)
         except OSError:
             return False
-    _, flags, _, answers = struct.unpack(">4H", answer[:8])
-    return bool(flags & 0x000F == 0 and answers > 0)
+    _, flags, _, answer_count = struct.unpack(">4H", response[:8])
+    return bool(flags & 0x000F == 0 and answer_count > 0)

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The testbed's binaries: which there are, built once for each content and kept in the cache."""
+"""Definitions of the testbed's binaries, and a build cache that is keyed by their sources."""
 
 import os
 import shutil
@@ -15,35 +15,35 @@ from hashlib import sha256
 from pathlib import Path
 
 from testbed import paths
-from testbed.building import build
-from testbed.processes import run
+from testbed.building import run_build
+from testbed.processes import run_command
 from testbed.progress import Failure, say
 from testbed.settings import KUBERNETES_VERSION, RCLONE_VERSION, RESTIC_VERSION
 
-_KEPT = 2
-_ABANDONED_SECONDS = 24 * 3600
-_SOURCES = {".go", ".mod", ".sum", ".rs", ".toml", ".lock"}
-_NOT_SOURCES = {"target", "tests"}
+_CACHED_BUILDS_TO_KEEP = 2
+_PARTIAL_BUILD_MAX_AGE_SECONDS = 24 * 3600
+_SOURCE_SUFFIXES = {".go", ".mod", ".sum", ".rs", ".toml", ".lock"}
+_IGNORED_DIRS = {"target", "tests"}
 
 _GO_ENV = {"CGO_ENABLED": "0"}
-_GO_FLAGS = "-s -w"
-# These save the compiler's time and do not change the program, so they are not part of a binary's key:
-# collect garbage less often, and generate no debug information that the linker would strip.
-_FASTER_GO = {
+_GO_LINKER_FLAGS = "-s -w"
+# These settings shorten the build without changing the binary, so they are not part of the cache key. The
+# compiler collects garbage less often and skips debug information that the linker would strip.
+_FAST_GO_BUILD_ENV = {
     "GOGC": "400",
     "GOMEMLIMIT": "3GiB",
     "GOFLAGS": f"{os.environ.get('GOFLAGS', '')} -gcflags=all=-dwarf=false",
 }
-_VERSION = "k8s.io/component-base/version.git"
+_VERSION_SYMBOL_PREFIX = "k8s.io/component-base/version.git"
 _MAJOR, _MINOR, _ = KUBERNETES_VERSION.split(".")
-_KUBE_FLAGS = (
-    f"{_GO_FLAGS} -X {_VERSION}Version=v{KUBERNETES_VERSION} -X {_VERSION}Major={_MAJOR} -X"
-    f" {_VERSION}Minor={_MINOR}"
+_KUBE_LINKER_FLAGS = (
+    f"{_GO_LINKER_FLAGS} -X {_VERSION_SYMBOL_PREFIX}Version=v{KUBERNETES_VERSION}"
+    f" -X {_VERSION_SYMBOL_PREFIX}Major={_MAJOR} -X {_VERSION_SYMBOL_PREFIX}Minor={_MINOR}"
 )
-_RCLONE_FLAGS = f"{_GO_FLAGS} -X github.com/rclone/rclone/fs.Version=v{RCLONE_VERSION}"
+_RCLONE_LINKER_FLAGS = f"{_GO_LINKER_FLAGS} -X github.com/rclone/rclone/fs.Version=v{RCLONE_VERSION}"
 
 
-# The definitions of the snapshots' kinds are files of a module, not a program.
+# The snapshot CRDs need no compilation. This script copies them from a Go module.
 _CRDS_SCRIPT = """
 module=github.com/kubernetes-csi/external-snapshotter/client/v8
 go mod download "$module"
@@ -51,31 +51,34 @@ cat "$(go list -m -f '{{.Dir}}' "$module")"/config/crd/snapshot.storage.k8s.io_*
 """
 
 
-def _go(package: str = ".", *flags: str, linker_flags: str = _GO_FLAGS) -> tuple[str, ...]:
+def _go_build_command(
+    package: str = ".", *flags: str, linker_flags: str = _GO_LINKER_FLAGS
+) -> tuple[str, ...]:
     return ("go", "build", "-v", "-trimpath", *flags, "-ldflags", linker_flags, "-o", "@OUT@", package)
 
 
 @dataclass(frozen=True)
 class Artifact:
-    """A binary or other file, the folder it is made from, and how."""
+    """A binary or other file to build, with its source directory and build command."""
 
     name: str
     title: str
     folder: str
     command: tuple[str, ...]
     env: dict[str, str] = field(default_factory=lambda: dict(_GO_ENV))
-    # Where the build leaves the binary, when it cannot be told to write it to @OUT@.
-    left_at: Path | None = None
-    only: tuple[str, ...] = ()
+    # The path of the built binary, if the build command cannot write it to @OUT@.
+    output_path: Path | None = None
+    # The files that go into the cache key. Empty means all source files in the directory.
+    key_files: tuple[str, ...] = ()
 
     @property
-    def sources(self) -> Path:
-        """The folder it is made from."""
-        return paths.TESTBED / self.folder
+    def source_dir(self) -> Path:
+        """The absolute path of the source directory."""
+        return paths.TESTBED_DIR / self.folder
 
     @property
     def compiler(self) -> str:
-        """The program that must be there to make it."""
+        """The compiler that the build needs: cargo or go."""
         return "cargo" if self.command[0] == "cargo" else "go"
 
 
@@ -83,71 +86,81 @@ KUBE = Artifact(
     "kube",
     f"Kubernetes {KUBERNETES_VERSION} (once, about 20 min on 2 cores)",
     "builds/kube",
-    _go(linker_flags=_KUBE_FLAGS),
+    _go_build_command(linker_flags=_KUBE_LINKER_FLAGS),
 )
-# KUBE contains kubectl too, but each of its starts initializes the whole of Kubernetes.
+# KUBE also contains kubectl, but starts slowly because it initializes every Kubernetes component.
 KUBECTL = Artifact(
-    "kubectl", "kubectl", "builds/kube", _go("k8s.io/kubernetes/cmd/kubectl", linker_flags=_KUBE_FLAGS)
+    "kubectl",
+    "kubectl",
+    "builds/kube",
+    _go_build_command("k8s.io/kubernetes/cmd/kubectl", linker_flags=_KUBE_LINKER_FLAGS),
 )
-COREDNS = Artifact("coredns", "CoreDNS (once, about 2 min)", "builds/coredns", _go())
-PAUSE = Artifact("pause", "the pause program", "builds/pause", _go())
-CSI_DRIVER = Artifact("csi-driver", "the volume driver", "csi", _go("./driver"))
+COREDNS = Artifact("coredns", "CoreDNS (once, about 2 min)", "builds/coredns", _go_build_command())
+PAUSE = Artifact("pause", "the pause binary", "builds/pause", _go_build_command())
+CSI_DRIVER = Artifact("csi-driver", "the CSI driver", "csi", _go_build_command("./driver"))
 CSI_PROVISIONER = Artifact(
     "csi-provisioner",
-    "the volume provisioner (once, about 7 min)",
+    "the CSI provisioner (once, about 7 min)",
     "csi",
-    _go("github.com/kubernetes-csi/external-provisioner/v6/cmd/csi-provisioner"),
-    only=("go.mod", "go.sum"),
+    _go_build_command("github.com/kubernetes-csi/external-provisioner/v6/cmd/csi-provisioner"),
+    key_files=("go.mod", "go.sum"),
 )
 CSI_RESIZER = Artifact(
     "csi-resizer",
-    "the volume resizer (once, about 1 min)",
+    "the CSI resizer (once, about 1 min)",
     "csi",
-    _go("github.com/kubernetes-csi/external-resizer/v2/cmd/csi-resizer"),
-    only=("go.mod", "go.sum"),
+    _go_build_command("github.com/kubernetes-csi/external-resizer/v2/cmd/csi-resizer"),
+    key_files=("go.mod", "go.sum"),
 )
 CSI_SNAPSHOTTER = Artifact(
     "csi-snapshotter",
-    "the snapshotter (once, about 1 min)",
+    "the CSI snapshotter (once, about 1 min)",
     "csi",
-    _go("github.com/kubernetes-csi/external-snapshotter/v8/cmd/csi-snapshotter"),
-    only=("go.mod", "go.sum"),
+    _go_build_command("github.com/kubernetes-csi/external-snapshotter/v8/cmd/csi-snapshotter"),
+    key_files=("go.mod", "go.sum"),
 )
 SNAPSHOT_CONTROLLER = Artifact(
     "snapshot-controller",
-    "the controller of snapshots (once, about 1 min)",
+    "the snapshot controller (once, about 1 min)",
     "csi",
-    _go("github.com/kubernetes-csi/external-snapshotter/v8/cmd/snapshot-controller"),
-    only=("go.mod", "go.sum"),
+    _go_build_command("github.com/kubernetes-csi/external-snapshotter/v8/cmd/snapshot-controller"),
+    key_files=("go.mod", "go.sum"),
 )
 SNAPSHOT_CRDS = Artifact(
     "snapshot-crds",
-    "the definitions of the snapshots' kinds",
+    "the snapshot CRDs",
     "csi",
     ("sh", "-euc", _CRDS_SCRIPT, "sh", "@OUT@"),
-    only=("go.mod", "go.sum"),
+    key_files=("go.mod", "go.sum"),
 )
 RESTIC = Artifact(
     "restic",
     f"restic {RESTIC_VERSION} (once, about 3 min)",
     "builds/restic",
-    _go("github.com/restic/restic/cmd/restic", "-tags=disable_grpc_modules"),
+    _go_build_command("github.com/restic/restic/cmd/restic", "-tags=disable_grpc_modules"),
 )
 RCLONE = Artifact(
     "rclone",
     f"rclone {RCLONE_VERSION} (once, about 1 min)",
     "builds/rclone",
-    _go(linker_flags=_RCLONE_FLAGS),
+    _go_build_command(linker_flags=_RCLONE_LINKER_FLAGS),
 )
-# What only a cluster of several nodes has.
-FOR_NODES = (
-    Artifact("policies", "the firewall of policies (once, about 4 min)", "builds/nodes", _go("./policies")),
-    Artifact("registry", "the registry (once, about 1 min)", "builds/nodes", _go("./registry")),
+# Only a multi-node cluster needs these binaries.
+MULTI_NODE_ARTIFACTS = (
+    Artifact(
+        "policies",
+        "the NetworkPolicy firewall (once, about 4 min)",
+        "builds/nodes",
+        _go_build_command("./policies"),
+    ),
+    Artifact(
+        "registry", "the image registry (once, about 1 min)", "builds/nodes", _go_build_command("./registry")
+    ),
     Artifact(
         "csi-attacher",
-        "the volume attacher (once, about 2 min)",
+        "the CSI attacher (once, about 2 min)",
         "builds/nodes",
-        _go("github.com/kubernetes-csi/external-attacher/v4/cmd/csi-attacher"),
+        _go_build_command("github.com/kubernetes-csi/external-attacher/v4/cmd/csi-attacher"),
     ),
 )
 _CARGO_TARGET = paths.CACHE / "cargo-target"
@@ -157,9 +170,10 @@ MEMBER = Artifact(
     "member",
     ("cargo", "build", "--release", "--locked"),
     env={"CARGO_TARGET_DIR": str(_CARGO_TARGET)},
-    left_at=_CARGO_TARGET / "x86_64-unknown-linux-gnu" / "release" / "reference-member",
+    output_path=_CARGO_TARGET / "x86_64-unknown-linux-gnu" / "release" / "reference-member",
 )
-# For the demo, which puts no load on its members. A target folder of its own keeps the optimized objects.
+# The demo puts no load on its members, so it can use this build. A separate target directory keeps the build
+# from overwriting the optimized object files.
 _UNOPTIMIZED_TARGET = paths.CACHE / "cargo-target-unoptimized"
 UNOPTIMIZED_MEMBER = Artifact(
     "unoptimized-member",
@@ -167,12 +181,12 @@ UNOPTIMIZED_MEMBER = Artifact(
     "member",
     (*MEMBER.command, "--config", "profile.release.opt-level=0"),
     env={"CARGO_TARGET_DIR": str(_UNOPTIMIZED_TARGET)},
-    left_at=_UNOPTIMIZED_TARGET / "x86_64-unknown-linux-gnu" / "release" / "reference-member",
+    output_path=_UNOPTIMIZED_TARGET / "x86_64-unknown-linux-gnu" / "release" / "reference-member",
 )
-# What runs in pods, as images.
-IN_PODS = (MEMBER, RESTIC, RCLONE)
-# The longest first, so that the short ones fill the time beside it.
-ALL = (
+# These binaries are packed into images and run in pods.
+IMAGE_ARTIFACTS = (MEMBER, RESTIC, RCLONE)
+# The slowest builds come first, so that the fast ones run in parallel with them.
+DEFAULT_ARTIFACTS = (
     KUBE,
     MEMBER,
     RESTIC,
@@ -189,22 +203,25 @@ ALL = (
 )
 
 
-def source_files(folder: Path, only: Iterable[str] = ()) -> list[Path]:
-    """List what a build reads, sorted: no tests, no documents, no earlier output."""
+def list_source_files(folder: Path, only: Iterable[str] = ()) -> list[Path]:
+    """Return the sorted source files of a build, without tests, documentation or build output.
+
+    :param only: if not empty, return exactly these files in ``folder``.
+    """
     if only:
         return [folder / name for name in sorted(only)]
-    found = []
+    sources = []
     for path in folder.rglob("*"):
-        below = path.relative_to(folder)
-        is_source = path.suffix in _SOURCES and not path.name.endswith("_test.go")
-        if is_source and not _NOT_SOURCES.intersection(below.parts):
-            found.append(path)
-    return sorted(found)
+        relative_path = path.relative_to(folder)
+        is_source = path.suffix in _SOURCE_SUFFIXES and not path.name.endswith("_test.go")
+        if is_source and not _IGNORED_DIRS.intersection(relative_path.parts):
+            sources.append(path)
+    return sorted(sources)
 
 
-def content_key(folder: Path, files: Iterable[Path], *facts: str) -> str:
-    """Hash the files' names and contents and the given facts to a short key."""
-    digest = sha256(repr(facts).encode())
+def content_key(folder: Path, files: Iterable[Path], *extra_inputs: str) -> str:
+    """Return a short cache key: a hash of the file names, the file contents and ``extra_inputs``."""
+    digest = sha256(repr(extra_inputs).encode())
     for path in files:
         content = sha256(path.read_bytes()).hexdigest()
         digest.update(f"{path.relative_to(folder)} {content}\n".encode())
@@ -212,65 +229,65 @@ def content_key(folder: Path, files: Iterable[Path], *facts: str) -> str:
 
 
 @cache
-def _tool_version(tool: str) -> str:
+def _read_compiler_version(tool: str) -> str:
     if shutil.which(tool) is None:
-        wanted = {
+        requirements = {
             "go": "Go 1.26 or newer (https://go.dev/dl)",
             "cargo": "Rust 1.95 or newer (https://rustup.rs)",
         }
-        raise Failure(f"{tool} is not installed: the testbed needs {wanted[tool]}")
-    return run([tool, "version"] if tool == "go" else [tool, "--version"])
+        raise Failure(f"{tool} is not installed. The testbed needs {requirements[tool]}.")
+    return run_command([tool, "version"] if tool == "go" else [tool, "--version"])
 
 
-def location(artifact: Artifact) -> Path:
-    """Name the binary in the cache, whether it is built yet or not."""
-    files = source_files(artifact.sources, artifact.only)
-    facts = (_tool_version(artifact.compiler), *artifact.command, repr(sorted(artifact.env)))
-    key = content_key(artifact.sources, files, *facts)
+def compute_cache_path(artifact: Artifact) -> Path:
+    """Return the artifact's path in the cache, even if the artifact is not built yet."""
+    files = list_source_files(artifact.source_dir, artifact.key_files)
+    build_inputs = (_read_compiler_version(artifact.compiler), *artifact.command, repr(sorted(artifact.env)))
+    key = content_key(artifact.source_dir, files, *build_inputs)
     return paths.CACHE / f"{artifact.name}-{key}" / artifact.name
 
 
 def is_cached(artifact: Artifact) -> bool:
-    """Check whether the cache has the binary for the present sources."""
-    return location(artifact).exists()
+    """Return whether the cache has a binary that was built from the current sources."""
+    return compute_cache_path(artifact).exists()
 
 
-def ensure(artifacts: Iterable[Artifact] = ALL) -> dict[str, Path]:
-    """Build what the cache lacks, two at a time, and give every binary by its name."""
-    wanted = [(artifact, location(artifact)) for artifact in artifacts]
-    missing = [(artifact, binary) for artifact, binary in wanted if not binary.exists()]
+def ensure(artifacts: Iterable[Artifact] = DEFAULT_ARTIFACTS) -> dict[str, Path]:
+    """Build the artifacts that are not cached, two at a time, and return all paths by artifact name."""
+    requested = [(artifact, compute_cache_path(artifact)) for artifact in artifacts]
+    missing = [(artifact, binary) for artifact, binary in requested if not binary.exists()]
     with ThreadPoolExecutor(max_workers=2) as pool:
-        for done in [pool.submit(_make, artifact, binary) for artifact, binary in missing]:
-            done.result()
-    for artifact, binary in wanted:
+        for future in [pool.submit(_build_into_cache, artifact, binary) for artifact, binary in missing]:
+            future.result()
+    for artifact, binary in requested:
         os.utime(binary.parent)
-        _prune(artifact.name)
-    return {artifact.name: binary for artifact, binary in wanted}
+        _prune_cache(artifact.name)
+    return {artifact.name: binary for artifact, binary in requested}
 
 
-def _make(artifact: Artifact, binary: Path) -> None:
-    """Build into a temporary folder and rename it: a killed build leaves nothing half made."""
+def _build_into_cache(artifact: Artifact, binary: Path) -> None:
+    """Build in a temporary directory and rename it, so that a killed build leaves no partial binary."""
     paths.CACHE.mkdir(parents=True, exist_ok=True)
-    partial = Path(tempfile.mkdtemp(prefix=f".partial-{artifact.name}-", dir=paths.CACHE))
+    staging_dir = Path(tempfile.mkdtemp(prefix=f".partial-{artifact.name}-", dir=paths.CACHE))
     try:
-        output = partial / artifact.name
+        output = staging_dir / artifact.name
         command = [str(output) if word == "@OUT@" else word for word in artifact.command]
-        seconds = build(artifact.title, command, artifact.sources, _FASTER_GO | artifact.env)
-        if artifact.left_at:
-            shutil.copy2(artifact.left_at, output)
-        partial.chmod(0o755)
+        seconds = run_build(artifact.title, command, artifact.source_dir, _FAST_GO_BUILD_ENV | artifact.env)
+        if artifact.output_path:
+            shutil.copy2(artifact.output_path, output)
+        staging_dir.chmod(0o755)
         if not binary.exists():
-            partial.rename(binary.parent)
+            staging_dir.rename(binary.parent)
         say(f"built {artifact.name} in {seconds:.0f} s")
     finally:
-        shutil.rmtree(partial, ignore_errors=True)
+        shutil.rmtree(staging_dir, ignore_errors=True)
 
 
-def _prune(name: str) -> None:
-    """Keep the newest few of a name, and drop what killed builds left a day ago."""
-    made = [path for path in paths.CACHE.glob(f"{name}-*") if len(path.name) == len(name) + 17]
-    for old in sorted(made, key=lambda path: path.stat().st_mtime, reverse=True)[_KEPT:]:
+def _prune_cache(name: str) -> None:
+    """Delete all but the newest cached builds of an artifact, and partial builds older than a day."""
+    builds = [path for path in paths.CACHE.glob(f"{name}-*") if len(path.name) == len(name) + 17]
+    for old in sorted(builds, key=lambda path: path.stat().st_mtime, reverse=True)[_CACHED_BUILDS_TO_KEEP:]:
         shutil.rmtree(old, ignore_errors=True)
     for partial in paths.CACHE.glob(f".partial-{name}-*"):
-        if time.time() - partial.stat().st_mtime > _ABANDONED_SECONDS:
+        if time.time() - partial.stat().st_mtime > _PARTIAL_BUILD_MAX_AGE_SECONDS:
             shutil.rmtree(partial, ignore_errors=True)

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""One build: run it, count what it compiles, and never be silent for long."""
+"""Run one build command and report its progress at regular intervals."""
 
 import os
 import subprocess
@@ -11,37 +11,37 @@ from collections import deque
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from testbed.progress import Failure, clock, say
+from testbed.progress import Failure, format_duration, say
 
-_SAY_EVERY_SECONDS = 10
-_LINES_SHOWN = 15
+_PROGRESS_INTERVAL_SECONDS = 10
+_ERROR_TAIL_LINES = 15
 
 
-def is_unit(line: str) -> bool:
-    """Tell whether a line of `go build -v` or `cargo build` names a package it has compiled."""
+def is_compiled_package_line(line: str) -> bool:
+    """Return whether a line of `go build -v` or `cargo build` output names a compiled package."""
     words = line.split()
     return words[:1] == ["Compiling"] or (len(words) == 1 and not line.startswith("#"))
 
 
-class _Reader(threading.Thread):
-    """Reads a build's output: counts the packages, keeps the last lines for a failure."""
+class _BuildOutputReader(threading.Thread):
+    """A thread that counts the packages in a build's output and keeps the last lines for error messages."""
 
     def __init__(self, process: "subprocess.Popen[str]") -> None:
         super().__init__(daemon=True)
         self._process = process
-        self.units = 0
-        self.last: deque[str] = deque(maxlen=_LINES_SHOWN)
+        self.package_count = 0
+        self.last_lines: deque[str] = deque(maxlen=_ERROR_TAIL_LINES)
 
     def run(self) -> None:
         assert self._process.stdout is not None
         for line in self._process.stdout:
-            self.last.append(line)
-            self.units += is_unit(line)
+            self.last_lines.append(line)
+            self.package_count += is_compiled_package_line(line)
 
 
-def build(title: str, command: Sequence[str], folder: Path, env: Mapping[str, str]) -> float:
-    """Run a build in folder and give the seconds it took; its output is shown only on failure."""
-    started = time.monotonic()
+def run_build(title: str, command: Sequence[str], folder: Path, env: Mapping[str, str]) -> float:
+    """Run a build in ``folder`` and return its duration in seconds. Show its output only if it fails."""
+    start_time = time.monotonic()
     say(f"building {title}")
     with subprocess.Popen(
         command,
@@ -52,12 +52,15 @@ def build(title: str, command: Sequence[str], folder: Path, env: Mapping[str, st
         stderr=subprocess.STDOUT,
         text=True,
     ) as process:
-        reader = _Reader(process)
+        reader = _BuildOutputReader(process)
         reader.start()
         while reader.is_alive():
-            reader.join(_SAY_EVERY_SECONDS)
+            reader.join(_PROGRESS_INTERVAL_SECONDS)
             if reader.is_alive():
-                say(f"building {title} ... {clock(time.monotonic() - started)}, {reader.units} packages")
+                say(
+                    f"building {title} ... {format_duration(time.monotonic() - start_time)},"
+                    f" {reader.package_count} packages"
+                )
     if process.returncode:
-        raise Failure(f"building {title} failed:\n{''.join(reader.last)}")
-    return time.monotonic() - started
+        raise Failure(f"Building {title} failed:\n{''.join(reader.last_lines)}")
+    return time.monotonic() - start_time

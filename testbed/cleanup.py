@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Bringing everything down, whether it ran in peace or was killed an hour ago."""
+"""Tear down the cluster, whether it is still running or was killed earlier."""
 
 import contextlib
 import json
@@ -11,77 +11,81 @@ import socket
 from pathlib import Path
 
 from testbed import cgroups, network, paths
-from testbed.processes import kill_all, run
+from testbed.processes import kill_all, run_command
 from testbed.progress import Failure
 
 
-def parse_mounts(text: str, below: Path, device: str = "") -> list[str]:
-    """List the mount points at or below a folder, the newest first, from /proc/self/mounts; those of some
-    devices if named.
+def parse_mounts(text: str, root: Path, device_prefix: str = "") -> list[str]:
+    """Return the mount points at or below ``root``, newest first.
+
+    :param text: the contents of /proc/self/mounts.
+    :param device_prefix: if not empty, include only devices whose path starts with this prefix.
     """
-    points = [_unescape(line.split()[1]) for line in text.splitlines() if line.startswith(device)]
-    inside = [point for point in points if Path(point) == below or below in Path(point).parents]
-    return inside[::-1]
+    points = [
+        _unescape_mount_point(line.split()[1]) for line in text.splitlines() if line.startswith(device_prefix)
+    ]
+    matching = [point for point in points if Path(point) == root or root in Path(point).parents]
+    return matching[::-1]
 
 
-def _unescape(point: str) -> str:
-    return re.sub(r"\\([0-7]{3})", lambda found: chr(int(found[1], 8)), point)
+def _unescape_mount_point(point: str) -> str:
+    return re.sub(r"\\([0-7]{3})", lambda match: chr(int(match[1], 8)), point)
 
 
 def down() -> None:
-    """Leave no process, mount, loop device, network, control group or file of the testbed."""
+    """Remove the testbed's processes, mounts, loop devices, network, cgroups and files."""
     kill_all()
-    _thaw()
-    unmount(paths.STATE)
-    _free_loops()
+    _unfreeze_volumes()
+    unmount_below(paths.STATE_DIR)
+    _detach_loop_devices()
     network.remove()
     cgroups.remove()
-    _remove_outside()
-    if paths.STATE.exists():
-        shutil.rmtree(paths.STATE)
+    _remove_files_outside_state_dir()
+    if paths.STATE_DIR.exists():
+        shutil.rmtree(paths.STATE_DIR)
 
 
-def _thaw() -> None:
-    """Thaw volumes whose snapshot was interrupted: a frozen filesystem outlives its last mount."""
-    for point in parse_mounts(Path("/proc/self/mounts").read_text(), paths.STATE, "/dev/loop"):
-        # It refuses where nothing is frozen, which is nearly always.
+def _unfreeze_volumes() -> None:
+    """Unfreeze volumes whose snapshot was interrupted. A frozen filesystem outlives its last unmount."""
+    for point in parse_mounts(Path("/proc/self/mounts").read_text(), paths.STATE_DIR, "/dev/loop"):
+        # fsfreeze fails if the filesystem is not frozen, which is the usual case.
         with contextlib.suppress(Failure):
-            run(["fsfreeze", "--unfreeze", point])
+            run_command(["fsfreeze", "--unfreeze", point])
 
 
-def unmount(folder: Path) -> None:
-    """Unmount what lies below a folder: volumes, pods' files, roots, network namespaces."""
+def unmount_below(folder: Path) -> None:
+    """Unmount everything below a directory: volumes, pod files, container roots and network namespaces."""
     for point in parse_mounts(Path("/proc/self/mounts").read_text(), folder):
         try:
-            run(["umount", point])
+            run_command(["umount", point])
         except Failure:
-            run(["umount", "--lazy", point])
+            run_command(["umount", "--lazy", point])
 
 
-def _free_loops() -> None:
-    """Detach loop devices whose file is ours and that nobody mounted to the end."""
-    listing = json.loads(run(["losetup", "--list", "--json", "--output", "NAME,BACK-FILE"]) or "{}")
+def _detach_loop_devices() -> None:
+    """Detach the remaining loop devices whose backing file is in the state directory."""
+    listing = json.loads(run_command(["losetup", "--list", "--json", "--output", "NAME,BACK-FILE"]) or "{}")
     for device in listing.get("loopdevices", []):
-        if str(device["back-file"]).startswith(f"{paths.STATE}/"):
-            run(["losetup", "--detach", device["name"]])
+        if str(device["back-file"]).startswith(f"{paths.STATE_DIR}/"):
+            run_command(["losetup", "--detach", device["name"]])
 
 
-def _answers(path: Path) -> bool:
-    """Tell whether somebody serves a socket: another kubelet's must stay."""
+def _is_socket_listening(path: Path) -> bool:
+    """Return whether a process listens on the Unix socket. Another kubelet's socket must not be deleted."""
     with socket.socket(socket.AF_UNIX) as client:
         return client.connect_ex(str(path)) == 0
 
 
-def _remove_outside() -> None:
-    """Remove the few files that containerd and kubelet insist on making elsewhere."""
-    for address in (paths.RUN / "containerd").glob("io.containerd.runtime.v2.task/*/*/address"):
+def _remove_files_outside_state_dir() -> None:
+    """Remove the files that containerd and the kubelet create outside the state directory."""
+    for address in (paths.RUN_DIR / "containerd").glob("io.containerd.runtime.v2.task/*/*/address"):
         listener = Path(address.read_text().removeprefix("unix://"))
         if listener.parent == Path("/run/containerd/s"):
             listener.unlink(missing_ok=True)
     device_plugins = Path("/var/lib/kubelet/device-plugins")
-    if device_plugins.is_dir() and not _answers(device_plugins / "kubelet.sock"):
+    if device_plugins.is_dir() and not _is_socket_listening(device_plugins / "kubelet.sock"):
         shutil.rmtree(device_plugins)
-    # FIXED_POD_LOGS goes last: the other links may lead through it.
+    # Remove FIXED_POD_LOGS last, because the other symlinks may resolve through it.
     for link in (*Path("/var/log/containers").glob("*.log"), paths.FIXED_POD_LOGS):
-        if link.is_symlink() and paths.STATE in link.resolve().parents:
+        if link.is_symlink() and paths.STATE_DIR in link.resolve().parents:
             link.unlink()

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Bringing the cluster up: from nothing, from a running one, or from what a killed one left."""
+"""Start the cluster: create a new one, repair a running one, or replace one that was killed."""
 
 import fcntl
 import hashlib
@@ -33,7 +33,7 @@ from testbed import (
     topology,
     volumes,
 )
-from testbed.api import Api
+from testbed.api import ApiClient
 from testbed.processes import Daemon, kill, running_pid, start
 from testbed.progress import Failure, say, wait_for
 from testbed.settings import (
@@ -46,18 +46,18 @@ from testbed.settings import (
 )
 from testbed.topology import MACHINE, Node
 
-_START_SECONDS = 60
-_AWAY = ("node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable")
+_START_TIMEOUT_SECONDS = 60
+_NODE_UNAVAILABLE_TAINTS = ("node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable")
 Binaries = Mapping[str, Path]
 
 
 @contextmanager
 def alone() -> Iterator[None]:
-    """Let one command at a time work on the machine's testbed, from whichever checkout."""
+    """Take a host-wide lock, so that only one command from any checkout changes the testbed at a time."""
     if os.geteuid() != 0:
-        raise Failure("the testbed runs as root: it makes mounts, a bridge and control groups")
-    paths.STATE.parent.mkdir(parents=True, exist_ok=True)
-    folder = os.open(paths.STATE.parent, os.O_RDONLY)
+        raise Failure("The testbed must run as root, because it creates mounts, a bridge and cgroups.")
+    paths.STATE_DIR.parent.mkdir(parents=True, exist_ok=True)
+    folder = os.open(paths.STATE_DIR.parent, os.O_RDONLY)
     try:
         fcntl.flock(folder, fcntl.LOCK_EX)
         yield
@@ -65,60 +65,68 @@ def alone() -> Iterator[None]:
         os.close(folder)
 
 
-def all_daemons(binaries: Binaries, nodes: Sequence[Node]) -> list[Daemon]:
-    """List every daemon of the cluster but the firewalls, in an order in which they may start."""
+def list_daemons(binaries: Binaries, nodes: Sequence[Node]) -> list[Daemon]:
+    """Return all daemons of the cluster in start order, except the NetworkPolicy firewalls."""
     kube = binaries["kube"]
     proxy = binaries.get("kube-proxy", kube)
-    several = len(nodes) > 1
-    listed = control_plane.daemons(kube)
-    for each in nodes:
-        listed += [node.containerd(each), node.kubelet(each, kube), node.kube_proxy(each, proxy)]
-        if several:
-            listed += volumes.drivers(each, binaries["csi-driver"], several)
-    if several:
-        listed.append(registry.daemon(binaries["registry"]))
-    return [*listed, addons.coredns(binaries["coredns"]), *volumes.daemons(binaries, several)]
+    multi_node = len(nodes) > 1
+    daemons = control_plane.list_daemons(kube)
+    for cluster_node in nodes:
+        daemons += [
+            node.configure_containerd(cluster_node),
+            node.kubelet(cluster_node, kube),
+            node.configure_kube_proxy(cluster_node, proxy),
+        ]
+        if multi_node:
+            daemons += volumes.build_driver_daemons(cluster_node, binaries["csi-driver"], multi_node)
+    if multi_node:
+        daemons.append(registry.configure_daemon(binaries["registry"]))
+    return [
+        *daemons,
+        addons.configure_coredns(binaries["coredns"]),
+        *volumes.build_host_daemons(binaries, multi_node),
+    ]
 
 
-def fingerprint(binaries: Binaries, count: int) -> str:
-    """Name what a cluster is made of: so many nodes, the daemons' binaries and the testbed's own code.
+def compute_fingerprint(binaries: Binaries, node_count: int) -> str:
+    """Return a hash of the node count, the daemons' binaries and the testbed's own source code.
 
-    Programs that run in pods are not in it: their images are brought up to date in a cluster that runs.
+    Binaries that run in pods are excluded, because their images can be updated in a running cluster.
     """
-    in_pods = {artifact.name for artifact in artifacts.IN_PODS}
-    cluster = {name: path for name, path in binaries.items() if name not in in_pods}
-    code = [*sorted(paths.TESTBED.glob("*.py")), paths.TESTBED / "csi" / "objects.yaml"]
-    facts = sorted(path.parent.name for path in cluster.values())
-    facts += [hashlib.sha256(path.read_bytes()).hexdigest() for path in code]
-    return hashlib.sha256("\n".join([str(count), *facts]).encode()).hexdigest()
+    image_binary_names = {artifact.name for artifact in artifacts.IMAGE_ARTIFACTS}
+    daemon_binaries = {name: path for name, path in binaries.items() if name not in image_binary_names}
+    source_files = [*sorted(paths.TESTBED_DIR.glob("*.py")), paths.TESTBED_DIR / "csi" / "objects.yaml"]
+    hash_inputs = sorted(path.parent.name for path in daemon_binaries.values())
+    hash_inputs += [hashlib.sha256(path.read_bytes()).hexdigest() for path in source_files]
+    return hashlib.sha256("\n".join([str(node_count), *hash_inputs]).encode()).hexdigest()
 
 
-def _running_fingerprint() -> str | None:
-    """Read what the complete cluster is made of; None when none was completed."""
+def _read_stored_fingerprint() -> str | None:
+    """Return the current cluster's fingerprint, or None if no cluster was completely created."""
     try:
-        return str(json.loads(paths.CLUSTER_MARK.read_text())["fingerprint"])
+        return str(json.loads(paths.FINGERPRINT_FILE.read_text())["fingerprint"])
     except (FileNotFoundError, ValueError, KeyError):
         return None
 
 
-def up(count: int = 1, binaries: Binaries | None = None) -> None:
-    """Make sure a healthy cluster of exactly this checkout's content runs, with so many nodes.
+def up(node_count: int = 1, binaries: Binaries | None = None) -> None:
+    """Ensure that a healthy cluster with ``node_count`` nodes is running and matches this checkout.
 
-    :param binaries: a selection from ``programs``; None means the complete cluster.
+    :param binaries: a set of binaries from the ``programs`` module; None selects the complete cluster.
     """
-    packages.ensure()
-    binaries = binaries or programs.complete(count)
-    nodes = topology.of(count)
-    wanted = fingerprint(binaries, count)
+    packages.install_missing()
+    binaries = binaries or programs.ensure_all_binaries(node_count)
+    nodes = topology.build_nodes(node_count)
+    desired_fingerprint = compute_fingerprint(binaries, node_count)
     with alone():
-        if not _adopt(binaries, nodes, wanted):
+        if not _try_reuse_cluster(binaries, nodes, desired_fingerprint):
             cleanup.down()
-            _create(binaries, nodes)
-            paths.CLUSTER_MARK.write_text(json.dumps({"fingerprint": wanted}))
-        for each in set(nodes) - {MACHINE}:
-            start(node.firewall(each, binaries["policies"]))
-        images.load(images.all_specs(binaries))
-    say(f"Kubernetes {kubernetes.version(binaries['kube'])} is running")
+            _create_cluster(binaries, nodes)
+            paths.FINGERPRINT_FILE.write_text(json.dumps({"fingerprint": desired_fingerprint}))
+        for cluster_node in set(nodes) - {MACHINE}:
+            start(node.build_firewall_daemon(cluster_node, binaries["policies"]))
+        images.load(images.build_all_specs(binaries))
+    say(f"Kubernetes {kubernetes.read_version(binaries['kube'])} is running")
     say(f"ready: export KUBECONFIG={paths.ADMIN_KUBECONFIG}; kubectl is {paths.BIN}/kubectl")
 
 
@@ -127,159 +135,176 @@ def upgrade_control_plane(version: str) -> None:
 
     etcd, kubelet, kube-proxy and the pods keep running. The next ``up`` creates a new cluster.
     """
-    kube = conda.kubernetes(version)
+    kube = conda.install_kubernetes(version)
     with alone():
-        running = Api().get("/version") if paths.SYSTEM_KUBECONFIG.exists() else None
-        if running is None:
-            raise Failure("no cluster is running; start one with `up --kubernetes VERSION`")
-        if int(running["minor"]) + 1 != kubernetes.minor(kube):
+        server_version = ApiClient().get("/version") if paths.SYSTEM_KUBECONFIG.exists() else None
+        if server_version is None:
+            raise Failure("No cluster is running. Start one with `up --kubernetes VERSION`.")
+        if int(server_version["minor"]) + 1 != kubernetes.read_minor_version(kube):
             raise Failure(
-                f"cannot upgrade the control plane from {running['gitVersion']} to {version}: Kubernetes"
-                " supports only an upgrade to the next minor version"
+                f"Cannot upgrade the control plane from {server_version['gitVersion']} to {version}:"
+                " Kubernetes supports only an upgrade to the next minor version."
             )
 
-        paths.CLUSTER_MARK.unlink(missing_ok=True)
-        _etcd, *replaced = control_plane.daemons(kube)
+        paths.FINGERPRINT_FILE.unlink(missing_ok=True)
+        _etcd, *replaced = control_plane.list_daemons(kube)
         for daemon in reversed(replaced):
             kill(daemon)
         api = _start_control_plane(kube)
         for daemon in replaced:
             start(daemon)
         for port in (CONTROLLER_MANAGER_PORT, SCHEDULER_PORT):
-            wait_for(f"the control plane's port {port}", _listens(("127.0.0.1", port)), _START_SECONDS)
-        _wait_healthy(api, topology.present())
-    say(f"the control plane runs Kubernetes {kubernetes.version(kube)}")
+            wait_for(
+                f"the control plane's port {port}",
+                _build_listen_check(("127.0.0.1", port)),
+                _START_TIMEOUT_SECONDS,
+            )
+        _wait_until_healthy(api, topology.present())
+    say(f"the control plane runs Kubernetes {kubernetes.read_version(kube)}")
 
 
-def _adopt(binaries: Binaries, nodes: Sequence[Node], wanted: str) -> bool:
-    """Keep a running cluster of the wanted content, and restart what died of it."""
-    running = _running_fingerprint()
-    if running is None:
+def _try_reuse_cluster(binaries: Binaries, nodes: Sequence[Node], desired_fingerprint: str) -> bool:
+    """Reuse the running cluster if its fingerprint matches, and restart any daemons that have exited.
+
+    Return False if a new cluster must be created.
+    """
+    stored_fingerprint = _read_stored_fingerprint()
+    if stored_fingerprint is None:
         return False
-    if running != wanted:
-        say("the running cluster was made from other content: making it anew")
+    if stored_fingerprint != desired_fingerprint:
+        say("recreating the cluster: its node count, binaries or testbed code differ from this checkout")
         return False
-    daemons = all_daemons(binaries, nodes)
+    daemons = list_daemons(binaries, nodes)
     if not any(running_pid(daemon) for daemon in daemons):
-        say("the last cluster was killed: making a new one")
+        say("recreating the cluster: none of its daemons is running")
         return False
     _start_nodes(nodes)
     for daemon in daemons:
         if start(daemon):
             say(f"restarted {daemon.name}")
-    _wait_healthy(Api(), nodes)
+    _wait_until_healthy(ApiClient(), nodes)
     return True
 
 
 def _start_nodes(nodes: Sequence[Node]) -> None:
-    """Make sure that each has its network, and runs containers."""
+    """Set up the network of each node and start its containerd, unless that is already done."""
     network.create(nodes)
-    for each in nodes:
-        if each != MACHINE:
-            power.on(each, nodes)
-        network.configure_pods(each)
-        start(node.containerd(each))
-    for each in nodes:
-        wait_for("containerd", _listens(str(each.socket)), _START_SECONDS)
+    for cluster_node in nodes:
+        if cluster_node != MACHINE:
+            power.start_node(cluster_node, nodes)
+        network.write_cni_config(cluster_node)
+        start(node.configure_containerd(cluster_node))
+    for cluster_node in nodes:
+        wait_for(
+            "containerd", _build_listen_check(str(cluster_node.containerd_socket)), _START_TIMEOUT_SECONDS
+        )
 
 
-def _create(binaries: Binaries, nodes: Sequence[Node]) -> None:
-    """Start a cluster from nothing."""
+def _create_cluster(binaries: Binaries, nodes: Sequence[Node]) -> None:
+    """Create and start a new cluster."""
     kube = binaries["kube"]
-    paths.make_state()
+    paths.create_state_dirs()
     for name in ("kube", "kubectl"):
         (paths.BIN / name).symlink_to(binaries[name])
     node.redirect_pod_logs(MACHINE, kube)
     cgroups.create()
-    several = len(nodes) > 1
-    if several:
+    multi_node = len(nodes) > 1
+    if multi_node:
         power.share_mounts()
-        registry.make_certificate()
+        registry.create_certificate()
     _start_nodes(nodes)
 
     with ThreadPoolExecutor() as pool:
-        loaded = pool.submit(
-            lambda: images.load([images.pause_spec(binaries["pause"]), *images.all_specs(binaries)])
+        image_import = pool.submit(
+            lambda: images.load(
+                [images.build_pause_spec(binaries["pause"]), *images.build_all_specs(binaries)]
+            )
         )
         certificates.create(kube, nodes)
-        say("certificates made")
+        say("created the certificates")
         api = _start_control_plane(kube)
-        loaded.result()
+        image_import.result()
     addons.apply_objects(api)
-    if several:
-        addons.name_firewall(api)
-    volumes.apply_objects(api, binaries, several)
-    for daemon in all_daemons(binaries, nodes):
+    if multi_node:
+        addons.apply_kube_router_placeholder(api)
+    volumes.apply_objects(api, binaries, multi_node)
+    for daemon in list_daemons(binaries, nodes):
         start(daemon)
-    say("every daemon started")
+    say("started all daemons")
     if volumes.has_snapshots(binaries):
-        wait_for("the snapshots' kinds", lambda: volumes.apply_snapshot_classes(api), _START_SECONDS)
-    _wait_healthy(api, nodes)
+        wait_for("the snapshot CRDs", lambda: volumes.apply_snapshot_classes(api), _START_TIMEOUT_SECONDS)
+    _wait_until_healthy(api, nodes)
 
 
-def _start_control_plane(kube: Path) -> Api:
-    """Start etcd and the API server, and wait until it takes objects."""
-    etcd, apiserver, *_ = control_plane.daemons(kube)
+def _start_control_plane(kube: Path) -> ApiClient:
+    """Start etcd and the API server, wait until the API server is ready, and return a client."""
+    etcd, apiserver, *_ = control_plane.list_daemons(kube)
     start(etcd)
-    wait_for("etcd", _listens(("127.0.0.1", ETCD_PORT)), _START_SECONDS)
+    wait_for("etcd", _build_listen_check(("127.0.0.1", ETCD_PORT)), _START_TIMEOUT_SECONDS)
     start(apiserver)
-    wait_for("the API server's port", _listens((BRIDGE_ADDRESS, API_PORT)), _START_SECONDS)
-    api = Api()
-    wait_for("the API server", api.ready, _START_SECONDS)
-    say("API server ready")
+    wait_for("the API server's port", _build_listen_check((BRIDGE_ADDRESS, API_PORT)), _START_TIMEOUT_SECONDS)
+    api = ApiClient()
+    wait_for("the API server", api.is_ready, _START_TIMEOUT_SECONDS)
+    say("the API server is ready")
     return api
 
 
-def _listens(address: str | tuple[str, int]) -> Callable[[], bool]:
-    """Give the question whether somebody accepts connections at a socket's path or an address."""
+def _build_listen_check(address: str | tuple[str, int]) -> Callable[[], bool]:
+    """Return a function that checks whether a Unix socket path or TCP address accepts connections."""
     family = socket.AF_UNIX if isinstance(address, str) else socket.AF_INET
 
-    def ask() -> bool:
+    def is_listening() -> bool:
         with socket.socket(family) as client:
             client.settimeout(1)
             return client.connect_ex(address) == 0
 
-    return ask
+    return is_listening
 
 
-def _wait_healthy(api: Api, nodes: Sequence[Node]) -> None:
-    """Wait for all that a test takes for granted."""
-    wait_for("the API server", api.ready, _START_SECONDS)
-    wait_for("the nodes to be Ready", lambda: all(_node_ready(api, n.name) for n in nodes), _START_SECONDS)
-    say("every node Ready")
+def _wait_until_healthy(api: ApiClient, nodes: Sequence[Node]) -> None:
+    """Wait for the API server, the nodes, the CSI drivers, DNS and the default ServiceAccount."""
+    wait_for("the API server", api.is_ready, _START_TIMEOUT_SECONDS)
     wait_for(
-        "the volume drivers to register",
-        lambda: all(_drivers_registered(api, n.name) for n in nodes),
-        _START_SECONDS,
+        "the nodes to be Ready",
+        lambda: all(_is_node_ready(api, n.name) for n in nodes),
+        _START_TIMEOUT_SECONDS,
     )
-    wait_for("the cluster's DNS", addons.dns_answers, _START_SECONDS)
+    say("all nodes are Ready")
+    wait_for(
+        "the CSI drivers to register",
+        lambda: all(_has_all_csi_drivers(api, n.name) for n in nodes),
+        _START_TIMEOUT_SECONDS,
+    )
+    wait_for("the cluster's DNS", addons.is_dns_working, _START_TIMEOUT_SECONDS)
     account = "/api/v1/namespaces/default/serviceaccounts/default"
-    wait_for("the default service account", lambda: api.get(account) is not None, _START_SECONDS)
-    say("DNS answers, volume drivers registered")
+    wait_for("the default ServiceAccount", lambda: api.get(account) is not None, _START_TIMEOUT_SECONDS)
+    say("DNS works and the CSI drivers are registered")
 
 
-def _node_ready(api: Api, name: str) -> bool:
-    seen = api.get(f"/api/v1/nodes/{name}")
-    if seen is None or any(taint["key"] in _AWAY for taint in seen["spec"].get("taints", ())):
+def _is_node_ready(api: ApiClient, name: str) -> bool:
+    node_object = api.get(f"/api/v1/nodes/{name}")
+    if node_object is None or any(
+        taint["key"] in _NODE_UNAVAILABLE_TAINTS for taint in node_object["spec"].get("taints", ())
+    ):
         return False
-    conditions = {item["type"]: item["status"] for item in seen["status"].get("conditions", [])}
+    conditions = {item["type"]: item["status"] for item in node_object["status"].get("conditions", [])}
     return conditions.get("Ready") == "True"
 
 
-def _drivers_registered(api: Api, name: str) -> bool:
-    seen = api.get(f"/apis/storage.k8s.io/v1/csinodes/{name}")
-    names = {driver["name"] for driver in (seen or {}).get("spec", {}).get("drivers") or []}
+def _has_all_csi_drivers(api: ApiClient, name: str) -> bool:
+    csi_node = api.get(f"/apis/storage.k8s.io/v1/csinodes/{name}")
+    names = {driver["name"] for driver in (csi_node or {}).get("spec", {}).get("drivers") or []}
     return names.issuperset(CSI_DRIVERS)
 
 
-def stop_kubelet(of: Node) -> None:
-    """End a node's kubelet; its pods run on."""
-    kill(node.kubelet(of, (paths.BIN / "kube").resolve()))
+def stop_kubelet(cluster_node: Node) -> None:
+    """Kill a node's kubelet. The node's pods keep running."""
+    kill(node.kubelet(cluster_node, (paths.BIN / "kube").resolve()))
 
 
-# What of one of several nodes can be stopped; `up` starts it again.
+# The parts of a node that `stop` can stop in a multi-node cluster. `up` starts them again.
 STOPS: dict[str, Callable[[Node], None]] = {
-    "all": power.off,
+    "all": power.stop_node,
     "kubelet": stop_kubelet,
-    "network": network.unplug,
+    "network": network.detach_from_bridge,
 }

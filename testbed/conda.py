@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Ready-built programs from conda-forge: pinned in conda-packages.txt, installed by micromamba, cached."""
+"""Download and cache prebuilt conda-forge binaries with micromamba, as pinned in conda-packages.txt."""
 
 import json
 import shutil
@@ -12,7 +12,7 @@ from hashlib import sha256
 from pathlib import Path
 
 from testbed import paths
-from testbed.processes import run
+from testbed.processes import run_command
 from testbed.progress import Failure, say
 
 _CHANNEL = "conda-forge"
@@ -44,14 +44,14 @@ class Package(t.NamedTuple):
 
 
 def _read_pins() -> list[Package]:
-    lines = (paths.TESTBED / "conda-packages.txt").read_text().splitlines()
+    lines = (paths.TESTBED_DIR / "conda-packages.txt").read_text().splitlines()
     return [Package(*words) for line in lines if (words := line.partition("#")[0].split())]
 
 
 def kubernetes_versions() -> list[str]:
     """Return the pinned minor versions of Kubernetes, oldest first."""
-    found = {pin.minor_version for pin in _read_pins() if pin.name == "kubernetes-server"}
-    return sorted(found, key=lambda version: [int(number) for number in version.split(".")])
+    versions = {pin.minor_version for pin in _read_pins() if pin.name == "kubernetes-server"}
+    return sorted(versions, key=lambda version: [int(number) for number in version.split(".")])
 
 
 def has_micromamba() -> bool:
@@ -59,36 +59,39 @@ def has_micromamba() -> bool:
     return shutil.which("micromamba") is not None
 
 
-def kubernetes(version: str) -> Path:
+def install_kubernetes(version: str) -> Path:
     """Install a minor version of Kubernetes and etcd in one folder, and return the path of its kubectl."""
     pins = _read_pins()
     packages = [pin for pin in pins if pin.name in _KUBERNETES_PACKAGES and pin.minor_version == version]
     if version not in kubernetes_versions():
-        offered = ", ".join(kubernetes_versions())
-        raise Failure(f"Kubernetes {version} is not pinned in conda-packages.txt; choose one of {offered}")
+        available = ", ".join(kubernetes_versions())
+        raise Failure(f"Kubernetes {version} is not pinned in conda-packages.txt. Choose one of {available}.")
     packages += [pin for pin in pins if pin.name == "etcd"]
-    return _ensure(f"kubernetes-{version}", packages, _KUBERNETES_PROGRAMS) / "kubectl"
+    return _ensure_downloaded(f"kubernetes-{version}", packages, _KUBERNETES_PROGRAMS) / "kubectl"
 
 
-def kube_proxy(version: str) -> Path:
+def install_kube_proxy(version: str) -> Path:
     """Install only the kube-proxy of a minor version, and return its path."""
     packages = [pin for pin in _read_pins() if (pin.name, pin.minor_version) == ("kubernetes-node", version)]
-    return _ensure(f"kube-proxy-{version}", packages, ["kube-proxy"]) / "kube-proxy"
+    return _ensure_downloaded(f"kube-proxy-{version}", packages, ["kube-proxy"]) / "kube-proxy"
 
 
-def coredns() -> Path:
+def install_coredns() -> Path:
     """Install CoreDNS and return its path."""
-    return _ensure("coredns", [pin for pin in _read_pins() if pin.name == "coredns"], ["coredns"]) / "coredns"
+    return (
+        _ensure_downloaded("coredns", [pin for pin in _read_pins() if pin.name == "coredns"], ["coredns"])
+        / "coredns"
+    )
 
 
-def _ensure(name: str, packages: Sequence[Package], programs: Sequence[str]) -> Path:
+def _ensure_downloaded(name: str, packages: Sequence[Package], programs: Sequence[str]) -> Path:
     """Return the cache folder that contains the programs. An interrupted download leaves no such folder."""
     key = sha256(repr((packages, programs)).encode()).hexdigest()[:16]
     folder = paths.CACHE / _CHANNEL / f"{name}-{key}"
     if folder.exists():
         return folder
     if not has_micromamba():
-        raise Failure(f"cannot download {name} from {_CHANNEL} without micromamba, which is not on the PATH")
+        raise Failure(f"Cannot download {name} from {_CHANNEL}: micromamba is not on the PATH.")
 
     say(f"downloading {name} from {_CHANNEL} (once)")
     folder.parent.mkdir(parents=True, exist_ok=True)
@@ -100,8 +103,8 @@ def _ensure(name: str, packages: Sequence[Package], programs: Sequence[str]) -> 
         staged.mkdir()
         for program in programs:
             (prefix / "bin" / program).rename(staged / program)
-        # Otherwise micromamba would go on listing the temporary environment.
-        run(["micromamba", "env", "remove", "--yes", f"--root-prefix={root}", f"--prefix={prefix}"])
+        # Otherwise micromamba would keep listing the temporary environment.
+        run_command(["micromamba", "env", "remove", "--yes", f"--root-prefix={root}", f"--prefix={prefix}"])
         if not folder.exists():  # another checkout may have finished first
             staged.rename(folder)
     return folder
@@ -109,7 +112,7 @@ def _ensure(name: str, packages: Sequence[Package], programs: Sequence[str]) -> 
 
 def _install(packages: Sequence[Package], prefix: Path, root: Path) -> None:
     """Install without dependencies: these Go programs need only the machine's C library."""
-    run(
+    run_command(
         [
             "micromamba", "create", "--yes", "--quiet", "--no-deps",
             "--override-channels", f"--channel={_CHANNEL}", f"--root-prefix={root}", f"--prefix={prefix}",
@@ -121,7 +124,7 @@ def _install(packages: Sequence[Package], prefix: Path, root: Path) -> None:
 def verify_checksums(packages: Sequence[Package], prefix: Path) -> None:
     """Compare the pins with the checksums against which micromamba verified its downloads.
 
-    :raises Failure: a package has another checksum than its pin.
+    :raises CommandError: a package does not have its pinned checksum.
     """
     for package in packages:
         record = prefix / "conda-meta" / f"{package.name}-{package.version}-{package.build}.json"
@@ -129,5 +132,5 @@ def verify_checksums(packages: Sequence[Package], prefix: Path) -> None:
         if installed != package.sha256:
             raise Failure(
                 f"{package.name} {package.version} from {_CHANNEL} has the SHA-256 {installed}, but"
-                f" conda-packages.txt pins {package.sha256}; the package was discarded"
+                f" conda-packages.txt pins {package.sha256}. The package was discarded."
             )

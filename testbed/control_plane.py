@@ -1,26 +1,27 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The control plane's programs and their flags."""
+"""The control plane components and their command-line flags."""
 
 from pathlib import Path
 
 from testbed import kubernetes, paths
-from testbed.processes import RARE_COLLECTIONS, Daemon
+from testbed.processes import INFREQUENT_GC_ENV, Daemon
 from testbed.settings import (
     API_PORT,
     BRIDGE_ADDRESS,
     CONTROLLER_MANAGER_PORT,
     ETCD_PEER_PORT,
     ETCD_PORT,
-    NODE,
+    HOST_NODE_NAME,
     SCHEDULER_PORT,
     SERVICE_SUBNET,
 )
 
 ETCD_URL = f"https://127.0.0.1:{ETCD_PORT}"
 
-# What tests of a stateful service need; left out are clouds, autoscaling and bootstrap tokens.
+# The controllers that tests of a stateful service need. Cloud, autoscaling and bootstrap token controllers
+# are omitted.
 CONTROLLERS = (
     "clusterrole-aggregation-controller",
     "cronjob-controller",
@@ -53,28 +54,33 @@ CONTROLLERS = (
 )
 
 
-def daemons(kube: Path) -> list[Daemon]:
-    """List the control plane in the order it starts."""
-    return [_etcd(kube), _apiserver(kube), _controller_manager(kube), _scheduler(kube)]
+def list_daemons(kube: Path) -> list[Daemon]:
+    """Return the control plane daemons in start order."""
+    return [
+        _build_etcd_daemon(kube),
+        _build_apiserver_daemon(kube),
+        _build_controller_manager_daemon(kube),
+        _build_scheduler_daemon(kube),
+    ]
 
 
-def _etcd(kube: Path) -> Daemon:
+def _build_etcd_daemon(kube: Path) -> Daemon:
     peer = f"https://127.0.0.1:{ETCD_PEER_PORT}"
-    tls = paths.PKI / "etcd"
+    tls = paths.PKI_DIR / "etcd"
     return Daemon(
         "etcd",
         [
-            *kubernetes.command(kube, "etcd"),
-            f"--name={NODE}",
-            f"--data-dir={paths.STATE}/etcd",
-            # The data outlives no crash of the machine and need not: no waiting for the disk.
+            *kubernetes.build_command(kube, "etcd"),
+            f"--name={HOST_NODE_NAME}",
+            f"--data-dir={paths.STATE_DIR}/etcd",
+            # The data does not need to survive a host crash, so skip fsync.
             "--unsafe-no-fsync",
             "--log-level=warn",
             f"--listen-client-urls={ETCD_URL}",
             f"--advertise-client-urls={ETCD_URL}",
             f"--listen-peer-urls={peer}",
             f"--initial-advertise-peer-urls={peer}",
-            f"--initial-cluster={NODE}={peer}",
+            f"--initial-cluster={HOST_NODE_NAME}={peer}",
             f"--cert-file={tls}/server.crt",
             f"--key-file={tls}/server.key",
             f"--trusted-ca-file={tls}/ca.crt",
@@ -84,16 +90,16 @@ def _etcd(kube: Path) -> Daemon:
             f"--peer-trusted-ca-file={tls}/ca.crt",
             "--peer-client-cert-auth",
         ],
-        RARE_COLLECTIONS,
+        INFREQUENT_GC_ENV,
     )  # fmt: skip
 
 
-def _apiserver(kube: Path) -> Daemon:
-    pki = paths.PKI
+def _build_apiserver_daemon(kube: Path) -> Daemon:
+    pki = paths.PKI_DIR
     return Daemon(
         "kube-apiserver",
         [
-            *kubernetes.command(kube, "kube-apiserver"),
+            *kubernetes.build_command(kube, "kube-apiserver"),
             f"--advertise-address={BRIDGE_ADDRESS}",
             f"--bind-address={BRIDGE_ADDRESS}",
             f"--secure-port={API_PORT}",
@@ -123,13 +129,13 @@ def _apiserver(kube: Path) -> Daemon:
             f"--proxy-client-key-file={pki}/front-proxy-client.key",
             "--profiling=false",
         ],
-        RARE_COLLECTIONS,
+        INFREQUENT_GC_ENV,
     )  # fmt: skip
 
 
-def _client(program: str, port: int) -> list[str]:
-    """Give the flags by which a program reaches the API server and answers on one local port."""
-    config = paths.CONFIG / f"{program}.conf"
+def _build_component_flags(program: str, port: int) -> list[str]:
+    """Return the flags that connect a component to the API server and bind it to a localhost port."""
+    config = paths.CONFIG_DIR / f"{program}.conf"
     return [
         f"--kubeconfig={config}",
         f"--authentication-kubeconfig={config}",
@@ -141,13 +147,13 @@ def _client(program: str, port: int) -> list[str]:
     ]
 
 
-def _controller_manager(kube: Path) -> Daemon:
-    pki = paths.PKI
+def _build_controller_manager_daemon(kube: Path) -> Daemon:
+    pki = paths.PKI_DIR
     return Daemon(
         "kube-controller-manager",
         [
-            *kubernetes.command(kube, "kube-controller-manager"),
-            *_client("controller-manager", CONTROLLER_MANAGER_PORT),
+            *kubernetes.build_command(kube, "kube-controller-manager"),
+            *_build_component_flags("controller-manager", CONTROLLER_MANAGER_PORT),
             f"--controllers={','.join(CONTROLLERS)}",
             "--use-service-account-credentials=true",
             f"--root-ca-file={pki}/ca.crt",
@@ -155,10 +161,13 @@ def _controller_manager(kube: Path) -> Daemon:
             f"--requestheader-client-ca-file={pki}/front-proxy-ca.crt",
             f"--service-account-private-key-file={pki}/sa.key",
         ],
-        RARE_COLLECTIONS,
+        INFREQUENT_GC_ENV,
     )  # fmt: skip
 
 
-def _scheduler(kube: Path) -> Daemon:
-    command = [*kubernetes.command(kube, "kube-scheduler"), *_client("scheduler", SCHEDULER_PORT)]
-    return Daemon("kube-scheduler", command, RARE_COLLECTIONS)
+def _build_scheduler_daemon(kube: Path) -> Daemon:
+    command = [
+        *kubernetes.build_command(kube, "kube-scheduler"),
+        *_build_component_flags("scheduler", SCHEDULER_PORT),
+    ]
+    return Daemon("kube-scheduler", command, INFREQUENT_GC_ENV)

@@ -1,8 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The images the testbed offers: one reference member under the names and faults of many releases, and backup
-tools.
+"""The testbed's images: restic, rclone, and the reference member tagged as several RobustMQ releases.
+
+The reference member is a stand-in for the RobustMQ server. Some of its images inject a fault.
 """
 
 import re
@@ -13,30 +14,30 @@ from functools import cache
 from pathlib import Path
 
 from testbed import oci, topology
-from testbed.processes import run
+from testbed.processes import run_command
 from testbed.progress import Failure, say
 from testbed.settings import PAUSE_IMAGE, RCLONE_VERSION, RESTIC_VERSION
 
-_MEMBER = "robustmq/libs/placement-center"
-_BROKER = "robustmq/libs/broker-server"
-# As the published image has it: a system user, to whom the working directory belongs. Folders for data and
-# logs are not in it.
+_MEMBER_BINARY_PATH = "robustmq/libs/placement-center"
+_BROKER_BINARY_PATH = "robustmq/libs/broker-server"
+# Match the published image: a system user owns the working directory, and the image has no data or log
+# directories.
 _USER_ID = 999
-_HOME = "robustmq"
-_PASSWD = (
+_WORKING_DIR = "robustmq"
+_ETC_PASSWD = (
     f"root:x:0:0:root:/:/sbin/nologin\nrobustmq:x:{_USER_ID}:{_USER_ID}::/home/robustmq:/bin/sh\n".encode()
 )
-_GROUP = f"root:x:0:\nrobustmq:x:{_USER_ID}:\n".encode()
+_ETC_GROUP = f"root:x:0:\nrobustmq:x:{_USER_ID}:\n".encode()
 
 
 @dataclass(frozen=True)
 class Release:
-    """One image of the reference member: how it is called and what it plays."""
+    """One image of the reference member: its name, and the server version and fault that it simulates."""
 
     name: str
     version: str
     shape: str = "contract"
-    entrypoint: str = f"/{_MEMBER}"
+    entrypoint: str = f"/{_MEMBER_BINARY_PATH}"
     user: str = ""
     fault: str = ""
 
@@ -67,38 +68,43 @@ RELEASES = (
 
 
 @cache
-def _member_layer(binary: Path) -> bytes:
-    files = {_MEMBER: binary.read_bytes(), "etc/passwd": _PASSWD, "etc/group": _GROUP}
-    return oci.pack_layer(files, {_BROKER: "placement-center"}, {_HOME: _USER_ID})
+def _build_member_layer(binary: Path) -> bytes:
+    files = {_MEMBER_BINARY_PATH: binary.read_bytes(), "etc/passwd": _ETC_PASSWD, "etc/group": _ETC_GROUP}
+    return oci.pack_layer(files, {_BROKER_BINARY_PATH: "placement-center"}, {_WORKING_DIR: _USER_ID})
 
 
-def _release_spec(release: Release, binary: Path) -> oci.Spec:
+def _build_release_spec(release: Release, binary: Path) -> oci.Spec:
     env = {"REFERENCE_VERSION": release.version, "REFERENCE_SHAPE": release.shape}
     if release.fault:
         env["REFERENCE_FAULT"] = release.fault
     return oci.Spec(
-        release.name, _member_layer(binary), (release.entrypoint,), env, release.user, working_dir=f"/{_HOME}"
+        release.name,
+        _build_member_layer(binary),
+        (release.entrypoint,),
+        env,
+        release.user,
+        working_dir=f"/{_WORKING_DIR}",
     )
 
 
-def pause_spec(binary: Path) -> oci.Spec:
-    """Describe the image that holds a pod's namespaces."""
+def build_pause_spec(binary: Path) -> oci.Spec:
+    """Return the spec of the pause image, whose container keeps a pod's namespaces open."""
     return oci.Spec(PAUSE_IMAGE, oci.pack_layer({"pause": binary.read_bytes()}, {}), ("/pause",))
 
 
 def release_specs(binary: Path) -> list[oci.Spec]:
-    """Describe every image of the reference member."""
-    return [_release_spec(release, binary) for release in RELEASES]
+    """Return the image spec of every release that the reference member simulates."""
+    return [_build_release_spec(release, binary) for release in RELEASES]
 
 
 def host_programs(*programs: str) -> dict[str, bytes]:
-    """Read programs of this machine with their libraries, as files of an image."""
-    needs = re.findall(r"(/\S+) \(0x", run(["ldd", *programs]))
-    return {path.lstrip("/"): Path(path).read_bytes() for path in (*programs, *needs)}
+    """Return the contents of host binaries and their shared libraries, keyed by path in the image."""
+    libraries = re.findall(r"(/\S+) \(0x", run_command(["ldd", *programs]))
+    return {path.lstrip("/"): Path(path).read_bytes() for path in (*programs, *libraries)}
 
 
-def tool_specs(restic: Path, rclone: Path) -> list[oci.Spec]:
-    """Describe the images of the programs that backups use; the published ones have a shell too."""
+def build_backup_tool_specs(restic: Path, rclone: Path) -> list[oci.Spec]:
+    """Return the specs of the restic and rclone images. Like the published images, they include a shell."""
     shell = host_programs("/bin/sh", "/bin/sync", "/bin/sleep")
     programs = {
         f"docker.io/restic/restic:{RESTIC_VERSION}": ("usr/bin/restic", restic),
@@ -110,47 +116,51 @@ def tool_specs(restic: Path, rclone: Path) -> list[oci.Spec]:
     ]
 
 
-def all_specs(binaries: Mapping[str, Path]) -> list[oci.Spec]:
-    """Describe every image that tests use; a minimal cluster has no backup tools."""
-    tools = tool_specs(binaries["restic"], binaries["rclone"]) if "restic" in binaries else []
+def build_all_specs(binaries: Mapping[str, Path]) -> list[oci.Spec]:
+    """Return the specs of all images that tests use. A minimal cluster has no restic or rclone image."""
+    tools = build_backup_tool_specs(binaries["restic"], binaries["rclone"]) if "restic" in binaries else []
     return [*release_specs(binaries["reference-member"]), *tools]
 
 
-def ctr_on(node: topology.Node, *words: str, stdin: bytes | None = None) -> str:
-    """Tell one node's containerd, and give its answer."""
-    return run(["ctr", f"--address={node.socket}", "--namespace=k8s.io", *words], stdin)
+def run_ctr_on_node(node: topology.Node, *args: str, stdin: bytes | None = None) -> str:
+    """Run `ctr` against one node's containerd and return its output."""
+    return run_command(["ctr", f"--address={node.containerd_socket}", "--namespace=k8s.io", *args], stdin)
 
 
-def ctr(*words: str, stdin: bytes | None = None) -> str:
-    """Tell every node's containerd the same, and give the first one's answer."""
+def ctr(*args: str, stdin: bytes | None = None) -> str:
+    """Run the same `ctr` command on every node and return the output from the first node."""
     with ThreadPoolExecutor() as pool:
-        first, *_others = pool.map(lambda node: ctr_on(node, *words, stdin=stdin), topology.present())
+        first, *_others = pool.map(lambda node: run_ctr_on_node(node, *args, stdin=stdin), topology.present())
     return first
 
 
 def parse_listing(text: str) -> dict[str, str]:
-    """Read `ctr images ls`: digests by name."""
+    """Parse the output of `ctr images ls` and return the digests by image name."""
     rows = [line.split() for line in text.splitlines()[1:]]
     return {row[0]: row[2] for row in rows if len(row) > 2}
 
 
 def load(specs: Iterable[oci.Spec]) -> None:
-    """Import the images that containerd does not hold, or holds with other content."""
-    held = parse_listing(ctr("images", "ls"))
-    missing = [spec for spec in specs if held.get(spec.name) != oci.digest(spec)]
+    """Import the images that containerd does not have, or has with a different digest."""
+    current_digests = parse_listing(ctr("images", "ls"))
+    missing = [spec for spec in specs if current_digests.get(spec.name) != oci.digest(spec)]
     if missing:
         ctr("images", "import", "-", stdin=oci.pack(missing))
         say(f"imported {len(missing)} images")
 
 
-def load_named(wanted: str, binaries: Mapping[str, Path]) -> None:
-    """Import an archive, or one of our images by its full or short name."""
-    if Path(wanted).is_file():
-        say(ctr("images", "import", wanted).strip())
+def import_by_name_or_path(name_or_path: str, binaries: Mapping[str, Path]) -> None:
+    """Import an image archive by its path, or a testbed image by its full or short name."""
+    if Path(name_or_path).is_file():
+        say(ctr("images", "import", name_or_path).strip())
         return
-    every = all_specs(binaries)
-    specs = [spec for spec in every if spec.name == wanted or spec.name.endswith(f"/{wanted}")]
+    available_specs = build_all_specs(binaries)
+    specs = [
+        spec
+        for spec in available_specs
+        if spec.name == name_or_path or spec.name.endswith(f"/{name_or_path}")
+    ]
     if not specs:
-        known = ", ".join(spec.name for spec in every)
-        raise Failure(f"{wanted} is neither a file nor one of: {known}")
+        known = ", ".join(spec.name for spec in available_specs)
+        raise Failure(f"Cannot load {name_or_path}: it is neither a file nor one of these images: {known}.")
     load(specs)

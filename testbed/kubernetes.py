@@ -1,37 +1,37 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How to call the programs of a Kubernetes release.
+"""Build the commands that start the components of a Kubernetes release.
 
-A release is named by one path, ``kube``. That is either the single binary that the testbed compiles, or the
-kubectl in a folder that has one file for each program.
+One path, ``kube``, identifies a release. It is either the single binary that the testbed compiles, or the
+kubectl in a directory that has one binary per component.
 """
 
 import re
 from functools import cache
 from pathlib import Path
 
-from testbed.processes import run
+from testbed.processes import run_command
 from testbed.progress import Failure
 
 _SINGLE_BINARY = "kube"
 
 
-def command(kube: Path, program: str) -> list[str]:
+def build_command(kube: Path, program: str) -> list[str]:
     """Return the command that starts a program, such as kubelet or etcd."""
     return [str(kube), program] if kube.name == _SINGLE_BINARY else [str(kube.with_name(program))]
 
 
 @cache
-def version(kube: Path) -> str:
+def read_version(kube: Path) -> str:
     """Return the release's version, for example 1.29.4."""
-    output = run([*command(kube, "kubeadm"), "version", "--output=short"])
-    found = re.match(r"v(\d+\.\d+\.\d+)", output)
-    if not found:
-        raise Failure(f"the kubeadm of {kube} printed no version: {output}")
-    return found[1]
+    output = run_command([*build_command(kube, "kubeadm"), "version", "--output=short"])
+    match = re.match(r"v(\d+\.\d+\.\d+)", output)
+    if not match:
+        raise Failure(f"Cannot read the Kubernetes version of {kube}. kubeadm printed: {output}")
+    return match[1]
 
 
-def minor(kube: Path) -> int:
+def read_minor_version(kube: Path) -> int:
     """Return the release's minor number, for example 29."""
-    return int(version(kube).split(".")[1])
+    return int(read_version(kube).split(".")[1])

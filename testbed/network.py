@@ -1,123 +1,137 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The pods' network: one bridge on the host, with the pods on it or with nodes that route to theirs."""
+"""The pod network: one host bridge that connects either the pods or, in a multi-node cluster, the nodes."""
 
 import json
 import socket
 from collections.abc import Sequence
 from pathlib import Path
 
-from testbed.processes import run
+from testbed.processes import run_command
 from testbed.progress import Failure
-from testbed.settings import BRIDGE, BRIDGE_ADDRESS, FIRST_POD_ADDRESS, SERVICE_SUBNET
+from testbed.settings import BRIDGE_ADDRESS, BRIDGE_NAME, FIRST_POD_ADDRESS, SERVICE_SUBNET
 from testbed.topology import MACHINE, Node
 
 
-def _exists(link: str) -> bool:
+def _has_link(link: str) -> bool:
     return any(name == link for _index, name in socket.if_nameindex())
 
 
 def create(nodes: Sequence[Node]) -> None:
-    """Make the bridge, and let the host reach pods and services: those by the first node's kube-proxy."""
-    if not _exists(BRIDGE):
-        # Without an address of its own it takes a port's, and another when that port goes.
-        run(["ip", "link", "add", BRIDGE, "address", _hardware_address(MACHINE), "type", "bridge"])
-        run(["ip", "address", "add", f"{BRIDGE_ADDRESS}/24", "dev", BRIDGE])
-        run(["ip", "link", "set", BRIDGE, "up"])
-        way = ["dev", BRIDGE] if MACHINE in nodes else ["via", nodes[0].address]
-        run(["ip", "route", "add", SERVICE_SUBNET, *way])
+    """Create the bridge and the host's routes to pods and Services.
+
+    Traffic from the host to a Service goes through the first node's kube-proxy.
+    """
+    if not _has_link(BRIDGE_NAME):
+        # A bridge without a fixed MAC address uses a port's address, and changes it when that port is
+        # removed.
+        run_command(
+            ["ip", "link", "add", BRIDGE_NAME, "address", _format_mac_address(MACHINE), "type", "bridge"]
+        )
+        run_command(["ip", "address", "add", f"{BRIDGE_ADDRESS}/24", "dev", BRIDGE_NAME])
+        run_command(["ip", "link", "set", BRIDGE_NAME, "up"])
+        next_hop = ["dev", BRIDGE_NAME] if MACHINE in nodes else ["via", nodes[0].address]
+        run_command(["ip", "route", "add", SERVICE_SUBNET, *next_hop])
         for node in set(nodes) - {MACHINE}:
-            run(["ip", "route", "add", node.pods, "via", node.address])
+            run_command(["ip", "route", "add", node.pod_subnet, "via", node.address])
     Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
 
 
-def _hardware_address(node: Node) -> str:
-    """The same after each start, since the others remember it."""
+def _format_mac_address(node: Node) -> str:
+    """Return the node's MAC address. It is the same after a restart, because other nodes cache it."""
     return f"02:00:0a:e7:00:{node.number + 1:02x}"
 
 
-def configure_pods(node: Node) -> None:
-    """Tell containerd how a pod gets its network. Between several nodes every packet is routed, so that it
-    passes their firewalls and keeps its sender's address.
+def write_cni_config(node: Node) -> None:
+    """Write the CNI configuration for the node's containerd.
+
+    In a multi-node cluster every packet is routed, so that it passes the nodes' firewalls and keeps its
+    source address.
     """
     plugin: dict[str, object] = {"type": "ptp"}
-    addresses = {"subnet": node.pods}
+    addresses = {"subnet": node.pod_subnet}
     if node == MACHINE:
-        # By the hairpin a pod may reach itself through its service.
-        plugin = {"type": "bridge", "bridge": BRIDGE, "hairpinMode": True}
+        # Hairpin mode lets a pod reach itself through its Service.
+        plugin = {"type": "bridge", "bridge": BRIDGE_NAME, "hairpinMode": True}
         addresses |= {"rangeStart": FIRST_POD_ADDRESS, "gateway": BRIDGE_ADDRESS}
     plugin["ipam"] = {
         "type": "host-local",
-        "dataDir": str(node.run / "cni"),
+        "dataDir": str(node.run_dir / "cni"),
         "ranges": [[addresses]],
         "routes": [{"dst": "0.0.0.0/0"}],
     }
 
-    folder = node.run / "cni.d"
+    folder = node.run_dir / "cni.d"
     folder.mkdir(exist_ok=True)
-    config = {"cniVersion": "1.0.0", "name": BRIDGE, "plugins": [plugin]}
+    config = {"cniVersion": "1.0.0", "name": BRIDGE_NAME, "plugins": [plugin]}
     (folder / "10-testbed.conflist").write_text(json.dumps(config, indent=2))
 
 
-def _cable(node: Node) -> str:
-    return f"{BRIDGE}-{node.number}"
+def _format_veth_name(node: Node) -> str:
+    return f"{BRIDGE_NAME}-{node.number}"
 
 
-def wire(node: Node, pid: int, nodes: Sequence[Node]) -> None:
-    """Give the new network namespace of this process a link, an address, and the ways to all others."""
-    _remove_link(_cable(node))
-    peer = ["peer", "eth0", "address", _hardware_address(node), "netns", str(pid)]
-    run(["ip", "link", "add", _cable(node), "up", "type", "veth", *peer])
+def set_up_node_network(node: Node, pid: int, nodes: Sequence[Node]) -> None:
+    """Add a veth link, an IP address and routes to the other nodes to a node's new network namespace.
+
+    :param pid: a process in that network namespace.
+    """
+    _remove_link(_format_veth_name(node))
+    peer = ["peer", "eth0", "address", _format_mac_address(node), "netns", str(pid)]
+    run_command(["ip", "link", "add", _format_veth_name(node), "up", "type", "veth", *peer])
     commands = [
         "link set lo up",
         "link set eth0 up",
         f"address add {node.address}/24 dev eth0",
         f"route add default via {BRIDGE_ADDRESS}",
-        f"route add blackhole {node.pods}",  # or what is sent to a pod that is gone goes round
-        *(f"route add {other.pods} via {other.address}" for other in nodes if other != node),
+        f"route add blackhole {node.pod_subnet}",  # prevents a routing loop for deleted pods
+        *(f"route add {other.pod_subnet} via {other.address}" for other in nodes if other != node),
     ]
-    run(node.inside(["ip", "-batch", "-"]), "\n".join(commands).encode())
+    run_command(node.wrap_command(["ip", "-batch", "-"]), "\n".join(commands).encode())
 
 
-def plug(node: Node) -> None:
-    """Put a node on the bridge."""
-    run(["ip", "link", "set", _cable(node), "master", BRIDGE])
+def attach_to_bridge(node: Node) -> None:
+    """Attach a node to the bridge."""
+    run_command(["ip", "link", "set", _format_veth_name(node), "master", BRIDGE_NAME])
 
 
-def unplug(node: Node) -> None:
-    """Take it off: it runs on, and what it sends or is sent gets lost."""
-    run(["ip", "link", "set", _cable(node), "nomaster"])
+def detach_from_bridge(node: Node) -> None:
+    """Detach a node from the bridge. The node keeps running, but all its traffic is dropped."""
+    run_command(["ip", "link", "set", _format_veth_name(node), "nomaster"])
 
 
 def remove() -> None:
-    """Remove the bridge, the ends of pods still on it, and kube-proxy's table if it is ours."""
-    if _exists(BRIDGE):
-        for link in json.loads(run(["ip", "-json", "link", "show", "master", BRIDGE])):
+    """Remove the bridge, the veth links still attached to it, and the testbed's kube-proxy tables."""
+    if _has_link(BRIDGE_NAME):
+        for link in json.loads(run_command(["ip", "-json", "link", "show", "master", BRIDGE_NAME])):
             _remove_link(link["ifname"])
-        _remove_link(BRIDGE)
-    _remove_tables()
-    for result in Path("/var/lib/cni/results").glob(f"{BRIDGE}-*"):
+        _remove_link(BRIDGE_NAME)
+    _remove_kube_proxy_tables()
+    for result in Path("/var/lib/cni/results").glob(f"{BRIDGE_NAME}-*"):
         result.unlink()
 
 
 def _remove_link(name: str) -> None:
-    """Delete a link; one that went away with its network namespace is as good."""
+    """Delete a network link. Ignore a link that was already removed with its network namespace."""
     try:
-        run(["ip", "link", "delete", name])
+        run_command(["ip", "link", "delete", name])
     except Failure:
-        if _exists(name):
+        if _has_link(name):
             raise
 
 
-def _remove_tables() -> None:
-    """Delete kube-proxy's tables if they serve our addresses and not another cluster's."""
+def _remove_kube_proxy_tables() -> None:
+    """Delete kube-proxy's nftables tables, unless they belong to another cluster."""
     tables = [
-        entry.get("table", {}) for entry in json.loads(run(["nft", "--json", "list", "tables"]))["nftables"]
+        entry.get("table", {})
+        for entry in json.loads(run_command(["nft", "--json", "list", "tables"]))["nftables"]
     ]
     families = {table["family"] for table in tables if table.get("name") == "kube-proxy"}
-    if "ip" not in families or BRIDGE_ADDRESS not in run(["nft", "list", "table", "ip", "kube-proxy"]):
+    if "ip" not in families or BRIDGE_ADDRESS not in run_command(
+        ["nft", "list", "table", "ip", "kube-proxy"]
+    ):
         return
-    # The IPv6 table names no address of ours: it goes first, while the other still tells whose it is.
+    # Only the IPv4 table contains an address that identifies the testbed, so delete the IPv6 table first.
     for family in sorted(families, reverse=True):
-        run(["nft", "delete", "table", family, "kube-proxy"])
+        run_command(["nft", "delete", "table", family, "kube-proxy"])

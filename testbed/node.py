@@ -1,16 +1,16 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A node's programs: containerd, kubelet, kube-proxy, and the firewall that enforces policies."""
+"""Configure a node's daemons: containerd, the kubelet, kube-proxy and the NetworkPolicy firewall."""
 
 from pathlib import Path
 
 from testbed import kubernetes, paths
-from testbed.processes import RARE_COLLECTIONS, Daemon
+from testbed.processes import INFREQUENT_GC_ENV, Daemon
 from testbed.progress import Failure
 from testbed.settings import (
     DNS_DOMAIN,
-    DNS_SERVICE,
+    DNS_SERVICE_IP,
     KUBELET_HEALTH_PORT,
     KUBELET_PORT,
     PAUSE_IMAGE,
@@ -21,19 +21,19 @@ from testbed.settings import (
 )
 from testbed.topology import MACHINE, Node
 
-_POD_LOGS_DIR_SINCE = 30
+_FIRST_MINOR_WITH_POD_LOGS_DIR = 30
 
 
-def _containerd_config(node: Node) -> str:
+def _render_containerd_config(node: Node) -> str:
     return f"""\
 version = 2
-root = "{node.state}/containerd"
-state = "{node.run}/containerd"
+root = "{node.state_dir}/containerd"
+state = "{node.run_dir}/containerd"
 disabled_plugins = ["io.containerd.snapshotter.v1.btrfs", "io.containerd.snapshotter.v1.zfs",
   "io.containerd.snapshotter.v1.aufs", "io.containerd.snapshotter.v1.devmapper",
   "io.containerd.internal.v1.opt"]
 [grpc]
-  address = "{node.socket}"
+  address = "{node.containerd_socket}"
 [plugins."io.containerd.grpc.v1.cri"]
   sandbox_image = "{PAUSE_IMAGE}"
   restrict_oom_score_adj = true              # for machines without CAP_SYS_RESOURCE
@@ -43,22 +43,25 @@ disabled_plugins = ["io.containerd.snapshotter.v1.btrfs", "io.containerd.snapsho
   [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
     runtime_type = "io.containerd.runc.v2"
   [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc.options]
-    Root = "{node.run}/runc"
+    Root = "{node.run_dir}/runc"
   [plugins."io.containerd.grpc.v1.cri".cni]
     bin_dir = "/usr/lib/cni"
-    conf_dir = "{node.run}/cni.d"
+    conf_dir = "{node.run_dir}/cni.d"
   [plugins."io.containerd.grpc.v1.cri".registry.configs."{REGISTRY}".tls]
     ca_file = "{paths.REGISTRY_CERTIFICATE}"
 """
 
 
-def _versioned_kubelet_config(node: Node, minor: int) -> str:
-    """Return the settings that older kubelets do not know."""
-    since = {_POD_LOGS_DIR_SINCE: f"podLogsDir: {node.pod_logs}\n", 31: "failCgroupV1: false\n"}
-    return "".join(line for first, line in since.items() if minor >= first)
+def _render_versioned_kubelet_config(node: Node, minor: int) -> str:
+    """Return the kubelet settings that need a minimum version and that ``minor`` supports."""
+    settings_by_minor = {
+        _FIRST_MINOR_WITH_POD_LOGS_DIR: f"podLogsDir: {node.pod_logs_dir}\n",
+        31: "failCgroupV1: false\n",
+    }
+    return "".join(line for min_minor, line in settings_by_minor.items() if minor >= min_minor)
 
 
-def _kubelet_config(node: Node) -> str:
+def _render_kubelet_config(node: Node) -> str:
     return f"""\
 apiVersion: kubelet.config.k8s.io/v1beta1
 kind: KubeletConfiguration
@@ -68,7 +71,7 @@ healthzPort: {KUBELET_HEALTH_PORT}
 authentication:
   anonymous: {{enabled: false}}
   webhook: {{enabled: true}}
-  x509: {{clientCAFile: {paths.PKI}/ca.crt}}
+  x509: {{clientCAFile: {paths.PKI_DIR}/ca.crt}}
 authorization: {{mode: Webhook}}
 cgroupDriver: cgroupfs
 cgroupRoot: /{node.cgroup}
@@ -78,14 +81,14 @@ featureGates: {{KubeletInUserNamespace: true}}
 oomScoreAdj: 0
 # Its chains would outlive the testbed, and kube-proxy does not need them.
 makeIPTablesUtilChains: false
-clusterDNS: [{DNS_SERVICE}]
+clusterDNS: [{DNS_SERVICE_IP}]
 clusterDomain: {DNS_DOMAIN}
 resolvConf: ""
-containerRuntimeEndpoint: unix://{node.socket}
+containerRuntimeEndpoint: unix://{node.containerd_socket}
 rotateCertificates: false
 evictionHard: {{nodefs.available: "1%", imagefs.available: "1%", memory.available: 100Mi}}
 imageGCHighThresholdPercent: 100
-volumePluginDir: {node.state}/volume-plugins
+volumePluginDir: {node.state_dir}/volume-plugins
 registerNode: true
 nodeStatusUpdateFrequency: 10s
 nodeStatusReportFrequency: 1m
@@ -95,9 +98,11 @@ syncFrequency: 10s
 """
 
 
-def _proxy_config(node: Node) -> str:
-    """On the machine itself every connection through a service is masqueraded: pods share one bridge, and an
-    answer that crossed it directly would carry the pod's address instead of the service's.
+def _render_kube_proxy_config(node: Node) -> str:
+    """Return the kube-proxy configuration.
+
+    A single-node cluster masquerades every connection through a Service. Its pods share one bridge, so a
+    direct reply would carry the pod's address instead of the Service's address.
     """
     return f"""\
 apiVersion: kubeproxy.config.k8s.io/v1alpha1
@@ -105,7 +110,7 @@ kind: KubeProxyConfiguration
 mode: nftables
 nftables: {{masqueradeAll: {str(node == MACHINE).lower()}}}
 clientConnection: {{kubeconfig: {paths.SYSTEM_KUBECONFIG}}}
-clusterCIDR: {node.pods}
+clusterCIDR: {node.pod_subnet}
 hostnameOverride: {node.name}
 healthzBindAddress: 127.0.0.1:{PROXY_HEALTH_PORT}
 metricsBindAddress: 127.0.0.1:{PROXY_METRICS_PORT}
@@ -113,55 +118,57 @@ conntrack: {{maxPerCore: 0}}
 """
 
 
-def containerd(node: Node) -> Daemon:
-    """Configure containerd, which neither knows nor needs the control plane."""
-    config = paths.write_config(node.own("containerd.toml"), _containerd_config(node))
+def configure_containerd(node: Node) -> Daemon:
+    """Write the containerd configuration and return the daemon, which does not need the control plane."""
+    config = paths.write_config(node.prefix_name("containerd.toml"), _render_containerd_config(node))
     command = ["containerd", f"--config={config}", "--log-level=warn"]
-    return node.daemon("containerd", command, RARE_COLLECTIONS)
+    return node.build_daemon("containerd", command, INFREQUENT_GC_ENV)
 
 
 def kubelet(node: Node, kube: Path) -> Daemon:
-    """Configure kubelet."""
-    settings = _kubelet_config(node) + _versioned_kubelet_config(node, kubernetes.minor(kube))
-    config = paths.write_config(node.own("kubelet.yaml"), settings)
+    """Write the kubelet configuration and return the daemon."""
+    settings = _render_kubelet_config(node) + _render_versioned_kubelet_config(
+        node, kubernetes.read_minor_version(kube)
+    )
+    config = paths.write_config(node.prefix_name("kubelet.yaml"), settings)
     command = [
-        *kubernetes.command(kube, "kubelet"),
+        *kubernetes.build_command(kube, "kubelet"),
         f"--config={config}",
-        f"--kubeconfig={paths.CONFIG / node.own('kubelet.conf')}",
+        f"--kubeconfig={paths.CONFIG_DIR / node.prefix_name('kubelet.conf')}",
         f"--hostname-override={node.name}",
         f"--node-ip={node.address}",
         f"--root-dir={node.kubelet}",
-        f"--cert-dir={paths.PKI / node.own('kubelet')}",
+        f"--cert-dir={paths.PKI_DIR / node.prefix_name('kubelet')}",
     ]  # fmt: skip
-    return node.daemon("kubelet", command, RARE_COLLECTIONS)
+    return node.build_daemon("kubelet", command, INFREQUENT_GC_ENV)
 
 
 def redirect_pod_logs(node: Node, kube: Path) -> None:
-    """Link the fixed log folder of an older kubelet to the node's own, so that `down` removes the logs."""
-    if kubernetes.minor(kube) >= _POD_LOGS_DIR_SINCE:
+    """Link an older kubelet's fixed log path to the node's directory, so that `down` removes the logs."""
+    if kubernetes.read_minor_version(kube) >= _FIRST_MINOR_WITH_POD_LOGS_DIR:
         return
     if paths.FIXED_POD_LOGS.exists():
         raise Failure(
-            f"the kubelet of Kubernetes {kubernetes.version(kube)} would delete the logs of other pods in"
-            f" {paths.FIXED_POD_LOGS}; move that folder away, or choose a newer version"
+            f"The kubelet of Kubernetes {kubernetes.read_version(kube)} would delete the logs of other pods"
+            f" in {paths.FIXED_POD_LOGS}. Move that directory elsewhere, or choose a newer version."
         )
-    node.pod_logs.mkdir()
-    paths.FIXED_POD_LOGS.symlink_to(node.pod_logs)
+    node.pod_logs_dir.mkdir()
+    paths.FIXED_POD_LOGS.symlink_to(node.pod_logs_dir)
 
 
-def kube_proxy(node: Node, kube: Path) -> Daemon:
-    """Configure kube-proxy."""
-    config = paths.write_config(node.own("kube-proxy.yaml"), _proxy_config(node))
-    command = [*kubernetes.command(kube, "kube-proxy"), f"--config={config}"]
-    return node.daemon("kube-proxy", command, RARE_COLLECTIONS)
+def configure_kube_proxy(node: Node, kube: Path) -> Daemon:
+    """Write the kube-proxy configuration and return the daemon."""
+    config = paths.write_config(node.prefix_name("kube-proxy.yaml"), _render_kube_proxy_config(node))
+    command = [*kubernetes.build_command(kube, "kube-proxy"), f"--config={config}"]
+    return node.build_daemon("kube-proxy", command, INFREQUENT_GC_ENV)
 
 
-def firewall(node: Node, binary: Path) -> Daemon:
-    """Configure what enforces NetworkPolicy; it ends at once unless its node has registered."""
+def build_firewall_daemon(node: Node, binary: Path) -> Daemon:
+    """Return the daemon that enforces NetworkPolicy. It exits immediately if its node is not registered."""
     command = [
         str(binary),
         f"--kubeconfig={paths.SYSTEM_KUBECONFIG}",
         f"--hostname-override={node.name}",
         f"--service-cluster-ip-range={SERVICE_SUBNET}",
     ]
-    return node.daemon("policies", command, RARE_COLLECTIONS)
+    return node.build_daemon("policies", command, INFREQUENT_GC_ENV)

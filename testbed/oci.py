@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Container images packed by hand: the same input always gives the same bytes."""
+"""Build reproducible OCI images: the same input always produces the same bytes."""
 
 import io
 import json
@@ -11,15 +11,15 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from hashlib import sha256
 
-_MANIFEST = "application/vnd.oci.image.manifest.v1+json"
-_CONFIG = "application/vnd.oci.image.config.v1+json"
-_LAYER = "application/vnd.oci.image.layer.v1.tar"
-_INDEX = "application/vnd.oci.image.index.v1+json"
+_MANIFEST_MEDIA_TYPE = "application/vnd.oci.image.manifest.v1+json"
+_CONFIG_MEDIA_TYPE = "application/vnd.oci.image.config.v1+json"
+_LAYER_MEDIA_TYPE = "application/vnd.oci.image.layer.v1.tar"
+_INDEX_MEDIA_TYPE = "application/vnd.oci.image.index.v1+json"
 
 
 @dataclass(frozen=True)
 class Spec:
-    """An image: its full name, its one layer, and how it starts."""
+    """A single-layer container image: its full name, its layer and its runtime settings."""
 
     name: str
     layer: bytes
@@ -29,16 +29,18 @@ class Spec:
     working_dir: str = ""
 
 
-def _entry(name: str, kind: bytes = tarfile.REGTYPE, mode: int = 0o755, owner: int = 0) -> tarfile.TarInfo:
-    """Describe a file with nothing in it that differs from one packing to the next."""
+def _build_tar_header(
+    name: str, kind: bytes = tarfile.REGTYPE, mode: int = 0o755, owner: int = 0
+) -> tarfile.TarInfo:
+    """Return a reproducible tar header, which has no timestamp or other varying field."""
     info = tarfile.TarInfo(name)
     info.type, info.mode = kind, mode
     info.uid = info.gid = owner
     return info
 
 
-def _add(archive: tarfile.TarFile, name: str, content: bytes, mode: int = 0o644) -> None:
-    info = _entry(name, mode=mode)
+def _add_file(archive: tarfile.TarFile, name: str, content: bytes, mode: int = 0o644) -> None:
+    info = _build_tar_header(name, mode=mode)
     info.size = len(content)
     archive.addfile(info, io.BytesIO(content))
 
@@ -46,8 +48,11 @@ def _add(archive: tarfile.TarFile, name: str, content: bytes, mode: int = 0o644)
 def pack_layer(
     files: Mapping[str, bytes], links: Mapping[str, str], owners: Mapping[str, int] | None = None
 ) -> bytes:
-    """Pack executables, small text files (under etc/) and symbolic links, with a /tmp for everyone; folders
-    are root's or their owners'.
+    """Return a tar layer that contains the files, the symlinks and a world-writable /tmp.
+
+    Files under etc/ get mode 0644. All other files are executable.
+
+    :param owners: the owner's UID by directory. Other directories belong to root.
     """
     owners = owners or {}
     folders = {"tmp", *owners}
@@ -58,30 +63,32 @@ def pack_layer(
     with tarfile.open(fileobj=buffer, mode="w") as archive:
         for folder in sorted(folders):
             archive.addfile(
-                _entry(folder, tarfile.DIRTYPE, 0o1777 if folder == "tmp" else 0o755, owners.get(folder, 0))
+                _build_tar_header(
+                    folder, tarfile.DIRTYPE, 0o1777 if folder == "tmp" else 0o755, owners.get(folder, 0)
+                )
             )
         for name, content in sorted(files.items()):
-            _add(archive, name, content, 0o644 if name.startswith("etc/") else 0o755)
+            _add_file(archive, name, content, 0o644 if name.startswith("etc/") else 0o755)
         for name, target in sorted(links.items()):
-            info = _entry(name, tarfile.SYMTYPE)
+            info = _build_tar_header(name, tarfile.SYMTYPE)
             info.linkname = target
             archive.addfile(info)
     return buffer.getvalue()
 
 
-def _digest(content: bytes) -> str:
+def _compute_digest(content: bytes) -> str:
     return f"sha256:{sha256(content).hexdigest()}"
 
 
-def _json(value: t.Any) -> bytes:
+def _encode_json(value: t.Any) -> bytes:
     return json.dumps(value, sort_keys=True, separators=(",", ":")).encode()
 
 
-def _described(media_type: str, content: bytes) -> dict[str, t.Any]:
-    return {"mediaType": media_type, "digest": _digest(content), "size": len(content)}
+def _build_descriptor(media_type: str, content: bytes) -> dict[str, t.Any]:
+    return {"mediaType": media_type, "digest": _compute_digest(content), "size": len(content)}
 
 
-def _config(spec: Spec) -> bytes:
+def _build_image_config(spec: Spec) -> bytes:
     runtime: dict[str, t.Any] = {
         "Entrypoint": list(spec.entrypoint),
         "Env": [f"{k}={v}" for k, v in sorted(spec.env.items())],
@@ -90,40 +97,46 @@ def _config(spec: Spec) -> bytes:
         runtime["User"] = spec.user
     if spec.working_dir:
         runtime["WorkingDir"] = spec.working_dir
-    rootfs = {"type": "layers", "diff_ids": [_digest(spec.layer)]}
-    return _json({"architecture": "amd64", "os": "linux", "config": runtime, "rootfs": rootfs})
+    rootfs = {"type": "layers", "diff_ids": [_compute_digest(spec.layer)]}
+    return _encode_json({"architecture": "amd64", "os": "linux", "config": runtime, "rootfs": rootfs})
 
 
-def manifest(spec: Spec) -> bytes:
-    """Write the image's manifest; its digest is the image's identity."""
-    return _json(
+def build_manifest(spec: Spec) -> bytes:
+    """Return the image manifest, whose digest identifies the image."""
+    return _encode_json(
         {
             "schemaVersion": 2,
-            "mediaType": _MANIFEST,
-            "config": _described(_CONFIG, _config(spec)),
-            "layers": [_described(_LAYER, spec.layer)],
+            "mediaType": _MANIFEST_MEDIA_TYPE,
+            "config": _build_descriptor(_CONFIG_MEDIA_TYPE, _build_image_config(spec)),
+            "layers": [_build_descriptor(_LAYER_MEDIA_TYPE, spec.layer)],
         }
     )
 
 
 def digest(spec: Spec) -> str:
-    """Give the digest a container runtime shows for the image."""
-    return _digest(manifest(spec))
+    """Return the digest that a container runtime reports for the image."""
+    return _compute_digest(build_manifest(spec))
 
 
 def pack(specs: list[Spec]) -> bytes:
-    """Pack images into one OCI archive; a layer that several share is in it once."""
+    """Return one OCI archive of the images. A shared layer is stored once."""
     blobs: dict[str, bytes] = {}
     entries = []
     for spec in specs:
-        for content in (spec.layer, _config(spec), manifest(spec)):
-            blobs[_digest(content).replace(":", "/")] = content
+        for content in (spec.layer, _build_image_config(spec), build_manifest(spec)):
+            blobs[_compute_digest(content).replace(":", "/")] = content
         labels = {"io.containerd.image.name": spec.name, "org.opencontainers.image.ref.name": spec.name}
-        entries.append({**_described(_MANIFEST, manifest(spec)), "annotations": labels})
+        entries.append(
+            {**_build_descriptor(_MANIFEST_MEDIA_TYPE, build_manifest(spec)), "annotations": labels}
+        )
     buffer = io.BytesIO()
     with tarfile.open(fileobj=buffer, mode="w") as archive:
-        _add(archive, "oci-layout", _json({"imageLayoutVersion": "1.0.0"}))
-        _add(archive, "index.json", _json({"schemaVersion": 2, "mediaType": _INDEX, "manifests": entries}))
+        _add_file(archive, "oci-layout", _encode_json({"imageLayoutVersion": "1.0.0"}))
+        _add_file(
+            archive,
+            "index.json",
+            _encode_json({"schemaVersion": 2, "mediaType": _INDEX_MEDIA_TYPE, "manifests": entries}),
+        )
         for name, content in sorted(blobs.items()):
-            _add(archive, f"blobs/{name}", content)
+            _add_file(archive, f"blobs/{name}", content)
     return buffer.getvalue()

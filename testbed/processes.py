@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Daemons: started detached, recognised by pid and start time, never by name."""
+"""Start and kill detached daemons. A daemon is identified by PID and start time, never by name."""
 
 import json
 import os
@@ -15,13 +15,13 @@ from testbed import cgroups, paths
 from testbed.progress import Failure, wait_for
 from testbed.settings import CGROUP
 
-# For the busy Go programs. They use about three times the memory, and less processor time.
-RARE_COLLECTIONS = {"GOGC": "300"}
+# Makes busy Go daemons collect garbage less often. They use about three times the memory and less CPU.
+INFREQUENT_GC_ENV = {"GOGC": "300"}
 
 
 @dataclass(frozen=True)
 class Daemon:
-    """A process to keep running: its name, command, extra environment and control group."""
+    """A long-running process: its name, command, additional environment variables and cgroup."""
 
     name: str
     command: Sequence[str]
@@ -29,19 +29,19 @@ class Daemon:
     cgroup: str = CGROUP
 
     @property
-    def log(self) -> Path:
-        """The file its output goes to."""
-        return paths.LOGS / f"{self.name}.log"
+    def log_file(self) -> Path:
+        """The file that receives the daemon's stdout and stderr."""
+        return paths.LOGS_DIR / f"{self.name}.log"
 
     @property
-    def record(self) -> Path:
-        """The file that remembers which process it is."""
-        return paths.PROCESSES / f"{self.name}.json"
+    def pid_file(self) -> Path:
+        """The JSON file that stores the daemon's PID and start time."""
+        return paths.PID_FILES_DIR / f"{self.name}.json"
 
 
 @dataclass(frozen=True)
-class Stat:
-    """What /proc/PID/stat tells that the testbed needs; times in clock ticks."""
+class ProcessStat:
+    """The fields of /proc/PID/stat that the testbed uses. Times are in clock ticks."""
 
     state: str
     cpu_ticks: int
@@ -49,14 +49,14 @@ class Stat:
     rss_pages: int
 
 
-def parse_stat(text: str) -> Stat:
-    """Read a line of /proc/PID/stat; the name in brackets may hold spaces and brackets itself."""
+def parse_stat(text: str) -> ProcessStat:
+    """Parse /proc/PID/stat. The process name in parentheses may itself contain spaces and parentheses."""
     fields = text.rpartition(")")[2].split()
-    return Stat(fields[0], int(fields[11]) + int(fields[12]), int(fields[19]), int(fields[21]))
+    return ProcessStat(fields[0], int(fields[11]) + int(fields[12]), int(fields[19]), int(fields[21]))
 
 
-def read_stat(pid: int) -> Stat | None:
-    """Look a living process up; None when it is gone or only waits to be reaped."""
+def read_stat(pid: int) -> ProcessStat | None:
+    """Return the statistics of a process, or None if the process does not exist or is a zombie."""
     try:
         stat = parse_stat(Path(f"/proc/{pid}/stat").read_text())
     except (FileNotFoundError, ProcessLookupError):
@@ -65,9 +65,9 @@ def read_stat(pid: int) -> Stat | None:
 
 
 def running_pid(daemon: Daemon) -> int | None:
-    """Give the daemon's pid if the very process we started still lives."""
+    """Return the daemon's PID, or None if the process that the testbed started is not running."""
     try:
-        record = json.loads(daemon.record.read_text())
+        record = json.loads(daemon.pid_file.read_text())
     except (FileNotFoundError, json.JSONDecodeError):
         return None
     stat = read_stat(record["pid"])
@@ -75,11 +75,13 @@ def running_pid(daemon: Daemon) -> int | None:
 
 
 def start(daemon: Daemon) -> bool:
-    """Start the daemon unless it runs; tell whether it had to be started."""
+    """Start the daemon and return True. Return False if the daemon is already running."""
     if running_pid(daemon):
         return False
-    enter_groups = "".join(f"echo $$ > {procs} && " for procs in cgroups.daemons_procs(daemon.cgroup))
-    with daemon.log.open("ab") as log:
+    enter_groups = "".join(
+        f"echo $$ > {procs} && " for procs in cgroups.list_daemon_procs_files(daemon.cgroup)
+    )
+    with daemon.log_file.open("ab") as log:
         process = subprocess.Popen(
             ["/bin/sh", "-c", f'{enter_groups}exec "$@"', "sh", *daemon.command],
             stdin=subprocess.DEVNULL,
@@ -91,23 +93,23 @@ def start(daemon: Daemon) -> bool:
         )
     stat = read_stat(process.pid)
     if stat is None:
-        raise Failure(f"{daemon.name} ended at once: see {daemon.log}")
-    daemon.record.write_text(json.dumps({"pid": process.pid, "start_ticks": stat.start_ticks}))
+        raise Failure(f"{daemon.name} exited immediately after it started. See {daemon.log_file}.")
+    daemon.pid_file.write_text(json.dumps({"pid": process.pid, "start_ticks": stat.start_ticks}))
     return True
 
 
 def kill(daemon: Daemon) -> None:
-    """Kill the daemon if it runs, and wait for its end."""
+    """Kill the daemon if it is running, and wait until it exits."""
     if pid := running_pid(daemon):
         os.kill(pid, signal.SIGKILL)
-        wait_for(f"{daemon.name} to end", lambda: running_pid(daemon) is None, seconds=20)
+        wait_for(f"{daemon.name} to exit", lambda: running_pid(daemon) is None, timeout_seconds=20)
 
 
 def kill_all(cgroup: str = CGROUP) -> None:
-    """Kill whatever runs in a control group of ours, until nothing does."""
+    """Kill every process in a testbed cgroup, and repeat until the cgroup is empty."""
 
-    def dead() -> bool:
-        living = [pid for pid in cgroups.processes(cgroup) if read_stat(pid)]
+    def kill_remaining() -> bool:
+        living = [pid for pid in cgroups.list_pids(cgroup) if read_stat(pid)]
         for pid in living:
             try:
                 os.kill(pid, signal.SIGKILL)
@@ -116,13 +118,16 @@ def kill_all(cgroup: str = CGROUP) -> None:
         return not living
 
     cgroups.thaw()
-    wait_for("the testbed's processes to end", dead, seconds=20, poll=0.05)
+    wait_for("the testbed's processes to exit", kill_remaining, timeout_seconds=20, poll_seconds=0.05)
 
 
-def run(command: Sequence[str | Path], stdin: bytes | None = None) -> str:
-    """Run a command to its end and give its output; a failure carries its error text."""
-    done = subprocess.run([str(word) for word in command], input=stdin, capture_output=True, check=False)
-    if done.returncode:
-        said = (done.stderr or done.stdout).decode(errors="replace").strip()
-        raise Failure(f"{' '.join(map(str, command[:4]))} failed: {said}")
-    return done.stdout.decode()
+def run_command(command: Sequence[str | Path], stdin: bytes | None = None) -> str:
+    """Run a command and return its stdout.
+
+    :raises CommandError: the command failed. The message includes the command's error output.
+    """
+    result = subprocess.run([str(word) for word in command], input=stdin, capture_output=True, check=False)
+    if result.returncode:
+        error_output = (result.stderr or result.stdout).decode(errors="replace").strip()
+        raise Failure(f"{' '.join(map(str, command[:4]))} failed: {error_output}")
+    return result.stdout.decode()

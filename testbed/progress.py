@@ -1,34 +1,43 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Lines that tell a waiting person what happens, and the one way to wait."""
+"""Progress output, polling with a timeout, and the error that the command line reports."""
 
 import time
 from collections.abc import Callable
 
 from testbed import paths
 
-_STARTED = time.monotonic()
+_START_TIME = time.monotonic()
 
 
 class Failure(Exception):
-    """Something the user has to know; shown as one line, without a traceback."""
+    """An expected error. The command line prints its message without a traceback."""
 
 
-def clock(seconds: float) -> str:
-    """Write a duration as minutes and seconds."""
+def format_duration(seconds: float) -> str:
+    """Format a duration as MM:SS."""
     return f"{int(seconds) // 60:02d}:{int(seconds) % 60:02d}"
 
 
 def say(text: str) -> None:
-    """Print one line with the time since the command started."""
-    print(f"[{time.monotonic() - _STARTED:6.1f}s] {text}", flush=True)
+    """Print a progress line, prefixed with the seconds since the command started."""
+    print(f"[{time.monotonic() - _START_TIME:6.1f}s] {text}", flush=True)
 
 
-def wait_for(what: str, ready: Callable[[], bool], seconds: float, poll: float = 0.1) -> None:
-    """Poll until ready() is true; past the deadline fail and name what was waited for."""
-    deadline = time.monotonic() + seconds
-    while not ready():
+def wait_for(
+    description: str, condition: Callable[[], bool], timeout_seconds: float, poll_seconds: float = 0.1
+) -> None:
+    """Poll until ``condition`` returns True.
+
+    :param description: what is being waited for, used in the error message.
+    :raises CommandError: the timeout expired.
+    """
+    deadline = time.monotonic() + timeout_seconds
+    while not condition():
         if time.monotonic() > deadline:
-            raise Failure(f"waited {seconds:.0f} s in vain for {what}; the logs are in {paths.LOGS}")
-        time.sleep(poll)
+            raise Failure(
+                f"Timed out after {timeout_seconds:.0f} s waiting for {description}."
+                f" See the logs in {paths.LOGS_DIR}."
+            )
+        time.sleep(poll_seconds)

@@ -1,26 +1,26 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Names, addresses and ports of the testbed: one place, so that nothing collides by accident."""
+"""The testbed's names, addresses and ports, defined in one place to avoid collisions."""
 
 KUBERNETES_VERSION = "1.37.2"
 RESTIC_VERSION = "0.18.1"
 RCLONE_VERSION = "1.76.0"
 
-NODE = "testbed"  # the machine itself, where there is no other
-ZONES = ("zone-a", "zone-b", "zone-c", "zone-a")  # of node-1 and those after it
-BRIDGE = "pc-testbed"
+HOST_NODE_NAME = "testbed"  # the host's node name in a single-node cluster
+ZONES = ("zone-a", "zone-b", "zone-c", "zone-a")  # the zones of node-1 to node-4
+BRIDGE_NAME = "pc-testbed"
 CGROUP = "pc-testbed"
 
-# Away from Docker (172.17), kubeadm's usual 10.96 and 10.244, k3s (10.42, 10.43) and minikube.
+# These ranges avoid Docker (172.17), kubeadm's usual 10.96 and 10.244, k3s (10.42, 10.43) and minikube.
 BRIDGE_ADDRESS = "10.231.0.1"
 POD_SUBNET = "10.231.0.0/24"
 FIRST_POD_ADDRESS = "10.231.0.10"
 SERVICE_SUBNET = "10.232.0.0/16"
-DNS_SERVICE = "10.232.0.10"
+DNS_SERVICE_IP = "10.232.0.10"
 DNS_DOMAIN = "cluster.local"
 
-# Kubernetes' usual ports moved by 10000, so that another cluster may run beside this one.
+# The default Kubernetes ports plus 10000, so that another cluster can run on the same host.
 API_PORT = 16443
 ETCD_PORT = 12379
 ETCD_PEER_PORT = 12380
@@ -32,13 +32,15 @@ CONTROLLER_MANAGER_PORT = 20257
 SCHEDULER_PORT = 20259
 REGISTRY = f"{BRIDGE_ADDRESS}:15000"
 
-# The first stands in for the cloud driver that the collection's default class names.
+# The first driver simulates the cloud driver that the collection's default StorageClass uses.
 CSI_DRIVERS = ("ebs.csi.aws.com", "loop.csi.testbed")
-# Name -> driver and parameters. Who names none gets the first of a driver by name, one that freezes.
+# VolumeSnapshotClass name -> driver and parameters. If the user names no class, the collection picks the
+# driver's first class by name, which here is the one that freezes the filesystem.
 SNAPSHOT_CLASSES: dict[str, tuple[str, dict[str, str]]] = {
     "ebs-snapshots": ("ebs.csi.aws.com", {}),
     "ebs-unfrozen": ("ebs.csi.aws.com", {"freeze": "false"}),
-    "foreign-snapshots": ("foreign.csi.testbed", {}),  # of a driver that is not there; the second has none
+    # This class belongs to a driver that is not installed. loop.csi.testbed has no class.
+    "foreign-snapshots": ("foreign.csi.testbed", {}),
 }
 
 PAUSE_IMAGE = "docker.io/robustmq-testbed/pause:1"

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What runs and what it costs: resident memory and processor time of everything that is ours."""
+"""Report the resident memory and CPU usage of the testbed's processes."""
 
 import os
 import time
@@ -11,14 +11,14 @@ from testbed import cgroups, paths
 from testbed.processes import read_stat
 from testbed.progress import Failure
 
-_TICKS = os.sysconf("SC_CLK_TCK")
-_PAGE = os.sysconf("SC_PAGE_SIZE")
+_TICKS_PER_SECOND = os.sysconf("SC_CLK_TCK")
+_PAGE_SIZE_BYTES = os.sysconf("SC_PAGE_SIZE")
 _MIB = 1024 * 1024
 
 
-def _label(pid: int) -> str:
-    """Call a process as its log is called, or by its program when the testbed did not start it."""
-    for record in paths.PROCESSES.glob("*.json"):
+def _find_process_name(pid: int) -> str:
+    """Return a process's daemon name, or its executable name if the testbed did not start it directly."""
+    for record in paths.PID_FILES_DIR.glob("*.json"):
         if f'"pid": {pid},' in record.read_text():
             return record.stem
     try:
@@ -27,18 +27,18 @@ def _label(pid: int) -> str:
         return "ended"
 
 
-def show(seconds: float) -> None:
-    """Print one line a process, measured over the given seconds, and the sums."""
-    before = {pid: stat for pid in cgroups.processes() if (stat := read_stat(pid))}
+def print_resource_usage(seconds: float) -> None:
+    """Print the memory and CPU usage of each process, measured over ``seconds``, and the totals."""
+    before = {pid: stat for pid in cgroups.list_pids() if (stat := read_stat(pid))}
     if not before:
-        raise Failure("the testbed does not run")
+        raise Failure("The testbed is not running.")
     time.sleep(seconds)
     rows = []
     for pid, old in before.items():
         stat = read_stat(pid)
         if stat:
-            cpu = (stat.cpu_ticks - old.cpu_ticks) / _TICKS / seconds * 100
-            rows.append((_label(pid), pid, stat.rss_pages * _PAGE / _MIB, cpu))
+            cpu = (stat.cpu_ticks - old.cpu_ticks) / _TICKS_PER_SECOND / seconds * 100
+            rows.append((_find_process_name(pid), pid, stat.rss_pages * _PAGE_SIZE_BYTES / _MIB, cpu))
     print(f"{'process':<36} {'pid':>7} {'MiB':>7} {'% core':>7}")
     for label, pid, mib, cpu in sorted(rows, key=lambda row: -row[2]):
         print(f"{label:<36} {pid:>7} {mib:7.0f} {cpu:7.1f}")

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Which nodes there are: the machine itself, or several in namespaces of their own."""
+"""The cluster's nodes: either the host alone, or several nodes in their own Linux namespaces."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -11,100 +11,105 @@ from pathlib import Path
 from testbed import paths
 from testbed.processes import Daemon
 from testbed.progress import Failure
-from testbed.settings import BRIDGE_ADDRESS, CGROUP, NODE, POD_SUBNET, ZONES
+from testbed.settings import BRIDGE_ADDRESS, CGROUP, HOST_NODE_NAME, POD_SUBNET, ZONES
 
 
 @dataclass(frozen=True)
 class Node:
-    """A node; all of it follows from its number, and 0 is the machine itself."""
+    """A cluster node. Its names, addresses and paths derive from its number. Node 0 is the host."""
 
     number: int
 
     @property
     def name(self) -> str:
-        """As Kubernetes calls it."""
-        return f"node-{self.number}" if self.number else NODE
+        """The name of the Kubernetes Node object."""
+        return f"node-{self.number}" if self.number else HOST_NODE_NAME
 
     @property
     def zone(self) -> str:
-        """Empty for the machine itself."""
+        """The node's topology zone, or an empty string for the host."""
         return ZONES[self.number - 1] if self.number else ""
 
     @property
     def address(self) -> str:
-        """Its own, on the bridge."""
+        """The node's IP address on the bridge."""
         return str(ip_address(BRIDGE_ADDRESS) + self.number)
 
     @property
-    def pods(self) -> str:
-        """The subnet of its pods."""
+    def pod_subnet(self) -> str:
+        """The subnet of the node's pods, in CIDR notation."""
         return POD_SUBNET.replace(".0.0/", f".{self.number}.0/")
 
     @property
     def cgroup(self) -> str:
-        """Two kubelets on one root would kill each other's pods."""
+        """The node's cgroup root. Two kubelets that shared a root would kill each other's pods."""
         return f"{CGROUP}/{self.name}" if self.number else CGROUP
 
     @property
-    def state(self) -> Path:
-        """The folder that stands for its disk."""
-        return paths.NODES / self.name if self.number else paths.STATE
+    def state_dir(self) -> Path:
+        """The directory that simulates the node's disk."""
+        return paths.NODES_DIR / self.name if self.number else paths.STATE_DIR
 
     @property
-    def run(self) -> Path:
-        """The folder of what does not outlive its processes."""
-        return self.state / "run"
+    def run_dir(self) -> Path:
+        """The directory for runtime files, which are deleted when the node stops."""
+        return self.state_dir / "run"
 
     @property
     def kubelet(self) -> Path:
-        """Its kubelet's root."""
-        return self.state / "kubelet"
+        """The kubelet's root directory."""
+        return self.state_dir / "kubelet"
 
     @property
-    def pod_logs(self) -> Path:
-        """The folder of its pods' logs."""
-        return self.state / "pod-logs"
+    def pod_logs_dir(self) -> Path:
+        """The directory that contains the logs of the node's pods."""
+        return self.state_dir / "pod-logs"
 
     @property
-    def socket(self) -> Path:
-        """Its containerd's."""
-        return self.run / "containerd.sock"
+    def containerd_socket(self) -> Path:
+        """The path of the node's containerd socket."""
+        return self.run_dir / "containerd.sock"
 
     @property
-    def namespaces(self) -> Path:
-        """A link to those of its first process."""
-        return self.run / "ns"
+    def namespaces_link(self) -> Path:
+        """A symlink to /proc/PID/ns of the node's init process."""
+        return self.run_dir / "ns"
 
-    def own(self, name: str) -> str:
-        """Name its daemon or file of this kind."""
+    def prefix_name(self, name: str) -> str:
+        """Prefix a daemon or file name with the node name. The host node uses no prefix."""
         return f"{self.name}-{name}" if self.number else name
 
-    def inside(self, command: Sequence[str]) -> list[str]:
-        """Give the command that runs this one with the node's network and mounts."""
-        enter = ["nsenter", f"--net={self.namespaces}/net", f"--mount={self.namespaces}/mnt"]
+    def wrap_command(self, command: Sequence[str]) -> list[str]:
+        """Return ``command``, wrapped to run in the node's network and mount namespaces."""
+        enter = ["nsenter", f"--net={self.namespaces_link}/net", f"--mount={self.namespaces_link}/mnt"]
         return [*enter, *command] if self.number else list(command)
 
-    def daemon(self, name: str, command: Sequence[str], env: Mapping[str, str]) -> Daemon:
-        """Describe a daemon that runs in it."""
-        return Daemon(self.own(name), self.inside(command), env, self.cgroup)
+    def build_daemon(self, name: str, command: Sequence[str], env: Mapping[str, str]) -> Daemon:
+        """Return a Daemon that runs in the node's namespaces and cgroup."""
+        return Daemon(self.prefix_name(name), self.wrap_command(command), env, self.cgroup)
 
 
 MACHINE = Node(0)
 
 
-def of(count: int) -> list[Node]:
-    """List the nodes of a cluster of so many."""
+def build_nodes(count: int) -> list[Node]:
+    """Return the nodes of a cluster that has ``count`` nodes."""
     return [MACHINE] if count == 1 else [Node(number + 1) for number in range(count)]
 
 
 def present() -> list[Node]:
-    """List the nodes of the cluster that is there."""
-    return [node for node in of(len(ZONES)) if node.state.exists()] or [MACHINE]
+    """Return the nodes of the existing cluster, or only the host if there is no multi-node cluster."""
+    return [node for node in build_nodes(len(ZONES)) if node.state_dir.exists()] or [MACHINE]
 
 
 def named(name: str) -> Node:
-    """Find one of several nodes."""
-    several = {node.name: node for node in present() if node != MACHINE}
-    if name not in several:
-        raise Failure(f"no node {name}; there are {', '.join(several) or 'none without `up --nodes 3`'}")
-    return several[name]
+    """Return the node with this name in a multi-node cluster.
+
+    :raises CommandError: the cluster has no such node.
+    """
+    nodes_by_name = {node.name: node for node in present() if node != MACHINE}
+    if name not in nodes_by_name:
+        raise Failure(
+            f"Node {name} was not found. Nodes: {', '.join(nodes_by_name) or 'none (run `up --nodes 3`)'}."
+        )
+    return nodes_by_name[name]

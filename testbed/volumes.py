@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Volumes and their snapshots: the drivers, their sidecars, and the objects that make them known."""
+"""Configure the CSI drivers, their sidecars, and the API objects for volumes and snapshots."""
 
 import json
 import re
@@ -9,26 +9,27 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from testbed import paths
-from testbed.api import Api
+from testbed.api import ApiClient
 from testbed.processes import Daemon
 from testbed.settings import CSI_DRIVERS, SNAPSHOT_CLASSES
 from testbed.topology import MACHINE, Node
 
-_ENV = {"GOGC": "60", "GOMEMLIMIT": "60MiB"}
-# Without it they look half a minute for the kinds of group snapshots, which nobody made, before they start.
-_NO_GROUPS = "--feature-gates=CSIVolumeGroupSnapshot=false"
+_LOW_MEMORY_GO_ENV = {"GOGC": "60", "GOMEMLIMIT": "60MiB"}
+# Without this flag, the snapshot daemons wait 30 seconds at startup for the group snapshot CRDs, which are
+# not installed.
+_DISABLE_GROUP_SNAPSHOTS_FLAG = "--feature-gates=CSIVolumeGroupSnapshot=false"
 _SNAPSHOT_API = "/apis/snapshot.storage.k8s.io/v1"
 
 
 def has_snapshots(binaries: Mapping[str, Path]) -> bool:
-    """Check whether a cluster of these programs can take snapshots; a minimal cluster cannot."""
+    """Return whether these binaries include snapshot support. A minimal cluster has none."""
     return "snapshot-controller" in binaries
 
 
-def apply_objects(api: Api, binaries: Mapping[str, Path], several: bool) -> None:
-    """Write what the daemons look for as they start: the drivers and the snapshots' kinds."""
-    template = (paths.TESTBED / "csi" / "objects.yaml").read_text()
-    if several:
+def apply_objects(api: ApiClient, binaries: Mapping[str, Path], multi_node: bool) -> None:
+    """Apply the CSIDriver objects and the snapshot CRDs, which the daemons need at startup."""
+    template = (paths.TESTBED_DIR / "csi" / "objects.yaml").read_text()
+    if multi_node:
         template = template.replace("attachRequired: false", "attachRequired: true")
     for name in CSI_DRIVERS:
         api.apply(f"/apis/storage.k8s.io/v1/csidrivers/{name}", template.replace("@NAME@", name))
@@ -38,13 +39,13 @@ def apply_objects(api: Api, binaries: Mapping[str, Path], several: bool) -> None
 
 
 def parse_crds(text: str) -> dict[str, str]:
-    """Split a file of many definitions, and give each by its name."""
+    """Split a multi-document YAML file of CRDs and return each document by CRD name."""
     definitions = [part for part in re.split(r"^---$", text, flags=re.MULTILINE) if part.strip()]
     return {re.findall(r"^  name: (\S+)$", part, re.MULTILINE)[0]: part for part in definitions}
 
 
-def apply_snapshot_classes(api: Api) -> bool:
-    """Write the classes of snapshots; tell whether the API server takes them yet."""
+def apply_snapshot_classes(api: ApiClient) -> bool:
+    """Apply the VolumeSnapshotClasses. Return False if the API server does not serve that kind yet."""
     if api.get(f"{_SNAPSHOT_API}/volumesnapshotclasses") is None:
         return False
     for name, (driver, parameters) in SNAPSHOT_CLASSES.items():
@@ -60,47 +61,58 @@ def apply_snapshot_classes(api: Api) -> bool:
     return True
 
 
-def _socket(node: Node, name: str) -> Path:
+def _csi_socket_path(node: Node, name: str) -> Path:
     return node.kubelet / "plugins" / name / "csi.sock"
 
 
-def drivers(node: Node, binary: Path, several: bool) -> list[Daemon]:
-    """List a node's drivers; those of the machine itself also make the volumes of all."""
+def build_driver_daemons(node: Node, binary: Path, multi_node: bool) -> list[Daemon]:
+    """Return a node's CSI driver daemons. The host's drivers also provision the volumes of all nodes."""
     registration = node.kubelet / "plugins_registry"
     registration.mkdir(parents=True, exist_ok=True)
-    listed = []
+    daemons = []
     for name in CSI_DRIVERS:
-        _socket(node, name).parent.mkdir(parents=True, exist_ok=True)
-        serve = [
+        _csi_socket_path(node, name).parent.mkdir(parents=True, exist_ok=True)
+        command = [
             str(binary), f"--name={name}", f"--node-id={node.name}",
-            f"--endpoint=unix://{_socket(node, name)}",
-            f"--registration-dir={registration}", f"--state={paths.STATE}/csi/{name}",
-            f"--several={several}", f"--zone={node.zone}",
+            f"--endpoint=unix://{_csi_socket_path(node, name)}",
+            f"--registration-dir={registration}", f"--state={paths.STATE_DIR}/csi/{name}",
+            f"--several={multi_node}", f"--zone={node.zone}",
         ]  # fmt: skip
-        listed.append(Daemon(node.own(f"csi-driver-{name}"), serve, _ENV, node.cgroup))
-    return listed
+        daemons.append(
+            Daemon(node.prefix_name(f"csi-driver-{name}"), command, _LOW_MEMORY_GO_ENV, node.cgroup)
+        )
+    return daemons
 
 
-def daemons(binaries: Mapping[str, Path], several: bool) -> list[Daemon]:
-    """List the machine's drivers, and the sidecars and the snapshot controller if they are in binaries."""
+def build_host_daemons(binaries: Mapping[str, Path], multi_node: bool) -> list[Daemon]:
+    """Return the host's CSI drivers, plus the sidecars and snapshot controller that are in ``binaries``."""
     flags = [f"--kubeconfig={paths.SYSTEM_KUBECONFIG}", "--leader-election=false"]
     sidecars = {
         "csi-provisioner": ["--extra-create-metadata", "--default-fstype=ext4", "--retry-interval-max=10s"],
         "csi-resizer": ["--retry-interval-max=5s", "--handle-volume-inuse-error=false"],
-        "csi-snapshotter": ["--extra-create-metadata", "--retry-interval-max=5s", _NO_GROUPS],
+        "csi-snapshotter": [
+            "--extra-create-metadata",
+            "--retry-interval-max=5s",
+            _DISABLE_GROUP_SNAPSHOTS_FLAG,
+        ],
         "csi-attacher": ["--retry-interval-max=5s"],
     }
 
-    listed = []
+    host_daemons = []
     if has_snapshots(binaries):
-        snapshots = [str(binaries["snapshot-controller"]), *flags, "--retry-interval-max=5s", _NO_GROUPS]
-        listed.append(Daemon("snapshot-controller", snapshots, _ENV))
-    listed += drivers(MACHINE, binaries["csi-driver"], several)
+        controller_command = [
+            str(binaries["snapshot-controller"]),
+            *flags,
+            "--retry-interval-max=5s",
+            _DISABLE_GROUP_SNAPSHOTS_FLAG,
+        ]
+        host_daemons.append(Daemon("snapshot-controller", controller_command, _LOW_MEMORY_GO_ENV))
+    host_daemons += build_driver_daemons(MACHINE, binaries["csi-driver"], multi_node)
     for name in CSI_DRIVERS:
-        common = [f"--csi-address=unix://{_socket(MACHINE, name)}", *flags, "--timeout=60s"]
-        listed += [
-            Daemon(f"{program}-{name}", [str(binaries[program]), *common, *own], _ENV)
-            for program, own in sidecars.items()
+        common = [f"--csi-address=unix://{_csi_socket_path(MACHINE, name)}", *flags, "--timeout=60s"]
+        host_daemons += [
+            Daemon(f"{program}-{name}", [str(binaries[program]), *common, *sidecar_flags], _LOW_MEMORY_GO_ENV)
+            for program, sidecar_flags in sidecars.items()
             if program in binaries
         ]
-    return listed
+    return host_daemons

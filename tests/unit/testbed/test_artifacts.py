@@ -1,15 +1,15 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A binary's key changes with what it is built from, and with nothing else."""
+"""Tests that an artifact's cache key depends on its build inputs and on nothing else."""
 
 from pathlib import Path
 
 import pytest
 
 from testbed import paths, settings
-from testbed.artifacts import content_key, source_files
-from testbed.building import is_unit
+from testbed.artifacts import content_key, list_source_files
+from testbed.building import is_compiled_package_line
 
 
 @pytest.fixture
@@ -20,35 +20,35 @@ def folder(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def key(folder: Path, *facts: str) -> str:
-    return content_key(folder, source_files(folder), *facts)
+def compute_key(folder: Path, *facts: str) -> str:
+    return content_key(folder, list_source_files(folder), *facts)
 
 
-def test_the_same_content_has_the_same_key_wherever_it_lies(
+def test_cache_key_does_not_depend_on_the_checkout_path(
     folder: Path, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     other = tmp_path_factory.mktemp("clone")
     (other / "inner").mkdir()
     for name in ("main.go", "inner/a.go"):
         (other / name).write_bytes((folder / name).read_bytes())
-    assert key(folder, "go1") == key(other, "go1")
+    assert compute_key(folder, "go1") == compute_key(other, "go1")
 
 
-def test_a_changed_source_a_new_one_and_another_tool_change_the_key(folder: Path) -> None:
-    keys = [key(folder, "go1"), key(folder, "go2")]
+def test_cache_key_changes_with_sources_and_compiler_version(folder: Path) -> None:
+    keys = [compute_key(folder, "go1"), compute_key(folder, "go2")]
     (folder / "main.go").write_text("package main // changed")
-    keys.append(key(folder, "go1"))
+    keys.append(compute_key(folder, "go1"))
     (folder / "new.go").write_text("package main")
-    keys.append(key(folder, "go1"))
+    keys.append(compute_key(folder, "go1"))
     assert len(set(keys)) == len(keys)
 
 
 @pytest.mark.parametrize("name", ["README.md", "main_test.go", "target/x.rs", "tests/x.rs"])
-def test_what_no_build_reads_leaves_the_key(folder: Path, name: str) -> None:
-    before = key(folder)
+def test_cache_key_ignores_docs_tests_and_build_output(folder: Path, name: str) -> None:
+    before = compute_key(folder)
     (folder / name).parent.mkdir(exist_ok=True)
     (folder / name).write_text("anything")
-    assert key(folder) == before
+    assert compute_key(folder) == before
 
 
 @pytest.mark.parametrize(
@@ -59,14 +59,12 @@ def test_what_no_build_reads_leaves_the_key(folder: Path, name: str) -> None:
         ("rclone", "github.com/rclone/rclone", settings.RCLONE_VERSION),
     ],
 )
-def test_a_program_is_built_in_the_version_that_its_name_says(
-    folder_name: str, module: str, version: str
-) -> None:
-    assert f"{module} v{version}" in (paths.TESTBED / "builds" / folder_name / "go.mod").read_text()
+def test_go_mod_pins_the_version_from_settings(folder_name: str, module: str, version: str) -> None:
+    assert f"{module} v{version}" in (paths.TESTBED_DIR / "builds" / folder_name / "go.mod").read_text()
 
 
 @pytest.mark.parametrize(
-    "line, counts",
+    "line, expected",
     [
         ("k8s.io/api/core/v1\n", True),
         ("   Compiling serde v1.0.1\n", True),
@@ -74,5 +72,5 @@ def test_a_program_is_built_in_the_version_that_its_name_says(
         ("go: downloading x v1\n", False),
     ],
 )
-def test_packages_are_counted(line: str, counts: bool) -> None:
-    assert is_unit(line) is counts
+def test_compiled_packages_are_recognized_in_build_output(line: str, expected: bool) -> None:
+    assert is_compiled_package_line(line) is expected

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The pinned conda-forge packages, and the commands that start their programs."""
+"""Tests for the pinned conda-forge packages and the commands that start their binaries."""
 
 import json
 from pathlib import Path
@@ -12,21 +12,21 @@ from testbed import conda, kubernetes, paths
 from testbed.progress import Failure
 
 
-def test_each_kind_of_release_has_its_own_command():
-    assert kubernetes.command(Path("/cache/a/kube"), "kubelet") == ["/cache/a/kube", "kubelet"]
-    assert kubernetes.command(Path("/cache/b/kubectl"), "kubelet") == ["/cache/b/kubelet"]
+def test_component_command_supports_single_and_separate_binaries():
+    assert kubernetes.build_command(Path("/cache/a/kube"), "kubelet") == ["/cache/a/kube", "kubelet"]
+    assert kubernetes.build_command(Path("/cache/b/kubectl"), "kubelet") == ["/cache/b/kubelet"]
 
 
-def test_a_version_that_is_not_pinned_is_rejected_with_the_choices():
+def test_unpinned_version_error_lists_the_available_versions():
     with pytest.raises(Failure, match=r"1\.28.*1\.29.*1\.34"):
-        conda.kubernetes("1.28")
+        conda.install_kubernetes("1.28")
 
 
-def test_a_download_without_micromamba_fails_and_leaves_nothing(tmp_path, monkeypatch):
+def test_a_download_without_micromamba_fails_and_leaves_no_files(tmp_path, monkeypatch):
     monkeypatch.setattr(paths, "CACHE", tmp_path)
     monkeypatch.setenv("PATH", str(tmp_path))
     with pytest.raises(Failure, match="micromamba"):
-        conda.kubernetes("1.29")
+        conda.install_kubernetes("1.29")
     assert list(tmp_path.iterdir()) == []
 
 

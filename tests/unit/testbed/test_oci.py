@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Images: the same input gives the same bytes; what differs shows in the digest."""
+"""Tests that images are reproducible and that different images have different digests."""
 
 import io
 import json
@@ -18,23 +18,25 @@ SPEC = oci.Spec(
 )
 
 
-def test_packing_is_deterministic_in_any_order() -> None:
-    again = oci.pack_layer(dict(reversed(FILES.items())), {"robustmq/libs/broker-server": "placement-center"})
-    assert again == LAYER
+def test_packing_is_deterministic_regardless_of_file_order() -> None:
+    reversed_layer = oci.pack_layer(
+        dict(reversed(FILES.items())), {"robustmq/libs/broker-server": "placement-center"}
+    )
+    assert reversed_layer == LAYER
     assert oci.pack([SPEC]) == oci.pack([replace(SPEC)])
 
 
-def test_layer_holds_folders_modes_and_links() -> None:
+def test_layer_contains_directories_file_modes_and_symlinks() -> None:
     with tarfile.open(fileobj=io.BytesIO(LAYER)) as archive:
-        seen = {member.name: (member.mode, member.linkname) for member in archive}
-    assert seen["tmp"] == (0o1777, "")
-    assert seen["robustmq/libs"] == (0o755, "")
-    assert seen["robustmq/libs/placement-center"] == (0o755, "")
-    assert seen["robustmq/libs/broker-server"][1] == "placement-center"
-    assert seen["etc/passwd"] == (0o644, "")
+        entries = {member.name: (member.mode, member.linkname) for member in archive}
+    assert entries["tmp"] == (0o1777, "")
+    assert entries["robustmq/libs"] == (0o755, "")
+    assert entries["robustmq/libs/placement-center"] == (0o755, "")
+    assert entries["robustmq/libs/broker-server"][1] == "placement-center"
+    assert entries["etc/passwd"] == (0o644, "")
 
 
-def test_a_folder_may_be_somebodys() -> None:
+def test_layer_sets_the_owner_of_only_the_given_directory() -> None:
     layer = oci.pack_layer(FILES, {}, {"robustmq": 999})
     with tarfile.open(fileobj=io.BytesIO(layer)) as archive:
         owners = {member.name: (member.uid, member.gid) for member in archive}
@@ -52,10 +54,10 @@ def test_images_share_a_layer_and_differ_in_their_config() -> None:
     assert [entry["digest"] for entry in index["manifests"]] == [oci.digest(SPEC), oci.digest(other)]
 
 
-def test_the_newer_generation_has_the_published_layout(tmp_path: pathlib.Path) -> None:
+def test_v0_4_image_has_the_layout_of_the_published_image(tmp_path: pathlib.Path) -> None:
     program = tmp_path / "reference-member"
     program.write_bytes(b"binary")
-    (spec,) = [made for made in images.release_specs(program) if made.name.endswith("robustmq:v0.4.12")]
+    (spec,) = [image for image in images.release_specs(program) if image.name.endswith("robustmq:v0.4.12")]
     assert (spec.working_dir, spec.entrypoint, spec.user) == (
         "/robustmq",
         ("./libs/broker-server",),

@@ -1,18 +1,18 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The small readers of other programs' output."""
+"""Tests for the testbed's parsers of command output and files, and for its DNS query."""
 
 import base64
 from pathlib import Path
 
 import pytest
 
-from testbed.addons import dns_query
-from testbed.api import embedded
+from testbed.addons import build_dns_query
+from testbed.api import decode_kubeconfig_field
 from testbed.cleanup import parse_mounts
 from testbed.images import parse_listing
-from testbed.packages import parse_list
+from testbed.packages import parse_package_list
 from testbed.progress import Failure
 from testbed.volumes import parse_crds
 
@@ -24,15 +24,15 @@ tmpfs /state-of-another tmpfs rw 0 0
 """
 
 
-def test_mounts_below_a_folder_come_newest_first() -> None:
+def test_mounts_below_a_directory_are_listed_newest_first() -> None:
     assert parse_mounts(MOUNTS, Path("/state")) == ["/state/a b", "/state/run/rootfs"]
 
 
-def test_mounts_of_loop_devices_alone() -> None:
+def test_mounts_can_be_filtered_by_device_prefix() -> None:
     assert parse_mounts(MOUNTS, Path("/state"), "/dev/loop") == ["/state/a b"]
 
 
-def test_definitions_are_split_by_name() -> None:
+def test_crd_file_is_split_into_documents_by_name() -> None:
     one, two = (
         f"kind: CustomResourceDefinition\nmetadata:\n  name: {name}\nspec:\n  names:\n    kind: A\n"
         for name in ("a.b", "c.d")
@@ -40,21 +40,21 @@ def test_definitions_are_split_by_name() -> None:
     assert parse_crds(f"---\n{one}\n---\n{two}") == {"a.b": f"\n{one}\n", "c.d": f"\n{two}"}
 
 
-def test_image_listing_gives_digests_by_name() -> None:
+def test_ctr_image_listing_is_parsed_into_digests_by_name() -> None:
     text = "REF TYPE DIGEST SIZE\ndocker.io/a:1 application/x sha256:aa 1.0 MiB linux/amd64 -\n"
     assert parse_listing(text) == {"docker.io/a:1": "sha256:aa"}
 
 
-def test_package_list_drops_comments() -> None:
-    assert parse_list("# why\nrunc  runc # a\n\n") == {"runc": "runc"}
+def test_package_list_parser_ignores_comments() -> None:
+    assert parse_package_list("# why\nrunc  runc # a\n\n") == {"runc": "runc"}
 
 
-def test_kubeconfig_field() -> None:
+def test_kubeconfig_field_is_decoded_and_a_missing_field_fails() -> None:
     text = f"users:\n- user:\n    client-key-data: {base64.b64encode(b'key').decode()}\n"
-    assert embedded(text, "client-key-data") == b"key"
+    assert decode_kubeconfig_field(text, "client-key-data") == b"key"
     with pytest.raises(Failure, match="client-certificate-data"):
-        embedded(text, "client-certificate-data")
+        decode_kubeconfig_field(text, "client-certificate-data")
 
 
-def test_dns_query_asks_for_an_address() -> None:
-    assert dns_query("a.bc") == bytes.fromhex("00010100000100000000000001610262630000010001")
+def test_dns_query_requests_an_a_record() -> None:
+    assert build_dns_query("a.bc") == bytes.fromhex("00010100000100000000000001610262630000010001")

@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A process is recognised by pid and start time, and only while it lives."""
+"""Tests that a daemon is identified by its PID and start time, and only while it is running."""
 
 import json
 import os
@@ -12,34 +12,42 @@ import pytest
 from testbed import paths
 from testbed.processes import Daemon, parse_stat, read_stat, running_pid
 
-LINE = "42 (a ) (b) S 1 42 42 0 -1 4194560 100 0 0 0 7 5 0 0 20 0 1 0 98765 1000000 321 18446744073709551615"
+STAT_LINE = (
+    "42 (a ) (b) S 1 42 42 0 -1 4194560 100 0 0 0 7 5 0 0 20 0 1 0 98765 1000000 321 18446744073709551615"
+)
 
 
 @pytest.fixture
 def daemon(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Daemon:
-    monkeypatch.setattr(paths, "PROCESSES", tmp_path)
+    monkeypatch.setattr(paths, "PID_FILES_DIR", tmp_path)
     return Daemon("self", ["never", "run"])
 
 
-def test_stat_is_read_past_a_name_with_brackets() -> None:
-    stat = parse_stat(LINE)
+def test_parse_stat_handles_parentheses_in_the_process_name() -> None:
+    stat = parse_stat(STAT_LINE)
     assert (stat.state, stat.cpu_ticks, stat.start_ticks, stat.rss_pages) == ("S", 12, 98765, 321)
 
 
-def test_a_process_that_is_gone_has_no_stat() -> None:
+def test_read_stat_returns_none_for_a_missing_process() -> None:
     assert read_stat(2**22 + 1) is None
 
 
-@pytest.mark.parametrize("shift, alive", [(0, True), (1, False)], ids=["same start time", "pid used again"])
-def test_identity_is_pid_and_start_time(daemon: Daemon, shift: int, alive: bool) -> None:
+@pytest.mark.parametrize("tick_offset, alive", [(0, True), (1, False)], ids=["same start time", "pid reused"])
+def test_daemon_is_running_only_if_pid_and_start_time_match(
+    daemon: Daemon, tick_offset: int, alive: bool
+) -> None:
     stat = read_stat(os.getpid())
     assert stat is not None
-    daemon.record.write_text(json.dumps({"pid": os.getpid(), "start_ticks": stat.start_ticks + shift}))
+    daemon.pid_file.write_text(
+        json.dumps({"pid": os.getpid(), "start_ticks": stat.start_ticks + tick_offset})
+    )
     assert (running_pid(daemon) == os.getpid()) is alive
 
 
-@pytest.mark.parametrize("text", [None, "", "{"], ids=["no record", "empty", "half written"])
-def test_without_a_whole_record_nothing_runs(daemon: Daemon, text: str | None) -> None:
+@pytest.mark.parametrize("text", [None, "", "{"], ids=["no file", "empty", "half written"])
+def test_daemon_is_not_running_if_its_pid_file_is_missing_or_incomplete(
+    daemon: Daemon, text: str | None
+) -> None:
     if text is not None:
-        daemon.record.write_text(text)
+        daemon.pid_file.write_text(text)
     assert running_pid(daemon) is None
