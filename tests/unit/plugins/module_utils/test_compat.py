@@ -70,7 +70,7 @@ def test_a_library_is_missing(
 
 def test_what_the_client_brings_along_is_not_asked_for_by_name(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
-        transport, "MISSING", ModuleNotFoundError("No module named 'urllib3'", name="urllib3")
+        connections, "MISSING", ModuleNotFoundError("No module named 'urllib3'", name="urllib3")
     )
     with pytest.raises(MissingLibrary, match="urllib3") as caught:
         transport.Transport({"host": "https://h", "api_key": "k"}, 1)

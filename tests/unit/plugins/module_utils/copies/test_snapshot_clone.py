@@ -16,6 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.s
     VolumeCopier,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 MADE = Seed("volume", {})
 
@@ -57,7 +58,7 @@ def test_a_short_copy_is_made_once_more(
     monkeypatch.setattr(Copier, "ends", list(ends))
     observer = SimpleNamespace(name="pc", profile=SimpleNamespace(unwritten_seconds=unwritten))
     nothing = t.cast(t.Any, None)
-    copier = Copier(nothing, t.cast(t.Any, observer), "", lambda _line: None, lambda: None, 1.0, nothing)
+    copier = Copier(nothing, t.cast(t.Any, observer), "", lambda _line: None, Waiter(1.0), nothing)
     note = names.ReplacementNote(1)
     if reason:
         with pytest.raises(Refused) as told:

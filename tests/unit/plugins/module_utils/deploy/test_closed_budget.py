@@ -10,7 +10,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import Facts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import Cluster
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import budget
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import open_budget
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import Lease
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from ..operation import test_budget
@@ -25,5 +25,6 @@ def test_a_closed_budget_is_none_that_differs_and_the_next_lease_opens_it() -> N
     steps = apply.rehearse(kube, WHERE, [manifests.disruption_budget(WHERE)], FACTS, force=False)
     assert [step.action for step in steps] == ["unchanged"] and kube.closed
 
-    open_budget(kube, "ns", "pc")
+    with Lease(kube, "ns", "pc", "deploy"):
+        pass
     assert kube.allows == {"maxUnavailable": 1} and not kube.closed

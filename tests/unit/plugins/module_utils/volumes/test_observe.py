@@ -11,6 +11,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Mount, Reason
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Unreachable
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.events import event_words
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import findings, observe
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import Volume
 
@@ -189,6 +190,6 @@ def test_a_refusal_is_not_hidden_by_the_waiting_that_follows_it() -> None:
         event("Warning", "ProvisioningFailed", "2026-01-02"),
         event("Normal", "ExternalProvisioning", "2026-01-03"),
     ]
-    assert events.event_words(events, "u") == "ProvisioningFailed: words"
-    assert events.event_words(events[2:], "u") == "ExternalProvisioning: words"
-    assert events.event_words(events, "other") == ""
+    assert event_words(events, "u") == "ProvisioningFailed: words"
+    assert event_words(events[2:], "u") == "ExternalProvisioning: words"
+    assert event_words(events, "other") == ""
