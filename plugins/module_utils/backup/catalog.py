@@ -14,7 +14,7 @@ from ..compat import UTC
 from ..errors import Refused
 from ..reasons import rule_of
 from . import manifest
-from .manifest import Keys
+from .manifest import Keys, Stored
 
 
 class Kept(t.NamedTuple):
@@ -77,7 +77,7 @@ def moment(text: str) -> datetime:
 COUNTS = 1  # the level from which a backup does
 
 
-def reason(backup: t.Any, known: Keys | None) -> str:
+def reason(backup: Stored, known: Keys | None) -> str:
     """The code of what is wrong with it; empty where nothing is."""
     if backup.trouble:
         return str(backup.trouble)
@@ -92,7 +92,7 @@ def reason(backup: t.Any, known: Keys | None) -> str:
     return wrong
 
 
-def row(backup: t.Any, known: Keys | None, now: float) -> Object:
+def row(backup: Stored, known: Keys | None, now: float) -> Object:
     """One backup, told."""
     paper = backup.paper
     wrong = reason(backup, known) or ("snapshot_gone" if backup.lost else "")
@@ -115,7 +115,7 @@ def row(backup: t.Any, known: Keys | None, now: float) -> Object:
     return {**told, **parts, "age_seconds": int(age), "level": 3 if proven else paper["level"]}
 
 
-def orphaned(backups: t.Sequence[t.Any]) -> list[Reason]:
+def orphaned(backups: t.Sequence[Stored]) -> list[Reason]:
     """Told where a key had to be made though there are backups that were signed with another."""
     signed = [backup.id for backup in backups if backup.seal.hmac]
     if not signed:
@@ -150,17 +150,17 @@ def stale(rows: t.Sequence[Object], hours: int, days: int, now: float) -> list[R
     return found
 
 
-def merged(first: t.Sequence[t.Any], second: t.Sequence[t.Any], known: Keys | None) -> list[t.Any]:
+def merged(first: t.Sequence[Stored], second: t.Sequence[Stored], known: Keys | None) -> list[Stored]:
     """Both lists as one, the newest first. What is in both is told as the first has it, unless only the
     second has it as it was signed: whoever may edit one place takes no backup away.
     """
 
-    def proven(backup: t.Any) -> bool:
+    def proven(backup: Stored) -> bool:
         return (
             backup.finished and not backup.trouble and not manifest.verify(backup.paper, backup.seal, known)
         )
 
-    found: dict[str, t.Any] = {}
+    found: dict[str, Stored] = {}
     for backup in (*second, *first):
         other = found.get(backup.id)
         if other is None or proven(backup) or not proven(other):

@@ -9,6 +9,7 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..cluster import members, views
+from ..cluster.model import Observation
 from ..context import ModuleContext
 from ..deploy import config, in_use, manifests, settings
 from ..deploy import plan as deploy_plan
@@ -101,7 +102,7 @@ def _insurance(job: ModuleContext) -> list[Refused]:
 
 def _write(
     job: ModuleContext,
-    seen: t.Any,
+    seen: Observation,
     staged: stage.Staged,
     configs: list[Object],
     change: in_use.TemplateChange,
