@@ -68,22 +68,32 @@ plugin_routing:
       action_plugin: robustmq.placement_center.pc_partition_step
     pc_backup:
       action_plugin: robustmq.placement_center.pc_partition_step
+    pc_destroy:
+      action_plugin: robustmq.placement_center.pc_history
     pc_drill:
       action_plugin: robustmq.placement_center.pc_partition_step
+    pc_evidence:
+      action_plugin: robustmq.placement_center.pc_history
     pc_fence:
       action_plugin: robustmq.placement_center.pc_partition_step
     pc_gather:
       action_plugin: robustmq.placement_center.pc_partition_step
     pc_hibernate:
       action_plugin: robustmq.placement_center.pc_partition_step
+    pc_pause:
+      action_plugin: robustmq.placement_center.pc_history
     pc_placement:
       action_plugin: robustmq.placement_center.pc_health
+    pc_protect:
+      action_plugin: robustmq.placement_center.pc_history
     pc_pvc_grow:
       action_plugin: robustmq.placement_center.pc_partition_step
     pc_recover:
       action_plugin: robustmq.placement_center.pc_partition_step
     pc_replace_member:
       action_plugin: robustmq.placement_center.pc_partition_step
+    pc_report:
+      action_plugin: robustmq.placement_center.pc_history
     pc_restart:
       action_plugin: robustmq.placement_center.pc_partition_step
     pc_restore:

@@ -15,32 +15,24 @@
     group/robustmq.placement_center.labels: "{{ pc_shared_labels }}"
     group/robustmq.placement_center.pods: "{{ pc_shared_pods }}"
   pre_tasks:
-    - name: Look at the variables, and at the waves before this one
+    - name: Look at the variables
       ansible.builtin.import_tasks: tasks/first.yml
-      vars:
-        pc_shared_waves: true
-    # These two give their options alone: all parts are planned together before any is written.
+    - name: Check the earlier waves, if the play is for several clusters
+      ansible.builtin.import_tasks: "tasks/{{ 'wave_guard' if query('ansible.builtin.varnames', '^pc_hosts$') else 'nothing' }}.yml"
+    # These give their options alone: all parts are planned together before any is written.
     - name: Know the options of the volumes
       ansible.builtin.import_role: {name: robustmq.placement_center.storage, tasks_from: options, public: true}
     - name: Know the options of the configuration
       ansible.builtin.import_role: {name: robustmq.placement_center.config, tasks_from: options, public: true}
+    - name: Load the StatefulSet options
+      ansible.builtin.import_role: {name: robustmq.placement_center.statefulset, tasks_from: options, public: true}
+    - name: Check the deletion protection in check mode
+      ansible.builtin.import_tasks: "tasks/{{ 'check_protection' if ansible_check_mode else 'nothing' }}.yml"
   roles:
-    - role: robustmq.placement_center.statefulset
-      when: not ansible_check_mode
+    - role: "robustmq.placement_center.{{ 'preflight' if ansible_check_mode else 'statefulset' }}"
       vars:
         statefulset_storage: "{{ storage_options if pc_shared_managed else omit }}"
         statefulset_config: "{{ omit if statefulset_adopt else config_options }}"  # what is adopted keeps its configuration
-    # Last, so that no member waits for its tasks to be skipped.
-    - role: robustmq.placement_center.preflight
-      when: ansible_check_mode
-      vars:
         preflight_storage: "{{ storage_options if pc_shared_managed else omit }}"
         preflight_config: "{{ config_options }}"
         preflight_statefulset: "{{ statefulset_options }}"
-  tasks:
-    - name: Rehearse the protection from deletion
-      robustmq.placement_center.pc_protect:
-        namespace: "{{ statefulset_namespace }}"
-        name: "{{ statefulset_name }}"
-        users: "{{ statefulset_protect_users }}"
-      when: ansible_check_mode and statefulset_protect

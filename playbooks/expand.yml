@@ -14,9 +14,9 @@
     group/robustmq.placement_center.all: "{{ pc_shared_connection }}"
     group/robustmq.placement_center.labels: "{{ pc_shared_labels }}"
   pre_tasks:
-    - name: Look at the variables, and at the waves before this one
+    - name: Look at the variables
       ansible.builtin.import_tasks: tasks/first.yml
-      vars:
-        pc_shared_waves: true
+    - name: Check the earlier waves, if the play is for several clusters
+      ansible.builtin.import_tasks: "tasks/{{ 'wave_guard' if query('ansible.builtin.varnames', '^pc_hosts$') else 'nothing' }}.yml"
   roles:
     - role: robustmq.placement_center.expand

@@ -17,18 +17,5 @@
   roles:
     - role: robustmq.placement_center.recover
   tasks:
-    - name: Deploy on the volumes that are left
-      when: "'deploy' in recover_result.then"
-      block:
-        - name: Know the options of the volumes
-          ansible.builtin.include_role: {name: robustmq.placement_center.storage, tasks_from: options, public: true}
-
-        - name: Know the options of the configuration
-          ansible.builtin.include_role: {name: robustmq.placement_center.config, tasks_from: options, public: true}
-
-        - name: Start the members, and prove them
-          ansible.builtin.include_role:
-            name: robustmq.placement_center.statefulset
-          vars:
-            statefulset_storage: "{{ storage_options if pc_shared_managed else omit }}"
-            statefulset_config: "{{ config_options }}"
+    - name: Deploy on the remaining volumes, if the recovery needs that
+      ansible.builtin.include_tasks: "tasks/{{ 'redeploy' if 'deploy' in recover_result.then else 'nothing' }}.yml"

@@ -15,9 +15,9 @@
     group/robustmq.placement_center.labels: "{{ pc_shared_labels }}"
     group/robustmq.placement_center.pods: "{{ pc_shared_pods }}"
   pre_tasks:
-    - name: Look at the variables, and at the waves before this one
+    - name: Look at the variables
       ansible.builtin.import_tasks: tasks/first.yml
-      vars:
-        pc_shared_waves: true
+    - name: Check the earlier waves, if the play is for several clusters
+      ansible.builtin.import_tasks: "tasks/{{ 'wave_guard' if query('ansible.builtin.varnames', '^pc_hosts$') else 'nothing' }}.yml"
   roles:
     - role: robustmq.placement_center.upgrade

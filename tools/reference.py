@@ -205,7 +205,7 @@ def render_options_page() -> str:
     """Return the page that lists each module option with its type, default, choices and modules."""
     modules_by_row: dict[tuple[str, ...], list[str]] = {}
     for path in sorted((ROOT / "plugins/modules").glob("pc_*.py")):
-        if path.stem == "pc_variables":
+        if path.stem in ("pc_summary", "pc_variables"):
             continue  # an action plugin; it shares no option with the modules
         for row in build_option_rows(module_options(path.stem)):
             modules_by_row.setdefault(row, []).append(f"``{path.stem}``")

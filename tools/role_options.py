@@ -77,7 +77,7 @@ def calls(role: str) -> Iterator[tuple[str, dict[str, Any]]]:
     for path in sorted((ROOT / "roles" / role / "tasks").glob("*.yml")):
         for task in walk_tasks(yaml.safe_load(path.read_text()) or []):
             for key, arguments in task.items():
-                if key.startswith(f"{COLLECTION}.pc_"):
+                if key.startswith(f"{COLLECTION}.pc_") and key != f"{COLLECTION}.pc_summary":
                     substitutions = {f"{{{{ {name} }}}}": value for name, value in role_vars.items()}
                     yield (
                         key.rpartition(".")[2],

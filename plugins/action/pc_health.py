@@ -9,7 +9,8 @@ from __future__ import annotations
 import typing as t
 
 from ansible import constants
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.progress_reader import ReadAloud, tell
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.progress_reader import ReadAloud
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.terminal import print_line
 
 COLOURS = {"good": constants.COLOR_OK, "bad": constants.COLOR_ERROR, "note": constants.COLOR_VERBOSE}
 
@@ -22,5 +23,5 @@ class ActionModule(ReadAloud):
         result = super().run(tmp, task_vars)
         if self._task.args.get("show"):
             for line in result.get("screen", []):
-                tell(line["text"], COLOURS.get(line["state"]))
+                print_line(line["text"], COLOURS.get(line["state"]))
         return result

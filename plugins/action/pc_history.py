@@ -1,23 +1,29 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs the module and shows its table where that was asked. No decision, no API call."""
+"""Runs a module that reports no progress, and prints its table if the task sets ``show``.
+
+meta/runtime.yml also routes the other modules without progress to this plugin.
+"""
 
 from __future__ import annotations
 
 import typing as t
 
-from ansible.plugins.action import ActionBase
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.progress_reader import tell
+from ansible.plugins.action import normal
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import terminal
 
 
-class ActionModule(ActionBase):
-    """pc_history, read aloud."""
+class ActionModule(normal.ActionModule):
+    """The action plugin of the modules that report no progress. It supports ``async``."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
-        """The module's result, shown."""
+        """Run the module and return its result."""
         result: dict[str, t.Any] = super().run(tmp, task_vars)
-        result.update(self._execute_module(task_vars=task_vars))
         if self._task.args.get("show"):
             for line in result.get("table", []):
-                tell(line)
+                terminal.print_line(line)
+        if terminal.is_in_collection_role(self._task):
+            return terminal.shorten_failure(
+                self._task, result, (task_vars or {}).get("inventory_hostname", "")
+            )
         return result

@@ -17,7 +17,13 @@ from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 from ansible.utils.vars import load_extra_vars
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused, raise_first
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import unread
+from ansible_collections.robustmq.placement_center.plugins.module_utils.typed import strip_markup
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
+    commands,
+    run_summary,
+    terminal,
+    unread,
+)
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import variables as checking
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.begun import current_context
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.given import is_misread, is_unset
@@ -62,14 +68,15 @@ class ActionModule(ActionBase):
             )
             return {**result, "context": self._context(task_vars or {})}
         except Refused as exc:
-            return {
-                **result,
-                **exc.partial,
-                "failed": True,
-                "msg": exc.words,
-                "reason": exc.reason,
-                "hint": exc.hint,
-            }
+            messages = strip_markup({**exc.partial, "msg": exc.words, "hint": exc.hint})
+            failure = {**result, **messages, "failed": True, "reason": exc.reason}
+
+        # No role runs after this failure, so this task prints the summary.
+        host = (task_vars or {}).get("inventory_hostname", "")
+        if not self._task.no_log:
+            run = run_summary.Run("", [failure], commands.Target({}))
+            terminal.print_summary(f"the variable check (host {host})", run_summary.build_rows(run))
+        return terminal.shorten_failure(self._task, failure, host)
 
     def _cut(self) -> list[Refused]:
         """A value with spaces, of which the shell's quotes are gone. It is not told, since it may be a

@@ -14,6 +14,11 @@ from .reasons import next_step
 from .redact import Redactor
 
 
+def end_sentence(text: str) -> str:
+    """Return the text with a final full stop, unless it is empty or already ends like a sentence."""
+    return text if not text or text.endswith((".", "!", "?", ".)")) else f"{text}."
+
+
 class PcError(Exception):
     """Root of the family: ``reason`` is the stable code, ``hint`` the way out, ``partial`` what was learned
     so far.
@@ -29,7 +34,7 @@ class PcError(Exception):
     @property
     def words(self) -> str:
         """What is wrong, and the way out."""
-        return f"{self} ({self.hint})" if self.hint else str(self)
+        return f"{end_sentence(str(self))} {self.hint}" if self.hint else str(self)
 
 
 class BadInput(PcError):
@@ -52,7 +57,7 @@ class BadInput(PcError):
         if "." in option:
             told = Redactor().tree({option: value}, free=True)[option]
         advice = next_step(reason) if hint is None else hint
-        super().__init__(f"{option}: {told!r} {problem}", advice)
+        super().__init__(f"Invalid value {told!r} for option {option}: {problem}", advice)
         self.reason = reason
 
 
@@ -78,7 +83,10 @@ def raise_first(refusals: t.Sequence[Refused]) -> None:
 
     first = refusals[0]
     others = len(refusals) - 1
-    text = f"{first} (and {others} more, see refusals)" if others else str(first)
+    text = str(first)
+    if others:
+        checks = "1 more check" if others == 1 else f"{others} more checks"
+        text = f"{end_sentence(text)} {checks} failed; see ``refusals`` in the result."
     told = [{"reason": r.reason, "message": str(r), "hint": r.hint} for r in refusals]
     raise Refused(first.reason, text, first.hint, {"refusals": told})
 

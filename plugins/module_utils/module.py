@@ -19,6 +19,11 @@ from .redact import Redactor, presentable, readable
 
 CONTENT = "the content of a kubeconfig"  # what Ansible knows in place of it
 WRITTEN_BACK = {"template"}  # results that another task writes to the cluster, as they are
+# The result keys that contain messages. All other keys contain data, in which backticks are kept.
+MESSAGE_KEYS = frozenset(
+    {"msg", "hint", "summary", "refusals", "reasons", "concerns", "screen", "table", "plan", "notes"}
+    | {"next_action", "restart", "outages", "failed_items", "moves", "broker", "foreign", "orphans"}
+)
 
 
 class Kubeconfig(str):
@@ -84,10 +89,14 @@ def no_negative(spec: t.Mapping[str, t.Any], given: t.Mapping[str, t.Any], above
     for name, option in spec.items():
         value = given.get(name)
         if option.get("type") == "int" and value is not None and value < 0:
-            hint = "write a number from 0; leave it away for the usual one"
-            raise BadInput(f"{above}{name}", value, "is below zero", hint)
+            hint = "Set a number that is 0 or more, or omit the option to use its default."
+            raise BadInput(f"{above}{name}", value, "it must be 0 or more.", hint)
         if isinstance(value, dict):
             no_negative(option.get("options") or {}, value, f"{above}{name}.")
+
+
+def _strip_message_markup(result: dict[str, t.Any]) -> dict[str, t.Any]:
+    return {key: typed.strip_markup(value) if key in MESSAGE_KEYS else value for key, value in result.items()}
 
 
 def run(
@@ -115,13 +124,14 @@ def run(
     except PcError as exc:
         said = {"msg": readable(exc.words), "hint": readable(exc.hint)}
         facts = presentable({"changed": False, **exc.partial})
-        module.fail_json(
-            reason=exc.reason, **typed.reaching({**facts, **said}, program), **presentable(called)
-        )
+        failure = typed.reaching({**facts, **said}, program)
+        if literals := typed.list_literals(failure["hint"]):
+            failure["hint_literals"] = literals  # the summary derives its commands from these
+        module.fail_json(reason=exc.reason, **_strip_message_markup(failure), **presentable(called))
     else:
         for text in result.pop("warnings", ()):
-            module.warn(readable(text))
+            module.warn(typed.strip_markup(readable(text)))
         told = {}
         for name, each in result.items():
             told[name] = each if name in WRITTEN_BACK else typed.reaching(presentable(each), program)
-        module.exit_json(**told, **called)
+        module.exit_json(**_strip_message_markup(told), **called)

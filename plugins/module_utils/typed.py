@@ -15,6 +15,24 @@ from .aliases import Map
 T = t.TypeVar("T")
 VERBS = "annotate|config|cordon|create|delete|describe|exec|patch|rollout|scale|taint|uncordon"
 COMMAND = re.compile(rf"(?<![\w/-])kubectl(?= (?:{VERBS}) )")
+LITERAL = re.compile(r"``([^`]+)``")
+
+
+def list_literals(text: str) -> list[str]:
+    """Return the parts of the text that are in double backticks."""
+    return LITERAL.findall(text)
+
+
+def strip_markup(value: T) -> T:
+    """Return the value with the double backticks removed from all its strings."""
+    stripped: t.Any = value
+    if isinstance(value, dict):
+        stripped = {key: strip_markup(inner) for key, inner in value.items()}
+    elif isinstance(value, (list, tuple)):
+        stripped = [strip_markup(inner) for inner in value]
+    elif isinstance(value, str):
+        stripped = value.replace("``", "")
+    return t.cast(T, stripped)
 
 
 def kubectl(options: Map, env: Map) -> str:

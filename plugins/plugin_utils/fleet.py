@@ -10,6 +10,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.redact i
 
 OURS = "robustmq.placement_center."
 LOOKED_AT_NAMES = OURS + "pc_variables"  # has not been to the cluster
+SUMMARY_ACTION = OURS + "pc_summary"  # only repeats the results of other tasks
 WIDTH = 160
 NOT_REACHED = "not reached"
 
@@ -29,7 +30,7 @@ def read(
     """The line of a cluster after one more result; a failure stays, whatever is collected after it."""
     if before is not None and not before.good:
         return before
-    if not action.startswith(OURS) or (action == LOOKED_AT_NAMES and not failed):
+    if not action.startswith(OURS) or action == SUMMARY_ACTION or (action == LOOKED_AT_NAMES and not failed):
         return before
     if failed:
         reason = result.get("reason") or "failed"

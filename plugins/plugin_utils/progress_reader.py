@@ -20,19 +20,9 @@ import tempfile
 import threading
 import typing as t
 
-from ansible import constants
 from ansible.plugins.action import ActionBase
-from ansible.utils.display import Display
 from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import LOCK
-from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import readable
-
-FOR_PROGRAMS = ("json", "jsonl")  # callbacks: a line of ours in their output would spoil it
-
-
-def tell(line: str, color: str | None = None) -> None:
-    """Display a line to whoever watches."""
-    callback = str(constants.DEFAULT_STDOUT_CALLBACK).rpartition(".")[2]
-    Display().display(readable(line), color=color, stderr=callback in FOR_PROGRAMS)
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import terminal
 
 
 class ReadAloud(ActionBase):
@@ -55,6 +45,10 @@ class ReadAloud(ActionBase):
             finally:
                 ended.set()
                 reader.join()
+        if terminal.is_in_collection_role(self._task):
+            return terminal.shorten_failure(
+                self._task, result, (task_vars or {}).get("inventory_hostname", "")
+            )
         return result
 
 
@@ -76,7 +70,7 @@ def _read_aloud(path: str, ended: threading.Event, playbook: int) -> None:
                 *whole, rest = rest.split("\n")
                 for line in whole:
                     with contextlib.suppress(OSError):  # nobody listens any more
-                        tell(f"  {line}")
+                        terminal.print_line(f"  {line}")
 
             if last:
                 return

@@ -71,7 +71,7 @@ SETTING = re.compile(r"(?<![\w.])(\w+)(?:: |=)(?=([^\s,;)`]+))")
 def options_of_modules() -> dict[str, dict[str, t.Any]]:
     """By name, an option's specification; one that is within another as well."""
     found: dict[str, dict[str, t.Any]] = {}
-    todo = [module_options(module) for module in sorted(MODULES - {"pc_variables"})]
+    todo = [module_options(module) for module in sorted(MODULES - {"pc_summary", "pc_variables"})]
     while todo:
         known = todo.pop()
         found = {**known, **found}

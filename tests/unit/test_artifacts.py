@@ -62,7 +62,7 @@ def registering(found: list[Task]) -> dict[str, str]:
 def test_the_artifact_has_a_line_for_people(role: str) -> None:
     whole = [task for path in (ROOT / f"roles/{role}/tasks").glob("*.yml") for task in tasks(path)]
     (left,) = stats(whole)
-    handed, modules = str(left), registering(whole)
+    handed, modules = str([left, [task.get("vars") for task in whole]]), registering(whole)
     told = {module.rpartition(".")[2] for result, module in modules.items() if result in handed}
     assert told, "nothing is handed on"
     for module in told - {"pc_stage", "pc_placement"}:  # what follows them says more
@@ -74,9 +74,8 @@ def test_the_artifact_has_a_line_for_people(role: str) -> None:
 def test_every_playbook_leaves_one() -> None:
     for playbook in PLAYBOOKS:
         (play,) = yaml.safe_load((ROOT / f"playbooks/{playbook}.yml").read_text())
-        names = {
-            PARTS.get(role, role) for role in (entry["role"].rpartition(".")[2] for entry in play["roles"])
-        }
+        words = {word for entry in play["roles"] for word in re.findall(r"\w+", entry["role"])}
+        names = {PARTS.get(role, role) for role in words & set(ROLES)}
         assert names == {playbook}
 
 
@@ -94,9 +93,8 @@ REGISTERS = {
 def test_an_artifact_is_made_of_what_the_role_itself_has_run(role: str) -> None:
     whole = tasks(ROOT / f"roles/{role}/tasks/main.yml")
     (left,) = stats(whole)
-    words = set(
-        re.findall(r"\b[a-z]+(?:_[a-z]+)+\b", str([left["ansible.builtin.set_stats"], left.get("vars")]))
-    )
+    used = [left["ansible.builtin.set_stats"], left.get("vars"), whole[0].get("vars")]
+    words = set(re.findall(r"\b[a-z]+(?:_[a-z]+)+\b", str(used)))
     others = {f"{other}_" for other in ROLES if other != role} - {f"{role}_"}
     foreign = {word for word in words if word.startswith(tuple(others)) and not word.startswith(f"{role}_")}
     assert foreign == REGISTERS.get(role, set())
@@ -105,7 +103,7 @@ def test_an_artifact_is_made_of_what_the_role_itself_has_run(role: str) -> None:
 def test_a_backup_after_a_restore_is_one_of_the_cluster_that_was_restored() -> None:
     called = [
         task
-        for task in tasks(ROOT / "roles/restore/tasks/main.yml")[0]["block"]
+        for task in tasks(ROOT / "roles/restore/tasks/backup.yml")
         if task.get("ansible.builtin.include_role") == {"name": "robustmq.placement_center.backup"}
     ]
     assert [task["vars"] for task in called] == [

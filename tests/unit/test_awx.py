@@ -220,7 +220,7 @@ INCLUDED = {"hibernate": ("backup_",), "recover": ("statefulset_",)}  # roles th
 def known(playbook: str) -> list[str]:
     """The expressions that a playbook depends on: its own, and those of its roles' variables."""
     (play,) = yaml.safe_load((ROOT / f"playbooks/{playbook}.yml").read_text())
-    roles = tuple(f"{entry['role'].rpartition('.')[2]}_" for entry in play["roles"])
+    roles = tuple(f"{role}_" for role in ROLES if re.search(rf"\b{role}\b", play["roles"][0]["role"]))
     roles += INCLUDED.get(playbook, ())
     return [name for name in EXPRESSIONS if name.startswith((*roles, f"{playbook} "))]
 

@@ -34,7 +34,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.perm
 from tools.package import EXAMPLE
 
 ROOT = pathlib.Path(__file__).parents[2]
-AT_HOME = {"pc_variables"}  # an action plugin that asks no cluster
+AT_HOME = {"pc_summary", "pc_variables"}  # action plugins that ask no cluster
 MODULES = sorted(p.stem for p in (ROOT / "plugins/modules").glob("pc_*.py") if p.stem not in AT_HOME)
 ROLES = sorted(p.name for p in (ROOT / "roles").iterdir() if p.is_dir())
 # Those that go beside a module's own options.

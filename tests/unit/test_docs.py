@@ -90,7 +90,7 @@ def test_the_commands_come_first_in_the_readme() -> None:
 
 def test_every_option_of_a_module_is_on_the_page_of_options() -> None:
     named = re.findall(r"^   \* - ``([\w.]+)``$", (RST / "options.rst").read_text(), re.MULTILINE)
-    known = {name for module in MODULES - {"pc_variables"} for name in module_options(module)}
+    known = {name for module in MODULES - {"pc_summary", "pc_variables"} for name in module_options(module)}
     assert known <= set(named)
 
 
@@ -116,12 +116,10 @@ def test_every_playbook_looks_at_its_variables_first() -> None:
 def test_what_takes_clusters_in_waves_begins_none_after_a_failure() -> None:
     plays = {p.stem: yaml.safe_load(p.read_text())[0] for p in (ROOT / "playbooks").glob("*.yml")}
     waves = {name for name, play in plays.items() if "serial" in play}
-    guarded = {
-        name for name, play in plays.items() if play["pre_tasks"][0].get("vars") == {"pc_shared_waves": True}
-    }
+    guarded = {name for name, play in plays.items() if "wave_guard" in str(play["pre_tasks"][1:2])}
     assert waves == guarded == {"deploy", "expand", "upgrade"}
-    guard = yaml.safe_load((ROOT / "playbooks/tasks/first.yml").read_text())[1]
-    assert guard["ansible.builtin.meta"] == "end_play" and guard["when"].startswith("pc_shared_waves ")
+    guard = yaml.safe_load((ROOT / "playbooks/tasks/wave_guard.yml").read_text())[0]
+    assert guard["ansible.builtin.meta"] == "end_play"
 
 
 def test_a_code_under_what_can_go_wrong_is_on_the_page_of_reason_codes() -> None:

@@ -34,3 +34,10 @@
         aggregate: false
         data:
           placement_center_backup: "{{ [backup_made | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"
+
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: backup
+        namespace: "{{ backup_namespace }}"
+        name: "{{ backup_name }}"
+        results: ["{{ backup_made | default({}) }}"]

@@ -19,3 +19,10 @@
         aggregate: false
         data:
           placement_center_deploy: "{{ [config_applied | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"
+
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: deploy
+        namespace: "{{ config_namespace }}"
+        name: "{{ config_name }}"
+        results: ["{{ config_applied | default({}) }}"]

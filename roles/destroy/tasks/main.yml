@@ -11,13 +11,16 @@
         delete_claims: "{{ destroy_claims }}"
         wait_timeout: "{{ destroy_wait_timeout | default(omit) }}"
       register: destroy_done
-
-    - name: Say what stays
-      ansible.builtin.debug:
-        msg: "{{ destroy_done.summary }}"
   always:
     - name: Leave the outcome to the job
       ansible.builtin.set_stats:
         aggregate: false
         data:
           placement_center_destroy: "{{ [destroy_done | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"
+
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: destroy
+        namespace: "{{ destroy_namespace }}"
+        name: "{{ destroy_name }}"
+        results: ["{{ destroy_done | default({}) }}"]

@@ -25,3 +25,10 @@
         aggregate: false
         data:
           placement_center_drain: "{{ [drain_result | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"
+
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: drain
+        namespace: "{{ drain_namespace }}"
+        name: "{{ drain_name }}"
+        results: ["{{ drain_result | default({}) }}"]

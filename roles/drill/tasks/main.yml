@@ -27,3 +27,10 @@
         aggregate: false
         data:
           placement_center_drill: "{{ [drill_done | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"
+
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: drill
+        namespace: "{{ drill_namespace }}"
+        name: "{{ drill_name }}"
+        results: ["{{ drill_done | default({}) }}"]

@@ -12,13 +12,16 @@
         client: "{{ evidence_client | default(omit, true) }}"
         tail: "{{ evidence_tail | default(omit) }}"
       register: evidence_archive
-
-    - name: Say where it is
-      ansible.builtin.debug:
-        msg: "{{ evidence_archive.path }}"
   always:
     - name: Leave the outcome to the job
       ansible.builtin.set_stats:
         aggregate: false
         data:
           placement_center_evidence: "{{ [evidence_archive | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"
+
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: evidence
+        namespace: "{{ evidence_namespace }}"
+        name: "{{ evidence_name }}"
+        results: ["{{ evidence_archive | default({}) }}"]

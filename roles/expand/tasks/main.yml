@@ -23,3 +23,10 @@
         aggregate: false
         data:
           placement_center_expand: "{{ [expand_grown | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"
+
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: expand
+        namespace: "{{ expand_namespace }}"
+        name: "{{ expand_name }}"
+        results: ["{{ expand_grown | default({}) }}"]

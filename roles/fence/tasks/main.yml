@@ -27,3 +27,10 @@
         aggregate: false
         data:
           placement_center_fence: "{{ [fence_result | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"
+
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: fence
+        namespace: "{{ fence_namespace }}"
+        name: "{{ fence_name }}"
+        results: ["{{ fence_result | default({}) }}"]

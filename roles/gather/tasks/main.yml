@@ -26,3 +26,10 @@
         aggregate: false
         data:
           placement_center_gather: "{{ [gather_result | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"
+
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: gather
+        namespace: "{{ gather_namespace }}"
+        name: "{{ gather_name }}"
+        results: ["{{ gather_result | default({}) }}"]

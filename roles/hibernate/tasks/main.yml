@@ -46,3 +46,13 @@
           - "{{ hibernate_planned | default({}) }}"
           - "{{ backup_made | default({}) }}"
           - "{{ hibernate_result | default({}) }}"
+
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: hibernate
+        namespace: "{{ hibernate_namespace }}"
+        name: "{{ hibernate_name }}"
+        results:
+          - "{{ hibernate_planned if hibernate_planned.failed | default(false) else {} }}"
+          - "{{ backup_made | default({}) if hibernate_planned.served | default(false) else {} }}"
+          - "{{ hibernate_result | default({}) }}"

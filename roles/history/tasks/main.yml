@@ -10,14 +10,17 @@
         profile: "{{ history_profile }}"
         show: "{{ history_format == 'screen' }}"
       register: history_found
-
-    - name: Show the facts as JSON
-      ansible.builtin.debug:
-        var: history_found
-      when: history_format == 'json'
   always:
     - name: Leave the outcome to the job
       ansible.builtin.set_stats:
         aggregate: false
         data:
           placement_center_history: "{{ [history_found | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"
+
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: history
+        namespace: "{{ history_namespace }}"
+        name: "{{ history_name }}"
+        results: ["{{ history_found | default({}) }}"]
+        data: "{{ {'history_found': history_found | default({})} if history_format == 'json' else {} }}"

@@ -15,3 +15,10 @@
         aggregate: false
         data:
           placement_center_pause: "{{ [pause_noted | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"
+
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: pause
+        namespace: "{{ pause_namespace }}"
+        name: "{{ pause_name }}"
+        results: ["{{ pause_noted | default({}) }}"]

@@ -36,3 +36,10 @@
         aggregate: false
         data:
           placement_center_replace_member: "{{ [replace_member_result | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"
+
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: replace_member
+        namespace: "{{ replace_member_namespace }}"
+        name: "{{ replace_member_name }}"
+        results: ["{{ replace_member_result | default({}) }}"]

@@ -24,13 +24,16 @@
         backups_unknown: "{{ report_known.msg | default('') }}"
         dest: "{{ report_dest }}"
       register: report_made
-
-    - name: Say what is on it, and where it is
-      ansible.builtin.debug:
-        msg: "{{ report_made.summary }}"
   always:
     - name: Leave the outcome to the job
       ansible.builtin.set_stats:
         aggregate: false
         data:
           placement_center_report: "{{ [report_made | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"
+
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: report
+        namespace: "{{ report_namespace }}"
+        name: "{{ report_name }}"
+        results: ["{{ report_made | default({}) }}"]

@@ -24,3 +24,10 @@
         aggregate: false
         data:
           placement_center_restart: "{{ [restart_result | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"
+
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: restart
+        namespace: "{{ restart_namespace }}"
+        name: "{{ restart_name }}"
+        results: ["{{ restart_result | default({}) }}"]

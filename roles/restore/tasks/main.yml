@@ -2,6 +2,11 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Restore, and say how it ended
+  vars:
+    restore_backs_up: >-
+      {{ restore_backup_after | robustmq.placement_center.given(false)
+         and restore_result | default({}) is changed and restore_result is not failed and restore_result.state == 'done' }}
+    restore_results: ["{{ restore_result | default({}) }}", "{{ restore_health | default({}) }}"]
   block:
     - name: Restore, and where that was undone see whether the members are well
       block:
@@ -32,37 +37,25 @@
             receipt_dest: "{{ restore_receipt_dest | default(omit) }}"
           register: restore_result
       always:
-        - name: Provide the result under its earlier name too
-          ansible.builtin.set_fact:
-            restore_restored: "{{ restore_result | default({}) }}"
-
-        - name: Wait for the members on the volumes of before
-          when: restore_result.members | default(0) > 0
-          robustmq.placement_center.pc_health:
-            namespace: "{{ restore_namespace }}"
-            name: "{{ restore_name }}"
-            profile: "{{ restore_profile }}"
-            max_lag: "{{ restore_max_lag | default(omit) }}"
-            wait_timeout: "{{ restore_step_timeout }}"
-            wait_patience: 15
-          register: restore_health
-
-    - name: Make a fresh backup of what was restored
-      when:
-        - restore_backup_after | robustmq.placement_center.given(false)
-        - restore_result is changed
-        - restore_result.state == "done"
-      ansible.builtin.include_role:
-        name: robustmq.placement_center.backup
-      vars:
-        backup_namespace: "{{ restore_namespace }}"
-        backup_name: "{{ restore_name }}"
-        backup_profile: "{{ restore_profile }}"
+        - name: Run the steps that follow the restore
+          ansible.builtin.include_tasks: "{{ restore_step }}.yml"
+          loop: >-
+            {{ ['record']
+               + (['wait'] if restore_result.members | default(0) > 0 else [])
+               + (['backup'] if restore_backs_up else []) }}
+          loop_control:
+            loop_var: restore_step
+            extended: true  # without this, Ansible merges the lists of several hosts and can reorder the steps
   always:
     - name: Leave the outcome to the job
       ansible.builtin.set_stats:
         aggregate: false
         data:
           placement_center_restore: "{{ restore_results | robustmq.placement_center.outcome(inventory_hostname) }}"
-      vars:
-        restore_results: ["{{ restore_result | default({}) }}", "{{ restore_health | default({}) }}"]
+
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: restore
+        namespace: "{{ restore_namespace }}"
+        name: "{{ restore_name }}"
+        results: "{{ [backup_made | default({}) if restore_backs_up else {}] + restore_results }}"

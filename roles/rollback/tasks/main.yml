@@ -2,6 +2,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Bring the members back, the newest first
+  vars:
+    rollback_results: ["{{ rollback_steps | default({}) }}"]
   block:
     - name: Bring them back
       robustmq.placement_center.pc_rollback:
@@ -33,13 +35,23 @@
       when: rollback_evidence | robustmq.placement_center.given(true) and not ansible_check_mode
 
     - name: Say why it failed, the first reason first
-      ansible.builtin.fail:
-        msg: "{{ [rollback_steps.msg, evidence_note | default('') if rollback_evidence else ''] | select | join('; ') }}"
+      robustmq.placement_center.pc_summary:
+        results: ["{{ rollback_steps }}"]
+        fail: "{{ [rollback_steps.msg, evidence_note | default('') if rollback_evidence else ''] | select | join('; ') }}"
   always:
     - name: Leave the outcome to the job
       ansible.builtin.set_stats:
         aggregate: false
         data:
           placement_center_rollback: "{{ rollback_results | robustmq.placement_center.outcome(inventory_hostname, evidence_archive | default({})) }}"
-      vars:
-        rollback_results: ["{{ rollback_steps | default({}) }}"]
+
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: rollback
+        namespace: "{{ rollback_namespace }}"
+        name: "{{ rollback_name }}"
+        results: "{{ rollback_results }}"
+        notes:
+          - >-
+            {{ evidence_note | default('') if rollback_steps | default({}) is failed and not ansible_check_mode
+               and rollback_evidence | robustmq.placement_center.given(true) else '' }}

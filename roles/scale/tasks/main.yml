@@ -28,3 +28,10 @@
         aggregate: false
         data:
           placement_center_scale: "{{ [scale_result | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"
+
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: scale
+        namespace: "{{ scale_namespace }}"
+        name: "{{ scale_name }}"
+        results: ["{{ scale_result | default({}) }}"]

@@ -2,6 +2,13 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Look, and say what was seen whatever it is
+  vars:
+    status_results:  # the first failure is told, else the last of them
+      - "{{ status_placement | default({}) }}"
+      - "{{ status_health | default({}) }}"
+    status_data: >-
+      {{ {'status_health': status_health | default({})}
+         | combine({'status_placement': status_placement} if status_placement.concerns is defined else {}) }}
   block:
     - name: Look
       robustmq.placement_center.pc_health:
@@ -32,17 +39,11 @@
         aggregate: false
         data:
           placement_center_status: "{{ status_results | robustmq.placement_center.outcome(inventory_hostname) }}"
-      vars:
-        status_results:  # the first failure is told, else the last of them
-          - "{{ status_placement | default({}) }}"
-          - "{{ status_health | default({}) }}"
 
-    - name: Show the facts as JSON
-      ansible.builtin.debug:
-        var: status_health
-      when: status_format == 'json'
-
-    - name: Show those of the nodes
-      ansible.builtin.debug:
-        var: status_placement
-      when: status_format == 'json' and status_placement.concerns is defined
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: status
+        namespace: "{{ status_namespace }}"
+        name: "{{ status_name }}"
+        results: "{{ status_results }}"
+        data: "{{ status_data if status_format == 'json' else {} }}"

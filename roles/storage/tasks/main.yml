@@ -14,3 +14,8 @@
         aggregate: false
         data:
           placement_center_deploy: "{{ [storage_applied | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"
+
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: deploy
+        results: ["{{ storage_applied | default({}) }}"]

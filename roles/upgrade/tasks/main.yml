@@ -2,6 +2,13 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Update, and say how it ended
+  vars:
+    # Of another cluster, which this run has updated before, where this one was refused.
+    upgrade_moved: "{{ (upgrade_staged | default({})).staged is defined }}"
+    upgrade_results: ["{{ upgrade_staged | default({}) }}", "{{ upgrade_steps | default({}) if upgrade_moved else {} }}"]
+    upgrade_back: "{{ upgrade_rolled_back | default({}) if upgrade_moved else {} }}"
+    upgrade_archive: "{{ evidence_archive | default({}) if upgrade_moved else {} }}"
+    upgrade_steps_failed: "{{ upgrade_moved and upgrade_steps | default({}) is failed }}"
   block:
     - name: Put the new template where it restarts nobody
       robustmq.placement_center.pc_stage:
@@ -33,16 +40,22 @@
         upgrade_partitioned: "{{ upgrade_canary | robustmq.placement_center.given(false) or upgrade_pause_writes | default(0) | int > 0 }}"
 
     - name: Move the members
-      ansible.builtin.include_tasks: steps.yml
+      ansible.builtin.import_tasks: steps.yml
   always:
     - name: Leave the outcome to the job
       ansible.builtin.set_stats:
         aggregate: false
         data:
           placement_center_upgrade: "{{ upgrade_results | robustmq.placement_center.outcome(inventory_hostname, upgrade_archive, upgrade_back) }}"
-      vars:
-        # Of another cluster, which this run has updated before, where this one was refused.
-        upgrade_moved: "{{ (upgrade_staged | default({})).staged is defined }}"
-        upgrade_results: ["{{ upgrade_staged | default({}) }}", "{{ upgrade_steps | default({}) if upgrade_moved else {} }}"]
-        upgrade_back: "{{ upgrade_rolled_back | default({}) if upgrade_moved else {} }}"
-        upgrade_archive: "{{ evidence_archive | default({}) if upgrade_moved else {} }}"
+
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: upgrade
+        namespace: "{{ upgrade_namespace }}"
+        name: "{{ upgrade_name }}"
+        results: "{{ upgrade_results }}"
+        notes:
+          - "{{ upgrade_rollback_note | default('') if upgrade_steps_failed else '' }}"
+          - >-
+            {{ evidence_note | default('') if upgrade_steps_failed and not ansible_check_mode
+               and upgrade_evidence | robustmq.placement_center.given(true) else '' }}

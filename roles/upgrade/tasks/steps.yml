@@ -66,5 +66,6 @@
             upgrade_rollback_note: "the way back failed: {{ upgrade_rolled_back.msg | default('no reason was given') }}"
 
     - name: Say why it failed, the first reason first
-      ansible.builtin.fail:
-        msg: "{{ [upgrade_steps.msg, upgrade_rollback_note, evidence_note | default('') if upgrade_evidence else ''] | select | join('; ') }}"
+      robustmq.placement_center.pc_summary:
+        results: ["{{ upgrade_steps }}"]
+        fail: "{{ [upgrade_steps.msg, upgrade_rollback_note, evidence_note | default('') if upgrade_evidence else ''] | select | join('; ') }}"

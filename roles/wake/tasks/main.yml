@@ -21,3 +21,10 @@
         aggregate: false
         data:
           placement_center_wake: "{{ [wake_result | default({})] | robustmq.placement_center.outcome(inventory_hostname) }}"
+
+    - name: Show the summary
+      robustmq.placement_center.pc_summary:
+        operation: wake
+        namespace: "{{ wake_namespace }}"
+        name: "{{ wake_name }}"
+        results: ["{{ wake_result | default({}) }}"]

@@ -112,7 +112,7 @@ def test_storage_that_refuses_or_fails_after_the_first_backup_is_told_by_the_nex
         run.until(lambda: running(cluster, "-store"), "restic stores")
         with s3.cut_off():
             assert run.ends() == 2, run.screen
-        assert '"reason": "repository_unreachable"' in run.screen, run.screen
+        assert "reason code repository_unreachable" in run.screen, run.screen
         nothing_left(cluster, "s3")
 
 
@@ -156,7 +156,7 @@ def forget(cluster: Cluster) -> None:
 def gone(run: Running) -> bool:
     """It has ended, and says that its snapshot is gone."""
     assert run.ends() == 2, run.screen
-    return '"reason": "snapshot_gone"' in run.screen
+    return "reason code snapshot_gone" in run.screen
 
 
 @pytest.mark.long

@@ -180,7 +180,7 @@ def test_restics_pod_killed_while_it_stores(cluster: Cluster) -> None:
                 f"{number + 1}/{KILLS}: {len(victims)} pods killed,"
                 f" {'ended right' if code == 0 else run.lines[-8:]}"
             )
-            assert code == 0 or '"reason": "mover_killed"' in run.screen, run.screen
+            assert code == 0 or "reason code mover_killed" in run.screen, run.screen
             assert tools(cluster) == []
         right(cluster, **RESTIC)
     assert writer.missing() == []

@@ -46,7 +46,7 @@ def test_claims_that_are_gone_find_their_volumes_by_what_is_said(cluster: Cluste
     refused = cluster.play("deploy", pc_image=IMAGE).failure()
     assert refused["reason"] == "volumes_left" and cluster.get("pvc")["items"] == [], refused
     keep_advice, discard_advice = refused["hint"].split(Phrase.START_WITHOUT_VOLUMES)
-    assert follow(cluster, keep_advice, "deploy", pc_image=IMAGE).code == 0
+    assert follow(cluster, {**refused, "hint": keep_advice}, "deploy", pc_image=IMAGE).code == 0
     assert bound(cluster) == before and writer.missing() == []
 
     assert "pc_destroy_claims" in discard_advice

@@ -29,7 +29,7 @@ def images(cluster: Cluster) -> list[str]:
 def ended(run: t.Any) -> str:
     """The message that ends the play."""
     assert run.code != 0, run.screen
-    return str(run.last("fail")["msg"])
+    return str([task for task in run.tasks if task["failed"]][-1]["msg"])
 
 
 def archives(folder: pathlib.Path) -> list[pathlib.Path]:

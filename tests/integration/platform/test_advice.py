@@ -88,7 +88,7 @@ def test_what_a_refusal_says_is_typed_and_ends_it(cluster: Cluster) -> None:
         refused = cluster.play(case.playbook, *case.flags, **case.given).failure()
         assert refused["reason"] == case.reason, refused
 
-        done = follow(cluster, refused["hint"], case.playbook, *case.flags, **case.given)
+        done = follow(cluster, refused, case.playbook, *case.flags, **case.given)
         assert done.code == 0, f"{case.reason}: {refused['hint']}\n{done.screen}"
         if not case.flags:
             assert look(cluster.namespace, wait_timeout=60, stable_seconds=1)["healthy"], case.reason
@@ -99,5 +99,5 @@ def test_a_slip_in_the_context_is_put_right_by_what_is_said(cluster: Cluster) ->
     refused = cluster.play("status", pc_context=context[:-1]).failure()
     assert refused["reason"] == "unreachable", refused
 
-    reached = follow(cluster, refused["hint"], "status", pc_must_pass=True).failure()
+    reached = follow(cluster, refused, "status", pc_must_pass=True).failure()
     assert reached["reason"] == "set_missing", reached

@@ -123,7 +123,7 @@ def test_what_does_not_get_healthy_goes_back_by_itself_where_that_was_asked(clus
     )
     os.kill(int(new()), signal.SIGSTOP)
     assert run.ends() == 2, run.screen
-    assert '"state": "rolled_back"' in run.screen or "rolled back" in run.screen, run.screen
+    assert "rolled_back" in run.screen or "rolled back" in run.screen, run.screen
     assert cluster.module("pc_health")["healthy"], run.screen
     assert (
         bound(cluster) == before and [get(each, "it") for each in hosts(cluster)] == ["written after it"] * 3

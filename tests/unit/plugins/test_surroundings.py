@@ -37,7 +37,7 @@ def play(
     (folder / "hosts.ini").write_text(INVENTORY)
     clean = {name: value for name, value in os.environ.items() if name != "K8S_AUTH_KUBECONFIG"}
     return subprocess.run(
-        ["ansible-playbook", playbook, *words],
+        ["ansible-playbook", "-v", playbook, *words],  # -v prints the result of a failure
         cwd=folder,
         env={**clean, "PWD": "/elsewhere", "ANSIBLE_NOCOLOR": "1", "KUBECONFIG": "./none", **env},
         capture_output=True,

@@ -11,15 +11,15 @@ import subprocess
 from tests.integration.support.cluster import Cluster, Object, Run
 
 PLAYBOOKS = {path.stem for path in (pathlib.Path(__file__).parents[4] / "playbooks").glob("*.yml")}
-QUOTED = re.compile(r"``([^`]+)``")
-SETTING = re.compile(r"\b(pc_\w+)=([^\s`);,]+)")
+SETTING = re.compile(r"\b(pc_\w+)=([^\s`);,]*[^\s`);,.:])")
 
 
-def follow(cluster: Cluster, advice: str, playbook: str, *flags: str, **variables: Object) -> Run:
+def follow(cluster: Cluster, failure: Object, playbook: str, *flags: str, **variables: Object) -> Run:
     """Type each command that stands in the advice, then run the playbook that it names, else the same again,
     with the variables that it gives.
     """
-    quoted = QUOTED.findall(advice)
+    advice = failure["hint"]
+    quoted = [literal for literal in failure.get("hint_literals", ()) if literal in advice]
     commands = [each for each in quoted if each.startswith("kubectl ")]
     for command in commands:
         subprocess.run(["/bin/sh", "-c", command], check=True, capture_output=True, timeout=60)

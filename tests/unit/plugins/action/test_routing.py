@@ -22,8 +22,9 @@ ROUTED = [
     *("apply", "backup", "drill", "partition_step", "pvc_grow", "replace_member"),
     *("restart", "restore", "rollback", "stage"),
 ]
-OWN = ["health", "history", "variables"]
-OTHERS = ["backup_info", "destroy", "evidence", "pause", "protect", "pvc_check", "report"]
+OWN = ["health", "history", "summary", "variables"]
+NO_PROGRESS = ["destroy", "evidence", "pause", "protect", "report"]
+OTHERS = ["backup_info", "pvc_check"]
 
 ASKING = """
 import json, sys
@@ -60,7 +61,7 @@ def run(*words: str, temp: pathlib.Path) -> str:
 @pytest.fixture(name="found", scope="module")
 def _found(tmp_path_factory: pytest.TempPathFactory) -> dict[str, dict[str, t.Any]]:
     """For each module: what it resolves to, which action plugin runs it, whose module_defaults it gets."""
-    names = [f"{COLLECTION}.pc_{short}" for short in (*ROUTED, *OWN, *OTHERS)]
+    names = [f"{COLLECTION}.pc_{short}" for short in (*ROUTED, *OWN, *NO_PROGRESS, *OTHERS)]
     printed = run("-c", ASKING, *names, temp=tmp_path_factory.mktemp("ansible"))
     return t.cast(dict[str, dict[str, t.Any]], json.loads(printed.splitlines()[-1]))
 
@@ -79,11 +80,14 @@ def test_modules_with_progress_are_run_by_the_one_that_reads_progress_aloud(
         assert said["action"] == SHARED and "ReadAloud" in said["kinds"], short
 
 
-def test_three_have_an_action_plugin_of_their_own_and_the_others_none(
+def test_modules_without_progress_have_the_expected_action_plugin(
     found: dict[str, dict[str, t.Any]],
 ) -> None:
-    assert {short: found[f"{COLLECTION}.pc_{short}"]["action"] for short in (*OWN, *OTHERS)} == {
+    assert {
+        short: found[f"{COLLECTION}.pc_{short}"]["action"] for short in (*OWN, *NO_PROGRESS, *OTHERS)
+    } == {
         **{short: f"{COLLECTION}.pc_{short}" for short in OWN},
+        **dict.fromkeys(NO_PROGRESS, f"{COLLECTION}.pc_history"),
         **dict.fromkeys(OTHERS),
     }
 

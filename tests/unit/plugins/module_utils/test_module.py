@@ -85,7 +85,15 @@ def test_a_command_reaches_the_cluster_that_it_is_about(
 
     said = answered(capsys, refuse, kubeconfig="/etc/kc")
     wanted = command.replace("kubectl", "kubectl --kubeconfig=/etc/kc '--context=prod eu'")
-    assert said["hint"] == f"``{wanted}``" and wanted in said["msg"] and said["kept"] == [{"remove": wanted}]
+    assert said["hint"] == wanted and wanted in said["msg"] and said["kept"] == [{"remove": wanted}]
+    assert said["hint_literals"] == [wanted]
+
+
+def test_backticks_are_removed_from_messages_and_kept_in_data(capsys: pytest.CaptureFixture[str]) -> None:
+    data = {"template": {"args": ["``x``"]}, "diff": {"after": "``x``"}, "changes": ["``x``"]}
+    result = answered(capsys, lambda _ctx: {**data, "summary": "``x``", "concerns": [{"next": "``x``"}]})
+    assert {key: result[key] for key in data} == data
+    assert (result["summary"], result["concerns"]) == ("x", [{"next": "x"}])
 
 
 def test_a_command_names_a_file_that_a_shell_finds(monkeypatch: pytest.MonkeyPatch) -> None:

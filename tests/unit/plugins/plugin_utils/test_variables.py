@@ -156,7 +156,7 @@ def test_a_playbook_ends_before_it_has_done_anything(
     tmp_path: pathlib.Path, text: str, code: str, facts: str
 ) -> None:
     (tmp_path / "mine.yml").write_text(text)
-    done = play(tmp_path, "--check", "-e", "@mine.yml")
+    done = play(tmp_path, "-v", "--check", "-e", "@mine.yml")  # -v prints the result of a failure
     assert done.returncode == 2 and done.stdout.count("TASK [") == 1, done.stdout + done.stderr
     (failure,) = find_failures(done.stdout)
     assert failure["reason"] == code and mentions(failure, *facts.split())

@@ -1,0 +1,6 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+# A playbook imports this file in place of tasks that do not apply, so that Ansible prints no "skipping" for them.
+- name: Do nothing
+  block: []

@@ -1,0 +1,15 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Know the options of the volumes
+  ansible.builtin.include_role: {name: robustmq.placement_center.storage, tasks_from: options, public: true}
+
+- name: Know the options of the configuration
+  ansible.builtin.include_role: {name: robustmq.placement_center.config, tasks_from: options, public: true}
+
+- name: Start the members, and prove them
+  ansible.builtin.include_role:
+    name: robustmq.placement_center.statefulset
+  vars:
+    statefulset_storage: "{{ storage_options if pc_shared_managed else omit }}"
+    statefulset_config: "{{ config_options }}"

@@ -1,0 +1,90 @@
+#!/usr/bin/python
+# -*- coding: utf-8 -*-
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+# GNU General Public License v3.0 or later (see LICENSES/GPL-3.0-or-later.txt)
+# The action plugin of this name does all of it.
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: pc_summary
+short_description: Print the summary at the end of a role
+version_added: "0.1.0"
+author: The robustmq.placement_center developers (@robustmq)
+description:
+  - Prints the result of an operation, its cost, its warnings and the next step. Every role of this collection
+    ends with this task. It is not meant for your own tasks.
+  - Runs on the controller and does not contact the cluster.
+  - Prints to stderr if the stdout callback is C(json) or C(jsonl).
+extends_documentation_fragment:
+  - ansible.builtin.action_common_attributes
+  - ansible.builtin.action_common_attributes.conn
+  - ansible.builtin.action_common_attributes.flow
+options:
+  operation:
+    description: The name of the playbook.
+    type: str
+    default: ""
+  namespace:
+    description: The namespace of the cluster.
+    type: str
+    default: ""
+  name:
+    description: The name of the cluster.
+    type: str
+    default: ""
+  results:
+    description: The registered results, with the main result last. Empty and skipped results are ignored.
+    type: list
+    elements: dict
+    default: []
+  notes:
+    description: Additional lines to print.
+    type: list
+    elements: str
+    default: []
+  data:
+    description: Values to show as JSON after the summary.
+    type: dict
+    default: {}
+  fail:
+    description: Fail with this message and print no summary. A role sets it to fail again after a C(rescue).
+    type: str
+attributes:
+  action:
+    support: full
+  async:
+    support: none
+  become:
+    support: none
+  bypass_host_loop:
+    support: none
+  check_mode:
+    support: full
+  delegation:
+    support: none
+    details: The summary is about the host that the task runs for.
+  connection:
+    support: none
+  diff_mode:
+    support: none
+  platform:
+    platforms: all
+    support: full
+"""
+
+EXAMPLES = r"""
+- name: Show the summary
+  robustmq.placement_center.pc_summary:
+    operation: backup
+    namespace: robustmq
+    name: placement-center
+    results: ["{{ backup_made | default({}) }}"]
+"""
+
+RETURN = r"""
+reason:
+  description: The reason code of the first failure in O(results).
+  type: str
+  returned: if O(fail) is set
+"""

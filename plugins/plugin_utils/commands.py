@@ -1,0 +1,136 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Builds the commands that a summary offers for pasting. Pure.
+
+A hint can contain text from the cluster. Every word of a command is therefore shell-quoted, and Ansible never
+evaluates a value as a template.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import re
+import shlex
+import typing as t
+
+from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import Redactor
+
+COLLECTION = "robustmq.placement_center"
+PLAYBOOKS = (
+    *("backup", "deploy", "destroy", "drain", "drill", "evidence", "expand", "fence", "gather", "hibernate"),
+    *("history", "pause", "recover", "replace_member", "report", "restart", "restore", "rollback", "scale"),
+    *("status", "upgrade", "wake"),
+)
+# A hint never changes these variables, because they select the cluster.
+TARGET_VARIABLES = ("pc_namespace", "pc_name", "pc_kubeconfig", "pc_context", "pc_hosts")
+# The values of these variables can contain secrets, so they are never printed.
+SENSITIVE_VARIABLES = ("pc_env", "pc_config", "pc_kubeconfig", "pc_annotations", "pc_storage_parameters")
+
+PLAIN_VALUE = re.compile(r"[\w.,:/@+%-]*", re.ASCII)
+PLAYBOOK_NAME = re.compile(rf"(?<![\w=./-])({'|'.join(PLAYBOOKS)})(?![\w=/-])(?! (?:option|role|key|value))")
+SETTING = re.compile(r"(?<![\w.])(pc_\w+)=([\w.,:/@+%-]*[\w%]|\[[\w, ]*\])(?=[.,:;)]*(?:\s|$))", re.ASCII)
+SENTENCE_END = re.compile(r"(?<=[.;])\s+")
+SINGLE_QUOTED = re.compile(r"'[^']*'")
+SHELL_SYNTAX = re.compile(r"""[;&|$`<>()\\"'\n]""")
+
+
+@dataclasses.dataclass(frozen=True)
+class Target:
+    """The arguments with which ansible-playbook reaches one cluster."""
+
+    variables: t.Mapping[str, str]  # pc_namespace, pc_name and the connection
+    inventories: t.Sequence[str] = ()
+    api_server: str = ""  # set if the run named an API server instead of a kubeconfig
+    # The other arguments of this run. None if they are unknown or may contain a secret.
+    rerun_arguments: t.Sequence[str] | None = None
+
+
+def format_variable(name: str, value: str) -> str:
+    """Return the argument of ``-e`` that sets the variable to exactly this string."""
+    if PLAIN_VALUE.fullmatch(value):
+        return f"{name}={value}"
+    return json.dumps({name: {"__ansible_unsafe": value} if "{" in value else value})
+
+
+def build_command(
+    target: Target, playbook: str, settings: t.Mapping[str, str] | None = None, extra: t.Sequence[str] = ()
+) -> str:
+    """Return the shell command that runs a playbook against the target."""
+    words = ["ansible-playbook", f"{COLLECTION}.{playbook}"]
+    for inventory in target.inventories:
+        words += ["-i", inventory]
+    words += extra
+    for name, value in {**target.variables, **(settings or {})}.items():
+        words += ["-e", format_variable(name, value)]
+    prefix = f"K8S_AUTH_HOST={shlex.quote(target.api_server)} " if target.api_server else ""
+    return prefix + shlex.join(words)
+
+
+def build_rerun(target: Target, playbook: str, settings: t.Mapping[str, str]) -> str:
+    """Return the command that repeats this run with more variables, or an instruction if it is unknown."""
+    if target.rerun_arguments is not None:
+        return build_command(target, playbook, settings, target.rerun_arguments)
+    added = shlex.join(word for item in settings.items() for word in ("-e", format_variable(*item)))
+    return f"Repeat this run and add: {added}" if added else "Repeat this run."
+
+
+def list_rerun_arguments(extra_vars: t.Iterable[str | t.Mapping[str, t.Any]]) -> list[str] | None:
+    """Return the ``-e`` arguments that repeat a run, or None if one of them may contain a secret.
+
+    :param extra_vars: for each ``-e`` of the run, either ``@FILE`` or the parsed variables.
+    """
+    words = []
+    for entry in extra_vars:
+        if isinstance(entry, str):
+            words += ["-e", entry]
+            continue
+        for name, value in entry.items():
+            if name in TARGET_VARIABLES:
+                continue
+            text = format_variable(name, value) if isinstance(value, str) else json.dumps({name: value})
+            if not name.startswith("pc_") or name in SENSITIVE_VARIABLES or Redactor().line(text) != text:
+                return None
+            words += ["-e", text]
+    return words
+
+
+def derive_commands(hint: str, literals: t.Collection[str], target: Target, current: str) -> list[str]:
+    """Return the commands that a hint names, in the hint's order.
+
+    A variable belongs to the playbook that is named before it in the same sentence, or else to the first
+    playbook of that sentence. If the sentence names no playbook, the variable belongs to the current one.
+
+    :param literals: the parts of the hint that its source has in double backticks.
+    :param current: the playbook that is running.
+    """
+    positioned = []
+    for literal in literals:
+        if literal.startswith("kubectl ") and literal in hint:
+            if not SHELL_SYNTAX.search(SINGLE_QUOTED.sub("", literal)):
+                positioned.append((hint.index(literal), literal))
+            hint = hint.replace(literal, "#" * len(literal))  # keeps the positions
+
+    for sentence in SENTENCE_END.split(hint):
+        for playbook, settings in _list_runs(sentence, literals, current):
+            build = build_rerun if playbook == current else build_command
+            positioned.append((hint.index(sentence) + len(sentence), build(target, playbook, settings)))
+    return list(dict.fromkeys(command for _position, command in sorted(positioned, key=lambda item: item[0])))
+
+
+def _list_runs(sentence: str, literals: t.Collection[str], current: str) -> list[tuple[str, dict[str, str]]]:
+    """Return each playbook that the sentence asks to run, with its variables."""
+    mentions = [
+        match
+        for match in PLAYBOOK_NAME.finditer(sentence)
+        if match[1] in literals or sentence.startswith(" playbook", match.end())
+    ]
+    settings = [match for match in SETTING.finditer(sentence) if match[1] not in TARGET_VARIABLES]
+    if not mentions and not settings:
+        return []
+
+    runs: list[tuple[str, dict[str, str]]] = [(match[1], {}) for match in mentions] or [(current, {})]
+    for setting in settings:
+        earlier = sum(match.start() < setting.start() for match in mentions)
+        runs[max(earlier - 1, 0)][1].setdefault(setting[1], setting[2])
+    return runs

@@ -1,0 +1,219 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Builds the summary that ends a playbook: result, cost, warnings and next step. Pure."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import end_sentence
+from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import readable
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands
+
+Result = t.Mapping[str, t.Any]
+
+NO_RESULT: Result = {"failed": True, "msg": "The run ended before its first step. See the error above."}
+UNVERIFIED_BACKUP = (
+    "The backup is not verified: no server has opened the copy. Run the drill playbook to test a restore."
+)
+# After these failures, the status and evidence playbooks would fail in the same way.
+NO_CONNECTION = frozenset({"unreachable", "unauthorized", "missing_library", "api_failing"})
+# These failures are about the request, so the state of the cluster does not explain them.
+BAD_REQUEST = frozenset(
+    {"bad_input", "forbidden", "line_end", "variable_overruled", "variable_unknown", "variable_unread"}
+    | {"config_owned", "config_other_version", "log_level_invalid", "receipt_missing", "receipt_unreadable"}
+)
+NEXT_BY_STATE = {
+    "canary": "Check the upgraded member. Then run the upgrade playbook with pc_canary=false to continue,"
+    " or run the rollback playbook.",
+    "paused": "To allow updates again, run the pause playbook with pc_paused=false.",
+}
+NEXT_BY_OPERATION = {
+    "backup": "To test that the backup can be restored, run the drill playbook.",
+    "deploy": "Connect the brokers, then run the backup playbook.",
+    "evidence": "Review the archive before you share it.",
+    "hibernate": "To start the members again, run the wake playbook.",
+    "report": "Open the report in a browser.",
+}
+NEEDS_NO_CHECK = ("config", "destroy", "drill", "history", "pause", "status", "storage")
+READ_ONLY = ("history", "status")
+
+
+class Row(t.NamedTuple):
+    """One line of a summary. A row without a label continues the previous row."""
+
+    label: str
+    text: str
+
+
+@dataclasses.dataclass(frozen=True)
+class Run:
+    """What one role did to one cluster."""
+
+    operation: str  # the playbook's name; empty if it is unknown
+    results: t.Sequence[Result]  # the registered results, with the main result last
+    target: commands.Target
+    notes: t.Sequence[str] = ()
+    check_mode: bool = False
+
+
+def build_rows(run: Run) -> list[Row]:
+    """Return the rows of the summary."""
+    results = [result for result in run.results if result and not result.get("skipped")] or [NO_RESULT]
+    failure = next((result for result in results if result.get("failed")), None)
+    warnings = list(dict.fromkeys(text for result in results for text in _list_warnings(result)))
+
+    rows = _describe_failure(failure, results) if failure else _describe_success(run, results)
+    rows += [Row("Note", note) for note in run.notes if note]
+    for result in results:
+        rows += _describe_cost(result, is_plan=run.check_mode or result.get("state") == "planned")
+    rows += [Row("Warning", text) for text in warnings]
+
+    if failure:
+        advice, to_paste = _advise_after_failure(run, failure)
+    else:
+        advice, to_paste = _advise_after_success(run, results[-1], bool(warnings))
+    rows += [Row("Next", advice), *(Row("", command) for command in to_paste)]
+    return [Row(label, readable(text)) for label, text in rows if text]
+
+
+def format_row(row: Row) -> str:
+    """Return the row as an indented line, with its text in the second column."""
+    label = f"{row.label}:" if row.label else ""
+    return f"  {label:<11}{row.text}"
+
+
+def _describe_success(run: Run, results: t.Sequence[Result]) -> list[Row]:
+    last = results[-1]
+    if run.check_mode and run.operation not in READ_ONLY:
+        outcome = "check mode, nothing was changed"
+    elif last.get("healthy") is False:
+        outcome = "UNHEALTHY"
+    elif last.get("state") == "planned":
+        outcome = "planned, nothing was changed"
+    else:
+        state = last.get("state") if last.get("state") in ("canary", "paused", "rolled_back") else "done"
+        outcome = f"{state}, {'changed' if _has_changed(results) else 'nothing was changed'}"
+
+    rows = [Row("Result", outcome)]
+    for result in results:
+        summary = result.get("summary") or []
+        rows += [Row("", line) for line in ([summary] if isinstance(summary, str) else summary)]
+    return [*dict.fromkeys(rows), Row("File", "" if run.check_mode else last.get("path") or "")]
+
+
+def _describe_failure(failure: Result, results: t.Sequence[Result]) -> list[Row]:
+    outcome = "FAILED"
+    if failure.get("reason"):
+        outcome += f" with reason code {failure['reason']}"
+    if failure.get("state") in ("held", "rolled_back"):
+        outcome += f", state {failure['state']}"
+    if _has_changed(results):
+        outcome += ", after making changes"
+
+    message = str(failure.get("msg") or "").removesuffix(failure.get("hint") or "").rstrip()
+    refusals = failure.get("refusals") or []
+    if refusals and message.startswith(refusals[0]["message"]):
+        message = refusals[0]["message"]  # without the reference to the other refusals, which follow
+
+    rows = [Row("Result", outcome), Row("Error", message)]
+    for problem in [*refusals, *(failure.get("reasons") or [])]:
+        if isinstance(problem, t.Mapping) and problem.get("message", "") not in message:
+            hint = problem.get("hint") or ""
+            rows.append(Row("Also", _format_finding(problem, "" if hint == failure.get("hint") else hint)))
+    return rows
+
+
+def _has_changed(results: t.Iterable[Result]) -> bool:
+    return any(result.get("changed") for result in results)
+
+
+def _format_finding(finding: str | Result, hint: str = "") -> str:
+    if not isinstance(finding, t.Mapping):
+        return str(finding).strip()
+    text = ": ".join(filter(None, (finding.get("code") or finding.get("reason"), finding.get("message"))))
+    return f"{end_sentence(text)} {hint}" if hint else text
+
+
+def _list_warnings(result: Result) -> list[str]:
+    receipt = result.get("receipt") or {}
+    findings = [finding for each in (result, receipt) for finding in each.get("concerns") or ()]
+    warnings = [_format_finding(finding) for finding in [*findings, *(result.get("warnings") or ())]]
+    is_new_backup = result.get("id") and result.get("state") == "done"
+    if is_new_backup and result.get("level") in (0, 1):
+        warnings.insert(0, UNVERIFIED_BACKUP)
+    return warnings
+
+
+def _describe_cost(result: Result, is_plan: bool) -> list[Row]:
+    receipt = result.get("receipt") or {}
+    seconds = result.get("seconds") or receipt.get("seconds")
+    if isinstance(seconds, t.Mapping):
+        seconds = seconds.get("whole")
+    gap_ms = (receipt.get("totals") or {}).get("longest_write_gap_ms")
+    lost_writes = (receipt.get("writer") or {}).get("lost")
+
+    rows = []
+    if seconds:
+        rows.append(Row("Duration", f"{seconds:.1f} s"))
+    if gap_ms is not None:
+        rows.append(Row("Write gap", f"{gap_ms:.0f} ms at most"))
+    if lost_writes is not None:
+        rows.append(Row("Data lost", f"{lost_writes or 'none'} of the write probe's acknowledged writes"))
+    if result.get("lost"):
+        rows.append(Row("Would lose" if is_plan else "Data lost", _format_lost_entries(result["lost"])))
+
+    volumes = [kept.get("volume") or kept.get("claim") for kept in result.get("kept") or ()]
+    if volumes:
+        rows.append(Row("Would keep" if is_plan else "Kept", f"volumes {', '.join(map(str, volumes))}"))
+    return [*rows, Row("Receipt", result.get("receipt_path") or "")]
+
+
+def _format_lost_entries(groups: t.Iterable[Result]) -> str:
+    losses = [
+        f"{group['entries'] or 'an unknown number of'} raft log entries of {group['group']}"
+        for group in groups
+        if group["entries"] != 0
+    ]
+    return ", ".join(losses) or "no raft log entries"
+
+
+def _advise_after_failure(run: Run, failure: Result) -> tuple[str, list[str]]:
+    """Return the next step and its commands."""
+    hint, reason = failure.get("hint") or "", failure.get("reason")
+    if reason in NO_CONNECTION or not run.operation:
+        return hint or "Correct the error and run the playbook again.", []
+
+    named = commands.derive_commands(hint, failure.get("hint_literals") or (), run.target, run.operation)
+    if named or not reason or reason in BAD_REQUEST or run.operation == "evidence":
+        return hint or "Correct the error and run the playbook again.", named
+
+    playbook = "evidence" if run.operation == "status" else "status"
+    purpose = "To collect a support bundle:" if playbook == "evidence" else "To check the cluster:"
+    return f"{end_sentence(hint)} {purpose}".strip(), [commands.build_command(run.target, playbook)]
+
+
+def _advise_after_success(run: Run, result: Result, has_warnings: bool) -> tuple[str, list[str]]:
+    """Return the next step and its commands."""
+    state = result.get("state")
+    if run.check_mode and run.operation not in READ_ONLY:
+        return "To apply the changes, run the playbook without check mode.", []
+    if state == "planned":
+        backup_id = (result.get("backup") or {}).get("id")
+        confirmation = {"pc_confirm": run.target.variables.get("pc_name", "")}
+        if backup_id:
+            confirmation |= {"pc_backup_id": backup_id, "pc_confirm_backup": backup_id}
+        rerun = commands.build_rerun(run.target, run.operation, confirmation)
+        return "Review the plan above. To carry it out, confirm it:", [rerun]
+
+    if result.get("healthy") is False:
+        steps = (reason.get("next") for reason in result.get("reasons") or ())
+        advice = next(filter(None, steps), "Run the evidence playbook to collect a support bundle.")
+    elif state in NEXT_BY_STATE and run.operation != "history":
+        advice = NEXT_BY_STATE[state]
+    elif run.operation in NEEDS_NO_CHECK:
+        advice = "Review the warnings." if has_warnings else "No action is needed."
+    else:
+        advice = NEXT_BY_OPERATION.get(run.operation, "To check the cluster, run the status playbook.")
+    return advice, commands.derive_commands(advice, (), run.target, run.operation)

@@ -1,0 +1,93 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Controls what Ansible prints for this collection's tasks."""
+
+from __future__ import annotations
+
+import os
+import sys
+import typing as t
+
+from ansible import constants
+from ansible.utils.color import stringc
+from ansible.utils.display import Display
+from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import readable
+from ansible_collections.robustmq.placement_center.plugins.module_utils.typed import strip_markup
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import run_summary
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.commands import COLLECTION
+
+try:  # These classes are internal to ansible-core. Without them, Ansible prints failures in its usual way.
+    from ansible.module_utils._internal._messages import ErrorSummary, Event
+except ImportError:
+    ErrorSummary = Event = None
+
+JSON_CALLBACKS = ("json", "jsonl")
+COLORS = {"Error": constants.COLOR_ERROR, "Also": constants.COLOR_ERROR, "Warning": constants.COLOR_WARN}
+
+
+def get_stdout_callback() -> str:
+    """Return the name of the stdout callback, without its collection."""
+    return str(constants.DEFAULT_STDOUT_CALLBACK).rpartition(".")[2]
+
+
+def print_line(line: str, color: str | None = None) -> None:
+    """Print one line. It goes to stderr if a callback writes JSON to stdout."""
+    text = readable(strip_markup(line))
+    Display().display(text, color=color, stderr=get_stdout_callback() in JSON_CALLBACKS)
+
+
+def print_summary(subject: str, rows: t.Iterable[run_summary.Row]) -> None:
+    """Print a summary in one call, so that the summaries of several hosts do not mix."""
+    lines = [readable(f"Summary of {subject}")]
+    for row in rows:
+        line = strip_markup(run_summary.format_row(row))
+        lines.append(stringc(line, COLORS[row.label]) if row.label in COLORS else line)
+    Display().display("\n".join(lines), stderr=get_stdout_callback() in JSON_CALLBACKS)
+
+
+def is_in_collection_role(task: t.Any) -> bool:
+    """Return whether the task belongs to a role of this collection. All those roles end with a summary."""
+    return task._role is not None and task._role.get_name().startswith(f"{COLLECTION}.")
+
+
+def shorten_failure(task: t.Any, result: dict[str, t.Any], host: str) -> dict[str, t.Any]:
+    """Return the result, marked so that Ansible leaves the failure's message to the summary.
+
+    Ansible's default callback prints a failure twice: as an ``[ERROR]`` line and as a dump of the result.
+    It has no setting for either. The ``[ERROR]`` line is taken from ``exception``, and the dump is left out
+    for a loop with ``results``. No other key changes, so ``register``, ``rescue`` and other callbacks get the
+    full result. With ``-v`` or a JSON callback, the result is returned as it is.
+    """
+    is_expected_failure = result.get("failed") and result.get("reason")
+    if not is_expected_failure or ErrorSummary is None or task.loop or task.no_log:
+        return result
+    if Display().verbosity or get_stdout_callback() in JSON_CALLBACKS:
+        return result
+
+    task.loop = [host]
+    notice = readable(f"{host} failed with reason code {result['reason']}. The summary has the details.")
+    return {**result, "results": [], "exception": ErrorSummary(event=Event(msg=notice))}
+
+
+def _discard_output_after_broken_pipe() -> None:
+    """Keep ansible-playbook running when the reader of its output exits, as ``grep -q`` and ``head`` do.
+
+    Ansible prints an action plugin's lines in the thread that also receives the task results. That thread
+    ends on a BrokenPipeError, and ansible-playbook then waits forever for the task's result.
+    """
+    display = Display()
+    original = display.display
+
+    def display_or_discard(*args: t.Any, **kwargs: t.Any) -> None:
+        try:
+            original(*args, **kwargs)
+        except BrokenPipeError:
+            with open(os.devnull, "wb") as nowhere:
+                os.dup2(nowhere.fileno(), (sys.stderr if kwargs.get("stderr") else sys.stdout).fileno())
+
+    display.display = display_or_discard
+
+
+# Ansible's main process imports an action plugin before it starts the task's worker, but calls none of its
+# methods. The import is therefore the only chance to protect that process.
+_discard_output_after_broken_pipe()

@@ -1,0 +1,17 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Rehearse the survivor's copy apart
+  robustmq.placement_center.pc_drill:
+    namespace: "{{ recover_namespace }}"
+    name: "{{ recover_name }}"
+    profile: "{{ recover_profile }}"
+    scratch: "{{ recover_scratch | default(omit) }}"
+    rclone_image: "{{ recover_rclone_image | default(omit) }}"
+    mover_resources: "{{ recover_mover_resources | default(omit) }}"
+    signing_key_file: "{{ recover_signing_key_file | default(omit) }}"
+    stable_seconds: "{{ recover_stable_seconds | default(omit) }}"
+    step_timeout: "{{ recover_step_timeout | default(omit) }}"
+    max_lag: "{{ recover_max_lag | default(omit) }}"
+    backup_id: "{{ recover_result.id }}"
+  register: recover_drilled

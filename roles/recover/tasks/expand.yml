@@ -1,0 +1,15 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Grow the volumes
+  robustmq.placement_center.pc_pvc_grow:
+    namespace: "{{ recover_namespace }}"
+    name: "{{ recover_name }}"
+    profile: "{{ recover_profile }}"
+    size: "{{ recover_size | default(omit) }}"
+    stable_seconds: "{{ recover_stable_seconds | default(omit) }}"
+    step_timeout: "{{ recover_step_timeout | default(omit) }}"
+    wait_patience: "{{ recover_wait_patience | default(omit) }}"
+    max_lag: "{{ recover_max_lag | default(omit) }}"
+    receipt_dest: "{{ recover_receipt_dest | default(omit) }}"
+  register: recover_grown

@@ -1,0 +1,9 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Mark the optional steps as skipped until they run
+  ansible.builtin.set_fact:
+    recover_drilled: {changed: false, skipped: true}
+    recover_restored: {changed: false, skipped: true}
+    recover_rolled_back: {changed: false, skipped: true}
+    recover_grown: {changed: false, skipped: true}

@@ -1,0 +1,10 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Make a fresh backup of what was restored
+  ansible.builtin.include_role:
+    name: robustmq.placement_center.backup
+  vars:
+    backup_namespace: "{{ restore_namespace }}"
+    backup_name: "{{ restore_name }}"
+    backup_profile: "{{ restore_profile }}"

@@ -1,0 +1,11 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Check before any write that the protection from deletion can be created
+  robustmq.placement_center.pc_protect:
+    namespace: "{{ statefulset_namespace }}"
+    name: "{{ statefulset_name }}"
+    users: "{{ statefulset_protect_users }}"
+  check_mode: true
+  changed_when: false
+  register: statefulset_protected

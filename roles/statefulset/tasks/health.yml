@@ -1,0 +1,14 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Wait for one member after the other, and for the proof of health
+  robustmq.placement_center.pc_health:
+    namespace: "{{ statefulset_namespace }}"
+    name: "{{ statefulset_name }}"
+    profile: "{{ statefulset_profile }}"
+    stable_seconds: "{{ statefulset_stable_seconds }}"
+    wait_timeout: "{{ statefulset_wait_timeout }}"
+    wait_patience: "{{ statefulset_wait_patience | default(omit) }}"
+    min_free_percent: "{{ statefulset_min_free_percent }}"
+    must_pass: true
+  register: statefulset_health

@@ -1,0 +1,14 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Guard and record the claims that were not there before
+  robustmq.placement_center.pc_apply:
+    namespace: "{{ statefulset_namespace }}"
+    name: "{{ statefulset_name }}"
+    profile: "{{ statefulset_profile }}"
+    replicas: "{{ statefulset_replicas | default(omit) }}"
+    cluster_domain: "{{ statefulset_cluster_domain }}"
+    statefulset: "{{ statefulset_options if statefulset_applied.unguarded | length > 0 else omit }}"
+    force: "{{ statefulset_force }}"
+    adopt: "{{ statefulset_adopt }}"
+    record_claims: true

@@ -1,0 +1,29 @@
+---
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Stage and move a changed template
+  block:
+    - name: Put the new template where it restarts nobody
+      robustmq.placement_center.pc_stage:
+        namespace: "{{ statefulset_namespace }}"
+        name: "{{ statefulset_name }}"
+        profile: "{{ statefulset_profile }}"
+        template: "{{ statefulset_applied.template }}"
+        min_free_percent: "{{ statefulset_min_free_percent }}"
+      register: statefulset_staged
+
+    - name: Move the members
+      ansible.builtin.include_role:
+        name: robustmq.placement_center.upgrade
+        tasks_from: steps
+      vars:
+        upgrade_namespace: "{{ statefulset_namespace }}"
+        upgrade_name: "{{ statefulset_name }}"
+        upgrade_profile: "{{ statefulset_profile }}"
+        upgrade_stable_seconds: "{{ statefulset_stable_seconds }}"
+        upgrade_step_timeout: "{{ statefulset_wait_timeout }}"
+        upgrade_wait_patience: "{{ statefulset_wait_patience | default(omit) }}"
+        upgrade_receipt_dest: "{{ statefulset_receipt_dest | default(omit) }}"
+        upgrade_evidence: "{{ statefulset_evidence }}"
+        upgrade_evidence_dest: "{{ statefulset_evidence_dest }}"
+      when: not ansible_check_mode

@@ -1,0 +1,96 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What an operator sees: one summary, each failure once, no skipped tasks, and no hang on a closed pipe."""
+
+from __future__ import annotations
+
+import json
+import shlex
+import subprocess
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.run_summary import UNVERIFIED_BACKUP
+
+from tests.integration.support.cluster import COLLECTION, NAME, Cluster
+from tests.integration.support.playbooks import playbook_runs
+
+
+def read_summary(screen: str) -> str:
+    """Return the only summary on the screen."""
+    _before, summary = screen.split("Summary of ")
+    return summary.partition("PLAY RECAP")[0]
+
+
+@pytest.mark.core
+def test_a_failure_is_shown_once_with_its_code_and_a_command_that_works(running: Cluster) -> None:
+    run = running.play("restart", quick=False, pc_ordinal=9)
+    failure, summary = run.failure(), read_summary(run.screen)
+    assert run.code == 2 and failure["reason"] == "ordinal_unknown" and failure["hint"] in failure["msg"]
+    assert run.screen.count(failure["msg"].removesuffix(failure["hint"]).strip()) == 1, run.screen
+    assert "ordinal_unknown" in summary and "FAILED! =>" not in run.screen and "``" not in run.screen
+
+    command = next(line for line in summary.splitlines() if f"{COLLECTION}.status" in line)
+    status = playbook_runs.run(shlex.split(command), {})
+    assert status.returncode == 0 and f"{running.namespace}/{NAME}" in read_summary(status.stdout)
+
+
+def test_ordinary_runs_end_with_a_summary_and_skip_no_task(cluster: Cluster, tmp_path) -> None:
+    summaries = {}
+    for playbook, flags, variables in (
+        ("deploy", ["--check"], {}),
+        ("deploy", [], {}),
+        ("status", [], {}),
+        ("history", [], {}),
+        ("backup", [], {"pc_backup_verify": False}),
+        ("restore", [], {"pc_backup_id": "latest"}),
+        ("recover", [], {}),
+        ("upgrade", [], {"pc_image": "robustmq/placement-center:0.4.0", "pc_receipt_dest": str(tmp_path)}),
+        ("destroy", [], {"pc_confirm": NAME}),
+    ):
+        run = cluster.play(playbook, *flags, **variables)
+        assert run.code == 0 and "``" not in run.screen, run.screen
+        assert flags or "skipping:" not in run.screen, run.screen
+        summaries[playbook] = read_summary(run.screen)
+        assert "Next:" in summaries[playbook]
+    assert UNVERIFIED_BACKUP in summaries["backup"]
+    assert "Duration:" in summaries["upgrade"] and "Kept:" in summaries["destroy"]
+
+
+def test_a_rescue_around_a_role_gets_the_full_result(cluster: Cluster) -> None:
+    variables = {"status_namespace": cluster.namespace, "status_must_pass": True}
+    checks = [
+        "ansible_failed_result.reason == status_health.reason == 'set_missing'",
+        "ansible_failed_result.msg == status_health.msg",
+        "ansible_failed_result.reasons | length > 0",
+        "status_health is failed",
+    ]
+    task = {
+        "block": [{"include_role": {"name": f"{COLLECTION}.status"}, "vars": variables}],
+        "rescue": [{"assert": {"that": checks}}],
+    }
+    play = {"hosts": "localhost", "gather_facts": False, "tasks": [task]}
+    run = playbook_runs.run(["ansible-playbook", "/dev/stdin"], {}, json.dumps([play]))
+    assert run.returncode == 0 and "rescued=1" in run.stdout, run.stdout
+
+
+def test_each_host_of_a_fleet_has_its_summary(cluster: Cluster) -> None:
+    run = cluster.play("status", "-i", "one,two", pc_hosts="all", pc_must_pass=True)
+    for host in ("one", "two"):
+        assert run.screen.count(f"(host {host})") == run.screen.count(f"-e pc_hosts={host} ") == 1, run.screen
+
+
+def test_the_json_callback_gets_only_json_on_stdout(cluster: Cluster) -> None:
+    words = ["ansible-playbook", f"{COLLECTION}.restart", "-e", f"pc_namespace={cluster.namespace}"]
+    env = playbook_runs.make_environment({"ANSIBLE_STDOUT_CALLBACK": "ansible.posix.json"})
+    run = subprocess.run(words, env=env, check=False, capture_output=True, text=True, input="", timeout=120)
+    assert json.loads(run.stdout)["stats"]["localhost"]["failures"] == 1
+    assert "reason code" in read_summary(run.stderr)
+
+
+@pytest.mark.parametrize("redirection", ["", "2>&1"])
+def test_a_playbook_exits_when_its_reader_does(cluster: Cluster, redirection: str) -> None:
+    playbook = f"timeout 90 ansible-playbook {COLLECTION}.status -e pc_namespace={cluster.namespace}"
+    script = f"{playbook} {redirection} | grep -q PLAY; exit ${{PIPESTATUS[0]}}"
+    env = playbook_runs.make_environment({})
+    run = subprocess.run(["bash", "-c", script], env=env, check=False, capture_output=True, input=b"")
+    assert run.returncode == 0, run.stderr

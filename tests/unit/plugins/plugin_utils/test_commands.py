@@ -1,0 +1,67 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Commands that are derived from a hint reach the same cluster and are safe to paste."""
+
+from __future__ import annotations
+
+import pathlib
+import shlex
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils import typed
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands
+
+TARGET = commands.Target({"pc_namespace": "ns"}, rerun_arguments=["-e", "@vars.yml"])
+
+
+def derive(hint, target=TARGET):
+    found = commands.derive_commands(typed.strip_markup(hint), typed.list_literals(hint), target, "upgrade")
+    return [command.removeprefix("ansible-playbook robustmq.placement_center.") for command in found]
+
+
+def test_every_playbook_is_known():
+    folder = pathlib.Path(__file__).parents[4] / "playbooks"
+    assert set(commands.PLAYBOOKS) == {path.stem for path in folder.glob("*.yml")}
+
+
+@pytest.mark.parametrize(
+    "hint, expected",
+    [
+        ("Run the ``status`` playbook.", ["status -e pc_namespace=ns"]),
+        ("Run ``deploy`` and ``restart``.", ["deploy -e pc_namespace=ns", "restart -e pc_namespace=ns"]),
+        ("Set ``pc_gather=true``.", ["upgrade -e @vars.yml -e pc_namespace=ns -e pc_gather=true"]),
+        (
+            "Run the ``fence`` playbook with ``pc_ordinal=1``, then the ``status`` playbook.",
+            ["fence -e pc_namespace=ns -e pc_ordinal=1", "status -e pc_namespace=ns"],
+        ),
+        ("Run ``kubectl scale statefulset pc -n ns``.", ["kubectl scale statefulset pc -n ns"]),
+        ("Check the status of the backup, or set the ``restart`` option.", []),
+        ("Set ``pc_context=other``.", []),
+        ("Set ``pc_node={{lookup('pipe','id')}}`` or ``pc_node=a$(id)``.", []),
+        ("Run ``kubectl delete secret a; id``.", []),
+    ],
+)
+def test_a_hint_yields_the_commands_that_it_names(hint, expected):
+    assert derive(hint) == expected
+
+
+def test_a_value_is_neither_shell_syntax_nor_a_template():
+    target = commands.Target({"pc_context": "a b;'c", "pc_name": "{{ x }}"}, inventories=["my hosts"])
+    assert shlex.split(commands.build_command(target, "status"))[2:] == [
+        *("-i", "my hosts", "-e", """{"pc_context": "a b;'c"}"""),
+        *("-e", '{"pc_name": {"__ansible_unsafe": "{{ x }}"}}'),
+    ]
+
+
+@pytest.mark.parametrize(
+    "given", [{"pc_env": {"A": "b"}}, {"mine": "x"}, {"pc_x": "s3:https://a:hunter22@h"}]
+)
+def test_arguments_that_may_contain_a_secret_are_not_repeated(given):
+    assert commands.list_rerun_arguments([{"pc_image": "pc:1"}]) == ["-e", "pc_image=pc:1"]
+    assert commands.list_rerun_arguments([{"pc_image": "pc:1"}, given]) is None
+
+
+def test_without_the_arguments_a_rerun_is_an_instruction():
+    assert derive("Set ``pc_force=true``.", commands.Target({})) == [
+        "Repeat this run and add: -e pc_force=true"
+    ]

@@ -1,0 +1,84 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The summary shows the result, the cost, every warning and a next step that can help."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands, run_summary
+
+TARGET = commands.Target({"pc_name": "pc"}, rerun_arguments=[])
+
+
+def summarize(operation, *results, **options):
+    return run_summary.build_rows(run_summary.Run(operation, results, TARGET, **options))
+
+
+def texts(rows, label):
+    return [row.text for row in rows if row.label == label]
+
+
+def list_playbooks(rows):
+    return [row.text.split()[1].rpartition(".")[2] for row in rows if row.text.startswith("ansible-playbook")]
+
+
+def test_warnings_of_every_form_are_shown_once():
+    first = {"concerns": ["a", {"code": "b", "message": "c"}], "warnings": ["d"]}
+    rows = summarize("upgrade", first, {"concerns": ["a"], "receipt": {"concerns": ["e"]}})
+    assert texts(rows, "Warning") == ["a", "b: c", "d", "e"]
+
+
+@pytest.mark.parametrize("level, expected", [(1, [run_summary.UNVERIFIED_BACKUP]), (2, [])])
+def test_only_an_unverified_backup_has_a_warning(level, expected):
+    assert texts(summarize("backup", {"id": "b", "state": "done", "level": level}), "Warning") == expected
+
+
+def test_the_cost_is_shown():
+    receipt = {"seconds": 12.34, "totals": {"longest_write_gap_ms": 850}, "writer": {"lost": 2}}
+    result = {"receipt": receipt, "kept": [{"volume": "pv-1"}], "lost": [{"group": "g", "entries": 7}]}
+    rows = summarize("restore", result)
+    assert texts(rows, "Duration") == ["12.3 s"] and "850" in texts(rows, "Write gap")[0]
+    assert [text.split()[0] for text in texts(rows, "Data lost")] == ["2", "7"]
+    assert "pv-1" in texts(rows, "Kept")[0]
+    assert not texts(summarize("restore", {"lost": result["lost"]}, check_mode=True), "Data lost")
+
+
+@pytest.mark.parametrize(
+    "operation, reason, hint, expected",
+    [
+        ("upgrade", "timeout", "", ["status"]),
+        ("status", "timeout", "Wait.", ["evidence"]),
+        ("evidence", "timeout", "", []),
+        ("upgrade", "timeout", "Run the rollback playbook.", ["rollback"]),
+        ("upgrade", "bad_input", "Correct it.", []),
+        ("upgrade", "unreachable", "Run the status playbook.", []),
+    ],
+)
+def test_a_failure_offers_only_a_command_that_can_help(operation, reason, hint, expected):
+    failure = {"failed": True, "reason": reason, "msg": f"Broken. {hint}", "hint": hint}
+    rows = summarize(operation, {"summary": "fine"}, failure, {"skipped": True})
+    assert list_playbooks(rows) == expected
+    assert texts(rows, "Error") == ["Broken."] and reason in texts(rows, "Result")[0]
+
+
+def test_every_failed_precondition_is_shown_once():
+    refusals = [
+        {"reason": "a", "message": "One.", "hint": ""},
+        {"reason": "b", "message": "Two.", "hint": ""},
+    ]
+    rows = summarize("deploy", {"failed": True, "reason": "a", "msg": "One. 1 more.", "refusals": refusals})
+    assert texts(rows, "Error") + texts(rows, "Also") == ["One.", "b: Two."]
+
+
+def test_a_planned_restore_offers_the_confirmation_of_that_backup():
+    command = summarize("restore", {"state": "planned", "backup": {"id": "b1"}})[-1].text
+    assert command.endswith("-e pc_confirm=pc -e pc_backup_id=b1 -e pc_confirm_backup=b1")
+
+
+def test_a_run_without_results_has_failed():
+    assert texts(summarize("backup", {}), "Result") == ["FAILED"]
+
+
+def test_cluster_text_cannot_control_the_terminal():
+    rows = summarize("status", {"summary": "a\x1b[2K\nb", "concerns": ["c\x07"]})
+    assert all(row.text.isprintable() for row in rows)
