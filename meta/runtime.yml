@@ -32,7 +32,7 @@ action_groups:
     - pc_rollback
     - pc_scale
     - pc_stage
-  labels: # what makes something for a cluster
+  labels: # modules that create objects
     - pc_apply
     - pc_backup
     - pc_backup_info
@@ -49,7 +49,7 @@ action_groups:
     - pc_rollback
     - pc_scale
     - pc_stage
-  pods: # what runs some beside the members
+  pods: # modules that run helper pods
     - pc_backup
     - pc_backup_info
     - pc_drill
@@ -60,7 +60,7 @@ action_groups:
     - pc_restore
     - pc_scale
     - pc_stage
-# One action plugin for all of them. Named by the module: a redirect among the action plugins would give the module_defaults of
+# These modules share action plugins. They are routed per module, because an action plugin redirect would apply the module_defaults of
 # one module to every other.
 plugin_routing:
   modules:

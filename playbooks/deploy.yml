@@ -5,7 +5,7 @@
   hosts: "{{ lookup('robustmq.placement_center.targets', pc_hosts | default('') | robustmq.placement_center.structured('localhost')) }}"
   connection: local
   become: false
-  # waves, of an inventory with one host per cluster; none begins after a cluster that holds
+  # With one inventory host per cluster, clusters are handled in waves. No wave starts after a cluster has failed.
   serial: "{{ pc_serial | default('') | robustmq.placement_center.structured(['100%']) }}"
   max_fail_percentage: 0
   gather_facts: false
@@ -15,14 +15,14 @@
     group/robustmq.placement_center.labels: "{{ pc_shared_labels }}"
     group/robustmq.placement_center.pods: "{{ pc_shared_pods }}"
   pre_tasks:
-    - name: Look at the variables
+    - name: Check the variables
       ansible.builtin.import_tasks: tasks/first.yml
     - name: Check the earlier waves, if the play is for several clusters
       ansible.builtin.import_tasks: "tasks/{{ 'wave_guard' if query('ansible.builtin.varnames', '^pc_hosts$') else 'nothing' }}.yml"
-    # These give their options alone: all parts are planned together before any is written.
-    - name: Know the options of the volumes
+    # These imports only load options, because all parts are planned together before any part is written.
+    - name: Load the StorageClass options
       ansible.builtin.import_role: {name: robustmq.placement_center.storage, tasks_from: options, public: true}
-    - name: Know the options of the configuration
+    - name: Load the configuration options
       ansible.builtin.import_role: {name: robustmq.placement_center.config, tasks_from: options, public: true}
     - name: Load the StatefulSet options
       ansible.builtin.import_role: {name: robustmq.placement_center.statefulset, tasks_from: options, public: true}
@@ -32,7 +32,7 @@
     - role: "robustmq.placement_center.{{ 'preflight' if ansible_check_mode else 'statefulset' }}"
       vars:
         statefulset_storage: "{{ storage_options if pc_shared_managed else omit }}"
-        statefulset_config: "{{ omit if statefulset_adopt else config_options }}"  # what is adopted keeps its configuration
+        statefulset_config: "{{ omit if statefulset_adopt else config_options }}"  # an adopted StatefulSet keeps its configuration
         preflight_storage: "{{ storage_options if pc_shared_managed else omit }}"
         preflight_config: "{{ config_options }}"
         preflight_statefulset: "{{ statefulset_options }}"

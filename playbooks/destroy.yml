@@ -10,7 +10,7 @@
   module_defaults:
     group/robustmq.placement_center.all: "{{ pc_shared_connection }}"
   pre_tasks:
-    - name: Look at the variables
+    - name: Check the variables
       ansible.builtin.import_tasks: tasks/first.yml
   roles:
     - role: robustmq.placement_center.destroy

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Free nodes of members of placement-center
+- name: Move placement-center members off nodes
   hosts: "{{ lookup('robustmq.placement_center.targets', pc_hosts | default('') | robustmq.placement_center.structured('localhost')) }}"
   connection: local
   become: false
@@ -11,7 +11,7 @@
     group/robustmq.placement_center.all: "{{ pc_shared_connection }}"
     group/robustmq.placement_center.labels: "{{ pc_shared_labels }}"
   pre_tasks:
-    - name: Look at the variables
+    - name: Check the variables
       ansible.builtin.import_tasks: tasks/first.yml
   roles:
     - role: robustmq.placement_center.drain

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Evidence about placement-center
+- name: Collect a support bundle for placement-center
   hosts: "{{ lookup('robustmq.placement_center.targets', pc_hosts | default('') | robustmq.placement_center.structured('localhost')) }}"
   connection: local
   become: false
@@ -10,7 +10,7 @@
   module_defaults:
     group/robustmq.placement_center.all: "{{ pc_shared_connection }}"
   pre_tasks:
-    - name: Look at the variables
+    - name: Check the variables
       ansible.builtin.import_tasks: tasks/first.yml
   roles:
     - role: robustmq.placement_center.evidence

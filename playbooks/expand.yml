@@ -1,11 +1,11 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Grow the claims of placement-center
+- name: Expand the PVCs of placement-center
   hosts: "{{ lookup('robustmq.placement_center.targets', pc_hosts | default('') | robustmq.placement_center.structured('localhost')) }}"
   connection: local
   become: false
-  # waves, of an inventory with one host per cluster; none begins after a cluster that holds
+  # With one inventory host per cluster, clusters are handled in waves. No wave starts after a cluster has failed.
   serial: "{{ pc_serial | default('') | robustmq.placement_center.structured(['100%']) }}"
   max_fail_percentage: 0
   gather_facts: false
@@ -14,7 +14,7 @@
     group/robustmq.placement_center.all: "{{ pc_shared_connection }}"
     group/robustmq.placement_center.labels: "{{ pc_shared_labels }}"
   pre_tasks:
-    - name: Look at the variables
+    - name: Check the variables
       ansible.builtin.import_tasks: tasks/first.yml
     - name: Check the earlier waves, if the play is for several clusters
       ansible.builtin.import_tasks: "tasks/{{ 'wave_guard' if query('ansible.builtin.varnames', '^pc_hosts$') else 'nothing' }}.yml"

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Gather the leaders of placement-center
+- name: Move all raft leaders of placement-center to one member
   hosts: "{{ lookup('robustmq.placement_center.targets', pc_hosts | default('') | robustmq.placement_center.structured('localhost')) }}"
   connection: local
   become: false
@@ -12,7 +12,7 @@
     group/robustmq.placement_center.labels: "{{ pc_shared_labels }}"
     group/robustmq.placement_center.pods: "{{ pc_shared_pods }}"
   pre_tasks:
-    - name: Look at the variables
+    - name: Check the variables
       ansible.builtin.import_tasks: tasks/first.yml
   roles:
     - role: robustmq.placement_center.gather

@@ -12,7 +12,7 @@
     group/robustmq.placement_center.labels: "{{ pc_shared_labels }}"
     group/robustmq.placement_center.pods: "{{ pc_shared_pods }}"
   pre_tasks:
-    - name: Look at the variables
+    - name: Check the variables
       ansible.builtin.import_tasks: tasks/first.yml
   roles:
     - role: robustmq.placement_center.recover

@@ -5,7 +5,7 @@
   hosts: "{{ lookup('robustmq.placement_center.targets', pc_hosts | default('') | robustmq.placement_center.structured('localhost')) }}"
   connection: local
   become: false
-  # waves, of an inventory with one host per cluster; none begins after a cluster that holds
+  # With one inventory host per cluster, clusters are handled in waves. No wave starts after a cluster has failed.
   serial: "{{ pc_serial | default('') | robustmq.placement_center.structured(['100%']) }}"
   max_fail_percentage: 0
   gather_facts: false
@@ -15,7 +15,7 @@
     group/robustmq.placement_center.labels: "{{ pc_shared_labels }}"
     group/robustmq.placement_center.pods: "{{ pc_shared_pods }}"
   pre_tasks:
-    - name: Look at the variables
+    - name: Check the variables
       ansible.builtin.import_tasks: tasks/first.yml
     - name: Check the earlier waves, if the play is for several clusters
       ansible.builtin.import_tasks: "tasks/{{ 'wave_guard' if query('ansible.builtin.varnames', '^pc_hosts$') else 'nothing' }}.yml"

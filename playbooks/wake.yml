@@ -11,7 +11,7 @@
     group/robustmq.placement_center.all: "{{ pc_shared_connection }}"
     group/robustmq.placement_center.labels: "{{ pc_shared_labels }}"
   pre_tasks:
-    - name: Look at the variables
+    - name: Check the variables
       ansible.builtin.import_tasks: tasks/first.yml
   roles:
     - role: robustmq.placement_center.wake

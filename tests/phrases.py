@@ -41,8 +41,8 @@ class Phrase(enum.StrEnum):
     GATHER_USES_COPY = "comes back on a copy"
 
     # Results and warnings that have no reason code of their own.
-    ROLLED_BACK = "the members are back"
-    NO_EVIDENCE = "evidence could not be collected"
+    ROLLED_BACK = "The members were rolled back"
+    NO_EVIDENCE = "support bundle could not be collected"
     EVICTIONS_NOT_BLOCKED = "others may evict"
     START_WITHOUT_VOLUMES = "; to begin without them: "
     UNTESTED_KUBERNETES = "is tested only on"

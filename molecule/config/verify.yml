@@ -5,11 +5,11 @@
   hosts: localhost
   gather_facts: false
   tasks:
-    - name: Ask for the ConfigMaps
+    - name: Read the ConfigMaps
       kubernetes.core.k8s_info: {api_version: v1, kind: ConfigMap, namespace: "{{ scenario_namespace }}", label_selectors: [component=placement-center]}
       register: found
 
-    - name: The current one and the copy that members mount say the same, and the copy cannot be changed
+    - name: Assert that the mounted copy is immutable and equals the current ConfigMap
       ansible.builtin.assert:
         that:
           - found.resources | map(attribute='data') | unique | length == 1

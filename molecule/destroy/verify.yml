@@ -5,7 +5,7 @@
   hosts: localhost
   gather_facts: false
   tasks:
-    - name: Ask for what it was made of
+    - name: Read the cluster's objects
       kubernetes.core.k8s_info: {api_version: "{{ item.api }}", kind: "{{ item.kind }}", namespace: "{{ scenario_namespace }}"}
       loop:
         - {api: apps/v1, kind: StatefulSet}
@@ -13,6 +13,6 @@
         - {api: v1, kind: PersistentVolumeClaim}
       register: left
 
-    - name: The members are gone, and their data is kept
+    - name: Assert that the members are deleted and their data is kept
       ansible.builtin.assert:
         that: left.results | map(attribute='resources') | map('length') == [0, 0, 3]

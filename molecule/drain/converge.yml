@@ -1,14 +1,14 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The cluster has one node, which its members cannot leave ('refusals' asks for that). So another one is put down on paper.
-- name: Have a node free of members
+# The members cannot leave the test cluster's only node (the 'refusals' scenario tests that), so this scenario drains a placeholder Node.
+- name: Drain a node
   hosts: localhost
   gather_facts: false
   vars:
     spare: "{{ scenario_namespace }}-spare"
   pre_tasks:
-    - name: Make a node that runs nothing
+    - name: Create a placeholder Node
       kubernetes.core.k8s: {api_version: v1, kind: Node, name: "{{ spare }}"}
   roles:
     - role: robustmq.placement_center.drain
@@ -17,14 +17,14 @@
         drain_nodes: ["{{ spare }}"]
         drain_cordon: true
   post_tasks:
-    - name: Ask for it
+    - name: Read the Node
       kubernetes.core.k8s_info: {api_version: v1, kind: Node, name: "{{ spare }}"}
       register: found
 
-    - name: Remove it
+    - name: Delete the Node
       kubernetes.core.k8s: {api_version: v1, kind: Node, name: "{{ spare }}", state: absent}
 
-    - name: It was cordoned, and is free
+    - name: Assert that the node is cordoned and has no member
       ansible.builtin.assert:
         that:
           - found.resources[0].spec.unschedulable

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Ask an observer
+- name: Verify the cluster with an independent observer
   ansible.builtin.import_playbook: ../shared/whole.yml
 
 - name: Verify
@@ -12,6 +12,6 @@
       ansible.builtin.find: {paths: "{{ scenario_folder }}/state/evidence", patterns: "*.tar.gz"}
       register: found
 
-    - name: There is one, for its owner alone
+    - name: Assert that one archive exists and only its owner can read it
       ansible.builtin.assert:
         that: found.files | map(attribute='mode') == ['0600']

@@ -1,11 +1,11 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: See what it has left
+- name: Check the fenced cluster
   hosts: localhost
   gather_facts: false
   tasks:
-    - name: Ask for its health
+    - name: Read the cluster's health
       robustmq.placement_center.pc_health: {namespace: "{{ scenario_namespace }}"}
       register: health
       failed_when: "'member_fenced' not in health.reasons | map(attribute='code')"
@@ -16,5 +16,5 @@
     pc_ordinal: 2
     pc_fence: false
 
-- name: Ask an observer
+- name: Verify the cluster with an independent observer
   ansible.builtin.import_playbook: ../shared/whole.yml

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Refuse what cannot work
+- name: Run the preflight check
   hosts: localhost
   gather_facts: false
   roles:
@@ -12,6 +12,6 @@
         preflight_config: {}
         preflight_statefulset: {image: "robustmq/placement-center:0.3.0"}
   post_tasks:
-    - name: Nothing speaks against it, and the members are to be made
+    - name: Assert that the check passes and plans to create the members
       ansible.builtin.assert:
         that: preflight_plan.actions | selectattr('kind', 'equalto', 'StatefulSet') | map(attribute='action') == ['create', 'record']

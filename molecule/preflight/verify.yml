@@ -5,10 +5,10 @@
   hosts: localhost
   gather_facts: false
   tasks:
-    - name: Ask for what must not be there
+    - name: Read the objects that must not exist
       kubernetes.core.k8s_info: {api_version: v1, kind: Namespace, name: "{{ scenario_namespace }}"}
       register: found
 
-    - name: It has made nothing, not even the namespace
+    - name: Assert that nothing was created, including the namespace
       ansible.builtin.assert:
         that: found.resources == []

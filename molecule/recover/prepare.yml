@@ -9,9 +9,9 @@
   vars:
     pc_backup_first: false
 
-- name: Lose a claim
+- name: Simulate a lost PVC
   hosts: localhost
   gather_facts: false
   tasks:
-    - name: Delete it
+    - name: Delete the PVC
       kubernetes.core.k8s: {kind: PersistentVolumeClaim, namespace: "{{ scenario_namespace }}", name: data-placement-center-0, state: absent, wait: true}

@@ -1,12 +1,12 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Each request is a host, so that what one asks for is nobody else's.
-- name: Make the requests
+# Each request is a separate host, so that its variables do not affect the other requests.
+- name: Define the invalid requests
   hosts: localhost
   gather_facts: false
   vars:
-    requests:  # its name, the role that is asked, the reason that must be its answer, and the role's variables
+    requests:  # each has a name, the role to run, the expected reason code and the role's variables
       - {name: An even number of members, asked: statefulset, refused: replicas_even, statefulset_replicas: 4}
       - {name: Another number of members than there are, asked: statefulset, refused: replicas_changed, statefulset_replicas: 5}
       - {name: A name that is no label, asked: statefulset, refused: name_invalid, statefulset_name: Placement_Center}
@@ -46,19 +46,19 @@
       ansible_connection: local
       ansible_python_interpreter: "{{ ansible_playbook_python }}"
       scenario_namespace: "{{ scenario_namespace }}"
-      # The class and the size that there are, so that each differs in what it is asked for alone.
+      # Use the deployed StorageClass and size, so that each request differs from the cluster in one setting only.
       storage_class: ssd-xfs
       storage_parameters: {type: gp3, csi.storage.k8s.io/fstype: xfs}
       statefulset_storage_class: ssd-xfs
       statefulset_storage_size: 1Gi
       upgrade_evidence: false
   tasks:
-    - name: Make a host of each
+    - name: Add one host for each request
       ansible.builtin.add_host: "{{ every_request | combine(item) }}"
       loop: "{{ requests }}"
       loop_control: {label: "{{ item.name }}"}
 
-- name: Ask each role for what it refuses
+- name: Send each invalid request to its role
   hosts: requests
   serial: 1
   gather_facts: false
@@ -76,5 +76,5 @@
     drain_namespace: "{{ scenario_namespace }}"
     destroy_namespace: "{{ scenario_namespace }}"
   tasks:
-    - name: Ask, and want the reason
+    - name: Run the request and check its reason code
       ansible.builtin.include_tasks: tasks/refused.yml

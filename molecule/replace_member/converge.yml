@@ -7,7 +7,7 @@
   vars:
     follower: "{{ [0, 1, 2] | difference(health.groups | map(attribute='leader')) | first }}"
   pre_tasks:
-    - name: See who follows
+    - name: Find a follower
       robustmq.placement_center.pc_health: {namespace: "{{ scenario_namespace }}", min_free_percent: 0, must_pass: true}
       register: health
   roles:
@@ -18,11 +18,11 @@
         replace_member_discard: placement-center-{{ follower }}
         replace_member_stable_seconds: 1
   post_tasks:
-    - name: Ask for the volumes
+    - name: Read the volumes
       kubernetes.core.k8s_info: {api_version: v1, kind: PersistentVolume}
       register: found
 
-    - name: It has a new one, and the old one is kept
+    - name: Assert that the member has a new volume and the old volume is kept
       ansible.builtin.assert:
         that: volumes | map(attribute='status.phase') | sort == ['Bound', 'Released']
       vars:

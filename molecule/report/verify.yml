@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Ask an observer
+- name: Verify the cluster with an independent observer
   ansible.builtin.import_playbook: ../shared/whole.yml
 
 - name: Verify
@@ -12,6 +12,6 @@
       ansible.builtin.stat: {path: "{{ scenario_folder }}/state/{{ scenario_namespace }}-placement-center.html"}
       register: page
 
-    - name: It is there, and small enough for a mail
+    - name: Assert that the page exists and is small enough to email
       ansible.builtin.assert:
         that: page.stat.exists and page.stat.size < 1000000

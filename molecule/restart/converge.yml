@@ -5,7 +5,7 @@
   hosts: localhost
   gather_facts: false
   pre_tasks:
-    - name: Ask for the pods
+    - name: Read the pods
       kubernetes.core.k8s_info: {api_version: v1, kind: Pod, namespace: "{{ scenario_namespace }}"}
       register: before
   roles:
@@ -14,11 +14,11 @@
         restart_namespace: "{{ scenario_namespace }}"
         restart_stable_seconds: 1
   post_tasks:
-    - name: Ask again
+    - name: Read the pods again
       kubernetes.core.k8s_info: {api_version: v1, kind: Pod, namespace: "{{ scenario_namespace }}"}
       register: after
 
-    - name: Each is another one, of the same revision
+    - name: Assert that every pod is new and has the same revision
       ansible.builtin.assert:
         that:
           - before.resources | map(attribute='metadata.uid') | intersect(after.resources | map(attribute='metadata.uid')) == []

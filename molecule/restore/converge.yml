@@ -5,7 +5,7 @@
   hosts: localhost
   gather_facts: false
   pre_tasks:
-    - name: Ask for the backups
+    - name: List the backups
       robustmq.placement_center.pc_backup_info: {namespace: "{{ scenario_namespace }}"}
       register: known
   roles:

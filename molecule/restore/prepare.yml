@@ -7,15 +7,15 @@
 - name: Back up
   ansible.builtin.import_playbook: robustmq.placement_center.backup
 
-- name: Lose the members and their claims
+- name: Simulate the loss of the members and their PVCs
   hosts: localhost
   gather_facts: false
   tasks:
-    - name: Delete the set
+    - name: Delete the StatefulSet
       kubernetes.core.k8s:
         {api_version: apps/v1, kind: StatefulSet, namespace: "{{ scenario_namespace }}", name: placement-center, state: absent, wait: true}
 
-    - name: Delete the claims
+    - name: Delete the PVCs
       kubernetes.core.k8s:
         {kind: PersistentVolumeClaim, namespace: "{{ scenario_namespace }}", name: "data-placement-center-{{ item }}", state: absent, wait: true}
       loop: [0, 1, 2]

@@ -4,6 +4,6 @@
 - name: Deploy
   ansible.builtin.import_playbook: ../shared/prepare.yml
 
-- name: Update what is to go back
+- name: Update the cluster before the rollback
   ansible.builtin.import_playbook: robustmq.placement_center.upgrade
   vars: {pc_image: robustmq/placement-center:0.4.0}

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Remove the namespace, the volumes and snapshots that Retain leaves, and what was kept here
+- name: Delete the namespace, the retained volumes and snapshots, and the local files
   hosts: localhost
   gather_facts: false
   tasks:
@@ -9,7 +9,7 @@
       kubernetes.core.k8s_info: {kind: PersistentVolume}
       register: volumes
 
-    - name: Let the namespace's volumes go with their claims
+    - name: Set the namespace's volumes to be deleted with their PVCs
       kubernetes.core.k8s:
         kind: PersistentVolume
         name: "{{ item.metadata.name }}"
@@ -21,7 +21,7 @@
       kubernetes.core.k8s_info: {api_version: snapshot.storage.k8s.io/v1, kind: VolumeSnapshotContent}
       register: snapshots
 
-    - name: Let the namespace's snapshots go too
+    - name: Set the namespace's snapshot contents to be deleted
       kubernetes.core.k8s:
         api_version: snapshot.storage.k8s.io/v1
         kind: VolumeSnapshotContent

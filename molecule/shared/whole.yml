@@ -1,18 +1,18 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-# An observer that shares no code with the modules asks the cluster, not the roles.
-- name: Verify that the cluster is whole
+# The observer shares no code with the modules. It reads the cluster itself instead of the roles' results.
+- name: Verify that the cluster is healthy
   hosts: localhost
   gather_facts: false
   tasks:
-    - name: Ask through openshift-client
+    - name: Read the cluster through openshift-client
       ansible.builtin.command:
         argv: ["{{ ansible_playbook_python }}", "{{ playbook_dir }}/observe.py", "{{ scenario_namespace }}"]
       changed_when: false
       register: observed
 
-    - name: Three members, each on its own volume, one leader a group, agreed by all
+    - name: Assert that three members have their own volumes and agree on one leader per group
       ansible.builtin.assert:
         that:
           - seen.ready == ['placement-center-0', 'placement-center-1', 'placement-center-2']

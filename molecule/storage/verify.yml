@@ -5,11 +5,11 @@
   hosts: localhost
   gather_facts: false
   tasks:
-    - name: Ask for the class
+    - name: Read the StorageClass
       kubernetes.core.k8s_info: {api_version: storage.k8s.io/v1, kind: StorageClass, name: fast}
       register: found
 
-    - name: Volumes are made where the pod is, can grow, and outlive their claims
+    - name: Assert that volumes bind with their pod, are expandable and are retained
       ansible.builtin.assert:
         that:
           - found.resources[0].volumeBindingMode == 'WaitForFirstConsumer'

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Ask an observer
+- name: Verify the cluster with an independent observer
   ansible.builtin.import_playbook: ../shared/whole.yml
 
 - name: Verify
@@ -16,7 +16,7 @@
       ansible.builtin.find: {paths: "{{ scenario_folder }}/state/robustmq-placement-center/receipts/{{ scenario_namespace }}/placement-center"}
       register: receipts
 
-    - name: Both revisions are known, and the one operation that did something has left its receipt
+    - name: Assert that both revisions are listed and the one effective update has a receipt
       ansible.builtin.assert:
         that:
           - history.revisions | map(attribute='image') | sort == ['robustmq/placement-center:0.3.0', 'robustmq/placement-center:0.4.0']

@@ -1,8 +1,8 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What every playbook does before its roles.
-- name: Refuse variables that nobody reads
+# Every playbook runs this task before its roles.
+- name: Check the variables
   robustmq.placement_center.pc_variables:
     own: "{{ pc_shared_own }}"
-  register: pc_shared_begun  # with the cluster that is meant until the end
+  register: pc_shared_begun  # pins the kubeconfig context for the rest of the run

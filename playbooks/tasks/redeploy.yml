@@ -1,13 +1,13 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Know the options of the volumes
+- name: Load the StorageClass options
   ansible.builtin.include_role: {name: robustmq.placement_center.storage, tasks_from: options, public: true}
 
-- name: Know the options of the configuration
+- name: Load the configuration options
   ansible.builtin.include_role: {name: robustmq.placement_center.config, tasks_from: options, public: true}
 
-- name: Start the members, and prove them
+- name: Start the members and check their health
   ansible.builtin.include_role:
     name: robustmq.placement_center.statefulset
   vars:

@@ -1,14 +1,14 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The variables that every playbook shares, mapped to each role's own. An empty string (an AWX survey's unset answer) and null mean
-# unset; a zero, a false and an empty list are values. What is unset is omitted wherever the module's own default is meant, so that a
-# default stands once.
+# Maps the playbooks' pc_* variables to the variables of each role. An empty string (an unanswered AWX survey question) and null mean
+# unset. Zero, false and an empty list are values. An unset variable is omitted if the module's default applies, so that each default
+# is defined in one place.
 
-# An inventory's are meant for its servers, and are stronger than the plays' own word.
+# An inventory sets these for its servers, and its values would override the play keywords.
 ansible_become: false
 ansible_connection: local
-ansible_python_interpreter: "{{ ansible_playbook_python }}"  # has what was installed beside Ansible
+ansible_python_interpreter: "{{ ansible_playbook_python }}"  # has the libraries that were installed with Ansible
 pc_shared_own: "{{ pc_own_variables | default('') | robustmq.placement_center.structured([]) }}"
 pc_shared_namespace: "{{ pc_namespace | default('') | robustmq.placement_center.given('robustmq') }}"
 pc_shared_name: "{{ pc_name | default('') | robustmq.placement_center.given('placement-center') }}"
@@ -19,22 +19,22 @@ pc_shared_class: "{{ pc_storage_class | default('') | robustmq.placement_center.
 pc_shared_managed: "{{ pc_storage_class_managed | default('') | robustmq.placement_center.given(true) }}"
 pc_shared_versioned: "{{ pc_config_versioned | default('') | robustmq.placement_center.given(true) }}"
 pc_shared_force: "{{ pc_force | default('') | robustmq.placement_center.given(false) }}"
-# A path counts from where the command was typed; Ansible would count from the playbook, which is in the collection.
-pc_shared_here: "{{ '.' | realpath }}"  # PWD is a shell's word, and older than a folder that another program has chosen
+# Relative paths start at the user's working directory. Ansible would resolve them from the playbook, which is in the collection.
+pc_shared_here: "{{ '.' | realpath }}"  # $PWD is out of date if another program has changed the directory
 pc_shared_evidence: "{{ pc_evidence | default('') | robustmq.placement_center.given(true) }}"
 pc_shared_evidence_dest: "{{ [pc_shared_here, pc_evidence_dest | expanduser] | path_join if pc_evidence_dest | default('') else '' }}"
 pc_shared_receipt_dest: "{{ [pc_shared_here, pc_receipt_dest | expanduser] | path_join if pc_receipt_dest | default('') else omit }}"
 pc_shared_signing_key_file: "{{ [pc_shared_here, pc_backup_signing_key_file | expanduser] | path_join if pc_backup_signing_key_file | default('') else omit }}"
 pc_shared_ca_file: "{{ [pc_shared_here, pc_backup_ca | default('') | string | expanduser] | path_join }}"
 pc_shared_ca: "{{ omit if not pc_backup_ca | default('') else pc_backup_ca if '-----BEGIN' in pc_backup_ca | string else pc_shared_ca_file }}"
-# A host of the environment goes before any kubeconfig of it.
+# K8S_AUTH_HOST takes precedence over a kubeconfig from the environment.
 pc_shared_environment: "{{ '' if lookup('env', 'K8S_AUTH_HOST') else lookup('env', 'K8S_AUTH_KUBECONFIG') or lookup('env', 'KUBECONFIG') }}"
 pc_shared_config: "{{ pc_kubeconfig | default('') | robustmq.placement_center.structured }}"
 pc_shared_kubeconfig: "{{ pc_shared_config | robustmq.placement_center.kubeconfig(pc_shared_environment, pc_shared_here) }}"
 pc_shared_encrypted: "{{ pc_shared_kubeconfig is string and pc_shared_kubeconfig is file and pc_shared_kubeconfig is vaulted_file }}"
-pc_shared_begun: {context: ""}  # until the first task has looked: the current context of a kubeconfig may change during a run
+pc_shared_begun: {context: ""}  # the first task pins the context, because the current context can change during a run
 pc_shared_connection:
-  # The lookup stands here: Ansible makes each variable that an expression names, also one that it does not come to.
+  # The lookup is inline because Ansible evaluates every variable that an expression names, even in a branch that is not taken.
   kubeconfig: "{{ (lookup('unvault', pc_shared_kubeconfig) | robustmq.placement_center.structured if pc_shared_encrypted else pc_shared_kubeconfig) or omit }}"
   context: "{{ pc_context | default('') | robustmq.placement_center.given(pc_shared_begun.context | default(omit, true)) }}"
 pc_shared_labels:

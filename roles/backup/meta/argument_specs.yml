@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Backs up the members' volumes and verifies the copies
+    short_description: Back up the members' volumes and verify the copies
     description:
-      - No member is stopped, but with `source` cold. May be killed at any moment; the next run removes what is left.
+      - No member is stopped unless the source is C(cold). You can interrupt the role at any time; the next run removes the leftovers.
     options:
       backup_namespace:
         description: Namespace of the cluster.
@@ -16,25 +16,25 @@ argument_specs:
         type: str
         default: placement-center
       backup_profile:
-        description: Generation of the server. With C(auto), the cluster decides, or the image for a first deployment.
+        description: The server generation. C(auto) reads it from the cluster, or from the image on a first deployment.
         type: str
         default: auto
       backup_method:
-        description: How the copy is kept, as the option C(method) of C(pc_backup).
+        description: How the backup is stored. See the C(method) option of C(pc_backup).
         type: str
       backup_source:
-        description: Of what restic copies; C(snapshot), C(cold) (the highest ordinal, stopped meanwhile) or C(live).
+        description: What restic copies from. One of C(snapshot), C(cold) (the member with the highest ordinal, stopped during the copy) or C(live).
         type: str
         choices: [auto, snapshot, cold, live]
       backup_grade_c:
-        description: Take a copy of live files all the same.
+        description: Allow a copy of live files (grade C).
         type: bool
         default: false
       backup_ordinal:
-        description: The member of the main copy. The default is a follower that has caught up.
+        description: Ordinal of the member for the main copy. The default is a follower that has caught up.
         type: int
       backup_snapshot_class:
-        description: The VolumeSnapshotClass. Without it the driver's own.
+        description: The VolumeSnapshotClass. The default is the class of the volume's CSI driver.
         type: str
         default: ""
       backup_verify:
@@ -42,45 +42,45 @@ argument_specs:
         type: bool
         default: true
       backup_allow_small:
-        description: Take a copy with less than half the bytes of the newest verified backup.
+        description: Accept a copy that has less than half the bytes of the newest verified backup.
         type: bool
         default: false
       backup_keep_last:
-        description: How many verified backups to keep; 0 keeps all, unless another rule is given.
+        description: Number of verified backups to keep. 0 keeps all backups, unless another retention rule is set.
         type: int
       backup_keep_daily:
-        description: Of how many days to keep the newest.
+        description: Number of days for which the newest backup of the day is kept.
         type: int
       backup_keep_weekly:
-        description: Of how many weeks to keep the newest.
+        description: Number of weeks for which the newest backup of the week is kept.
         type: int
       backup_repository:
-        description: The restic repository, as C(s3:https://host/bucket) or C(pvc:CLAIM/folder).
+        description: The restic repository, for example C(s3:https://host/bucket) or C(pvc:CLAIM/folder).
         type: str
         default: ""
       backup_secret:
-        description: Secret with RESTIC_PASSWORD and the repository's keys. Without it C(NAME-backup).
+        description: The Secret with RESTIC_PASSWORD and the repository's access keys. The default is C(NAME-backup).
         type: str
         default: ""
       backup_ca:
-        description: Certificate of the repository's own CA, as PEM text or the file with it.
+        description: The CA certificate of the repository, as PEM text or as the path of a PEM file.
         type: str
       backup_restic_image:
-        description: Image with restic.
+        description: The container image that provides restic.
         type: str
       backup_rclone_image:
-        description: Image with rclone, which hashes the files.
+        description: The container image that provides rclone, which hashes the files.
         type: str
       backup_mover_resources:
-        description: Requests and limits of the pods that run them.
+        description: Resource requests and limits of the restic and rclone pods.
         type: dict
         default: {}
       backup_signing_key_file:
-        description: File with the key that signs manifests. Without it Secret C(NAME-backup-key).
+        description: File with the key that signs backup manifests. By default, the key is in the Secret C(NAME-backup-key).
         type: str
       backup_max_lag:
-        description: How many log entries a member may be behind its leader.
+        description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
       backup_step_timeout:
-        description: Seconds that one part may stand still.
+        description: Seconds that one step may run without progress.
         type: int

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: The robustmq.placement_center developers
-  description: Backs up the members' volumes and verifies the copies
+  description: Back up the members' volumes and verify the copies
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
 dependencies: []

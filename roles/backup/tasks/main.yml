@@ -29,7 +29,7 @@
         step_timeout: "{{ backup_step_timeout | default(omit) }}"
       register: backup_made
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

@@ -3,12 +3,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: ConfigMap with the server's configuration
+    short_description: Create the ConfigMaps with the server configuration
     description:
-      - Renders the server's TOML, reads it back, and keeps it in the ConfigMap NAME-config and an immutable copy that the members mount.
+      - Renders and validates the server's TOML file. Stores it in the ConfigMap NAME-config and in an immutable copy that the members mount.
     options:
       config_namespace:
-        description: Namespace of the cluster; made if it does not exist.
+        description: Namespace of the cluster. It is created if it does not exist.
         type: str
         default: robustmq
       config_name:
@@ -16,32 +16,32 @@ argument_specs:
         type: str
         default: placement-center
       config_profile:
-        description: Generation of the server. With C(auto), the cluster decides; for a first deployment this role alone takes C(contract).
+        description: The server generation. C(auto) reads it from the cluster. On a first deployment, this role uses C(contract) when it runs alone.
         type: str
         default: auto
       config_replicas:
-        description: Number of members, which the configuration lists as peers. Not given, as many as there are, and 3 of a new cluster.
+        description: Number of members that the configuration lists as peers. The default is the current number, or 3 for a new cluster.
         type: int
       config_cluster_domain:
         description: DNS domain of the Kubernetes cluster.
         type: str
         default: cluster.local
       config_values:
-        description: Keys of the server's TOML, laid over the defaults. Unknown keys are refused by name.
+        description: Keys of the server's TOML configuration that override the defaults. An unknown key fails with an error that names it.
         type: dict
         default: {}
       config_log_level:
-        description: Level of the server's log (trace, debug, info, warn, error); empty means its usual one.
+        description: The server's log level (trace, debug, info, warn or error). Empty means the server's default.
         type: str
         default: ""
       config_admin_secret:
         description: >-
-          Name of the administrator's Secret (profile C(v0_4)), as C(statefulset_admin_secret); naming one gives an older
-          configuration the login too.
+          The Secret with the administrator credentials (profile C(v0_4)), like C(statefulset_admin_secret). Setting it also adds the credentials to
+          an older configuration.
         type: str
         default: ""
       config_versioned:
-        description: Keep an immutable copy for each content, which a revision of the set names.
+        description: Keep an immutable copy of each version of the configuration. Each StatefulSet revision refers to one copy.
         type: bool
         default: true
       config_force:

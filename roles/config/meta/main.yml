@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: The robustmq.placement_center developers
-  description: ConfigMap with the server's configuration, and its immutable copy
+  description: Create the ConfigMaps with the server configuration
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
 dependencies: []

@@ -1,9 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Provision, and say how it ended
+- name: Provision and report the result
   block:
-    - name: Provision the configuration
+    - name: Create or update the ConfigMaps
       robustmq.placement_center.pc_apply:
         namespace: "{{ config_namespace }}"
         name: "{{ config_name }}"
@@ -14,7 +14,7 @@
         force: "{{ config_force }}"
       register: config_applied
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-# The module's options; also what a preflight of the whole deployment is given.
+# The options for pc_apply. The deploy playbook also passes them to the preflight role.
 config_options:
   values: "{{ config_values }}"
   log_level: "{{ config_log_level }}"

@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Takes a cluster down and keeps its data
+    short_description: Delete a cluster and keep its data
     description:
-      - Deletes everything of one cluster but its claims and volumes, after the operator typed its name.
+      - Deletes all objects of one cluster except its PVCs and volumes. You must confirm with the cluster's name.
     options:
       destroy_namespace:
         description: Namespace of the cluster.
@@ -16,13 +16,13 @@ argument_specs:
         type: str
         default: placement-center
       destroy_confirm:
-        description: The cluster's name once more, typed by the operator; anything else is refused.
+        description: The cluster's name, as confirmation. The role fails on any other value.
         type: str
         default: ""
       destroy_claims:
-        description: Delete the claims as well; volumes of a class with Retain stay all the same.
+        description: Also delete the PVCs. Volumes of a StorageClass with the reclaim policy Retain are still kept.
         type: bool
         default: false
       destroy_wait_timeout:
-        description: Seconds to wait for the pods to be gone.
+        description: Seconds to wait until the pods are deleted.
         type: int

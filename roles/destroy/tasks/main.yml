@@ -1,9 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Take it down, and say how it ended
+- name: Destroy the cluster and report the result
   block:
-    - name: Take the cluster down
+    - name: Delete the cluster
       robustmq.placement_center.pc_destroy:
         namespace: "{{ destroy_namespace }}"
         name: "{{ destroy_name }}"
@@ -12,7 +12,7 @@
         wait_timeout: "{{ destroy_wait_timeout | default(omit) }}"
       register: destroy_done
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

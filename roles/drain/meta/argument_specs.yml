@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Frees nodes of members, each behind proof
+    short_description: Move the members off some nodes, one at a time
     description:
-      - Members go to other nodes through the gates of an update; who leads most goes last.
+      - Members move to other nodes with the same health checks as in an update. The member that leads the most raft groups moves last.
     options:
       drain_namespace:
         description: Namespace of the cluster.
@@ -16,42 +16,42 @@ argument_specs:
         type: str
         default: placement-center
       drain_profile:
-        description: Generation of the server. With C(auto), the cluster decides, or the image for a first deployment.
+        description: The server generation. C(auto) reads it from the cluster, or from the image on a first deployment.
         type: str
         default: auto
       drain_nodes:
-        description: Names of the nodes, one or several.
+        description: Names of the nodes to drain.
         type: list
         elements: str
         required: true
       drain_cordon:
-        description: Cordon them first; they stay so. Without it they must be cordoned already.
+        description: Cordon the nodes first, and leave them cordoned. If false, the nodes must already be cordoned.
         type: bool
         default: false
       drain_stable_seconds:
-        description: Seconds that everything must be proven without a break before the next member goes, and before the end.
+        description: Seconds that the cluster must stay healthy before the next member restarts, and before the role ends.
         type: int
       drain_step_timeout:
-        description: Seconds without a gain before it holds; with C(v0_1) at least 140 and the stable window.
+        description: Seconds without progress after which the operation stops. With C(v0_1), the minimum is 140 plus the stability window.
         type: int
       drain_wait_patience:
-        description: Seconds to bear a state that seldom mends by itself; raise it where an autoscaler adds nodes.
+        description: Seconds that a pod may stay in an error state that rarely clears without help. Increase it if an autoscaler adds nodes.
         type: int
       drain_max_lag:
-        description: How many log entries a member may be behind its leader.
+        description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
       drain_min_free_percent:
-        description: How much of every volume must be free; 0 asks nothing, and needs no right to node statistics.
+        description: Minimum free space on every volume, in percent. 0 turns the check off and needs no permission to read node statistics.
         type: int
       drain_write_probe:
-        description: Write through the leader meanwhile, and read it back at the end.
+        description: Send test writes to the leader during the operation, and read them back at the end.
         type: bool
         default: true
       drain_pause_writes:
-        description: Seconds for which writes may stand still while a member is away, where it would miss more than the server's log keeps.
+        description: Seconds for which writes may be paused while a member is down, if the member would otherwise miss more entries than the raft log keeps.
         type: int
       drain_receipt_dest:
         description: >-
-          Folder for the receipt as a file, on the controller, in C(NAMESPACE/NAME) below it; not given is
-          C(~/.local/state/robustmq-placement-center/receipts) (C($XDG_STATE_HOME)), empty is no file.
+          Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. The default is
+          C(~/.local/state/robustmq-placement-center/receipts) (follows C($XDG_STATE_HOME)). If empty, no file is written.
         type: path

@@ -1,9 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Free the nodes, and say how it ended
+- name: Drain the nodes and report the result
   block:
-    - name: Have one member after the other leave
+    - name: Move the members off the nodes, one at a time
       robustmq.placement_center.pc_restart:
         namespace: "{{ drain_namespace }}"
         name: "{{ drain_name }}"
@@ -20,7 +20,7 @@
         receipt_dest: "{{ drain_receipt_dest | default(omit) }}"
       register: drain_result
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Restores a backup into a namespace of its own, proves it, and removes it again
+    short_description: Test a restore in a separate namespace
     description:
-      - Production is not touched. May be killed at any moment; the next run removes what is left.
+      - The production cluster is not affected. You can interrupt the role at any time; the next run removes the leftovers.
     options:
       drill_namespace:
         description: Namespace of the cluster.
@@ -16,46 +16,46 @@ argument_specs:
         type: str
         default: placement-center
       drill_profile:
-        description: Generation of the server. With C(auto), the cluster decides, or the image for a first deployment.
+        description: The server generation. C(auto) reads it from the cluster, or from the image on a first deployment.
         type: str
         default: auto
       drill_backup_id:
-        description: The backup's exact id; C(latest) is the newest that is finished, verified and signed.
+        description: The exact ID of the backup. C(latest) selects the newest backup that is finished, verified and signed.
         type: str
       drill_scratch:
-        description: A prepared namespace for the copies, which stays. Without it one is made for each drill, and removed.
+        description: An existing namespace for the restore test, which is kept afterwards. By default, each test creates a namespace and deletes it.
         type: str
         default: ""
       drill_stable_seconds:
-        description: Seconds that the copies must be proven without a break.
+        description: Seconds that the test cluster must stay healthy.
         type: int
       drill_repository:
-        description: The restic repository, where the manifest's own is not meant.
+        description: The restic repository. The default is the repository that the backup manifest names.
         type: str
         default: ""
       drill_secret:
-        description: Secret with RESTIC_PASSWORD and the repository's keys. Without it C(NAME-backup).
+        description: The Secret with RESTIC_PASSWORD and the repository's access keys. The default is C(NAME-backup).
         type: str
         default: ""
       drill_ca:
-        description: Certificate of the repository's own CA, as PEM text or the file with it.
+        description: The CA certificate of the repository, as PEM text or as the path of a PEM file.
         type: str
       drill_restic_image:
-        description: Image with restic.
+        description: The container image that provides restic.
         type: str
       drill_rclone_image:
-        description: Image with rclone, which hashes the files.
+        description: The container image that provides rclone, which hashes the files.
         type: str
       drill_mover_resources:
-        description: Requests and limits of the pods that run them.
+        description: Resource requests and limits of the restic and rclone pods.
         type: dict
         default: {}
       drill_signing_key_file:
-        description: File with the key that signs manifests. Without it Secret C(NAME-backup-key).
+        description: File with the key that signs backup manifests. By default, the key is in the Secret C(NAME-backup-key).
         type: str
       drill_max_lag:
-        description: How many log entries a member may be behind its leader.
+        description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
       drill_step_timeout:
-        description: Seconds that one part may stand still.
+        description: Seconds that one step may run without progress.
         type: int

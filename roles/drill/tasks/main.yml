@@ -1,9 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Prove a backup, and say how it ended
+- name: Test a restore and report the result
   block:
-    - name: Restore a backup elsewhere, prove it, remove it again
+    - name: Restore a backup in a test namespace, verify it, and clean up
       robustmq.placement_center.pc_drill:
         namespace: "{{ drill_namespace }}"
         name: "{{ drill_name }}"
@@ -22,7 +22,7 @@
         step_timeout: "{{ drill_step_timeout | default(omit) }}"
       register: drill_done
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

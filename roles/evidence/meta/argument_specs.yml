@@ -3,10 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: One redacted archive of all that explains a failure
+    short_description: Collect a redacted support bundle
     description:
-      - Changes nothing in the cluster. What could not be had is listed and hinders nothing else. The result is in the variable
-        evidence_archive, how it ended in the job's statistics (an artifact in AWX) as placement_center_evidence.
+      - >-
+        Changes nothing in the cluster. Items that cannot be collected are listed, and the rest is still collected. The result is in the variable
+        evidence_archive. The outcome is in the custom statistic (an artifact in AWX) placement_center_evidence.
     options:
       evidence_namespace:
         description: Namespace of the cluster.
@@ -17,19 +18,19 @@ argument_specs:
         type: str
         default: placement-center
       evidence_profile:
-        description: Generation of the server. With C(auto), the cluster decides, or the image for a first deployment.
+        description: The server generation. C(auto) reads it from the cluster, or from the image on a first deployment.
         type: str
         default: auto
       evidence_dest:
         description: >-
-          Folder for the archive, made where it is missing; empty is C(~/.local/state/robustmq-placement-center/evidence)
-          (C($XDG_STATE_HOME)).
+          Directory for the archive. It is created if it does not exist. Empty means C(~/.local/state/robustmq-placement-center/evidence) (follows
+          C($XDG_STATE_HOME)).
         type: path
         default: ""
       evidence_client:
-        description: Path or name of C(oc) or C(kubectl); when empty, the first of these on the path.
+        description: Path or name of C(oc) or C(kubectl). If empty, the first of these that is found in C(PATH) is used.
         type: str
         default: ""
       evidence_tail:
-        description: How many lines of each log are taken, counted from its end.
+        description: Number of lines to collect from the end of each log.
         type: int

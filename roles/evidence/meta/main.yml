@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: The robustmq.placement_center developers
-  description: One redacted archive of all that explains a failure
+  description: Collect a redacted support bundle
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
 dependencies: []

@@ -1,16 +1,16 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-# For the roles that change a cluster, when they fail. Whatever goes wrong here, their own reason stays the first and the result theirs.
-- name: Collect what explains it, or say why that could not be
+# Roles that change a cluster include this file when they fail. A failure here never replaces their error or their result.
+- name: Collect a support bundle and record the outcome
   block:
-    - name: Collect it
+    - name: Run the evidence role
       ansible.builtin.include_tasks: main.yml
 
-    - name: Note where it is
+    - name: Record the path of the support bundle
       ansible.builtin.set_fact:
-        evidence_note: "evidence is in {{ evidence_archive.path }}"
+        evidence_note: "The support bundle is in {{ evidence_archive.path }}"
   rescue:
-    - name: Note why there is none
+    - name: Record why the support bundle is missing
       ansible.builtin.set_fact:
-        evidence_note: "evidence could not be collected: {{ ansible_failed_result.msg | default('no reason was given') }}"
+        evidence_note: "The support bundle could not be collected: {{ ansible_failed_result.msg | default('No reason was given.') }}"

@@ -1,9 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Collect, and say how it ended
+- name: Collect a support bundle and report the result
   block:
-    - name: Collect the evidence
+    - name: Collect the support bundle
       robustmq.placement_center.pc_evidence:
         namespace: "{{ evidence_namespace }}"
         name: "{{ evidence_name }}"
@@ -13,7 +13,7 @@
         tail: "{{ evidence_tail | default(omit) }}"
       register: evidence_archive
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

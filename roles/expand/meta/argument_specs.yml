@@ -3,12 +3,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Grows the members' claims while they serve, one at a time
+    short_description: Expand the members' PVCs online, one at a time
     description:
-      - No pod is restarted where the driver grows mounted volumes. May be killed at any moment; run again it goes on.
+      - No pod restarts if the CSI driver can expand mounted volumes. If the role is interrupted, run it again to continue.
     options:
       expand_size:
-        description: The size of every claim, as a Kubernetes quantity.
+        description: The new size of every PVC, as a Kubernetes quantity.
         type: str
         required: true
       expand_namespace:
@@ -20,31 +20,31 @@ argument_specs:
         type: str
         default: placement-center
       expand_profile:
-        description: Generation of the server. With C(auto), the cluster decides, or the image for a first deployment.
+        description: The server generation. C(auto) reads it from the cluster, or from the image on a first deployment.
         type: str
         default: auto
       expand_restart:
-        description: Restart a member, behind the gates, whose file system does not grow while it is mounted.
+        description: Restart a member if its file system cannot grow while mounted. The usual health checks apply to the restart.
         type: bool
         default: true
       expand_measure:
-        description: Wait until the kubelet has measured the file system's new size, where the account may read node statistics.
+        description: Wait until the kubelet reports the new file system size. This applies only if the account may read node statistics.
         type: bool
         default: true
       expand_stable_seconds:
-        description: Seconds that everything must be healthy without a break before the next claim, and before the end.
+        description: Seconds that the cluster must stay healthy before the next PVC is expanded, and before the role ends.
         type: int
       expand_step_timeout:
-        description: Seconds that one claim may stand still, and a shut gate may stay shut.
+        description: Seconds that the expansion of one PVC may make no progress, or that a health check may keep failing.
         type: int
       expand_wait_patience:
-        description: Seconds that the driver may go on failing before it holds with the driver's own words.
+        description: Seconds that the CSI driver may keep failing before the operation stops with the driver's error message.
         type: int
       expand_max_lag:
-        description: How many log entries a member may be behind its leader.
+        description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
       expand_receipt_dest:
         description: >-
-          Folder for the receipt as a file, on the controller, in C(NAMESPACE/NAME) below it; not given is
-          C(~/.local/state/robustmq-placement-center/receipts) (C($XDG_STATE_HOME)), empty is no file.
+          Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. The default is
+          C(~/.local/state/robustmq-placement-center/receipts) (follows C($XDG_STATE_HOME)). If empty, no file is written.
         type: str

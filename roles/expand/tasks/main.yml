@@ -1,9 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Grow the claims, and say how it ended
+- name: Expand the PVCs and report the result
   block:
-    - name: Grow the claims, one at a time, then the claim template
+    - name: Expand the PVCs one at a time, then update the volume claim template
       robustmq.placement_center.pc_pvc_grow:
         namespace: "{{ expand_namespace }}"
         name: "{{ expand_name }}"
@@ -18,7 +18,7 @@
         receipt_dest: "{{ expand_receipt_dest | default(omit) }}"
       register: expand_grown
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Keeps one member from starting, so that its disk can be looked at
+    short_description: Stop one member so that you can inspect its volume
     description:
-      - The others serve; a pod mounts its claim read-only.
+      - The other members keep serving. An inspection pod mounts the member's PVC read-only.
     options:
       fence_namespace:
         description: Namespace of the cluster.
@@ -16,45 +16,45 @@ argument_specs:
         type: str
         default: placement-center
       fence_profile:
-        description: Generation of the server. With C(auto), the cluster decides, or the image for a first deployment.
+        description: The server generation. C(auto) reads it from the cluster, or from the image on a first deployment.
         type: str
         default: auto
       fence_ordinal:
-        description: The ordinal of the member, as in its pod's name.
+        description: The member's ordinal, which is the number at the end of its pod name.
         type: int
         required: true
       fence_fenced:
-        description: C(false) lifts the fence.
+        description: C(true) stops the member. C(false) lets it start again.
         type: bool
         default: true
       fence_snapshot_class:
-        description: The VolumeSnapshotClass for a copy; not given, the driver's own.
+        description: The VolumeSnapshotClass for copying a volume. The default is the class of the volume's CSI driver.
         type: str
       fence_discard_messages:
         description: Names of the pods whose stored messages may be lost (RobustMQ 0.4), as the error C(messages_at_risk) lists them.
         type: list
         elements: str
       fence_pause_writes:
-        description: Seconds for which writes may stand still, where the member that is copied has to stop for it.
+        description: Seconds for which writes may be paused, if a member must stop while its volume is copied.
         type: int
       fence_rclone_image:
-        description: Image with rclone and a shell, for the pods that read volumes.
+        description: The container image with rclone and a shell, for the pods that read volumes.
         type: str
       fence_mover_resources:
-        description: Requests and limits of those pods.
+        description: Resource requests and limits of the pods that read volumes.
         type: dict
       fence_stable_seconds:
-        description: Seconds that everything must be proven without a break before the next step, and before the end.
+        description: Seconds that the cluster must stay healthy before the next step, and before the role ends.
         type: int
       fence_step_timeout:
-        description: Seconds without a gain before it holds; with C(v0_1) at least 140 and the stable window.
+        description: Seconds without progress after which the operation stops. With C(v0_1), the minimum is 140 plus the stability window.
         type: int
       fence_wait_patience:
-        description: Seconds to bear a state that seldom mends by itself; raise it where an autoscaler adds nodes.
+        description: Seconds that a pod may stay in an error state that rarely clears without help. Increase it if an autoscaler adds nodes.
         type: int
       fence_max_lag:
-        description: How many log entries a member may be behind its leader.
+        description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
       fence_receipt_dest:
-        description: Folder for the receipt as a file, on the controller, in C(NAMESPACE/NAME) below it; empty is no file.
+        description: Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. If empty, no file is written.
         type: path

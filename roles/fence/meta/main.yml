@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: The robustmq.placement_center developers
-  description: Keeps one member from starting, so that its disk can be looked at
+  description: Stop one member so that you can inspect its volume
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
 dependencies: []

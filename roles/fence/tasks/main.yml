@@ -1,9 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Fence, and say how it ended
+- name: Fence and report the result
   block:
-    - name: Fence the member, or lift that
+    - name: Stop the member, or let it start again
       robustmq.placement_center.pc_fence:
         namespace: "{{ fence_namespace }}"
         name: "{{ fence_name }}"
@@ -22,7 +22,7 @@
         receipt_dest: "{{ fence_receipt_dest | default(omit) }}"
       register: fence_result
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

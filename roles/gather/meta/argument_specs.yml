@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Has one member lead every raft group
+    short_description: Move all raft leaders to one member
     description:
-      - A leader is held until the others have elected; its groups take no writes meanwhile.
+      - A leader is stopped until the other members elect a new one. Its raft groups accept no writes during that time.
     options:
       gather_namespace:
         description: Namespace of the cluster.
@@ -16,40 +16,40 @@ argument_specs:
         type: str
         default: placement-center
       gather_profile:
-        description: Generation of the server. With C(auto), the cluster decides, or the image for a first deployment.
+        description: The server generation. C(auto) reads it from the cluster, or from the image on a first deployment.
         type: str
         default: auto
       gather_confirm:
-        description: The cluster's name, typed, where gathering the leaders stops all writes.
+        description: The cluster's name, as confirmation. Required if moving the leaders to one member stops all writes.
         type: str
       gather_snapshot_class:
-        description: The VolumeSnapshotClass for a copy; not given, the driver's own.
+        description: The VolumeSnapshotClass for copying a volume. The default is the class of the volume's CSI driver.
         type: str
       gather_discard_messages:
         description: Names of the pods whose stored messages may be lost (RobustMQ 0.4), as the error C(messages_at_risk) lists them.
         type: list
         elements: str
       gather_pause_writes:
-        description: Seconds for which writes may stand still, where the member that is copied has to stop for it.
+        description: Seconds for which writes may be paused, if a member must stop while its volume is copied.
         type: int
       gather_rclone_image:
-        description: Image with rclone and a shell, for the pods that read volumes.
+        description: The container image with rclone and a shell, for the pods that read volumes.
         type: str
       gather_mover_resources:
-        description: Requests and limits of those pods.
+        description: Resource requests and limits of the pods that read volumes.
         type: dict
       gather_stable_seconds:
-        description: Seconds that everything must be proven without a break before the next step, and before the end.
+        description: Seconds that the cluster must stay healthy before the next step, and before the role ends.
         type: int
       gather_step_timeout:
-        description: Seconds without a gain before it holds; with C(v0_1) at least 140 and the stable window.
+        description: Seconds without progress after which the operation stops. With C(v0_1), the minimum is 140 plus the stability window.
         type: int
       gather_wait_patience:
-        description: Seconds to bear a state that seldom mends by itself; raise it where an autoscaler adds nodes.
+        description: Seconds that a pod may stay in an error state that rarely clears without help. Increase it if an autoscaler adds nodes.
         type: int
       gather_max_lag:
-        description: How many log entries a member may be behind its leader.
+        description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
       gather_receipt_dest:
-        description: Folder for the receipt as a file, on the controller, in C(NAMESPACE/NAME) below it; empty is no file.
+        description: Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. If empty, no file is written.
         type: path

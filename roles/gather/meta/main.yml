@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: The robustmq.placement_center developers
-  description: Has one member lead every raft group
+  description: Move all raft leaders to one member
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
 dependencies: []

@@ -1,9 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Gather, and say how it ended
+- name: Move the raft leaders and report the result
   block:
-    - name: Hold leaders until one is left
+    - name: Move all raft leaders to one member
       robustmq.placement_center.pc_gather:
         namespace: "{{ gather_namespace }}"
         name: "{{ gather_name }}"
@@ -21,7 +21,7 @@
         receipt_dest: "{{ gather_receipt_dest | default(omit) }}"
       register: gather_result
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Backs a healthy cluster up, and stops all its members
+    short_description: Back up a healthy cluster and stop all its members
     description:
-      - The backup is made by the role of that name, and follows its variables.
+      - The backup role creates the backup, and its variables apply.
     options:
       hibernate_namespace:
         description: Namespace of the cluster.
@@ -16,25 +16,25 @@ argument_specs:
         type: str
         default: placement-center
       hibernate_profile:
-        description: Generation of the server. With C(auto), the cluster decides, or the image for a first deployment.
+        description: The server generation. C(auto) reads it from the cluster, or from the image on a first deployment.
         type: str
         default: auto
       hibernate_backup:
-        description: Make a backup first.
+        description: Back up the cluster before stopping it.
         type: bool
         default: true
       hibernate_stable_seconds:
-        description: Seconds that everything must be proven without a break before the next step, and before the end.
+        description: Seconds that the cluster must stay healthy before the next step, and before the role ends.
         type: int
       hibernate_step_timeout:
-        description: Seconds without a gain before it holds; with C(v0_1) at least 140 and the stable window.
+        description: Seconds without progress after which the operation stops. With C(v0_1), the minimum is 140 plus the stability window.
         type: int
       hibernate_wait_patience:
-        description: Seconds to bear a state that seldom mends by itself; raise it where an autoscaler adds nodes.
+        description: Seconds that a pod may stay in an error state that rarely clears without help. Increase it if an autoscaler adds nodes.
         type: int
       hibernate_max_lag:
-        description: How many log entries a member may be behind its leader.
+        description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
       hibernate_receipt_dest:
-        description: Folder for the receipt as a file, on the controller, in C(NAMESPACE/NAME) below it; empty is no file.
+        description: Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. If empty, no file is written.
         type: path

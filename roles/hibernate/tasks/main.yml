@@ -1,9 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Hibernate, and say how it ended
+- name: Hibernate and report the result
   block:
-    - name: See whether it would stop
+    - name: Check that the cluster can hibernate
       robustmq.placement_center.pc_hibernate:
         namespace: "{{ hibernate_namespace }}"
         name: "{{ hibernate_name }}"
@@ -15,7 +15,7 @@
       changed_when: false
       when: hibernate_backup | robustmq.placement_center.given(true)
 
-    - name: Make a backup
+    - name: Back up the cluster
       ansible.builtin.include_role:
         name: robustmq.placement_center.backup
       vars:
@@ -36,7 +36,7 @@
         receipt_dest: "{{ hibernate_receipt_dest | default(omit) }}"
       register: hibernate_result
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

@@ -3,10 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: The revisions of a cluster, and which members run which
+    short_description: Show the revisions of a cluster and which revision each member runs
     description:
-      - Reads everything, changes nothing. The facts are in the variable history_found, how it ended in the job's statistics
-        (an artifact in AWX) as placement_center_history.
+      - Changes nothing. The result is in the variable history_found. The outcome is in the custom statistic (an artifact in AWX) placement_center_history.
     options:
       history_namespace:
         description: Namespace of the cluster.
@@ -17,11 +16,11 @@ argument_specs:
         type: str
         default: placement-center
       history_profile:
-        description: Generation of the server. With C(auto), the cluster decides, or the image for a first deployment.
+        description: The server generation. C(auto) reads it from the cluster, or from the image on a first deployment.
         type: str
         default: auto
       history_format:
-        description: C(screen) for people, or C(json).
+        description: The output format. C(screen) prints a table, and C(json) prints the result as JSON.
         type: str
         choices: [screen, json]
         default: screen

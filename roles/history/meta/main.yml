@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: The robustmq.placement_center developers
-  description: The revisions of a cluster, and which members run which
+  description: Show the revisions of a cluster and which revision each member runs
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
 dependencies: []

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Show the revisions, and say how it ended
+- name: Show the revisions and report the result
   block:
     - name: Read the revisions
       robustmq.placement_center.pc_history:
@@ -11,7 +11,7 @@
         show: "{{ history_format == 'screen' }}"
       register: history_found
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Holds the updates of a cluster, or lets them go on
+    short_description: Pause or resume the updates of a cluster
     description:
-      - A note on the StatefulSet. An update that runs elsewhere finishes the step it is in, and holds.
+      - Sets an annotation on the StatefulSet. An update that is running elsewhere finishes its current step and stops.
     options:
       pause_namespace:
         description: Namespace of the cluster.
@@ -16,6 +16,6 @@ argument_specs:
         type: str
         default: placement-center
       pause_on:
-        description: Hold updates; C(false) lets them go on.
+        description: C(true) pauses updates. C(false) allows them again.
         type: bool
         default: true

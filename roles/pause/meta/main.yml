@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: The robustmq.placement_center developers
-  description: Holds the updates of a cluster, or lets them go on
+  description: Pause or resume the updates of a cluster
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
 dependencies: []

@@ -1,16 +1,16 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Hold updates or let them go on, and say how it ended
+- name: Pause or resume updates and report the result
   block:
-    - name: Note whether updates are held
+    - name: Set or remove the pause annotation
       robustmq.placement_center.pc_pause:
         namespace: "{{ pause_namespace }}"
         name: "{{ pause_name }}"
         paused: "{{ pause_on }}"
       register: pause_noted
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

@@ -3,10 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Refuses a deployment that cannot work, before anything is changed
+    short_description: Check a deployment without changing anything
     description:
-      - Runs the plan of all parts at once in check mode. The parts are the options of the module pc_apply; a part that is not given is left out.
-      - The plan is in the variable preflight_plan.
+      - >-
+        Plans all parts together in check mode. The parts are options of the module pc_apply. A part that you do not set is left out. The plan is in
+        the variable preflight_plan.
     options:
       preflight_namespace:
         description: Namespace of the cluster.
@@ -17,11 +18,11 @@ argument_specs:
         type: str
         default: placement-center
       preflight_profile:
-        description: Generation of the server. With C(auto), the cluster decides, or the image for a first deployment.
+        description: The server generation. C(auto) reads it from the cluster, or from the image on a first deployment.
         type: str
         default: auto
       preflight_replicas:
-        description: Number of members. Not given, as many as there are, and 3 of a new cluster.
+        description: Number of members. The default is the current number, or 3 for a new cluster.
         type: int
       preflight_cluster_domain:
         description: DNS domain of the Kubernetes cluster.
@@ -31,13 +32,13 @@ argument_specs:
         description: Options of the StorageClass.
         type: dict
       preflight_config:
-        description: Options of the configuration.
+        description: Options of the server configuration.
         type: dict
       preflight_statefulset:
-        description: Options of the members.
+        description: Options of the StatefulSet.
         type: dict
       preflight_adopt:
-        description: Take over a StatefulSet that this collection has not made, as it runs.
+        description: Take over a running StatefulSet that this collection did not create.
         type: bool
         default: false
       preflight_force:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: The robustmq.placement_center developers
-  description: Refuses a deployment that cannot work, before anything is changed
+  description: Check a deployment without changing anything
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
 dependencies: []

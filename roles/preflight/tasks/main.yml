@@ -1,9 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Plan, and say how it ended
+- name: Plan and report the result
   block:
-    - name: Plan the whole deployment, changing nothing
+    - name: Plan the deployment without changing anything
       robustmq.placement_center.pc_apply:
         namespace: "{{ preflight_namespace }}"
         name: "{{ preflight_name }}"
@@ -21,7 +21,7 @@
       changed_when: ansible_check_mode and preflight_plan is changed
       register: preflight_plan
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

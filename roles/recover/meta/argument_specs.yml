@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Brings a cluster back from what is left of it
+    short_description: Recover a cluster from its remaining members and volumes
     description:
-      - Without the cluster's name typed it only says what it would do, and what would be lost.
+      - Unless you confirm with the cluster's name, the role only reports its plan and the data that would be lost.
     options:
       recover_namespace:
         description: Namespace of the cluster.
@@ -16,66 +16,66 @@ argument_specs:
         type: str
         default: placement-center
       recover_profile:
-        description: Generation of the server. With C(auto), the cluster decides, or the image for a first deployment.
+        description: The server generation. C(auto) reads it from the cluster, or from the image on a first deployment.
         type: str
         default: auto
       recover_confirm:
-        description: The cluster's name, typed by the operator; without it nothing is changed.
+        description: The cluster's name, as confirmation. Without it, the role changes nothing.
         type: str
       recover_lost:
-        description: Ordinals whose volume is there and of no use.
+        description: Ordinals of the members whose volume still exists but is unusable.
         type: list
         elements: int
       recover_survivor:
-        description: The ordinal of the survivor to go on from, whatever others and the backups have.
+        description: Ordinal of the surviving member to recover from, even if other members or backups have newer data.
         type: int
       recover_replicas:
-        description: How many members there were, where no claim is left that says it.
+        description: The original number of members. Needed if no remaining PVC records it.
         type: int
       recover_size:
-        description: What the claims grow to, if they are full.
+        description: The new size of the PVCs, if the volumes are full.
         type: str
       recover_scratch:
-        description: A namespace that is there, in which a survivor's copy is rehearsed; not given, one is made.
+        description: An existing namespace in which the surviving member's copy is tested. By default, a namespace is created.
         type: str
       recover_admin_secret:
-        description: The Secret with the administrator's login, where it is not C(NAME-admin).
+        description: The Secret with the administrator credentials. The default is C(NAME-admin).
         type: str
       recover_signing_key_file:
-        description: File with the key that manifests are signed with, where it is not in the namespace.
+        description: File with the key that signs backup manifests. Needed if the key is not in the namespace.
         type: path
       recover_gather:
-        description: Gather the leaders first, where nobody could join or leave otherwise.
+        description: First move all raft leaders to one member, if no member could join or leave otherwise.
         type: bool
         default: false
       recover_snapshot_class:
-        description: The VolumeSnapshotClass for a copy; not given, the driver's own.
+        description: The VolumeSnapshotClass for copying a volume. The default is the class of the volume's CSI driver.
         type: str
       recover_discard_messages:
         description: Names of the pods whose stored messages may be lost (RobustMQ 0.4), as the error C(messages_at_risk) lists them.
         type: list
         elements: str
       recover_pause_writes:
-        description: Seconds for which writes may stand still, where the member that is copied has to stop for it.
+        description: Seconds for which writes may be paused, if a member must stop while its volume is copied.
         type: int
       recover_rclone_image:
-        description: Image with rclone and a shell, for the pods that read volumes.
+        description: The container image with rclone and a shell, for the pods that read volumes.
         type: str
       recover_mover_resources:
-        description: Requests and limits of those pods.
+        description: Resource requests and limits of the pods that read volumes.
         type: dict
       recover_stable_seconds:
-        description: Seconds that everything must be proven without a break before the next step, and before the end.
+        description: Seconds that the cluster must stay healthy before the next step, and before the role ends.
         type: int
       recover_step_timeout:
-        description: Seconds without a gain before it holds; with C(v0_1) at least 140 and the stable window.
+        description: Seconds without progress after which the operation stops. With C(v0_1), the minimum is 140 plus the stability window.
         type: int
       recover_wait_patience:
-        description: Seconds to bear a state that seldom mends by itself; raise it where an autoscaler adds nodes.
+        description: Seconds that a pod may stay in an error state that rarely clears without help. Increase it if an autoscaler adds nodes.
         type: int
       recover_max_lag:
-        description: How many log entries a member may be behind its leader.
+        description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
       recover_receipt_dest:
-        description: Folder for the receipt as a file, on the controller, in C(NAMESPACE/NAME) below it; empty is no file.
+        description: Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. If empty, no file is written.
         type: path

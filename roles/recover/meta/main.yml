@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: The robustmq.placement_center developers
-  description: Brings a cluster back from what is left of it
+  description: Recover a cluster from its remaining members and volumes
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
 dependencies: []

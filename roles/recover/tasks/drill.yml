@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Rehearse the survivor's copy apart
+- name: Test the surviving member's copy in a separate namespace
   robustmq.placement_center.pc_drill:
     namespace: "{{ recover_namespace }}"
     name: "{{ recover_name }}"

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Grow the volumes
+- name: Expand the volumes
   robustmq.placement_center.pc_pvc_grow:
     namespace: "{{ recover_namespace }}"
     name: "{{ recover_name }}"

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Recover, and say how it ended
+- name: Recover and report the result
   vars:
     recover_results:
       - "{{ recover_result | default({}) }}"
@@ -10,7 +10,7 @@
       - "{{ recover_rolled_back | default({}) }}"
       - "{{ recover_grown | default({}) }}"
   block:
-    - name: Say what is left; with the operator's word, recover
+    - name: Plan the recovery, and run it if confirmed
       robustmq.placement_center.pc_recover:
         namespace: "{{ recover_namespace }}"
         name: "{{ recover_name }}"
@@ -42,7 +42,7 @@
         loop_var: recover_step
         extended: true  # without this, Ansible merges the lists of several hosts and can reorder the steps
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Bring it to every member
+- name: Restore the surviving member's copy to every member
   robustmq.placement_center.pc_restore:
     namespace: "{{ recover_namespace }}"
     name: "{{ recover_name }}"

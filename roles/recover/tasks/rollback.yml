@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Bring the members back to the template before
+- name: Roll back to the previous pod template
   robustmq.placement_center.pc_rollback:
     namespace: "{{ recover_namespace }}"
     name: "{{ recover_name }}"

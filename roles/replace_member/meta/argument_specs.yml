@@ -3,51 +3,53 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Gives a member that has lost its volume a new one, while the others serve
+    short_description: Replace a member's lost volume while the other members keep serving
     description:
-      - Refused unless one live member leads every raft group and a majority lives without the member. May be killed at any moment; run again it goes on.
+      - >-
+        Requires that one running member leads every raft group and that the other members form a majority. If the role is interrupted, run it again
+        to continue.
     options:
       replace_member_ordinal:
-        description: The ordinal of the member, as in its pod's name.
+        description: The member's ordinal, which is the number at the end of its pod name.
         type: int
         required: true
       replace_member_discard:
-        description: The name of the member's pod, where its volume is to be replaced although nothing says that it is lost.
+        description: The member's pod name, as confirmation. Required to replace a volume that does not appear to be lost.
         type: str
         default: ""
       replace_member_node_off:
-        description: The name of the member's node, typed by whoever knows that it is switched off. It is taken out of service.
+        description: The name of the member's node, as confirmation that the node is powered off. The node is then marked as out of service.
         type: str
       replace_member_fill:
         description: >-
-          What the new volume starts with. C(join): nothing, and the others fill it. C(seed): a copy of a whole voter's volume; nobody leaves or joins.
-          C(auto): a copy where the server might not fill an empty one.
+          How the new volume gets its data. With C(join), it starts empty and raft fills it. With C(seed), it is a copy of a healthy voter's volume,
+          and the raft membership does not change. C(auto) uses a copy if the server might not fill an empty volume.
         type: str
       replace_member_gather:
-        description: Gather the leaders first, where nobody could join or leave otherwise.
+        description: First move all raft leaders to one member, if no member could join or leave otherwise.
         type: bool
         default: false
       replace_member_confirm:
-        description: The cluster's name, typed, where gathering the leaders stops all writes.
+        description: The cluster's name, as confirmation. Required if moving the leaders to one member stops all writes.
         type: str
       replace_member_seed_from:
-        description: The ordinal of the member whose volume is copied; not given, the best of those that hold everything.
+        description: Ordinal of the member whose volume is copied. The default is the best of the members that have all records.
         type: int
       replace_member_snapshot_class:
-        description: The VolumeSnapshotClass for a copy; not given, the driver's own.
+        description: The VolumeSnapshotClass for copying a volume. The default is the class of the volume's CSI driver.
         type: str
       replace_member_discard_messages:
         description: Names of the pods whose stored messages may be lost (RobustMQ 0.4), as the error C(messages_at_risk) lists them.
         type: list
         elements: str
       replace_member_pause_writes:
-        description: Seconds for which writes may stand still, where the member that is copied has to stop for it.
+        description: Seconds for which writes may be paused, if a member must stop while its volume is copied.
         type: int
       replace_member_rclone_image:
-        description: Image with rclone, which copies the files where the storage makes no snapshots.
+        description: The container image with rclone, which copies the files if the storage does not support snapshots.
         type: str
       replace_member_mover_resources:
-        description: Requests and limits of the pod that does so.
+        description: Resource requests and limits of the pod that copies the files.
         type: dict
       replace_member_namespace:
         description: Namespace of the cluster.
@@ -58,23 +60,24 @@ argument_specs:
         type: str
         default: placement-center
       replace_member_profile:
-        description: Generation of the server. With C(auto), the cluster decides, or the image for a first deployment.
+        description: The server generation. C(auto) reads it from the cluster, or from the image on a first deployment.
         type: str
         default: auto
       replace_member_stable_seconds:
-        description: Seconds that everything must be healthy without a break before it is done.
+        description: Seconds that the cluster must stay healthy before the role ends.
         type: int
       replace_member_step_timeout:
-        description: Seconds without a gain before it holds; with C(v0_1) at least 140 and the stable window.
+        description: Seconds without progress after which the operation stops. With C(v0_1), the minimum is 140 plus the stability window.
         type: int
       replace_member_wait_patience:
-        description: Seconds to bear a state that seldom mends by itself, and that a join may stand still before it is finished.
+        description: >-
+          Seconds that a pod may stay in an error state that rarely clears without help. Also how long a join may stall before the role completes it.
         type: int
       replace_member_max_lag:
-        description: How many log entries a member may be behind its leader.
+        description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
       replace_member_receipt_dest:
         description: >-
-          Folder for the receipt as a file, on the controller, in C(NAMESPACE/NAME) below it; not given is
-          C(~/.local/state/robustmq-placement-center/receipts) (C($XDG_STATE_HOME)), empty is no file.
+          Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. The default is
+          C(~/.local/state/robustmq-placement-center/receipts) (follows C($XDG_STATE_HOME)). If empty, no file is written.
         type: str

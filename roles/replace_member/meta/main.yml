@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: The robustmq.placement_center developers
-  description: Gives a member that has lost its volume a new one
+  description: Replace a member's lost volume while the other members keep serving
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
 dependencies: []

@@ -1,9 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Replace a volume, and say how it ended
+- name: Replace a volume and report the result
   block:
-    - name: Give the member a new volume
+    - name: Replace the member's volume
       robustmq.placement_center.pc_replace_member:
         namespace: "{{ replace_member_namespace }}"
         name: "{{ replace_member_name }}"
@@ -27,11 +27,11 @@
         receipt_dest: "{{ replace_member_receipt_dest | default(omit) }}"
       register: replace_member_result
   always:
-    - name: Provide the result under its earlier name too
+    - name: Also save the result under its former variable name
       ansible.builtin.set_fact:
         replace_member_replaced: "{{ replace_member_result | default({}) }}"
 
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

@@ -3,10 +3,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Receipts and backups on one page that needs no network, and as a picture
+    short_description: Create an offline page and an image of past operations and backups
     description:
-      - Changes nothing in the cluster. Where backups cannot be read the page says why. The result is in the variable report_made, and in the
-        job's statistics (an artifact in AWX) as placement_center_report.
+      - >-
+        Changes nothing in the cluster. If the backups cannot be read, the page gives the reason. The result is in the variable report_made, and in
+        the custom statistic (an artifact in AWX) placement_center_report.
     options:
       report_namespace:
         description: Namespace of the cluster.
@@ -17,29 +18,31 @@ argument_specs:
         type: str
         default: placement-center
       report_profile:
-        description: Generation of the server. With C(auto), the cluster decides, or the image for a first deployment.
+        description: The server generation. C(auto) reads it from the cluster, or from the image on a first deployment.
         type: str
         default: auto
       report_receipts:
-        description: Receipts that the cluster keeps, each by its operation (C(update-1a2b3c)); with none, and no files, all of them.
+        description: >-
+          The receipts (operation records) to read from the cluster, by operation, for example C(update-1a2b3c). If no receipts and no files are
+          given, all receipts are read.
         type: list
         elements: str
         default: []
       report_files:
-        description: Receipts as files.
+        description: Paths of receipt files to include.
         type: list
         elements: path
         default: []
       report_backups:
-        description: Tell of backups too.
+        description: Include the backups in the report.
         type: bool
         default: true
       report_signing_key_file:
-        description: The file with the key that backups were signed with, where that is not in Secret C(NAME-backup-key).
+        description: File with the key that signed the backups. Needed if the key is not in the Secret C(NAME-backup-key).
         type: path
       report_dest:
         description: >-
-          Folder for page and picture, made where it is missing; empty is C(~/.local/state/robustmq-placement-center/reports)
-          (C($XDG_STATE_HOME)).
+          Directory for the page and the image. It is created if it does not exist. Empty means C(~/.local/state/robustmq-placement-center/reports)
+          (follows C($XDG_STATE_HOME)).
         type: path
         default: ""

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: The robustmq.placement_center developers
-  description: Receipts and backups on one page that needs no network
+  description: Create an offline page and an image of past operations and backups
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
 dependencies: []

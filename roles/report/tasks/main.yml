@@ -1,9 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Report, and say how it ended
+- name: Report and report the result
   block:
-    - name: Ask which backups there are
+    - name: List the backups
       robustmq.placement_center.pc_backup_info:
         namespace: "{{ report_namespace }}"
         name: "{{ report_name }}"
@@ -11,9 +11,9 @@
         signing_key_file: "{{ report_signing_key_file | default(omit) }}"
       register: report_known
       when: report_backups | robustmq.placement_center.given(true)
-      failed_when: false  # the page says why there are none
+      failed_when: false  # the page shows why the backups are missing
 
-    - name: Draw the page and the picture
+    - name: Write the report page and image
       robustmq.placement_center.pc_report:
         namespace: "{{ report_namespace }}"
         name: "{{ report_name }}"
@@ -25,7 +25,7 @@
         dest: "{{ report_dest }}"
       register: report_made
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: The robustmq.placement_center developers
-  description: Restarts every member as it is, each behind proof
+  description: Restart the members one at a time, with health checks
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
 dependencies: []

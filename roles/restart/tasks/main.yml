@@ -1,9 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Restart the members, and say how it ended
+- name: Restart the members and report the result
   block:
-    - name: Restart one member after the other
+    - name: Restart the members one at a time
       robustmq.placement_center.pc_restart:
         namespace: "{{ restart_namespace }}"
         name: "{{ restart_name }}"
@@ -19,7 +19,7 @@
         receipt_dest: "{{ restart_receipt_dest | default(omit) }}"
       register: restart_result
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

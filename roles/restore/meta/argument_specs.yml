@@ -3,10 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Restores a whole cluster from one backup, and keeps the volumes of before
+    short_description: Restore a cluster from a backup and keep the old volumes
     description:
-      - Without both confirmations it says what would be done and lost, and changes nothing.
-      - May be killed at any moment; run again it goes on.
+      - Without both confirmations, the role only reports its plan and the data that would be lost. If the role is interrupted, run it again to continue.
     options:
       restore_namespace:
         description: Namespace of the cluster.
@@ -17,85 +16,85 @@ argument_specs:
         type: str
         default: placement-center
       restore_profile:
-        description: Generation of the server. With C(auto), the cluster decides, or the image for a first deployment.
+        description: The server generation. C(auto) reads it from the cluster, or from the image on a first deployment.
         type: str
         default: auto
       restore_backup_id:
-        description: The backup's exact id, or C(latest).
+        description: The exact ID of the backup, or C(latest).
         type: str
         default: ""
       restore_confirm_name:
-        description: The cluster's name, typed. Without it and the id it is the dry run.
+        description: The cluster's name, as confirmation. Unless both the name and the backup ID are confirmed, the role does a dry run.
         type: str
         default: ""
       restore_confirm_id:
-        description: The backup's exact id, typed.
+        description: The exact ID of the backup, as confirmation.
         type: str
         default: ""
       restore_rollback:
-        description: Undo a restore that has not let clients in yet.
+        description: Undo a restore. This is possible until clients are allowed to connect again.
         type: bool
         default: false
       restore_on_failure:
-        description: What becomes of a restore that cannot go on; C(hold) or C(rollback).
+        description: What to do if the restore cannot continue. C(hold) stops it, and C(rollback) undoes it.
         type: str
         choices: [hold, rollback]
       restore_again:
-        description: Restore the backup that was restored last once more.
+        description: Restore the most recently restored backup a second time.
         type: bool
         default: false
       restore_clone:
-        description: Take a backup of another Kubernetes cluster, under the same names.
+        description: Accept a backup from another Kubernetes cluster that uses the same names.
         type: bool
         default: false
       restore_admin_secret:
-        description: Secret with the login of the administrator's API (profile C(v0_4)), which no backup has. Without it C(NAME-admin).
+        description: The Secret with the administrator credentials (profile C(v0_4)), which backups do not contain. The default is C(NAME-admin).
         type: str
         default: ""
       restore_accept_unsigned:
-        description: Take a backup whose signature cannot be proven since the key is lost; go on with a restore whose journal is not signed.
+        description: Accept a backup whose signature cannot be verified because the key is lost. Also continue a restore whose journal is not signed.
         type: bool
         default: false
       restore_stable_seconds:
-        description: Seconds that the restored members must be proven before clients are let in.
+        description: Seconds that the restored cluster must stay healthy before clients are allowed to connect.
         type: int
       restore_repository:
-        description: The restic repository. Without it the one that the manifest names.
+        description: The restic repository. The default is the repository that the backup manifest names.
         type: str
         default: ""
       restore_secret:
-        description: Secret with RESTIC_PASSWORD and the repository's keys. Without it C(NAME-backup).
+        description: The Secret with RESTIC_PASSWORD and the repository's access keys. The default is C(NAME-backup).
         type: str
         default: ""
       restore_ca:
-        description: Certificate of the repository's own CA, as PEM text or the file with it.
+        description: The CA certificate of the repository, as PEM text or as the path of a PEM file.
         type: str
       restore_restic_image:
-        description: Image with restic.
+        description: The container image that provides restic.
         type: str
       restore_rclone_image:
-        description: Image with rclone, which hashes the files.
+        description: The container image that provides rclone, which hashes the files.
         type: str
       restore_mover_resources:
-        description: Requests and limits of the pods that run them.
+        description: Resource requests and limits of the restic and rclone pods.
         type: dict
         default: {}
       restore_signing_key_file:
-        description: File with the key that signs manifests. Without it Secret C(NAME-backup-key).
+        description: File with the key that signs backup manifests. By default, the key is in the Secret C(NAME-backup-key).
         type: path
       restore_max_lag:
-        description: How many log entries a member may be behind its leader.
+        description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
       restore_step_timeout:
-        description: Seconds that one part may stand still.
+        description: Seconds that one step may run without progress.
         type: int
         default: 900
       restore_receipt_dest:
         description: >-
-          Folder for the receipt as a file, on the controller, in C(NAMESPACE/NAME) below it; not given is
-          C(~/.local/state/robustmq-placement-center/receipts) (C($XDG_STATE_HOME)), empty is no file.
+          Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. The default is
+          C(~/.local/state/robustmq-placement-center/receipts) (follows C($XDG_STATE_HOME)). If empty, no file is written.
         type: str
       restore_backup_after:
-        description: Make a fresh backup of the same cluster once clients are let in, by the role backup and its other variables.
+        description: Back up the restored cluster once clients can connect. This runs the backup role, whose other variables apply.
         type: bool
         default: false

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: The robustmq.placement_center developers
-  description: Restores a whole cluster from one backup, and keeps the volumes of before
+  description: Restore a cluster from a backup and keep the old volumes
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
 dependencies: []

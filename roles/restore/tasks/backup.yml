@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Make a fresh backup of what was restored
+- name: Back up the restored cluster
   ansible.builtin.include_role:
     name: robustmq.placement_center.backup
   vars:

@@ -1,16 +1,16 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Restore, and say how it ended
+- name: Restore and report the result
   vars:
     restore_backs_up: >-
       {{ restore_backup_after | robustmq.placement_center.given(false)
          and restore_result | default({}) is changed and restore_result is not failed and restore_result.state == 'done' }}
     restore_results: ["{{ restore_result | default({}) }}", "{{ restore_health | default({}) }}"]
   block:
-    - name: Restore, and where that was undone see whether the members are well
+    - name: Restore, then run the follow-up steps
       block:
-        - name: Say what would be done and lost; with the operator's word, restore
+        - name: Plan the restore, and run it if confirmed
           robustmq.placement_center.pc_restore:
             namespace: "{{ restore_namespace }}"
             name: "{{ restore_name }}"
@@ -47,7 +47,7 @@
             loop_var: restore_step
             extended: true  # without this, Ansible merges the lists of several hosts and can reorder the steps
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

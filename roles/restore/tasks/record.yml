@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Provide the result under its earlier name too
+- name: Also save the result under its former variable name
   ansible.builtin.set_fact:
     restore_restored: "{{ restore_result | default({}) }}"
     restore_health: {changed: false, skipped: true}  # until wait.yml runs

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Wait for the members on the volumes of before
+- name: Wait for the members to start on their old volumes
   robustmq.placement_center.pc_health:
     namespace: "{{ restore_namespace }}"
     name: "{{ restore_name }}"

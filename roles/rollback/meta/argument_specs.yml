@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Brings all members back to an earlier revision, each behind proof
+    short_description: Return all members to an earlier revision, with health checks
     description:
-      - The newest first. A pod that is stuck on a broken revision is replaced.
+      - The most recently updated member is rolled back first. A pod that is stuck on a broken revision is replaced.
     options:
       rollback_namespace:
         description: Namespace of the cluster.
@@ -16,53 +16,57 @@ argument_specs:
         type: str
         default: placement-center
       rollback_profile:
-        description: Generation of the server. With C(auto), the cluster decides, or the image for a first deployment.
+        description: The server generation. C(auto) reads it from the cluster, or from the image on a first deployment.
         type: str
         default: auto
       rollback_revision:
-        description: Name of the revision; empty is the one from which the last update began.
+        description: Name of the revision to return to. Empty means the revision from which the last update started.
         type: str
         default: ""
       rollback_unfinished_only:
-        description: Take back only an update that has not come to its end; otherwise change nothing.
+        description: Roll back only an unfinished update. If the last update has finished, change nothing.
         type: bool
         default: false
       rollback_stable_seconds:
-        description: Seconds that everything must be proven without a break before the next member goes, and before the end.
+        description: Seconds that the cluster must stay healthy before the next member restarts, and before the role ends.
         type: int
       rollback_step_timeout:
-        description: Seconds without a gain before it holds; with C(v0_1) at least 140 and the stable window.
+        description: Seconds without progress after which the operation stops. With C(v0_1), the minimum is 140 plus the stability window.
         type: int
       rollback_wait_patience:
-        description: Seconds to bear a state that seldom mends by itself; raise it where an autoscaler adds nodes.
+        description: Seconds that a pod may stay in an error state that rarely clears without help. Increase it if an autoscaler adds nodes.
         type: int
       rollback_max_lag:
-        description: How many log entries a member may be behind its leader.
+        description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
       rollback_min_free_percent:
-        description: How much of every volume must be free; 0 asks nothing, and needs no right to node statistics.
+        description: Minimum free space on every volume, in percent. 0 turns the check off and needs no permission to read node statistics.
         type: int
       rollback_write_probe:
-        description: Write through the leader meanwhile, and read it back at the end.
+        description: Send test writes to the leader during the operation, and read them back at the end.
         type: bool
         default: true
       rollback_pause_writes:
-        description: Seconds for which writes may stand still while a member is away, where it would miss more than the server's log keeps.
+        description: Seconds for which writes may be paused while a member is down, if the member would otherwise miss more entries than the raft log keeps.
         type: int
       rollback_rest_partition:
-        description: The partition to leave at the end; any but 0 is at least the number of members, and guards them against updates made past this collection.
+        description: >-
+          The StatefulSet partition to set at the end. Any value but 0 means at least the number of members, so that updates made outside this
+          collection restart no member.
         type: int
         default: 0
       rollback_evidence:
-        description: Collect evidence into one redacted archive when it fails.
+        description: Collect a redacted support bundle if the operation fails.
         type: bool
         default: true
       rollback_evidence_dest:
-        description: Folder for it, on the controller; empty is C(~/.local/state/robustmq-placement-center/evidence) (C($XDG_STATE_HOME)).
+        description: >-
+          Directory on the controller for the support bundle. Empty means C(~/.local/state/robustmq-placement-center/evidence) (follows
+          C($XDG_STATE_HOME)).
         type: path
         default: ""
       rollback_receipt_dest:
         description: >-
-          Folder for the receipt as a file, on the controller, in C(NAMESPACE/NAME) below it; not given is
-          C(~/.local/state/robustmq-placement-center/receipts) (C($XDG_STATE_HOME)), empty is no file.
+          Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. The default is
+          C(~/.local/state/robustmq-placement-center/receipts) (follows C($XDG_STATE_HOME)). If empty, no file is written.
         type: path

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: The robustmq.placement_center developers
-  description: Brings all members back to an earlier revision, each behind proof
+  description: Return all members to an earlier revision, with health checks
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
 dependencies: []

@@ -1,11 +1,11 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Bring the members back, the newest first
+- name: Roll back and report the result
   vars:
     rollback_results: ["{{ rollback_steps | default({}) }}"]
   block:
-    - name: Bring them back
+    - name: Roll back the members
       robustmq.placement_center.pc_rollback:
         namespace: "{{ rollback_namespace }}"
         name: "{{ rollback_name }}"
@@ -23,7 +23,7 @@
         rest_partition: "{{ rollback_rest_partition }}"
       register: rollback_steps
   rescue:
-    - name: Keep what explains it
+    - name: Collect a support bundle
       ansible.builtin.include_role:
         name: robustmq.placement_center.evidence
         tasks_from: after_failure
@@ -34,12 +34,12 @@
         evidence_dest: "{{ rollback_evidence_dest }}"
       when: rollback_evidence | robustmq.placement_center.given(true) and not ansible_check_mode
 
-    - name: Say why it failed, the first reason first
+    - name: Fail with the original error
       robustmq.placement_center.pc_summary:
         results: ["{{ rollback_steps }}"]
-        fail: "{{ [rollback_steps.msg, evidence_note | default('') if rollback_evidence else ''] | select | join('; ') }}"
+        fail: "{{ [rollback_steps.msg, evidence_note | default('') if rollback_evidence else ''] | select | join(' ') }}"
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Changes the number of members, one at a time
+    short_description: Change the number of members, one member at a time
     description:
-      - Nobody else is restarted; the volume of a member that leaves is kept.
+      - The other members do not restart. The volume of a removed member is kept.
     options:
       scale_namespace:
         description: Namespace of the cluster.
@@ -16,47 +16,47 @@ argument_specs:
         type: str
         default: placement-center
       scale_profile:
-        description: Generation of the server. With C(auto), the cluster decides, or the image for a first deployment.
+        description: The server generation. C(auto) reads it from the cluster, or from the image on a first deployment.
         type: str
         default: auto
       scale_replicas:
-        description: Number of members; odd. Not given, as many as there are.
+        description: Number of members. It must be odd. The default is the current number.
         type: int
       scale_gather:
-        description: Gather the leaders first, where nobody could join or leave otherwise.
+        description: First move all raft leaders to one member, if no member could join or leave otherwise.
         type: bool
         default: false
       scale_confirm:
-        description: The cluster's name, typed, where gathering the leaders stops all writes.
+        description: The cluster's name, as confirmation. Required if moving the leaders to one member stops all writes.
         type: str
       scale_snapshot_class:
-        description: The VolumeSnapshotClass for a copy; not given, the driver's own.
+        description: The VolumeSnapshotClass for copying a volume. The default is the class of the volume's CSI driver.
         type: str
       scale_discard_messages:
         description: Names of the pods whose stored messages may be lost (RobustMQ 0.4), as the error C(messages_at_risk) lists them.
         type: list
         elements: str
       scale_pause_writes:
-        description: Seconds for which writes may stand still, where the member that is copied has to stop for it.
+        description: Seconds for which writes may be paused, if a member must stop while its volume is copied.
         type: int
       scale_rclone_image:
-        description: Image with rclone and a shell, for the pods that read volumes.
+        description: The container image with rclone and a shell, for the pods that read volumes.
         type: str
       scale_mover_resources:
-        description: Requests and limits of those pods.
+        description: Resource requests and limits of the pods that read volumes.
         type: dict
       scale_stable_seconds:
-        description: Seconds that everything must be proven without a break before the next step, and before the end.
+        description: Seconds that the cluster must stay healthy before the next step, and before the role ends.
         type: int
       scale_step_timeout:
-        description: Seconds without a gain before it holds; with C(v0_1) at least 140 and the stable window.
+        description: Seconds without progress after which the operation stops. With C(v0_1), the minimum is 140 plus the stability window.
         type: int
       scale_wait_patience:
-        description: Seconds to bear a state that seldom mends by itself; raise it where an autoscaler adds nodes.
+        description: Seconds that a pod may stay in an error state that rarely clears without help. Increase it if an autoscaler adds nodes.
         type: int
       scale_max_lag:
-        description: How many log entries a member may be behind its leader.
+        description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
       scale_receipt_dest:
-        description: Folder for the receipt as a file, on the controller, in C(NAMESPACE/NAME) below it; empty is no file.
+        description: Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. If empty, no file is written.
         type: path

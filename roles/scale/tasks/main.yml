@@ -1,9 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Scale, and say how it ended
+- name: Scale and report the result
   block:
-    - name: Have members join or leave
+    - name: Add or remove members
       robustmq.placement_center.pc_scale:
         namespace: "{{ scale_namespace }}"
         name: "{{ scale_name }}"
@@ -23,7 +23,7 @@
         receipt_dest: "{{ scale_receipt_dest | default(omit) }}"
       register: scale_result
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

@@ -3,13 +3,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Services, disruption budget, network policy and StatefulSet
+    short_description: Create the Services, PodDisruptionBudget, NetworkPolicy and StatefulSet
     description:
-      - Makes the members and waits until each has started in its order, joined raft and the whole has been healthy for the stable window.
-      - The configuration must exist (role config), or be given. With no variable set the StatefulSet is the contract's, field by field.
+      - >-
+        Starts the members in order. Waits until each has joined raft and the cluster has stayed healthy for the stability window. The configuration
+        must already exist (role config) or be passed to this role. With no variables set, the StatefulSet matches the reference manifest (the
+        contract) field by field.
     options:
       statefulset_namespace:
-        description: Namespace of the cluster; made if it does not exist.
+        description: Namespace of the cluster. It is created if it does not exist.
         type: str
         default: robustmq
       statefulset_name:
@@ -17,11 +19,11 @@ argument_specs:
         type: str
         default: placement-center
       statefulset_profile:
-        description: Generation of the server. With C(auto), the cluster decides, or the image for a first deployment.
+        description: The server generation. C(auto) reads it from the cluster, or from the image on a first deployment.
         type: str
         default: auto
       statefulset_replicas:
-        description: Number of members; odd. Not given, as many as there are, and 3 of a new cluster.
+        description: Number of members. It must be odd. The default is the current number, or 3 for a new cluster.
         type: int
       statefulset_cluster_domain:
         description: DNS domain of the Kubernetes cluster.
@@ -29,83 +31,85 @@ argument_specs:
         default: cluster.local
       statefulset_image:
         description: >-
-          Image by tag (not latest) or digest. Where none is named, a cluster keeps the one that it has, and a new one has
+          The server image, with a digest or a tag other than latest. By default, an existing cluster keeps its image and a new cluster uses
           robustmq/placement-center:0.3.0.
         type: str
       statefulset_storage_class:
-        description: StorageClass of the claims.
+        description: The StorageClass of the PVCs.
         type: str
         default: ssd
       statefulset_storage_size:
-        description: Size of each claim.
+        description: Size of each PVC.
         type: str
       statefulset_probes:
-        description: A preset (tcp, basic, tuned, update), or a table with preset, readiness and liveness.
+        description: A probe preset (tcp, basic, tuned or update), or a dictionary with the keys preset, readiness and liveness.
         type: raw
       statefulset_resources:
-        description: Requests and limits; not given means requests of 512Mi and 500m, limits of 1Gi and 1000m.
+        description: Resource requests and limits. The default is requests of 512Mi and 500m, and limits of 1Gi and 1000m.
         type: dict
       statefulset_config_versioned:
         description: Mount the immutable copy of the ConfigMap.
         type: bool
         default: true
       statefulset_user:
-        description: Numeric user, group and file system group of the members; not given is 1000, or the first that their project of OpenShift takes.
+        description: The numeric user, group and fsGroup of the members. The default is 1000, or on OpenShift the first ID that the project allows.
         type: int
       statefulset_grace_period:
-        description: Seconds that a member has to stop by itself; not given is 60 for the profile C(contract), 30 for the others.
+        description: The termination grace period in seconds. The default is 60 for the profile C(contract) and 30 for the others.
         type: int
       statefulset_pre_stop:
         description: >-
-          A Kubernetes lifecycle handler, run before a member is told to stop; C({}) is none. Not given is SIGINT for the profile
-          C(v0_1), which does not heed SIGTERM, and none for the others.
+          The container's preStop lifecycle handler. C({}) means no handler. By default, the profile C(v0_1) sends SIGINT because that server ignores
+          SIGTERM, and the others have no handler.
         type: dict
       statefulset_spread:
-        description: What to do when members cannot be spread over nodes; V(auto) decides by the nodes that a new cluster finds, and keeps that.
+        description: What to do if the members cannot be spread over nodes. V(auto) decides from the nodes at the first deployment and keeps that choice.
         type: str
         choices: [auto, ScheduleAnyway, DoNotSchedule]
       statefulset_protect:
-        description: Let only this account delete the set, its claims and its namespace. A protection that is there stays without it.
+        description: Allow only the current account to delete the StatefulSet, its PVCs and its namespace. If false, an existing protection is kept.
         type: bool
         default: false
       statefulset_protect_users:
-        description: Users and groups who may in its place, as the accounts of restore, expand, replace_member and destroy have to.
+        description: >-
+          The users and groups that may delete the protected objects, instead of the current account. Include the accounts that run restore, expand,
+          replace_member and destroy.
         type: list
         elements: str
         default: []
       statefulset_disruption_budget:
-        description: Make a PodDisruptionBudget that lets at most one member be evicted.
+        description: Create a PodDisruptionBudget that allows at most one member to be evicted.
         type: bool
         default: true
       statefulset_network_policy:
-        description: Make a NetworkPolicy that lets in only peers, clients and the API server.
+        description: Create a NetworkPolicy that admits only the members, the clients and the API server.
         type: bool
         default: true
       statefulset_clients:
-        description: Who may reach the members' gRPC port, as NetworkPolicy peers.
+        description: The NetworkPolicy peers that may reach the members' gRPC port.
         type: list
         elements: dict
       statefulset_http_clients:
-        description: Who may reach the members' HTTP port, as NetworkPolicy peers; whoever scrapes metrics is one of them.
+        description: The NetworkPolicy peers that may reach the members' HTTP port. Include the metrics scraper.
         type: list
         elements: dict
         default: []
       statefulset_admin_secret:
         description: >-
-          Secret with the login of the administrator's API (profile C(v0_4)); empty means C(NAME-admin), made with random values
-          where it is not there.
+          The Secret with the administrator credentials (profile C(v0_4)). Empty means C(NAME-admin), which is created with random values if it does
+          not exist.
         type: str
         default: ""
       statefulset_api_server_cidrs:
-        description: Where the API server's pod proxy comes from; not given means the endpoints of the service kubernetes.
+        description: The source CIDRs of the API server's pod proxy. The default is the endpoints of the kubernetes Service.
         type: list
         elements: str
       statefulset_guard_claims:
-        description: Give the claims a finalizer for life, so that a claim which somebody deletes never leads to an empty member.
+        description: Add a permanent finalizer to the PVCs, so that deleting a PVC never starts a member on an empty volume.
         type: bool
         default: false
       statefulset_env:
-        description: Further environment variables of the container.
+        description: Additional environment variables of the container.
         type: dict
         default: {}
       statefulset_annotations:
@@ -113,7 +117,7 @@ argument_specs:
         type: dict
         default: {}
       statefulset_node_selector:
-        description: Node labels that the pods need.
+        description: Node selector of the pods.
         type: dict
         default: {}
       statefulset_tolerations:
@@ -126,12 +130,12 @@ argument_specs:
         type: str
         default: ""
       statefulset_pull_secrets:
-        description: Names of secrets to pull the image with.
+        description: Names of the image pull Secrets.
         type: list
         elements: str
         default: []
       statefulset_adopt:
-        description: Take over a StatefulSet that this collection has not made, as it runs.
+        description: Take over a running StatefulSet that this collection did not create.
         type: bool
         default: false
       statefulset_force:
@@ -139,38 +143,40 @@ argument_specs:
         type: bool
         default: false
       statefulset_stable_seconds:
-        description: Seconds that the cluster must be healthy without a break before the role ends.
+        description: Seconds that the cluster must stay healthy before the role ends.
         type: int
         default: 10
       statefulset_wait_timeout:
-        description: Seconds to wait for that at most.
+        description: Maximum number of seconds to wait for a healthy cluster.
         type: int
         default: 900
       statefulset_wait_patience:
-        description: Seconds to bear a state that seldom mends by itself; raise it where an autoscaler adds nodes.
+        description: Seconds that a pod may stay in an error state that rarely clears without help. Increase it if an autoscaler adds nodes.
         type: int
       statefulset_min_free_percent:
         description: >-
-          How much of every volume must be free at the end. 0 asks nothing: a kubelet measures a new volume only after a minute, and
-          a new volume is empty.
+          Minimum free space on every volume at the end, in percent. 0 turns the check off, which suits new volumes. They are empty, and the kubelet
+          measures them only after a minute.
         type: int
         default: 0
       statefulset_evidence:
-        description: Collect evidence into one redacted archive when the members do not get healthy, or the update of a changed template fails.
+        description: Collect a redacted support bundle if the members do not become healthy, or if the update to a changed pod template fails.
         type: bool
         default: true
       statefulset_evidence_dest:
-        description: Folder for it, on the controller; empty is C(~/.local/state/robustmq-placement-center/evidence) (C($XDG_STATE_HOME)).
+        description: >-
+          Directory on the controller for the support bundle. Empty means C(~/.local/state/robustmq-placement-center/evidence) (follows
+          C($XDG_STATE_HOME)).
         type: path
         default: ""
       statefulset_receipt_dest:
         description: >-
-          Folder for the receipt as a file, on the controller, in C(NAMESPACE/NAME) below it; not given is
-          C(~/.local/state/robustmq-placement-center/receipts) (C($XDG_STATE_HOME)), empty is no file.
+          Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. The default is
+          C(~/.local/state/robustmq-placement-center/receipts) (follows C($XDG_STATE_HOME)). If empty, no file is written.
         type: path
       statefulset_storage:
-        description: Options of the StorageClass (see C(pc_apply)), where it is made in the same go.
+        description: Options of the StorageClass (see C(pc_apply)), to create it in the same run.
         type: dict
       statefulset_config:
-        description: Options of the configuration (see C(pc_apply)), where it is made in the same go.
+        description: Options of the server configuration (see C(pc_apply)), to create it in the same run.
         type: dict

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: The robustmq.placement_center developers
-  description: Services, disruption budget, network policy and StatefulSet, waited for in order
+  description: Create the Services, PodDisruptionBudget, NetworkPolicy and StatefulSet
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
 dependencies: []

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Start each member when the one before is a raft voter
+- name: Start each member once the previous member is a raft voter
   robustmq.placement_center.pc_apply:
     namespace: "{{ statefulset_namespace }}"
     name: "{{ statefulset_name }}"

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Wait for one member after the other, and for the proof of health
+- name: Wait until the cluster is healthy
   robustmq.placement_center.pc_health:
     namespace: "{{ statefulset_namespace }}"
     name: "{{ statefulset_name }}"

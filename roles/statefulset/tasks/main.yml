@@ -1,9 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Provision and prove, and say how it ended
+- name: Deploy and report the result
   vars:
-    # What moving the members left counts only where this run has moved them.
+    # The results of the upgrade role apply only if this run staged a template. Otherwise they are from an earlier cluster.
     statefulset_moved: "{{ (statefulset_staged | default({})).staged is defined }}"
     statefulset_results:
       - "{{ statefulset_protected | default({}) }}"
@@ -44,7 +44,7 @@
         loop_var: statefulset_step
         extended: true  # without this, Ansible merges the lists of several hosts and can reorder the steps
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

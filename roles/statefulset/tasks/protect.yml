@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Protect it from deletion
+- name: Protect the cluster from deletion
   robustmq.placement_center.pc_protect:
     namespace: "{{ statefulset_namespace }}"
     name: "{{ statefulset_name }}"

@@ -1,9 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Stage and move a changed template
+- name: Roll out the changed pod template
   block:
-    - name: Put the new template where it restarts nobody
+    - name: Stage the new pod template without restarting any member
       robustmq.placement_center.pc_stage:
         namespace: "{{ statefulset_namespace }}"
         name: "{{ statefulset_name }}"
@@ -12,7 +12,7 @@
         min_free_percent: "{{ statefulset_min_free_percent }}"
       register: statefulset_staged
 
-    - name: Move the members
+    - name: Update the members
       ansible.builtin.include_role:
         name: robustmq.placement_center.upgrade
         tasks_from: steps

@@ -1,7 +1,7 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Wait, and keep what explains it where that fails
+- name: Wait for the members and handle a failure
   block:
     - name: Select the steps that wait for the members
       ansible.builtin.include_tasks: "{{ statefulset_wait_step }}.yml"
@@ -11,7 +11,7 @@
         loop_var: statefulset_wait_step
         extended: true  # without this, Ansible merges the lists of several hosts and can reorder the steps
   rescue:
-    - name: Keep what explains it
+    - name: Collect a support bundle
       ansible.builtin.include_role:
         name: robustmq.placement_center.evidence
         tasks_from: after_failure
@@ -22,7 +22,7 @@
         evidence_dest: "{{ statefulset_evidence_dest }}"
       when: statefulset_evidence | robustmq.placement_center.given(true)
 
-    - name: Say why it failed, the first reason first
+    - name: Fail with the original error
       robustmq.placement_center.pc_summary:
         results: ["{{ statefulset_health }}"]
-        fail: "{{ [statefulset_health.msg, evidence_note | default('') if statefulset_evidence else ''] | select | join('; ') }}"
+        fail: "{{ [statefulset_health.msg, evidence_note | default('') if statefulset_evidence else ''] | select | join(' ') }}"

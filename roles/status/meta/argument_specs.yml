@@ -3,10 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: One screen that says how a cluster is
+    short_description: Show the health of a cluster on one screen
     description:
-      - Reads everything, changes nothing. The facts are in the variable status_health, how it ended in the job's statistics
-        (an artifact in AWX) as placement_center_status.
+      - Changes nothing. The result is in the variable status_health. The outcome is in the custom statistic (an artifact in AWX) placement_center_status.
     options:
       status_namespace:
         description: Namespace of the cluster.
@@ -17,29 +16,29 @@ argument_specs:
         type: str
         default: placement-center
       status_profile:
-        description: Generation of the server. With C(auto), the cluster decides, or the image for a first deployment.
+        description: The server generation. C(auto) reads it from the cluster, or from the image on a first deployment.
         type: str
         default: auto
       status_max_lag:
-        description: How many log entries a member may be behind its leader.
+        description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
       status_min_free_percent:
-        description: How much of every volume must be free. Unless it is given, 10 percent where the account may read node statistics; 0 asks nothing.
+        description: Minimum free space on every volume, in percent. The default is 10 if the account may read node statistics. 0 turns the check off.
         type: int
       status_measure_timeout:
-        description: How many seconds it looks again where only volumes that no kubelet has measured since the start speak against health; 0 looks once.
+        description: Seconds to keep polling if the only problem is a volume that the kubelet has not measured since its pod started. 0 checks once.
         type: int
         default: 90
       status_content:
-        description: Whether members are compared by what they hold; V(auto) where raft's numbers do not tell it, V(full) always, V(off) never.
+        description: When to compare the members' stored data. V(auto) compares it if the raft indexes are inconclusive, V(full) always, and V(off) never.
         type: str
       status_checks:
-        description: JMESPath conditions of your own, each with C(that) and C(says).
+        description: Your own health checks. Each has a JMESPath condition in C(that) and a message in C(says).
         type: list
         elements: dict
         default: []
       status_format:
-        description: C(screen) for people, or C(json).
+        description: The output format. C(screen) prints a table, and C(json) prints the result as JSON.
         type: str
         choices: [screen, json]
         default: screen
@@ -48,7 +47,7 @@ argument_specs:
         type: bool
         default: false
       status_what_if:
-        description: Nodes and zones of which it says what their loss would cost.
+        description: Nodes and zones for which to report the impact of an outage.
         type: list
         elements: str
         default: []

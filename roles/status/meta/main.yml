@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: The robustmq.placement_center developers
-  description: One screen that says how a cluster is
+  description: Show the health of a cluster on one screen
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
 dependencies: []

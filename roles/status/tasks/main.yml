@@ -1,16 +1,16 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Look, and say what was seen whatever it is
+- name: Check the cluster and report the result
   vars:
-    status_results:  # the first failure is told, else the last of them
+    status_results:  # the outcome is the first failure, or else the last result
       - "{{ status_placement | default({}) }}"
       - "{{ status_health | default({}) }}"
     status_data: >-
       {{ {'status_health': status_health | default({})}
          | combine({'status_placement': status_placement} if status_placement.concerns is defined else {}) }}
   block:
-    - name: Look
+    - name: Check the cluster's health
       robustmq.placement_center.pc_health:
         namespace: "{{ status_namespace }}"
         name: "{{ status_name }}"
@@ -24,7 +24,7 @@
         must_pass: "{{ status_must_pass }}"
       register: status_health
 
-    - name: Look at the nodes
+    - name: Check the placement of the members on nodes
       robustmq.placement_center.pc_placement:
         namespace: "{{ status_namespace }}"
         name: "{{ status_name }}"
@@ -34,7 +34,7 @@
       register: status_placement
       when: status_health.members | length > 0
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

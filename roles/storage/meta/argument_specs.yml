@@ -3,35 +3,36 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: StorageClass for the members' volumes
+    short_description: Create the StorageClass for the members' volumes
     description:
-      - Makes the StorageClass, or finds it already as wanted. Fields that cannot be changed are compared, never replaced.
+      - Creates the StorageClass unless it already matches. Immutable fields are compared, and the StorageClass is never replaced.
     options:
       storage_class:
-        description: Name of the class.
+        description: Name of the StorageClass.
         type: str
         default: ssd
       storage_provisioner:
-        description: Provisioner; empty means the class's own, else ebs.csi.aws.com. The in-tree name kubernetes.io/aws-ebs is accepted.
+        description: >-
+          The provisioner. Empty means that of the existing StorageClass, or else ebs.csi.aws.com. The in-tree name kubernetes.io/aws-ebs is accepted.
         type: str
         default: ""
       storage_parameters:
-        description: Parameters of the class; not given means gp3 with 3000 iops and 125 MiB/s on EBS, none elsewhere.
+        description: Parameters of the StorageClass. The default is gp3 with 3000 IOPS and 125 MiB/s on EBS, and no parameters elsewhere.
         type: dict
       storage_expandable:
-        description: Whether claims can grow.
+        description: Whether PVCs can be expanded.
         type: bool
         default: true
       storage_reclaim_policy:
-        description: What becomes of a volume when its claim is deleted.
+        description: What happens to a volume when its PVC is deleted.
         type: str
         choices: [Retain, Delete]
       storage_binding_mode:
-        description: When a volume is made.
+        description: The volume binding mode, which decides when a volume is provisioned.
         type: str
         choices: [WaitForFirstConsumer, Immediate]
       storage_require_driver:
-        description: Refuse when the provisioner has no CSIDriver object in the cluster.
+        description: Fail if the cluster has no CSIDriver object for the provisioner.
         type: bool
         default: true
       storage_force:

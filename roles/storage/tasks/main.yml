@@ -1,15 +1,15 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Provision, and say how it ended
+- name: Provision and report the result
   block:
-    - name: Provision the StorageClass
+    - name: Create or update the StorageClass
       robustmq.placement_center.pc_apply:
         storage: "{{ storage_options }}"
         force: "{{ storage_force }}"
       register: storage_applied
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

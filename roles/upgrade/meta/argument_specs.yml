@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 argument_specs:
   main:
-    short_description: Staged update, one member at a time, each behind proof
+    short_description: Update the members one at a time, with health checks
     description:
-      - Changes only what is given. May be killed at any moment; run again it goes on.
+      - Changes only the settings that you pass. If the role is interrupted, run it again to continue.
     options:
       upgrade_namespace:
         description: Namespace of the cluster.
@@ -16,125 +16,129 @@ argument_specs:
         type: str
         default: placement-center
       upgrade_profile:
-        description: Generation of the server. With C(auto), the cluster decides, or the image for a first deployment.
+        description: The server generation. C(auto) reads it from the cluster, or from the image on a first deployment.
         type: str
         default: auto
       upgrade_image:
-        description: The new image; empty leaves it.
+        description: The new image. Empty keeps the current image.
         type: str
         default: ""
       upgrade_config:
-        description: "Keys of the server's configuration, over those that it has now."
+        description: Server configuration keys that override the current ones.
         type: dict
         default: {}
       upgrade_log_level:
-        description: Level of the server's log (trace, debug, info, warn, error); empty leaves it as it is.
+        description: The server's log level (trace, debug, info, warn or error). Empty keeps the current level.
         type: str
         default: ""
       upgrade_resources:
-        description: Requests and limits; empty leaves them.
+        description: Resource requests and limits. Empty keeps the current ones.
         type: dict
         default: {}
       upgrade_probes:
-        description: A preset or a table; empty leaves them.
+        description: A probe preset or a dictionary. Empty keeps the current probes.
         type: raw
         default: ""
       upgrade_env:
-        description: Environment variables, over those that it has now.
+        description: Environment variables that are added to the current ones, or override them.
         type: dict
         default: {}
       upgrade_grace_period:
-        description: Seconds that a member has to stop by itself; not given leaves them.
+        description: The termination grace period in seconds. By default, the current value is kept.
         type: int
       upgrade_pre_stop:
-        description: A Kubernetes lifecycle handler, run before a member is told to stop; not given leaves it, C({}) removes it.
+        description: The container's preStop lifecycle handler. By default, the current handler is kept. C({}) removes it.
         type: dict
       upgrade_order:
-        description: C(ordinal), C(leader_last), or C(auto) for the one in which writes are expected to wait less.
+        description: The order of the restarts. One of C(ordinal), C(leader_last) or C(auto), which selects the order with the shorter expected write delay.
         type: str
         choices: [auto, ordinal, leader_last]
         default: auto
       upgrade_in_place:
-        description: Where only CPU and memory change, resize the pods as they run, if Kubernetes can.
+        description: If only CPU and memory change and Kubernetes supports it, resize the pods without restarting them.
         type: bool
         default: true
       upgrade_canary:
-        description: Stop after the first member; run again with it off to go on.
+        description: Stop after the first member. To continue, run the role again with this set to false.
         type: bool
         default: false
       upgrade_on_failure:
-        description: C(hold) leaves everything as it is; C(rollback) brings the members back.
+        description: What to do if the update fails. C(hold) stops and changes nothing more. C(rollback) returns the members to the previous revision.
         type: str
         choices: [hold, rollback]
         default: hold
       upgrade_allow_downgrade:
-        description: An older version is meant.
+        description: Allow a version that is older than the running version.
         type: bool
         default: false
       upgrade_allow_unknown_version:
-        description: An image without a version in its tag is meant.
+        description: Allow an image whose tag contains no version.
         type: bool
         default: false
       upgrade_force:
-        description: Take over the configuration where another field manager has set it.
+        description: Take over the configuration if another field manager has set it.
         type: bool
         default: false
       upgrade_bring_image:
-        description: "Bring the image to the members' nodes before anything is changed."
+        description: Pull the image on the members' nodes before changing anything.
         type: bool
         default: true
       upgrade_image_timeout:
-        description: Seconds that bringing the image may take.
+        description: Seconds that pulling the image may take.
         type: int
       upgrade_stable_seconds:
-        description: Seconds that everything must be proven without a break before the next member goes, and before the end.
+        description: Seconds that the cluster must stay healthy before the next member restarts, and before the role ends.
         type: int
       upgrade_step_timeout:
-        description: Seconds without a gain before it holds; with C(v0_1) at least 140 and the stable window.
+        description: Seconds without progress after which the operation stops. With C(v0_1), the minimum is 140 plus the stability window.
         type: int
       upgrade_wait_patience:
-        description: Seconds to bear a state that seldom mends by itself; raise it where an autoscaler adds nodes.
+        description: Seconds that a pod may stay in an error state that rarely clears without help. Increase it if an autoscaler adds nodes.
         type: int
       upgrade_max_lag:
-        description: How many log entries a member may be behind its leader.
+        description: Maximum number of raft log entries by which a member may lag its leader.
         type: int
       upgrade_min_free_percent:
-        description: How much of every volume must be free; 0 asks nothing, and needs no right to node statistics.
+        description: Minimum free space on every volume, in percent. 0 turns the check off and needs no permission to read node statistics.
         type: int
         default: 0
       upgrade_backup_max_age:
-        description: Refuse unless the newest backup that counts is younger than this, in hours; 0 asks for none.
+        description: Fail unless the newest usable backup is younger than this many hours. 0 turns the check off.
         type: int
       upgrade_proof_max_age:
-        description: Refuse unless a cluster was restored from a backup (C(drill)) less than this ago, in days; 0 asks for none.
+        description: Fail unless a restore test (C(drill)) passed within this many days. 0 turns the check off.
         type: int
       upgrade_signing_key_file:
-        description: The file with the key that backups were signed with, where that is not in Secret C(NAME-backup-key).
+        description: File with the key that signed the backups. Needed if the key is not in the Secret C(NAME-backup-key).
         type: str
       upgrade_write_probe:
-        description: Write through the leader meanwhile, and read it back at the end.
+        description: Send test writes to the leader during the operation, and read them back at the end.
         type: bool
         default: true
       upgrade_max_write_gap_ms:
-        description: Hold before the next member when writes have once waited longer; 0 sets no limit.
+        description: Stop before the next member if a write has waited longer than this many milliseconds. 0 means no limit.
         type: int
       upgrade_pause_writes:
-        description: Seconds for which writes may stand still while a member is away, where it would miss more than the server's log keeps.
+        description: Seconds for which writes may be paused while a member is down, if the member would otherwise miss more entries than the raft log keeps.
         type: int
       upgrade_rest_partition:
-        description: The partition to leave at the end; any but 0 is at least the number of members, and guards them against updates made past this collection.
+        description: >-
+          The StatefulSet partition to set at the end. Any value but 0 means at least the number of members, so that updates made outside this
+          collection restart no member.
         type: int
         default: 0
       upgrade_evidence:
-        description: Collect evidence into one redacted archive when it fails.
+        description: Collect a redacted support bundle if the operation fails.
         type: bool
         default: true
       upgrade_evidence_dest:
-        description: Folder for it, on the controller; empty is C(~/.local/state/robustmq-placement-center/evidence) (C($XDG_STATE_HOME)).
+        description: >-
+          Directory on the controller for the support bundle. Empty means C(~/.local/state/robustmq-placement-center/evidence) (follows
+          C($XDG_STATE_HOME)).
         type: path
         default: ""
       upgrade_receipt_dest:
         description: >-
-          Folder for the receipt as a file, on the controller, in C(NAMESPACE/NAME) below it; not given is
-          C(~/.local/state/robustmq-placement-center/receipts) (C($XDG_STATE_HOME)), empty is no file.
+          Directory on the controller for the receipt (operation record), which is written to C(NAMESPACE/NAME) in it. The default is
+          C(~/.local/state/robustmq-placement-center/receipts) (follows C($XDG_STATE_HOME)). If empty, no file is written.
         type: path

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 galaxy_info:
   author: The robustmq.placement_center developers
-  description: Staged update, one member at a time, each behind proof
+  description: Update the members one at a time, with health checks
   license: GPL-3.0-or-later
   min_ansible_version: "2.19"
 dependencies: []

@@ -1,16 +1,16 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Update, and say how it ended
+- name: Update and report the result
   vars:
-    # Of another cluster, which this run has updated before, where this one was refused.
+    # If staging failed, the other results are left over from a cluster that this play updated earlier.
     upgrade_moved: "{{ (upgrade_staged | default({})).staged is defined }}"
     upgrade_results: ["{{ upgrade_staged | default({}) }}", "{{ upgrade_steps | default({}) if upgrade_moved else {} }}"]
     upgrade_back: "{{ upgrade_rolled_back | default({}) if upgrade_moved else {} }}"
     upgrade_archive: "{{ evidence_archive | default({}) if upgrade_moved else {} }}"
     upgrade_steps_failed: "{{ upgrade_moved and upgrade_steps | default({}) is failed }}"
   block:
-    - name: Put the new template where it restarts nobody
+    - name: Stage the new pod template without restarting any member
       robustmq.placement_center.pc_stage:
         namespace: "{{ upgrade_namespace }}"
         name: "{{ upgrade_name }}"
@@ -23,7 +23,7 @@
         env: "{{ upgrade_env | default(omit, true) }}"
         grace_period: "{{ upgrade_grace_period | default(omit) }}"
         pre_stop: "{{ upgrade_pre_stop | default(omit) }}"
-        # Only a partition keeps evicted pods from a canary's revision, and lets a second member restart as it is.
+        # Only a partition keeps evicted pods off the canary's revision and lets a second member restart on its old revision.
         order: "{{ 'ordinal' if upgrade_order == 'auto' and upgrade_partitioned else upgrade_order }}"
         allow_downgrade: "{{ upgrade_allow_downgrade }}"
         allow_unknown_version: "{{ upgrade_allow_unknown_version }}"
@@ -39,10 +39,10 @@
       vars:
         upgrade_partitioned: "{{ upgrade_canary | robustmq.placement_center.given(false) or upgrade_pause_writes | default(0) | int > 0 }}"
 
-    - name: Move the members
+    - name: Update the members
       ansible.builtin.import_tasks: steps.yml
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:

@@ -1,10 +1,10 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Shared with the role statefulset: there is one way in which a member is ever replaced.
-- name: Move the members, one at a time, each behind proof
+# The statefulset role also uses this file, so that members are always updated in the same way.
+- name: Update the members and handle a failure
   block:
-    - name: Move them
+    - name: Update the members one at a time
       robustmq.placement_center.pc_partition_step:
         namespace: "{{ upgrade_namespace }}"
         name: "{{ upgrade_name }}"
@@ -23,12 +23,12 @@
         rest_partition: "{{ upgrade_rest_partition }}"
       register: upgrade_steps
   rescue:
-    - name: Forget what was noted of another cluster before
+    - name: Clear the rollback note of an earlier cluster
       ansible.builtin.set_fact:
         upgrade_rollback_note: ""
 
-    # Before a way back, which takes the logs of a broken pod with it.
-    - name: Keep what explains it
+    # This runs before the rollback, which deletes the broken pod and its logs.
+    - name: Collect a support bundle
       ansible.builtin.include_role:
         name: robustmq.placement_center.evidence
         tasks_from: after_failure
@@ -39,10 +39,10 @@
         evidence_dest: "{{ upgrade_evidence_dest }}"
       when: upgrade_evidence | robustmq.placement_center.given(true) and not ansible_check_mode
 
-    - name: Bring the members back, where that was asked for
+    - name: Roll back if requested
       when: upgrade_on_failure == 'rollback' and upgrade_steps.state | default('') == 'held'
       block:
-        - name: Bring them back
+        - name: Roll back the members
           robustmq.placement_center.pc_rollback:
             namespace: "{{ upgrade_namespace }}"
             name: "{{ upgrade_name }}"
@@ -57,15 +57,15 @@
             receipt_dest: "{{ upgrade_receipt_dest | default(omit) }}"
           register: upgrade_rolled_back
 
-        - name: Note that they are back
+        - name: Record that the rollback succeeded
           ansible.builtin.set_fact:
-            upgrade_rollback_note: the members are back on the revision before
+            upgrade_rollback_note: The members were rolled back to the previous revision.
       rescue:
-        - name: Note why they are not
+        - name: Record why the rollback failed
           ansible.builtin.set_fact:
-            upgrade_rollback_note: "the way back failed: {{ upgrade_rolled_back.msg | default('no reason was given') }}"
+            upgrade_rollback_note: "The rollback failed: {{ upgrade_rolled_back.msg | default('No reason was given.') }}"
 
-    - name: Say why it failed, the first reason first
+    - name: Fail with the original error
       robustmq.placement_center.pc_summary:
         results: ["{{ upgrade_steps }}"]
-        fail: "{{ [upgrade_steps.msg, upgrade_rollback_note, evidence_note | default('') if upgrade_evidence else ''] | select | join('; ') }}"
+        fail: "{{ [upgrade_steps.msg, upgrade_rollback_note, evidence_note | default('') if upgrade_evidence else ''] | select | join(' ') }}"

@@ -1,9 +1,9 @@
 ---
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Wake, and say how it ended
+- name: Wake and report the result
   block:
-    - name: Start the members, and prove them
+    - name: Start the members and check their health
       robustmq.placement_center.pc_hibernate:
         namespace: "{{ wake_namespace }}"
         name: "{{ wake_name }}"
@@ -16,7 +16,7 @@
         state: awake
       register: wake_result
   always:
-    - name: Leave the outcome to the job
+    - name: Save the outcome as a job artifact
       ansible.builtin.set_stats:
         aggregate: false
         data:
