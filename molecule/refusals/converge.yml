@@ -20,7 +20,7 @@
       - {name: "A class that is there, with other values", asked: storage, refused: class_differs, storage_binding_mode: Immediate}
       - {name: A key that the server would ignore, asked: config, refused: config_unknown_key, config_values: {raft: {hartbeat_interval_ms: 1}}}
       - {name: A value of the wrong type, asked: config, refused: config_invalid, config_values: {raft: {heartbeat_interval_ms: soon}}}
-      - {name: An update of what is not there, asked: upgrade, refused: set_missing, upgrade_name: nobody, upgrade_image: robustmq/placement-center:0.4.0}
+      - {name: An update of a missing cluster, asked: upgrade, refused: set_missing, upgrade_name: nobody, upgrade_image: robustmq/placement-center:0.4.0}
       - {name: A version that skips others, asked: upgrade, refused: version_skew, upgrade_image: robustmq/placement-center:9.9.9}
       - {name: An older version, asked: upgrade, refused: downgrade, upgrade_image: robustmq/placement-center:0.1.0}
       - {name: An image that does not exist, asked: upgrade, refused: image_unavailable, upgrade_image: robustmq/placement-center:0.4.9}
@@ -33,8 +33,8 @@
          backup_method: restic, backup_source: live, backup_repository: /nowhere, backup_secret: nobody}
       - {name: A repository whose Secret is not there, asked: backup, refused: mover_stuck,
          backup_method: restic, backup_repository: s3:http://127.0.0.1/x, backup_secret: nobody}
-      - {name: A restore of what is not there, asked: restore, refused: backup_missing, restore_backup_id: nobody}
-      - {name: A proof of what is not there, asked: drill, refused: backup_missing, drill_backup_id: nobody}
+      - {name: A restore of a missing backup, asked: restore, refused: backup_missing, restore_backup_id: nobody}
+      - {name: A restore test of a missing backup, asked: drill, refused: backup_missing, drill_backup_id: nobody}
       - {name: A member that is not one, asked: replace_member, refused: ordinal_unknown, replace_member_ordinal: 7, replace_member_discard: placement-center-7}
       - {name: A member whose name was not typed, asked: replace_member, refused: not_confirmed,
          replace_member_ordinal: 2, replace_member_discard: placement-center-1}

@@ -1,9 +1,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0 or later (see LICENSES/GPL-3.0-or-later.txt)
-"""Looks at the host's variables, and at which cluster they mean, before anything else is done: on the
-controller, without a connection or a process. No rule of its own.
-"""
+"""Checks a host's variables and finds its kubeconfig context, on the controller and before any other task."""
 
 from __future__ import annotations
 
@@ -20,53 +18,62 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.typed import strip_markup
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import (
     commands,
+    ignored_variables,
     run_summary,
     terminal,
-    unread,
 )
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import variables as checking
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.begun import current_context
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.given import is_misread, is_unset
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import variables as variable_checks
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.input_values import (
+    is_changed_by_yaml,
+    is_unset,
+)
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.kube_context import (
+    find_current_context,
+)
 
-try:  # ansible-core's own note of the file and line that a value came from; without it the name alone is told
+try:  # Origin is internal to ansible-core. Without it, errors name the variable but not its file and line.
     from ansible._internal._datatag._tags import Origin
 except ImportError:
     Origin = None
 
 PLAYBOOKS = pathlib.Path(__file__).parents[2] / "playbooks"
 ROLES = PLAYBOOKS.parent / "roles"
-CUT = "_raw_params"  # as which Ansible keeps the words behind -e that belong to no variable
+STRAY_WORDS_KEY = "_raw_params"  # Ansible stores the words of -e that belong to no variable under this name
 SPEC: dict[str, t.Any] = {"own": {"type": "list", "elements": "str", "default": []}}
 
 
 class ActionModule(ActionBase):
-    """pc_variables."""
+    """The action plugin that implements pc_variables."""
 
     TRANSFERS_FILES = False
     _requires_connection = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
-        """Nothing, or the refusal."""
+        """Return the kubeconfig context to pin, or a failure that lists the invalid variables."""
         result: dict[str, t.Any] = super().run(tmp, task_vars)
         _checked, options = self.validate_argument_spec(argument_spec=SPEC)
-        known = checking.read_by(path.read_text(encoding="utf-8") for path in PLAYBOOKS.rglob("*.yml"))
-        # As they were written: to fill templates in would run their lookups once more.
-        given = checking.to_check(task_vars or {}, known, options["own"])
-        places = {name: _place(name, value) for name, value in given.items()}
+        known = variable_checks.find_known_variables(
+            path.read_text(encoding="utf-8") for path in PLAYBOOKS.rglob("*.yml")
+        )
+        # Use the raw values, because rendering their templates would run their lookups again.
+        given = variable_checks.select_variables_to_check(task_vars or {}, known, options["own"])
+        places = {name: _find_origin(name, value) for name, value in given.items()}
         mapped = self._loader.load_from_file(str(PLAYBOOKS / "vars/names.yml"), cache="none")
         try:
             raise_first(
                 [
-                    *self._cut(),
-                    *checking.refusals(given, known, places),
-                    *checking.misfits(given, mapped, self._option, places),
-                    *_misread(given),
-                    *checking.mistyped(map(str, context.CLIARGS.get("extra_vars") or ()), given),
-                    *checking.overruled(task_vars or {}, mapped),
-                    *self._unread(task_vars or {}, known),
+                    *self._check_split_values(),
+                    *variable_checks.check_names_and_values(given, known, places),
+                    *variable_checks.check_types(given, mapped, self._find_role_option, places),
+                    *_check_yaml_numbers(given),
+                    *variable_checks.check_command_line_numbers(
+                        map(str, context.CLIARGS.get("extra_vars") or ()), given
+                    ),
+                    *variable_checks.check_overrides(task_vars or {}, mapped),
+                    *self._check_ignored_variables(task_vars or {}, known),
                 ]
             )
-            return {**result, "context": self._context(task_vars or {})}
+            return {**result, "context": self._find_context(task_vars or {})}
         except Refused as exc:
             messages = strip_markup({**exc.partial, "msg": exc.words, "hint": exc.hint})
             failure = {**result, **messages, "failed": True, "reason": exc.reason}
@@ -78,66 +85,68 @@ class ActionModule(ActionBase):
             terminal.print_summary(f"the variable check (host {host})", run_summary.build_rows(run))
         return terminal.shorten_failure(self._task, failure, host)
 
-    def _cut(self) -> list[Refused]:
-        """A value with spaces, of which the shell's quotes are gone. It is not told, since it may be a
-        secret.
+    def _check_split_values(self) -> list[Refused]:
+        """Return an error if Ansible split a ``-e`` value at a space. The value may be secret and is not
+        shown.
         """
-        if CUT not in load_extra_vars(self._loader):
+        if STRAY_WORDS_KEY not in load_extra_vars(self._loader):
             return []
-        text = "what follows a space in a value of -e belongs to no variable, and would be lost"
-        return [Refused("bad_input", text, """write it as JSON: -e '{"pc_env": {"A": "1", "B": "2"}}'""")]
+        text = "A value of -e contains a space, and Ansible would ignore the text after the space."
+        return [Refused("bad_input", text, """Pass it as JSON: -e '{"pc_env": {"A": "1", "B": "2"}}'""")]
 
-    def _option(self, name: str) -> t.Mapping[str, t.Any] | None:
-        """The specification of a role's variable; its name begins with the role's."""
+    def _find_role_option(self, name: str) -> t.Mapping[str, t.Any] | None:
+        """Return the argument spec of a role variable, or None if no role has it."""
         roles = [path.name for path in ROLES.iterdir() if name.startswith(f"{path.name}_")]
         if not roles:
             return None
         path = ROLES / max(roles, key=len) / "meta/argument_specs.yml"
-        specs = self._loader.load_from_file(str(path), cache="all", unsafe=True)  # only read: no copy
+        specs = self._loader.load_from_file(str(path), cache="all", unsafe=True)  # not modified, so no copy
         found: t.Mapping[str, t.Any] | None = specs["argument_specs"]["main"]["options"].get(name)
         return found
 
-    def _context(self, variables: t.Mapping[str, t.Any]) -> str:
-        """The current context where nobody has named one, for all tasks that follow."""
+    def _find_context(self, variables: t.Mapping[str, t.Any]) -> str:
+        """Return the context for all later tasks, or an empty string if the user has set one."""
         if not is_unset(variables.get("pc_context")):
             return ""
         try:
-            told = self._templar.template(variables.get("pc_shared_connection") or {})
-        except AnsibleError:  # the next task says it
+            connection = self._templar.template(variables.get("pc_shared_connection") or {})
+        except AnsibleError:  # the next task reports the error
             return ""
-        return current_context(told.get("kubeconfig"), os.environ)
+        return find_current_context(connection.get("kubeconfig"), os.environ)
 
-    def _unread(self, variables: t.Mapping[str, t.Any], known: checking.Known) -> list[Refused]:
+    def _check_ignored_variables(
+        self, variables: t.Mapping[str, t.Any], known: variable_checks.Known
+    ) -> list[Refused]:
         play = self._task.get_play()
         early = {*play.vars, *load_extra_vars(self._loader)}
         waves = bool(play.serial) and len(variables.get("ansible_play_hosts_all") or ()) > 1
         groups = variables.get("group_names") or ()
         unset = known.keys() - variables.keys()
         return [
-            *unread.too_late(variables, early, waves),
-            *unread.beside(pathlib.Path.cwd(), str(variables.get("inventory_hostname", "")), groups, unset),
+            *ignored_variables.check_host_selection(variables, early, waves),
+            *ignored_variables.check_working_directory(
+                pathlib.Path.cwd(), str(variables.get("inventory_hostname", "")), groups, unset
+            ),
         ]
 
 
-def _place(name: str, value: t.Any) -> str:
-    """Where a variable was written; a truth value cannot carry such a note, but its name can."""
-    notes = [Origin.get_tag(each) for each in (value, name)] if Origin else []
-    return next((str(note) for note in notes if note and note != Origin.UNKNOWN), "")
+def _find_origin(name: str, value: t.Any) -> str:
+    """Return where a variable is defined. A boolean has no origin tag, but its name can have one."""
+    origins = [Origin.get_tag(each) for each in (value, name)] if Origin else []
+    return next((str(origin) for origin in origins if origin and origin != Origin.UNKNOWN), "")
 
 
-def _misread(given: t.Mapping[str, t.Any]) -> list[Refused]:
-    """Numbers that somebody has written into a table of texts, and that would come there as others. They are
-    not told, since one may be a secret.
-    """
+def _check_yaml_numbers(given: t.Mapping[str, t.Any]) -> list[Refused]:
+    """Return an error for each number in a string map that YAML has changed. Values are not shown."""
     found = []
-    for name in checking.TEXTS:
+    for name in variable_checks.STRING_MAPS:
         table = given.get(name)
         for key, value in table.items() if isinstance(table, dict) else ():
             place = Origin.get_tag(value) if Origin and not isinstance(value, (str, bool)) else None
             if not (place and place.path and place.line_num and place.col_num):
                 continue
             line = linecache.getline(place.path, place.line_num)
-            if is_misread(line, place.col_num - 1, value):
-                text = f"{name}.{key} ({place}): YAML reads this value otherwise than it is written"
-                found.append(Refused("bad_input", text, "put it in quotes"))
+            if is_changed_by_yaml(line, place.col_num - 1, value):
+                text = f"YAML changes the value of {name}.{key} ({place}) by reading it as a number or date."
+                found.append(Refused("bad_input", text, "Put the value in quotes."))
     return found

@@ -2,43 +2,44 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0 or later (see LICENSES/GPL-3.0-or-later.txt)
-"""A kubeconfig's path as it was meant where the command was typed."""
+"""The filter that resolves a kubeconfig path from the user's working directory."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: kubeconfig
-short_description: A kubeconfig's path, counted from where the command was typed
+short_description: Resolve a kubeconfig path from the working directory
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Modules run in the playbook's folder, which is in the collection; a relative path would count from there.
-  - Several paths with a colon between them are counted one by one. A kubeconfig that is no path stays.
+  - Modules run in the playbook's directory, which is inside the collection. Without this filter, a relative
+    path would be resolved from there.
+  - Each path in a colon-separated list is resolved. A kubeconfig that is not a path is returned unchanged.
 options:
   _input:
-    description: The kubeconfig that was given; empty where none was.
+    description: The kubeconfig that the user set, or an empty string.
     type: raw
     required: true
   environment:
-    description: What the environment names. It counts only where nothing was given and it has a relative
-      path; modules read the others themselves.
+    description: The kubeconfig path from the environment. It is used only if the input is empty and the path
+      is relative. The modules read absolute paths from the environment themselves.
     type: str
     required: true
   here:
-    description: The folder in which the command was typed.
+    description: The user's working directory.
     type: str
     required: true
 """
 
 EXAMPLES = r"""
-- name: Show which file is meant
+- name: Show the resolved path
   ansible.builtin.debug:
     msg: "{{ './kc' | robustmq.placement_center.kubeconfig('', '/home/me') }}"
 """
 
 RETURN = r"""
 _value:
-  description: The kubeconfig, empty where modules find it themselves.
+  description: The kubeconfig. Empty if the modules can find it themselves.
   type: raw
 """
 
@@ -47,24 +48,24 @@ import typing as t
 
 
 def kubeconfig(given: t.Any, environment: str, here: str) -> t.Any:
-    """What modules are to be told."""
+    """Return the modules' kubeconfig option. It is empty if the modules can find the file themselves."""
     if given and not isinstance(given, str):
         return given
     if given:
-        return _from(here, given)
-    found = _from(here, environment)
-    return found if environment and found != _from("", environment) else ""
+        return _resolve_paths(here, given)
+    found = _resolve_paths(here, environment)
+    return found if environment and found != _resolve_paths("", environment) else ""
 
 
-def _from(folder: str, paths: str) -> str:
-    """Each of them from this folder, unless it counts from none."""
+def _resolve_paths(folder: str, paths: str) -> str:
+    """Return the list of paths with each relative path resolved from the folder."""
     named = [os.path.expanduser(path) for path in paths.split(os.pathsep) if path]
     return os.pathsep.join(os.path.normpath(os.path.join(folder, path)) for path in named)
 
 
 class FilterModule:
-    """The filter by its name."""
+    """Registers the filter with Ansible."""
 
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
-        """What this file offers."""
+        """Return the filter by name."""
         return {"kubeconfig": kubeconfig}

@@ -2,43 +2,43 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0 or later (see LICENSES/GPL-3.0-or-later.txt)
-"""How an operation ended, small enough to be handed from one job to the next."""
+"""The filter that condenses registered results into a job artifact."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: outcome
-short_description: How an operation ended, small enough to be handed from one job to the next
+short_description: Condense registered results into a job artifact
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Makes one small dictionary of what the tasks of a role have registered. The roles of this collection leave
-    it to the job as the artifact C(placement_center_PLAYBOOK).
+  - Builds one small dictionary from the registered results of a role. The roles of this collection publish it
+    as the artifact C(placement_center_PLAYBOOK), which AWX passes to the next job.
 positional: host, evidence, way_back, otherwise
 options:
   _input:
-    description: What the tasks have registered, in their order; an empty dictionary for one that did not run.
+    description: The registered results in task order. Use an empty dictionary for a task that did not run.
     type: list
     elements: dict
     required: true
   host:
-    description: The host that it is about.
+    description: The inventory host that the results belong to.
     type: str
     required: true
   evidence:
-    description: The result of the collection of evidence, where there was one.
+    description: The result of collecting the support bundle, if any.
     type: dict
   way_back:
-    description: The result of the way back, where there was one.
+    description: The result of the rollback, if any.
     type: dict
   otherwise:
-    description: The state of a result that has none.
+    description: The state to report if the result has none.
     type: str
     default: done
 """
 
 EXAMPLES = r"""
-- name: Leave the outcome to the job
+- name: Save the outcome as a job artifact
   ansible.builtin.set_stats:
     aggregate: false
     data:
@@ -48,10 +48,10 @@ EXAMPLES = r"""
 RETURN = r"""
 _value:
   description:
-    - The keys V(host), V(state), V(reason) (a stable code, empty where nothing was refused or failed),
-      V(message), V(healthy) (null where nobody looked), V(changed), V(receipt) (its name in the ConfigMap
-      C(NAME-receipts)), V(id) (of a backup), V(way_back) (the state of the rollback that a failed update has
-      led to) and V(file) (the path of the evidence's archive, or of the page).
+    - A dictionary with the keys V(host), V(state), V(reason) (the reason code, empty if nothing failed),
+      V(message), V(healthy) (null if health was not checked), V(changed), V(receipt) (the key of the
+      operation record in the ConfigMap C(NAME-receipts)), V(id) (the backup ID), V(way_back) (the state of
+      the rollback after a failed update) and V(file) (the path of the support bundle or report).
   type: dict
 """
 
@@ -61,8 +61,8 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import o
 
 
 class FilterModule:
-    """The filter by its name."""
+    """Registers the filter with Ansible."""
 
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
-        """What this file offers."""
+        """Return the filter by name."""
         return {"outcome": outcome.outcome}

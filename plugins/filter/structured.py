@@ -2,30 +2,29 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0 or later (see LICENSES/GPL-3.0-or-later.txt)
-"""A list or a table that came as text, as key=value, inventories and surveys give it."""
+"""The filter that parses a string into a list or a dictionary."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: structured
-short_description: A list or a table, also where it was given as text
+short_description: Parse a string into a list or a dictionary
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Reads the text of a list or a table, in YAML or JSON. Only YAML files and C(-e) with JSON give a variable
-    its structure; C(-e key=value), an INI inventory and the answer to a survey's question give text.
-  - A number or a date in such a text that YAML would read otherwise than it is written, as V(0640) or
-    V(1.10), stays a text.
-  - Any other text stays as it is. Where O(otherwise) is a list it is an item of one, or several with commas
-    between them. V(true) and V(false) are an error.
+  - Parses a string that contains a YAML or JSON list or dictionary. C(-e key=value), INI inventories and AWX
+    surveys supply only strings. Only YAML files and C(-e) with JSON supply structured values.
+  - A number or date that YAML would change, such as V(0640) or V(1.10), stays a string.
+  - Any other string is split at commas if O(otherwise) is a list, and is returned unchanged if not.
+  - V(true) and V(false) are an error.
 positional: otherwise
 options:
   _input:
-    description: What was given.
+    description: The value to parse.
     type: raw
     required: true
   otherwise:
-    description: What counts where nothing was given, which an empty text and null are as well.
+    description: The result if the value is an empty string or null.
     type: raw
     default: ""
 """
@@ -38,18 +37,18 @@ EXAMPLES = r"""
 
 RETURN = r"""
 _value:
-  description: The list or the table, or what was given.
+  description: The list or dictionary, or the unchanged input.
   type: raw
 """
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import given
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import input_values
 
 
 class FilterModule:
-    """The filter by its name."""
+    """Registers the filter with Ansible."""
 
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
-        """What this file offers."""
-        return {"structured": given.structured}
+        """Return the filter by name."""
+        return {"structured": input_values.structured}

@@ -2,38 +2,36 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0 or later (see LICENSES/GPL-3.0-or-later.txt)
-"""A pattern of hosts that matches some, for a play of which tags leave something; Ansible ends with success
-where nothing is to be done.
-"""
+"""The lookup that fails a play if it would run on no host or run no task, which Ansible treats as success."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: targets
-short_description: A pattern of hosts, refused where it matches none
+short_description: Return a host pattern, or fail if it matches no host
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Returns the pattern as it is, for the keyword C(hosts) of a play.
-  - Fails where no host of the inventory is matched, or C(--limit) leaves none. Ansible itself skips such a
-    play and ends with success, so that a backup which nobody makes would look like one.
-  - Fails for the same reason where C(--tags) or C(--skip-tags) leave nothing of a playbook of this
-    collection. One that another playbook imports may have tags of that, and is passed over as ever.
+  - Returns the pattern unchanged, for the C(hosts) keyword of a play.
+  - Fails if the pattern matches no inventory host, or if C(--limit) excludes all matches. Ansible would skip
+    such a play and report success, so a backup that never ran would look successful.
+  - For the same reason, fails if C(--tags) or C(--skip-tags) exclude every task of a playbook of this
+    collection. An imported playbook can inherit tags from the import, so it is skipped as usual.
 options:
   _terms:
-    description: Patterns as C(hosts) takes them.
+    description: Host patterns, in the format of the C(hosts) keyword.
     type: list
     elements: raw
     required: true
 """
 
 EXAMPLES = r"""
-- name: Look at every cluster of a group
+- name: Check every cluster of a group
   hosts: "{{ lookup('robustmq.placement_center.targets', 'placement_center') }}"
   connection: local
   gather_facts: false
   tasks:
-    - name: Look at it
+    - name: Check the cluster's health
       robustmq.placement_center.pc_health:
 """
 
@@ -54,16 +52,16 @@ from ansible.plugins.lookup import LookupBase
 
 
 class LookupModule(LookupBase):
-    """The lookup by its name."""
+    """The targets lookup."""
 
     def run(self, terms: list[t.Any], variables: t.Any = None, **_kwargs: t.Any) -> list[t.Any]:
-        """The patterns.
+        """Return the host patterns unchanged.
 
-        :raises AnsibleError: they match no host, or nothing would be done there.
+        :raises AnsibleError: a pattern matches no host, or the tags exclude every task.
         """
-        _refuse_tags(variables or {})
+        _check_tags(variables or {})
         groups = (variables or {}).get("groups")
-        if groups is None:  # nobody has read an inventory
+        if groups is None:  # no inventory is loaded
             return terms
 
         limit = variables.get("ansible_limit")
@@ -75,33 +73,35 @@ class LookupModule(LookupBase):
         inventory.subset(limit)
         for pattern in terms:
             if not inventory.get_hosts(pattern=pattern):
-                left = f", of those that --limit {limit} leaves" if limit else ""
+                limit_note = f" within --limit {limit}" if limit else ""
                 raise AnsibleError(
-                    f"pc_hosts: {pattern!r} matches no host{left}; nothing was done."
-                    " ansible-inventory --graph shows those that there are"
+                    f"The pc_hosts pattern {pattern!r} matches no host{limit_note}. Nothing was changed."
+                    " Run ansible-inventory --graph to list the hosts."
                 )
         return terms
 
 
-OURS = "robustmq.placement_center."
-PLAIN = {"all", "untagged"}  # by which tasks without a tag are named
+COLLECTION_PREFIX = "robustmq.placement_center."
+UNTAGGED_SELECTORS = {"all", "untagged"}  # the tags that select untagged tasks
 
 
-def _refuse_tags(variables: t.Mapping[str, t.Any]) -> None:
-    """:raises AnsibleError: a playbook of ours was called by itself, and tags leave nothing of it."""
+def _check_tags(variables: t.Mapping[str, t.Any]) -> None:
+    """Raise AnsibleError if a collection playbook is run directly and the tags exclude all its tasks."""
     run, skipped = (set(variables.get(f"ansible_{kind}_tags") or ()) for kind in ("run", "skip"))
-    nothing = bool((run and not run & PLAIN) or skipped & PLAIN)
-    # ``playbook_dir`` is ours too where another playbook imports one, so the command line is asked.
-    if nothing and any(map(_is_ours, context.CLIARGS.get("args") or ())):
+    excludes_all = bool((run and not run & UNTAGGED_SELECTORS) or skipped & UNTAGGED_SELECTORS)
+    # Check the command line, because ``playbook_dir`` is the same for an imported playbook.
+    if excludes_all and any(map(_is_collection_playbook, context.CLIARGS.get("args") or ())):
         raise AnsibleError(
-            "no task of this playbook has a tag, so that these tags leave nothing of it; nothing was done."
-            " Leave --tags and --skip-tags away, ANSIBLE_RUN_TAGS and ANSIBLE_SKIP_TAGS too, and [tags] of"
-            " ansible.cfg"
+            "The tags exclude every task, because this playbook's tasks have no tags. Nothing was changed."
+            " Remove --tags, --skip-tags, ANSIBLE_RUN_TAGS, ANSIBLE_SKIP_TAGS and the [tags] section of"
+            " ansible.cfg."
         )
 
 
-def _is_ours(playbook: str) -> bool:
-    """By its name in the collection, or by its path, as in AWX's copy of the project."""
+def _is_collection_playbook(playbook: str) -> bool:
+    """Return whether the name or path is a playbook of this collection, including AWX's project copy."""
     folder = os.path.dirname(playbook)
-    beside = ("tasks/first.yml", "vars/names.yml")
-    return playbook.startswith(OURS) or all(os.path.isfile(os.path.join(folder, name)) for name in beside)
+    companion_files = ("tasks/first.yml", "vars/names.yml")
+    return playbook.startswith(COLLECTION_PREFIX) or all(
+        os.path.isfile(os.path.join(folder, name)) for name in companion_files
+    )

@@ -17,8 +17,8 @@ from .errors import BadInput, PcError
 from .k8s import auth
 from .redact import Redactor, presentable, readable
 
-CONTENT = "the content of a kubeconfig"  # what Ansible knows in place of it
-WRITTEN_BACK = {"template"}  # results that another task writes to the cluster, as they are
+KUBECONFIG_PLACEHOLDER = "the content of a kubeconfig"  # Ansible sees this instead of the content
+VERBATIM_KEYS = {"template"}  # result keys that a later task writes to the cluster unchanged
 # The result keys that contain messages. All other keys contain data, in which backticks are kept.
 MESSAGE_KEYS = frozenset(
     {"msg", "hint", "summary", "refusals", "reasons", "concerns", "screen", "table", "plan", "notes"}
@@ -27,72 +27,76 @@ MESSAGE_KEYS = frozenset(
 
 
 class Kubeconfig(str):
-    """The option's type: ``raw`` by its name, as it is documented, and a converter to Ansible.
+    """The type converter of the kubeconfig option. Its name is ``raw``, as documented.
 
-    A path stays. A content is kept from Ansible, which logs every parameter before anybody could tell it what
-    in there is secret, and returns them all; as a text it is a mistake, and nobody needs it.
+    Ansible logs and returns every parameter before a module can mark parts of it as secret. The converter
+    therefore keeps a kubeconfig's content and gives Ansible a placeholder. Content that is passed as a string
+    is invalid and is discarded.
     """
 
     content: t.Any = None
 
     def __call__(self, given: t.Any) -> str:
-        """The path, or what stands for a content."""
+        """Return a path unchanged, or the placeholder for a kubeconfig's content."""
         if not isinstance(given, str):
             self.content = given
         elif "\n" not in given and Redactor().line(given) == given:
             return given
-        return CONTENT
+        return KUBECONFIG_PLACEHOLDER
 
 
-OWN_KEYS = ("env", "values")  # options whose keys are somebody's own: what stands there may be a secret
+FREE_FORM_OPTIONS = ("env", "values")  # options with user-defined keys, whose values may be secret
 
 
-def shown(options: t.Any) -> t.Any:
-    """Options as Ansible may log and return them, which it does with all of them."""
+def redact_options(options: t.Any) -> t.Any:
+    """Return the options with secrets redacted, because Ansible logs and returns all of them."""
     redactor = Redactor()
     if not isinstance(options, dict):
         return options
-    found = {}
+    redacted = {}
     for name, value in options.items():
-        if name in OWN_KEYS:
-            found[name] = redactor.tree(value, free=True)
+        if name in FREE_FORM_OPTIONS:
+            redacted[name] = redactor.tree(value, free=True)
         elif name == "proxy" and isinstance(value, str):
-            found[name] = redactor.line(value)
+            redacted[name] = redactor.line(value)
         else:
-            found[name] = shown(value)
-    return found
+            redacted[name] = redact_options(value)
+    return redacted
 
 
 class Module(AnsibleModule):
-    """Tells the system's log what it was called with, but for secrets."""
+    """An AnsibleModule that redacts secrets from the invocation that it writes to the system log."""
 
     params: dict[str, t.Any]
 
     def fail_json(self, *words: t.Any, **facts: t.Any) -> None:
-        """What Ansible itself refuses is an option, and has a code too."""
+        """Fail with the reason code ``bad_input`` by default, for options that Ansible itself rejects."""
         super().fail_json(*words, **{"reason": "bad_input", **facts})
 
     def _log_invocation(self) -> None:
-        given, self.params = self.params, shown(self.params)
+        given, self.params = self.params, redact_options(self.params)
         try:
             super()._log_invocation()
         finally:
             self.params = given
 
 
-def no_negative(spec: t.Mapping[str, t.Any], given: t.Mapping[str, t.Any], above: str = "") -> None:
-    """Other programs take -1 for "all" or "without end"; here it would be a number like any, and a backup
-    with ``keep_last: -1`` would keep one.
+def reject_negative_numbers(
+    spec: t.Mapping[str, t.Any], given: t.Mapping[str, t.Any], prefix: str = ""
+) -> None:
+    """Reject negative integer options.
 
-    :raises BadInput: an option is a number below zero.
+    Other tools read -1 as "all" or "unlimited". Here, ``keep_last: -1`` would keep only one backup.
+
+    :raises BadInput: an integer option is below zero.
     """
     for name, option in spec.items():
         value = given.get(name)
         if option.get("type") == "int" and value is not None and value < 0:
             hint = "Set a number that is 0 or more, or omit the option to use its default."
-            raise BadInput(f"{above}{name}", value, "it must be 0 or more.", hint)
+            raise BadInput(f"{prefix}{name}", value, "it must be 0 or more.", hint)
         if isinstance(value, dict):
-            no_negative(option.get("options") or {}, value, f"{above}{name}.")
+            reject_negative_numbers(option.get("options") or {}, value, f"{prefix}{name}.")
 
 
 def _strip_message_markup(result: dict[str, t.Any]) -> dict[str, t.Any]:
@@ -104,34 +108,34 @@ def run(
     spec: dict[str, t.Any],
     read_only: bool | t.Callable[[Options], bool] = False,
 ) -> None:
-    """Give ``work`` its job and Ansible its answer; an error of the family is a failure with its facts.
+    """Run ``work`` with a module context and exit with its result. A PcError becomes a module failure.
 
-    :param read_only: whether the module leaves the StatefulSet and its members alone, with these options.
-        Only such a module accepts a StatefulSet that another controller owns.
+    :param read_only: whether the module leaves the StatefulSet and its members unchanged with these options.
+        Only a read-only module accepts a StatefulSet that another controller owns.
     """
     kubeconfig = Kubeconfig("raw")
     options = {**AUTH_SPEC, **CLUSTER_SPEC, **spec, "kubeconfig": {"type": kubeconfig}}
     module = Module(argument_spec=options, supports_check_mode=True)
     module.no_log_values.update(auth.secrets_of(kubeconfig.content))
-    called = {"invocation": {"module_args": shown(module.params)}}
+    invocation = {"invocation": {"module_args": redact_options(module.params)}}
     contents = {} if kubeconfig.content is None else {"kubeconfig": kubeconfig.content}
-    program = typed.kubectl({**module.params, **contents}, os.environ)
+    kubectl = typed.kubectl({**module.params, **contents}, os.environ)
 
     try:
-        no_negative(options, module.params)
-        reads = read_only(module.params) if callable(read_only) else read_only
-        result = work(ModuleContext({**module.params, **contents}, module.check_mode, reads))
+        reject_negative_numbers(options, module.params)
+        is_read_only = read_only(module.params) if callable(read_only) else read_only
+        result = work(ModuleContext({**module.params, **contents}, module.check_mode, is_read_only))
     except PcError as exc:
-        said = {"msg": readable(exc.words), "hint": readable(exc.hint)}
+        messages = {"msg": readable(exc.words), "hint": readable(exc.hint)}
         facts = presentable({"changed": False, **exc.partial})
-        failure = typed.reaching({**facts, **said}, program)
+        failure = typed.reaching({**facts, **messages}, kubectl)
         if literals := typed.list_literals(failure["hint"]):
             failure["hint_literals"] = literals  # the summary derives its commands from these
-        module.fail_json(reason=exc.reason, **_strip_message_markup(failure), **presentable(called))
+        module.fail_json(reason=exc.reason, **_strip_message_markup(failure), **presentable(invocation))
     else:
         for text in result.pop("warnings", ()):
             module.warn(typed.strip_markup(readable(text)))
-        told = {}
-        for name, each in result.items():
-            told[name] = each if name in WRITTEN_BACK else typed.reaching(presentable(each), program)
-        module.exit_json(**_strip_message_markup(told), **called)
+        output = {}
+        for name, value in result.items():
+            output[name] = value if name in VERBATIM_KEYS else typed.reaching(presentable(value), kubectl)
+        module.exit_json(**_strip_message_markup(output), **invocation)

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What to say of many clusters at the end: a line for each, those that need somebody first. Pure."""
+"""Builds the table of a run on many clusters: one line per cluster, with failures first. Pure."""
 
 from __future__ import annotations
 
@@ -8,15 +8,15 @@ import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import readable
 
-OURS = "robustmq.placement_center."
-LOOKED_AT_NAMES = OURS + "pc_variables"  # has not been to the cluster
-SUMMARY_ACTION = OURS + "pc_summary"  # only repeats the results of other tasks
-WIDTH = 160
+COLLECTION_PREFIX = "robustmq.placement_center."
+VARIABLES_ACTION = COLLECTION_PREFIX + "pc_variables"  # does not contact the cluster
+SUMMARY_ACTION = COLLECTION_PREFIX + "pc_summary"  # only repeats the results of other tasks
+MAX_WIDTH = 160
 NOT_REACHED = "not reached"
 
 
 class Line(t.NamedTuple):
-    """One cluster's last word."""
+    """The latest result of one cluster."""
 
     host: str
     good: bool
@@ -24,18 +24,22 @@ class Line(t.NamedTuple):
     text: str
 
 
-def read(
+def update_line(
     host: str, action: str, result: t.Mapping[str, t.Any], failed: bool, before: Line | None
 ) -> Line | None:
-    """The line of a cluster after one more result; a failure stays, whatever is collected after it."""
+    """Return the cluster's line after another task result. A failure is never replaced."""
     if before is not None and not before.good:
         return before
-    if not action.startswith(OURS) or action == SUMMARY_ACTION or (action == LOOKED_AT_NAMES and not failed):
+    if (
+        not action.startswith(COLLECTION_PREFIX)
+        or action == SUMMARY_ACTION
+        or (action == VARIABLES_ACTION and not failed)
+    ):
         return before
     if failed:
         reason = result.get("reason") or "failed"
         text = result.get("msg") or "no reason was given"
-        return Line(host, False, _one(reason), _one(text))
+        return Line(host, False, _to_one_line(reason), _to_one_line(text))
 
     good = bool(result.get("healthy", True))
     word = result.get("state")
@@ -45,19 +49,22 @@ def read(
 
     if before:
         word, text = word or before.word, text or before.text
-    return Line(host, good, _one(word or "ok"), _one(text or ""))
+    return Line(host, good, _to_one_line(word or "ok"), _to_one_line(text or ""))
 
 
-def unreached(host: str, text: str) -> Line:
-    """The line of a host on which nothing could run."""
-    return Line(host, False, "unreachable", _one(text))
+def build_unreachable_line(host: str, text: str) -> Line:
+    """Return the line for a host that Ansible could not reach."""
+    return Line(host, False, "unreachable", _to_one_line(text))
 
 
-def table(lines: t.Collection[Line], asked: t.Collection[str]) -> list[str]:
-    """The summary. :param asked: every host that the play was for, also those that it never came to."""
+def format_table(lines: t.Collection[Line], play_hosts: t.Collection[str]) -> list[str]:
+    """Return the lines of the table.
+
+    :param play_hosts: all hosts of the play, including those that it never reached.
+    """
     reached = {line.host for line in lines}
     rows = list(lines)
-    for name in asked:
+    for name in play_hosts:
         if name not in reached:
             rows.append(Line(name, False, NOT_REACHED, "the play ended before"))
 
@@ -66,13 +73,13 @@ def table(lines: t.Collection[Line], asked: t.Collection[str]) -> list[str]:
     host = max((len(line.host) for line in rows), default=0)
     word = max((len(line.word) for line in rows), default=0)
     good = sum(line.good for line in rows)
-    told = [f"{good} of {len(rows)} clusters are as they should be"]
+    output = [f"{good} of {len(rows)} clusters are as they should be"]
 
     for line in rows:
         text = f"{line.host:{host}}  {line.word:{word}}  {line.text}"
-        told.append(text.rstrip()[:WIDTH])
-    return told
+        output.append(text.rstrip()[:MAX_WIDTH])
+    return output
 
 
-def _one(text: object) -> str:
+def _to_one_line(text: object) -> str:
     return " ".join(readable(text).split())

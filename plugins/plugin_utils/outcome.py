@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How an operation ended, small enough to be handed from one job to the next. Pure."""
+"""Builds the outcome of an operation, which is small enough to pass between AWX jobs. Pure."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.redact i
 
 Result = t.Mapping[str, t.Any]
 
-LONGEST = 400  # characters of a message
-UNTOLD: Result = {"failed": True, "msg": "it ended before its first step; the job's output says why"}
+MAX_MESSAGE_LENGTH = 400  # characters of a message
+NO_RESULT: Result = {"failed": True, "msg": "The run ended before its first step. See the job output."}
 
 
 def outcome(
@@ -22,62 +22,65 @@ def outcome(
     way_back: Result | None = None,
     otherwise: str = "done",
 ) -> dict[str, t.Any]:
-    """The first failure, else the last result; of what came afterwards only whether all is well.
+    """Return the outcome of the first failed result, or else of the last result.
 
-    :param results: what tasks have registered, in their order; what did not run is empty.
-    :param evidence: the archive, which is told only where something failed.
-    :param otherwise: the state of a result that has none.
+    ``healthy`` and ``changed`` also reflect later results, including the rollback.
+
+    :param results: the registered results in task order. A task that did not run has an empty result.
+    :param evidence: the result of collecting the support bundle. It is used only after a failure.
+    :param way_back: the result of the rollback.
+    :param otherwise: the state to report if the result has none.
     """
     ran = [result for result in results if result and not result.get("skipped")]
     failed = next((result for result in ran if result.get("failed")), None)
-    end = failed or (ran[-1] if ran else UNTOLD)
-    after = way_back or {}
+    main_result = failed or (ran[-1] if ran else NO_RESULT)
+    rollback = way_back or {}
     archive = evidence or {}
 
-    everything = [*ran, after]
-    known = [result["healthy"] for result in everything if isinstance(result.get("healthy"), bool)]
+    everything = [*ran, rollback]
+    health_values = [result["healthy"] for result in everything if isinstance(result.get("healthy"), bool)]
 
     return {
         "host": str(host),
-        "state": _state(end) or _failed(end) or str(otherwise),
-        "reason": str(end.get("reason") or _first(end)),
-        "message": _one_line(end.get("msg") or end.get("summary") or ""),
-        "healthy": known[-1] if known else None,
+        "state": _get_state(main_result) or _get_failure_state(main_result) or str(otherwise),
+        "reason": str(main_result.get("reason") or _get_first_reason(main_result)),
+        "message": _to_one_line(main_result.get("msg") or main_result.get("summary") or ""),
+        "healthy": health_values[-1] if health_values else None,
         "changed": any(result.get("changed") for result in everything),
-        "receipt": _receipt(end),
-        "id": str(end.get("id") or ""),
-        "way_back": str(after.get("state") or _failed(after)),
-        "file": str((archive if failed else end).get("path") or ""),
+        "receipt": _get_receipt_name(main_result),
+        "id": str(main_result.get("id") or ""),
+        "way_back": str(rollback.get("state") or _get_failure_state(rollback)),
+        "file": str((archive if failed else main_result).get("path") or ""),
     }
 
 
-def _failed(result: Result) -> str:
+def _get_failure_state(result: Result) -> str:
     return "failed" if result.get("failed") else ""
 
 
-def _state(result: Result) -> str:
-    """Where the operation stands; of whatever returns a path Ansible says what kind of file that is."""
+def _get_state(result: Result) -> str:
+    """Return the operation's state. In a result with a path, Ansible sets ``state`` to the file type."""
     return "" if result.get("path") else str(result.get("state") or "")
 
 
-def _first(result: Result) -> str:
-    """The code of what speaks most against health, where the task itself did not fail."""
+def _get_first_reason(result: Result) -> str:
+    """Return the first reason code of an unhealthy result, or an empty string."""
     if result.get("healthy", True) or not result.get("reasons"):
         return ""
     return str(result["reasons"][0].get("code", ""))
 
 
-def _receipt(result: Result) -> str:
-    """The receipt's name in the ConfigMap, which its file has too."""
-    whole = result.get("receipt") or {}
-    started = whole.get("started")
-    operation = whole.get("operation")
+def _get_receipt_name(result: Result) -> str:
+    """Return the receipt's key in the ConfigMap, which is also its file name."""
+    receipt = result.get("receipt") or {}
+    started = receipt.get("started")
+    operation = receipt.get("operation")
     if started and operation:
         return named(str(started), str(operation))
     return str(result.get("receipt_path") or "").rpartition("/")[2]
 
 
-def _one_line(said: object) -> str:
-    """:param said: a text, or lines of one."""
-    text = "; ".join(map(str, said)) if isinstance(said, (list, tuple)) else str(said)
-    return readable(" ".join(text.split()), LONGEST)
+def _to_one_line(message: object) -> str:
+    """Return a message or a list of lines as one shortened line."""
+    text = "; ".join(map(str, message)) if isinstance(message, (list, tuple)) else str(message)
+    return readable(" ".join(text.split()), MAX_MESSAGE_LENGTH)

@@ -1,14 +1,14 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An action plugin that shows a module's progress while the module runs.
+"""Prints a module's progress while the module runs.
 
-Ansible shows nothing of a module before it ends. The module appends lines to a file of ours; we display
-each as it comes: one event a line, in a terminal and in AWX alike. Where the module runs on another host
-there is no such file, and no live progress.
+Ansible shows nothing of a module until it ends. The module therefore appends lines to a file, and this action
+plugin prints each line as it arrives, in a terminal and in AWX. A module that runs on another host has no
+live progress.
 
-Ansible gives each task a session of its own, so a module outlives an ansible-playbook that is killed.
-Nobody would know of it, and the next run would be refused while it goes on. So a lock beside the file is
-held as long as ansible-playbook lives; the module looks at it.
+Ansible runs each task in its own session, so a module outlives a killed ansible-playbook. The module would
+continue unnoticed and block the next run. To prevent that, the plugin locks a second file for as long as
+ansible-playbook runs, and the module checks that lock.
 """
 
 from __future__ import annotations
@@ -25,11 +25,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases 
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import terminal
 
 
-class ReadAloud(ActionBase):
-    """Runs the module of the same name; its ``progress_file`` is read aloud."""
+class ProgressAction(ActionBase):
+    """An action plugin that runs the task's module and prints the lines of its ``progress_file``."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
-        """Run the module with a file to tell its progress to."""
+        """Run the module with a progress file and return its result."""
         result: dict[str, t.Any] = super().run(tmp, task_vars)
         with tempfile.TemporaryDirectory(prefix="pc-progress-") as folder:
             path = os.path.join(folder, "lines")
@@ -37,7 +37,9 @@ class ReadAloud(ActionBase):
             args = {**self._task.args, **({"progress_file": path} if local else {})}
 
             ended = threading.Event()
-            reader = threading.Thread(target=_read_aloud, args=(path, ended, os.getppid()), daemon=True)
+            reader = threading.Thread(
+                target=_follow_progress_file, args=(path, ended, os.getppid()), daemon=True
+            )
             reader.start()
 
             try:
@@ -52,25 +54,23 @@ class ReadAloud(ActionBase):
         return result
 
 
-def _read_aloud(path: str, ended: threading.Event, playbook: int) -> None:
-    """Display every whole line of the file as it grows, until told that no more will come, or until
-    ansible-playbook is gone.
-    """
-    at, rest = 0, ""
+def _follow_progress_file(path: str, ended: threading.Event, playbook_pid: int) -> None:
+    """Print each complete line of the growing file until the module ends or ansible-playbook exits."""
+    offset, rest = 0, ""
     with open(f"{path}{LOCK}", "wb") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        while os.getppid() == playbook:
-            last = ended.wait(0.2)
+        while os.getppid() == playbook_pid:
+            is_last_read = ended.wait(0.2)
 
             if os.path.exists(path):
-                with open(path, encoding="utf-8") as told:
-                    told.seek(at)
-                    rest += told.read()
-                    at = told.tell()
-                *whole, rest = rest.split("\n")
-                for line in whole:
-                    with contextlib.suppress(OSError):  # nobody listens any more
+                with open(path, encoding="utf-8") as file:
+                    file.seek(offset)
+                    rest += file.read()
+                    offset = file.tell()
+                *lines, rest = rest.split("\n")
+                for line in lines:
+                    with contextlib.suppress(OSError):  # the main process has exited
                         terminal.print_line(f"  {line}")
 
-            if last:
+            if is_last_read:
                 return

@@ -22,9 +22,9 @@ from tools.role_options import module_options
 from .plugins.module_utils.cluster.test_verdict import LIMITS, recorded
 
 PLAYBOOKS = {p.stem for p in (ROOT / "playbooks").glob("*.yml")}
-READ = checking.read_by(p.read_text() for p in (ROOT / "playbooks").rglob("*.yml"))
+READ = checking.find_known_variables(p.read_text() for p in (ROOT / "playbooks").rglob("*.yml"))
 MODULES = {p.stem for p in (ROOT / "plugins/modules").glob("pc_*.py")}
-VARIABLES = {name for name in READ if not name.startswith(checking.INNER)}
+VARIABLES = {name for name in READ if not name.startswith(checking.INTERNAL_PREFIX)}
 GENERATED = reference.texts()
 RUNBOOKS = [RST / f"{name}.rst" for name in sorted(PLAYBOOKS)]
 SCREENS = [("screen-whole", "whole-leaders-split"), ("screen-leaderless", "leader-dead-3s")]

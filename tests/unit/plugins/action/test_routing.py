@@ -72,12 +72,12 @@ def test_every_module_is_found_under_its_own_name_and_so_are_its_defaults(
     assert [(said["module"], said["defaults"]) for said in found.values()] == [(name, name) for name in found]
 
 
-def test_modules_with_progress_are_run_by_the_one_that_reads_progress_aloud(
+def test_modules_with_progress_use_the_progress_action(
     found: dict[str, dict[str, t.Any]],
 ) -> None:
     for short in ROUTED:
         said = found[f"{COLLECTION}.pc_{short}"]
-        assert said["action"] == SHARED and "ReadAloud" in said["kinds"], short
+        assert said["action"] == SHARED and "ProgressAction" in said["kinds"], short
 
 
 def test_modules_without_progress_have_the_expected_action_plugin(

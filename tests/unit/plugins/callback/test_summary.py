@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An ansible.cfg enables the callback for every playbook that is run beside it: it speaks of ours alone."""
+"""The callback is enabled for all playbooks, but reports only those that use this collection."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def result(host: str, action: str) -> t.Any:
     )
 
 
-def test_what_others_play_is_not_told(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_unrelated_plays_are_not_reported(monkeypatch: pytest.MonkeyPatch) -> None:
     said: list[str] = []
     screen = types.SimpleNamespace(banner=said.append, display=said.append)
     for mixed in (False, True):

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a module leaves behind: no secret in the system's log, and nothing in its answer that a terminal
-obeys.
-"""
+"""A module logs no secrets, and its result contains no terminal control characters."""
 
 from __future__ import annotations
 
@@ -22,7 +20,7 @@ CONFIG: Object = {
 }
 
 
-def answered(
+def run_module(
     capsys: pytest.CaptureFixture[str], work: t.Callable[[context.ModuleContext], Object], **options: t.Any
 ) -> Object:
     with patch_module_args(options), pytest.raises(SystemExit):
@@ -31,44 +29,48 @@ def answered(
 
 
 @pytest.mark.parametrize("given", [CONFIG, json.dumps(CONFIG), json.dumps(CONFIG, indent=1), "swordfish\nb"])
-def test_the_content_of_a_kubeconfig_is_in_no_log_and_no_answer(
+def test_kubeconfig_content_is_neither_logged_nor_returned(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], given: t.Any
 ) -> None:
     logged: list[str] = []
-    monkeypatch.setattr(AnsibleModule, "log", lambda _self, *said, **more: logged.append(f"{said} {more}"))
-    said = answered(capsys, lambda job: {"same": job.params["kubeconfig"] == given}, kubeconfig=given)
-    assert logged and module.CONTENT in str(logged)
+    monkeypatch.setattr(
+        AnsibleModule, "log", lambda _self, *result, **more: logged.append(f"{result} {more}")
+    )
+    result = run_module(capsys, lambda ctx: {"same": ctx.params["kubeconfig"] == given}, kubeconfig=given)
+    assert logged and module.KUBECONFIG_PLACEHOLDER in str(logged)
     for secret in ("swordfish", "marlin77", "c3dvcmRmaXNo"):
-        assert secret not in f"{logged} {said}"
-    assert said["same"] is isinstance(given, dict)
+        assert secret not in f"{logged} {result}"
+    assert result["same"] is isinstance(given, dict)
 
 
-def test_a_secret_within_an_option_is_in_no_log_and_no_answer_and_reaches_the_work(
+def test_a_nested_secret_is_used_but_neither_logged_nor_returned(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     logged: list[str] = []
-    monkeypatch.setattr(AnsibleModule, "log", lambda _self, *said, **more: logged.append(f"{said} {more}"))
+    monkeypatch.setattr(
+        AnsibleModule, "log", lambda _self, *result, **more: logged.append(f"{result} {more}")
+    )
     members = {"env": {"DB_PASSWORD": "swordfish", "LEVEL": "loud"}, "image": "pc:1"}
     spec = {"members": {"type": "dict"}}
     options = {"members": members, "proxy": "http://me:marlin77@p:1"}
 
-    def work(job: context.ModuleContext) -> Object:
-        return {"same": job.params["members"] == members and job.params["proxy"] == options["proxy"]}
+    def work(ctx: context.ModuleContext) -> Object:
+        return {"same": ctx.params["members"] == members and ctx.params["proxy"] == options["proxy"]}
 
     with patch_module_args(options), pytest.raises(SystemExit):
         module.run(work, spec)
-    said = json.loads(capsys.readouterr().out)
-    assert said["same"] and logged
+    result = json.loads(capsys.readouterr().out)
+    assert result["same"] and logged
     for secret in ("swordfish", "marlin77"):
-        assert secret not in f"{logged} {said}"
+        assert secret not in f"{logged} {result}"
     assert "loud" in str(logged) and "pc:1" in str(logged)
-    told = module.shown(options)  # some versions of Ansible return it
-    assert "swordfish" not in str(told) and told["members"]["env"]["LEVEL"] == "loud"
+    redacted = module.redact_options(options)  # some versions of Ansible return it
+    assert "swordfish" not in str(redacted) and redacted["members"]["env"]["LEVEL"] == "loud"
 
 
-def test_a_path_stays_a_path(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_kubeconfig_path_is_unchanged(capsys: pytest.CaptureFixture[str]) -> None:
     assert (
-        answered(capsys, lambda job: {"path": job.params["kubeconfig"]}, kubeconfig="~/a b")["path"]
+        run_module(capsys, lambda ctx: {"path": ctx.params["kubeconfig"]}, kubeconfig="~/a b")["path"]
         == "~/a b"
     )
 
@@ -80,18 +82,18 @@ def test_a_command_reaches_the_cluster_that_it_is_about(
     monkeypatch.setenv("K8S_AUTH_CONTEXT", "prod eu")
     command = "kubectl scale statefulset pc -n n --replicas=3"
 
-    def refuse(_job: context.ModuleContext) -> Object:
+    def refuse(_ctx: context.ModuleContext) -> Object:
         raise Refused("template_changed", "no", f"``{command}``", {"kept": [{"remove": command}]})
 
-    said = answered(capsys, refuse, kubeconfig="/etc/kc")
+    result = run_module(capsys, refuse, kubeconfig="/etc/kc")
     wanted = command.replace("kubectl", "kubectl --kubeconfig=/etc/kc '--context=prod eu'")
-    assert said["hint"] == wanted and wanted in said["msg"] and said["kept"] == [{"remove": wanted}]
-    assert said["hint_literals"] == [wanted]
+    assert result["hint"] == wanted and wanted in result["msg"] and result["kept"] == [{"remove": wanted}]
+    assert result["hint_literals"] == [wanted]
 
 
 def test_backticks_are_removed_from_messages_and_kept_in_data(capsys: pytest.CaptureFixture[str]) -> None:
     data = {"template": {"args": ["``x``"]}, "diff": {"after": "``x``"}, "changes": ["``x``"]}
-    result = answered(capsys, lambda _ctx: {**data, "summary": "``x``", "concerns": [{"next": "``x``"}]})
+    result = run_module(capsys, lambda _ctx: {**data, "summary": "``x``", "concerns": [{"next": "``x``"}]})
     assert {key: result[key] for key in data} == data
     assert (result["summary"], result["concerns"]) == ("x", [{"next": "x"}])
 
@@ -102,32 +104,35 @@ def test_a_command_names_a_file_that_a_shell_finds(monkeypatch: pytest.MonkeyPat
     assert typed.kubectl({"kubeconfig": "~/.kube/config"}, {}) == "kubectl"
 
 
-def test_an_answer_can_only_be_read(capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_result_has_no_control_characters(capsys: pytest.CaptureFixture[str]) -> None:
     hostile = "held by h\x1b[2K\x1b]52;c;ZXZpbA==\x07\u202e"
 
-    def refuse(_job: context.ModuleContext) -> Object:
+    def refuse(_ctx: context.ModuleContext) -> Object:
         raise Refused("bad_input", f"{hostile}\nok: all well", partial={"who": hostile})
 
-    for said in (answered(capsys, refuse), answered(capsys, lambda _job: {"who": {hostile: [hostile]}})):
-        texts = json.dumps(said, ensure_ascii=False)
+    for result in (
+        run_module(capsys, refuse),
+        run_module(capsys, lambda _ctx: {"who": {hostile: [hostile]}}),
+    ):
+        texts = json.dumps(result, ensure_ascii=False)
         assert "\\u001b" not in texts and "\\u0007" not in texts and "\u202e" not in texts
         assert "\\n" not in texts
 
 
-def test_a_refusal_tells_no_value_of_a_secrets_name() -> None:
+def test_an_error_hides_the_value_of_a_secret_option() -> None:
     refused = BadInput("config.storage.password", "swordfish", "is not allowed here")
     assert "swordfish" not in str(refused) and "config.storage.password" in str(refused)
     assert "'7'" in str(BadInput("config.port", "7", "is no number"))
 
 
 @pytest.mark.parametrize("given", [{"keep_last": -1}, {"members": {"grace_period": "-1"}}])
-def test_a_number_below_zero_is_refused_before_anything_is_asked(
+def test_a_negative_number_is_rejected_before_any_request(
     capsys: pytest.CaptureFixture[str], given: Object
 ) -> None:
     members = {"type": "dict", "options": {"grace_period": {"type": "int"}}}
     spec = {"keep_last": {"type": "int", "default": 0}, "members": members}
     for options, reason in ((given, "bad_input"), ({"keep_last": 0}, None)):
         with patch_module_args(options), pytest.raises(SystemExit):
-            module.run(lambda _job: {"changed": False}, spec)
-        said = json.loads(capsys.readouterr().out)
-        assert said.get("reason") == reason, said
+            module.run(lambda _ctx: {"changed": False}, spec)
+        result = json.loads(capsys.readouterr().out)
+        assert result.get("reason") == reason, result

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The last word of each cluster, and the order in which they are told."""
+"""The fleet table shows each cluster's latest result, with failures first."""
 
 from __future__ import annotations
 
@@ -51,18 +51,18 @@ LOOKED = "robustmq.placement_center.pc_health"
         ),
     ],
 )
-def test_the_last_word(
+def test_a_line_shows_the_latest_result(
     what: str, results: list[tuple[str, dict[str, t.Any], bool]], line: Line | None
 ) -> None:
     found = None
     for action, result, failed in results:
-        found = fleet.read("a", action, result, failed, found)
+        found = fleet.update_line("a", action, result, failed, found)
     assert found == line, what
 
 
 def test_screen_layout_of_the_fleet_table_has_failures_first_and_every_cluster() -> None:
     lines = [Line("a", True, "done", "healthy"), Line("c", False, "held", "no quorum")]
-    assert fleet.table(lines, ["a", "b", "c"]) == [
+    assert fleet.format_table(lines, ["a", "b", "c"]) == [
         "1 of 3 clusters are as they should be",
         "c  held         no quorum",
         "b  not reached  the play ended before",

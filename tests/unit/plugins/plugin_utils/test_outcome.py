@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What one job hands to the next: the first failure, and of what came afterwards only whether all is well."""
+"""The job artifact reports the first failure and the latest health."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.receipt import Receipt
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.outcome import (
-    LONGEST,
-    UNTOLD,
+    MAX_MESSAGE_LENGTH,
+    NO_RESULT,
     outcome,
 )
 
@@ -99,7 +99,7 @@ CASES: list[tuple[str, Object, Object]] = [
             "state": "failed",
             "reason": "",
             "changed": False,
-            "message": UNTOLD["msg"],
+            "message": NO_RESULT["msg"],
         },
     ),
     ("a plan", {"results": [{"changed": True}], "otherwise": "planned"}, {"state": "planned"}),
@@ -116,19 +116,19 @@ CASES: list[tuple[str, Object, Object]] = [
 ]
 
 
-@pytest.mark.parametrize("given, said", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
-def test_the_outcome(given: Object, said: Object) -> None:
+@pytest.mark.parametrize("given, expected", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
+def test_the_outcome_reports_the_first_failure_or_last_result(given: Object, expected: Object) -> None:
     found = outcome(host="a", **given)
-    assert {name: found[name] for name in said} == said and found["host"] == "a"
+    assert {name: found[name] for name in expected} == expected and found["host"] == "a"
 
 
-def test_a_receipt_is_named_as_it_is_kept() -> None:
+def test_the_receipt_name_is_its_configmap_key() -> None:
     receipt = Receipt("update-1a2b3c", "placement-center", "robustmq", 1767225600.25, 1767225700.0, "done")
     assert outcome([{**DONE, "receipt": operation_receipt.build(receipt)}], "a")[
         "receipt"
     ] == operation_receipt.key(receipt)
 
 
-def test_it_is_small_and_plain() -> None:
+def test_the_outcome_is_small_and_printable() -> None:
     found = outcome([{**HELD, "msg": "x" * 9999, "receipt": {**RECEIPT, "steps": ["y" * 9999]}}], "a")
-    assert len(json.dumps(found)) < LONGEST + 400
+    assert len(json.dumps(found)) < MAX_MESSAGE_LENGTH + 400

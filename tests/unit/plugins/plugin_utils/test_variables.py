@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A slip in a variable's name is told with the name that was meant; what is somebody else's is left alone."""
+"""A misspelled variable is reported with a suggestion. The user's own variables are accepted."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ import subprocess
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import variables as checking
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import variables as variable_checks
 
 from tests.messages import mentions
 from tests.unit.plugins.failures import find_failures
@@ -79,18 +79,22 @@ CASES: list[tuple[str, dict[str, t.Any], list[tuple[str, str]]]] = [
 ]
 
 
-@pytest.mark.parametrize("variables, told", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
-def test_what_is_told(variables: dict[str, t.Any], told: list[tuple[str, str]]) -> None:
-    given = checking.to_check(variables, KNOWN, own=["pc_ticket"])
-    for refusal, (code, facts) in zip(checking.refusals(given, KNOWN, {}), told, strict=True):
+@pytest.mark.parametrize("variables, expected", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
+def test_invalid_variables_are_reported(variables: dict[str, t.Any], expected: list[tuple[str, str]]) -> None:
+    given = variable_checks.select_variables_to_check(variables, KNOWN, own=["pc_ticket"])
+    for refusal, (code, facts) in zip(
+        variable_checks.check_names_and_values(given, KNOWN, {}), expected, strict=True
+    ):
         assert refusal.reason == code and mentions(refusal, *facts.split())
         assert set(re.findall(r"pc_\w+", str(refusal))) <= set(facts.split()), (
             "no other variable is suggested"
         )
 
 
-def test_the_place_is_told_where_it_is_known() -> None:
-    (refusal,) = checking.refusals({"pc_imag": 1}, KNOWN, {"pc_imag": "/srv/cluster.yml:3:10"})
+def test_an_error_names_the_file_and_line() -> None:
+    (refusal,) = variable_checks.check_names_and_values(
+        {"pc_imag": 1}, KNOWN, {"pc_imag": "/srv/cluster.yml:3:10"}
+    )
     assert refusal.reason == "variable_unknown" and mentions(refusal, "pc_imag", "/srv/cluster.yml:3:10")
 
 
@@ -100,7 +104,11 @@ def test_names_are_those_that_playbooks_read() -> None:
         " {}\nnot_pc_this: 1"
     )
     flag = "{{ pc_canary | default('') | robustmq.placement_center.given(false) }}"
-    assert checking.read_by([text, flag]) == {"pc_image": False, "pc_storage_class": False, "pc_canary": True}
+    assert variable_checks.find_known_variables([text, flag]) == {
+        "pc_image": False,
+        "pc_storage_class": False,
+        "pc_canary": True,
+    }
 
 
 MAPPED = {
@@ -119,10 +127,8 @@ OVERRULED: list[tuple[str, dict[str, t.Any], list[str]]] = [
 
 
 @pytest.mark.parametrize("variables, meant", [o[1:] for o in OVERRULED], ids=[o[0] for o in OVERRULED])
-def test_a_variable_of_a_role_is_not_taken_from_outside(
-    variables: dict[str, t.Any], meant: list[str]
-) -> None:
-    found = checking.overruled(variables, MAPPED)
+def test_an_overridden_role_variable_is_rejected(variables: dict[str, t.Any], meant: list[str]) -> None:
+    found = variable_checks.check_overrides(variables, MAPPED)
     assert all(mentions(refusal.hint, name) for refusal, name in zip(found, meant, strict=True))
 
 
@@ -184,4 +190,4 @@ def test_own_variables_of_the_operator_and_of_other_hosts_pass(tmp_path: pathlib
     ],
 )
 def test_a_number_on_the_command_line_is_what_was_typed(typed: str, read: t.Any, lost: bool) -> None:
-    assert bool(checking.mistyped([typed], {"pc_env": {"UMASK": read}})) is lost
+    assert bool(variable_checks.check_command_line_numbers([typed], {"pc_env": {"UMASK": read}})) is lost

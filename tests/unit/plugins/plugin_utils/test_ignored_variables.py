@@ -11,7 +11,7 @@ import pathlib
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils import unread
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import ignored_variables
 
 from tests.messages import mentions
 
@@ -24,11 +24,13 @@ LATE: list[tuple[str, dict[str, t.Any], set[str], bool, list[str]]] = [
 ]
 
 
-@pytest.mark.parametrize("variables, early, waves, told", [c[1:] for c in LATE], ids=[c[0] for c in LATE])
-def test_what_chooses_hosts_comes_before_them(
-    variables: dict[str, t.Any], early: set[str], waves: bool, told: list[str]
+@pytest.mark.parametrize("variables, early, waves, expected", [c[1:] for c in LATE], ids=[c[0] for c in LATE])
+def test_host_selection_in_an_inventory_is_rejected(
+    variables: dict[str, t.Any], early: set[str], waves: bool, expected: list[str]
 ) -> None:
-    assert [str(each).split()[0] for each in unread.too_late(variables, early, waves)] == told
+    assert [
+        str(each).split()[0] for each in ignored_variables.check_host_selection(variables, early, waves)
+    ] == expected
 
 
 FILES: list[tuple[str, bool]] = [
@@ -42,11 +44,13 @@ FILES: list[tuple[str, bool]] = [
 ]
 
 
-@pytest.mark.parametrize("name, told", FILES)
-def test_variables_beside_no_playbook(tmp_path: pathlib.Path, name: str, told: bool) -> None:
+@pytest.mark.parametrize("name, expected", FILES)
+def test_ignored_variable_files_are_reported(tmp_path: pathlib.Path, name: str, expected: bool) -> None:
     file = tmp_path / name
     file.parent.mkdir(parents=True)
     file.write_text("pc_namespace: mq\npc_ticket: 7\nother:\n  pc_name: x\npc_image: a:1\n")
-    found = unread.beside(tmp_path, "c01", ["europe"], {"pc_namespace", "pc_name"})
-    assert [mentions(each, file, "pc_namespace") for each in found] == ([True] if told else [])
+    found = ignored_variables.check_working_directory(
+        tmp_path, "c01", ["europe"], {"pc_namespace", "pc_name"}
+    )
+    assert [mentions(each, file, "pc_namespace") for each in found] == ([True] if expected else [])
     assert not any(mentions(each, name) for each in found for name in ("pc_name", "pc_ticket", "pc_image"))

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What was given is what was meant, or is refused; never the default, and never another value."""
+"""A value is converted as the user meant it or is rejected. It never silently becomes the default."""
 
 from __future__ import annotations
 
@@ -8,9 +8,9 @@ import datetime
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.given import (
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.input_values import (
     given,
-    is_misread,
+    is_changed_by_yaml,
     structured,
 )
 
@@ -30,13 +30,13 @@ ANSWERS: list[tuple[str, t.Any, t.Any, t.Any]] = [
 
 
 @pytest.mark.parametrize("value, otherwise, meant", [a[1:] for a in ANSWERS], ids=[a[0] for a in ANSWERS])
-def test_an_answer(value: t.Any, otherwise: t.Any, meant: t.Any) -> None:
+def test_a_scalar_is_converted(value: t.Any, otherwise: t.Any, meant: t.Any) -> None:
     found = given(value, otherwise)
     assert found == meant and type(found) is type(meant)
 
 
 @pytest.mark.parametrize("value, otherwise", [("ture", False), ("2", True), ([], False), (False, "usual")])
-def test_what_is_no_answer_is_refused(value: t.Any, otherwise: t.Any) -> None:
+def test_an_invalid_scalar_is_rejected(value: t.Any, otherwise: t.Any) -> None:
     with pytest.raises(ValueError):
         given(value, otherwise)
 
@@ -62,11 +62,11 @@ STRUCTURES: list[tuple[str, t.Any, t.Any, t.Any]] = [
 @pytest.mark.parametrize(
     "value, otherwise, meant", [s[1:] for s in STRUCTURES], ids=[s[0] for s in STRUCTURES]
 )
-def test_a_structure(value: t.Any, otherwise: t.Any, meant: t.Any) -> None:
+def test_a_list_or_dictionary_is_parsed(value: t.Any, otherwise: t.Any, meant: t.Any) -> None:
     assert structured(value, otherwise) == meant
 
 
-def test_a_truth_value_is_no_structure() -> None:
+def test_a_boolean_is_rejected_as_a_structure() -> None:
     with pytest.raises(ValueError):
         structured(False, [])
 
@@ -84,5 +84,5 @@ PLACES: list[tuple[str, t.Any, bool]] = [
 
 
 @pytest.mark.parametrize("line, value, misread", PLACES)
-def test_a_place_where_yaml_reads_another_number(line: str, value: t.Any, misread: bool) -> None:
-    assert is_misread(f"a: {line}\n", 3, value) is misread
+def test_a_number_that_yaml_changes_is_detected(line: str, value: t.Any, misread: bool) -> None:
+    assert is_changed_by_yaml(f"a: {line}\n", 3, value) is misread

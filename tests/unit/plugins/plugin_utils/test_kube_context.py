@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A run stays with the cluster that it has begun with."""
+"""A run keeps the kubeconfig context that it started with."""
 
 from __future__ import annotations
 
@@ -9,7 +9,9 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.begun import current_context
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.kube_context import (
+    find_current_context,
+)
 
 A, B = "current-context: a@b\n", '{"current-context": "b"}'
 
@@ -42,12 +44,12 @@ def home(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.parametrize("config, env, context", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
-def test_the_context_that_counts_now(config: t.Any, env: dict[str, str], context: str) -> None:
-    assert current_context(config, env) == context
+def test_the_current_context_is_found(config: t.Any, env: dict[str, str], context: str) -> None:
+    assert find_current_context(config, env) == context
 
 
-def test_files_that_name_different_ones_are_refused() -> None:
+def test_files_with_different_contexts_are_rejected() -> None:
     """kubectl takes the first, and Ansible's modules the last."""
     with pytest.raises(Refused) as caught:
-        current_context("", {"KUBECONFIG": "~/.kube/config:~/two"})
+        find_current_context("", {"KUBECONFIG": "~/.kube/config:~/two"})
     assert "a@b (~/.kube/config), b (~/two)" in str(caught.value) and "pc_context=a@b" in caught.value.hint

@@ -1,0 +1,72 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds variables that are set where Ansible ignores them, so that a playbook would use its defaults."""
+
+from __future__ import annotations
+
+import os
+import pathlib
+import re
+import typing as t
+
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils.input_values import is_unset
+
+ASSIGNMENT = re.compile(r"^(pc_\w+)\s*:", re.MULTILINE)
+SUFFIXES = ("", ".yml", ".yaml", ".json")
+
+
+def check_host_selection(
+    variables: t.Mapping[str, t.Any], early: t.Container[str], waves: bool
+) -> list[Refused]:
+    """Return an error for each host selection variable that only an inventory sets.
+
+    Ansible reads inventory variables after it has selected the hosts.
+
+    :param early: the names of the extra variables and of the variables of an import.
+    :param waves: whether ``pc_serial`` affects this play.
+    """
+    errors = []
+    for name in ("pc_hosts", *(["pc_serial"] if waves else [])):
+        if name not in early and not is_unset(variables.get(name)):
+            text = f"{name} is set in an inventory, but Ansible selects the hosts before it reads that value."
+            errors.append(
+                Refused("variable_unread", text, f"Pass it as an extra variable: ``-e {name}=VALUE``.")
+            )
+    return errors
+
+
+def check_working_directory(
+    folder: pathlib.Path, host: str, groups: t.Iterable[str], unset: t.Container[str]
+) -> list[Refused]:
+    """Return an error for each ignored ``group_vars`` or ``host_vars`` file in the working directory.
+
+    Ansible reads these directories only next to the inventory and next to the playbook, which is in the
+    collection.
+
+    :param unset: the playbook variables that have no value.
+    """
+    places = [folder / "group_vars" / group for group in ("all", *groups)] + [folder / "host_vars" / host]
+    errors = []
+    for path in (place.with_name(place.name + suffix) for place in places for suffix in SUFFIXES):
+        # Path.is_dir() raises an error in a directory that the user may not enter, such as /root.
+        for file in sorted(path.rglob("*")) if os.path.isdir(path) else [path]:
+            names = ASSIGNMENT.findall(_read_text(file))
+            ignored = [name for name in names if name in unset]
+            if ignored:
+                text = f"{file} sets {', '.join(ignored)}, but Ansible ignores that file for this playbook."
+                errors.append(
+                    Refused(
+                        "variable_unread",
+                        text,
+                        f"Pass it with ``-e @{file}``, or move it next to the inventory.",
+                    )
+                )
+    return errors
+
+
+def _read_text(file: pathlib.Path) -> str:
+    try:
+        return file.read_text(encoding="utf-8", errors="replace")
+    except OSError:
+        return ""  # a directory or an unreadable file

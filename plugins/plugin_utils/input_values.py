@@ -1,0 +1,99 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Converts variable values from YAML, ``-e key=value``, an inventory or an AWX survey. Pure.
+
+An empty string and null mean unset.
+"""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+import yaml
+from ansible.module_utils.parsing.convert_bool import boolean
+
+NUMBER_TAGS = ("tag:yaml.org,2002:int", "tag:yaml.org,2002:float")
+TIMESTAMP_TAG = "tag:yaml.org,2002:timestamp"
+PLAIN_SCALAR = re.compile(r"[\w.+:-]+")
+
+
+def given(value: t.Any, otherwise: t.Any = "") -> t.Any:
+    """Return the value as a boolean if ``otherwise`` is a boolean, or else as a stripped string.
+
+    :param otherwise: the result if the value is unset.
+    :raises ValueError: the value cannot be converted.
+    """
+    if is_unset(value):
+        return otherwise
+    if isinstance(otherwise, bool):
+        try:
+            return boolean(value)
+        except TypeError:
+            raise ValueError(f"{value!r} is not a boolean. Use true or false.") from None
+    reject_boolean(value)
+    return str(value).strip()
+
+
+def structured(value: t.Any, otherwise: t.Any = "") -> t.Any:
+    """Return the value, parsed into a list or dictionary if it is a string that contains one.
+
+    Any other string is split at commas if ``otherwise`` is a list, and is returned unchanged if not.
+
+    :raises ValueError: the value is a boolean.
+    """
+    if is_unset(value):
+        return otherwise
+    reject_boolean(value)
+    if not isinstance(value, str):
+        return value
+    try:
+        found = _LosslessLoader(value).get_single_data()
+    except (yaml.YAMLError, ValueError):
+        found = None
+    if isinstance(found, (list, dict)):
+        return found
+    if isinstance(otherwise, list):
+        return [item.strip() for item in value.split(",") if item.strip()]
+    return value
+
+
+def is_unset(value: object) -> bool:
+    """Return whether the value is null or blank, as an unanswered survey question is."""
+    return value is None or (isinstance(value, str) and not value.strip())
+
+
+def reject_boolean(value: object) -> None:
+    """Raise ValueError for a boolean, because false could be mistaken for an unset value."""
+    if isinstance(value, bool):
+        word = str(value).lower()
+        raise ValueError(f"{word} is not a valid value here. In YAML, quote no, off, yes and on.")
+
+
+def is_changed_by_yaml(line: str, column: int, value: object) -> bool:
+    """Return whether YAML changed the number or date at this column, as it does with 0640, 1.10 and 22:30."""
+    found = PLAIN_SCALAR.match(line, column)
+    if found is None or found[0] == str(value):
+        return False
+    try:
+        return bool(yaml.safe_load(found[0]) == value)  # False: the value comes from elsewhere
+    except (yaml.YAMLError, ValueError):
+        return False
+
+
+class _LosslessLoader(yaml.SafeLoader):
+    """A YAML loader that keeps a date or number as a string if parsing would change its spelling."""
+
+    def construct_number(self, node: t.Any) -> t.Any:
+        """Return the number, or its text if the number would be printed differently."""
+        number = yaml.SafeLoader.yaml_constructors[node.tag](self, node)
+        return number if str(number) == node.value else node.value
+
+    def construct_text(self, node: t.Any) -> str:
+        """Return the node's text without converting it."""
+        return str(node.value)
+
+
+for _tag in NUMBER_TAGS:
+    _LosslessLoader.add_constructor(_tag, _LosslessLoader.construct_number)
+_LosslessLoader.add_constructor(TIMESTAMP_TAG, _LosslessLoader.construct_text)
