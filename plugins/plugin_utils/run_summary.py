@@ -14,9 +14,10 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import c
 Result = t.Mapping[str, t.Any]
 
 NO_RESULT: Result = {"failed": True, "msg": "The run ended before its first step. See the error above."}
-UNVERIFIED_BACKUP = (
-    "The backup is not verified: no server has opened the copy. Run the drill playbook to test a restore."
-)
+WARNING_BY_BACKUP_LEVEL = {
+    0: "The backup is not verified: its files were not read back. It does not count as a usable backup.",
+    1: "The backup is not fully verified: its files were read back, but no server has opened the copy.",
+}
 # After these failures, the status and evidence playbooks would fail in the same way.
 NO_CONNECTION = frozenset({"unreachable", "unauthorized", "missing_library", "api_failing"})
 # These failures are about the request, so the state of the cluster does not explain them.
@@ -36,7 +37,7 @@ NEXT_BY_OPERATION = {
     "hibernate": "To start the members again, run the wake playbook.",
     "report": "Open the report in a browser.",
 }
-NEEDS_NO_CHECK = ("config", "destroy", "drill", "history", "pause", "status", "storage")
+NEEDS_NO_CHECK = ("destroy", "drill", "history", "pause", "status")
 READ_ONLY = ("history", "status")
 
 
@@ -141,8 +142,8 @@ def _list_warnings(result: Result) -> list[str]:
     findings = [finding for each in (result, receipt) for finding in each.get("concerns") or ()]
     warnings = [_format_finding(finding) for finding in [*findings, *(result.get("warnings") or ())]]
     is_new_backup = result.get("id") and result.get("state") == "done"
-    if is_new_backup and result.get("level") in (0, 1):
-        warnings.insert(0, UNVERIFIED_BACKUP)
+    if is_new_backup and result.get("level") in WARNING_BY_BACKUP_LEVEL:
+        warnings.insert(0, WARNING_BY_BACKUP_LEVEL[result["level"]])
     return warnings
 
 
@@ -186,7 +187,8 @@ def _advise_after_failure(run: Run, failure: Result) -> tuple[str, list[str]]:
         return hint or "Correct the error and run the playbook again.", []
 
     named = commands.derive_commands(hint, failure.get("hint_literals") or (), run.target, run.operation)
-    if named or not reason or reason in BAD_REQUEST or run.operation == "evidence":
+    is_bad_request = reason in BAD_REQUEST or str(failure.get("msg")).startswith("Invalid value ")
+    if named or not reason or is_bad_request or run.operation == "evidence":
         return hint or "Correct the error and run the playbook again.", named
 
     playbook = "evidence" if run.operation == "status" else "status"
@@ -212,6 +214,8 @@ def _advise_after_success(run: Run, result: Result, has_warnings: bool) -> tuple
         advice = next(filter(None, steps), "Run the evidence playbook to collect a support bundle.")
     elif state in NEXT_BY_STATE and run.operation != "history":
         advice = NEXT_BY_STATE[state]
+    elif run.operation == "backup" and result.get("level") == 0:
+        advice = "To create a usable backup, run the backup playbook with pc_backup_verify=true."
     elif run.operation in NEEDS_NO_CHECK:
         advice = "Review the warnings." if has_warnings else "No action is needed."
     else:

@@ -9,7 +9,7 @@ import shlex
 import subprocess
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.plugin_utils.run_summary import UNVERIFIED_BACKUP
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import run_summary
 
 from tests.integration.support.cluster import COLLECTION, NAME, Cluster
 from tests.integration.support.playbooks import playbook_runs
@@ -52,7 +52,7 @@ def test_ordinary_runs_end_with_a_summary_and_skip_no_task(cluster: Cluster, tmp
         assert flags or "skipping:" not in run.screen, run.screen
         summaries[playbook] = read_summary(run.screen)
         assert "Next:" in summaries[playbook]
-    assert UNVERIFIED_BACKUP in summaries["backup"]
+    assert run_summary.WARNING_BY_BACKUP_LEVEL[1] in summaries["backup"]
     assert "Duration:" in summaries["upgrade"] and "Kept:" in summaries["destroy"]
 
 

@@ -28,9 +28,10 @@ def test_warnings_of_every_form_are_shown_once():
     assert texts(rows, "Warning") == ["a", "b: c", "d", "e"]
 
 
-@pytest.mark.parametrize("level, expected", [(1, [run_summary.UNVERIFIED_BACKUP]), (2, [])])
-def test_only_an_unverified_backup_has_a_warning(level, expected):
-    assert texts(summarize("backup", {"id": "b", "state": "done", "level": level}), "Warning") == expected
+@pytest.mark.parametrize("level, warnings, playbook", [(0, 1, "backup"), (1, 1, "drill"), (2, 0, "drill")])
+def test_a_backup_has_a_warning_unless_it_is_fully_verified(level, warnings, playbook):
+    rows = summarize("backup", {"id": "b", "state": "done", "level": level})
+    assert len(texts(rows, "Warning")) == warnings and list_playbooks(rows) == [playbook]
 
 
 def test_the_cost_is_shown():

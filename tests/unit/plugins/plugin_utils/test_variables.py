@@ -172,7 +172,7 @@ def test_own_variables_of_the_operator_and_of_other_hosts_pass(tmp_path: pathlib
     hosts = {"here": {"ansible_connection": "local", "pc_ticket": 7}, "there": {"pc_imag": "x"}}
     (tmp_path / "hosts.json").write_text(json.dumps({"all": {"hosts": hosts}}))
     given = {"pc_hosts": "here", "pc_own_variables": ["pc_ticket"]}
-    done = play(tmp_path, "-i", "hosts.json", "-e", json.dumps(given))
+    done = play(tmp_path, "-v", "-i", "hosts.json", "-e", json.dumps(given))
     (failure,) = find_failures(done.stdout)
     assert failure["reason"] == "unreachable" and mentions(failure["msg"], tmp_path / "none")
 
