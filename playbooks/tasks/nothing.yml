@@ -3,4 +3,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # A playbook imports this file in place of tasks that do not apply, so that Ansible prints no "skipping" for them.
 - name: Do nothing
-  block: []
+  ansible.builtin.meta: noop
+  tags: [never]  # Ansible drops this task silently; an empty file would cause a warning

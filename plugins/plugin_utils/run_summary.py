@@ -28,7 +28,7 @@ BAD_REQUEST = frozenset(
 NEXT_BY_STATE = {
     "canary": "Check the upgraded member. Then run the upgrade playbook with pc_canary=false to continue,"
     " or run the rollback playbook.",
-    "paused": "To allow updates again, run the pause playbook with pc_paused=false.",
+    "paused": "Run the pause playbook with pc_paused=false to allow updates again.",
 }
 NEXT_BY_OPERATION = {
     "backup": "To test that the backup can be restored, run the drill playbook.",
@@ -215,7 +215,7 @@ def _advise_after_success(run: Run, result: Result, has_warnings: bool) -> tuple
     elif state in NEXT_BY_STATE and run.operation != "history":
         advice = NEXT_BY_STATE[state]
     elif run.operation == "backup" and result.get("level") == 0:
-        advice = "To create a usable backup, run the backup playbook with pc_backup_verify=true."
+        advice = "Run the backup playbook with pc_backup_verify=true to create a usable backup."
     elif run.operation in NEEDS_NO_CHECK:
         advice = "Review the warnings." if has_warnings else "No action is needed."
     else:

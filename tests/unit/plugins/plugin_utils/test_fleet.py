@@ -38,10 +38,10 @@ LOOKED = "robustmq.placement_center.pc_health"
             Line("a", False, "lagging", "s"),
         ),
         ("others say nothing", [("ansible.builtin.debug", {"msg": "x"}, False)], None),
-        ("names that are right are no word of the cluster", [(fleet.LOOKED_AT_NAMES, {}, False)], None),
+        ("names that are right are no word of the cluster", [(fleet.VARIABLES_ACTION, {}, False)], None),
         (
             "names that are wrong are",
-            [(fleet.LOOKED_AT_NAMES, {"reason": "variable_unknown", "msg": "m"}, True)],
+            [(fleet.VARIABLES_ACTION, {"reason": "variable_unknown", "msg": "m"}, True)],
             Line("a", False, "variable_unknown", "m"),
         ),
         (
