@@ -1,12 +1,12 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What every module of the collection can do."""
+"""Attributes and requirements that all modules share."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Shared text, no code."""
+    """Documentation of check mode, diff mode, idempotence and the required packages."""
 
     DOCUMENTATION = r"""
 attributes:
@@ -16,9 +16,9 @@ attributes:
   diff_mode:
     description: Returns details on what has changed, or would change, when in diff mode.
     support: partial
-    details: Only modules that change objects have something to show.
+    details: Only modules that change Kubernetes objects return a diff.
   idempotent:
-    description: A second run with the same options makes no change.
+    description: A second run with the same options changes nothing.
     support: full
 requirements:
   - python >= 3.11

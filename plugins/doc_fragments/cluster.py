@@ -1,37 +1,39 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options that name a cluster."""
+"""Options that select a placement-center cluster."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Shared text, no code."""
+    """Documentation of ``CLUSTER_SPEC``."""
 
     DOCUMENTATION = r"""
 options:
   namespace:
-    description: Namespace of the cluster.
+    description: Namespace of the placement-center cluster.
     type: str
     default: robustmq
   name:
-    description: Name of the StatefulSet.
+    description: Name of the placement-center cluster, which is also the name of its StatefulSet.
     type: str
     default: placement-center
   profile:
     description:
-      - Generation of the server. V(auto) is what the cluster itself says, by an annotation of its
-        StatefulSet, by its members' command, or by the manifest of a backup; a first deployment takes it
-        from the name of the image, and is refused if that leaves a doubt. Another profile than the
-        cluster's is refused.
-      - V(contract) is the service with C(/health/ready) and C(/health/alive) on port 1227 that this
-        collection's documentation describes; V(v0_1) is RobustMQ v0.1.x's placement-center; V(v0_4)
-        is the C(meta) role of RobustMQ v0.4.x.
+      - The kind of RobustMQ server that the cluster runs. The task fails if the value differs from the
+        profile of an existing cluster.
+      - V(auto) detects the profile from an annotation on the StatefulSet, from the members' command, or from
+        the backup manifest. A first deployment detects it from the image name, and fails if that name is
+        ambiguous.
+      - V(contract) is the service that this collection's documentation specifies, with C(/health/ready) and
+        C(/health/alive) on port 1227.
+      - V(v0_1) is the placement-center of RobustMQ v0.1.x.
+      - V(v0_4) is the C(meta) role of RobustMQ v0.4.x.
     type: str
     choices: [auto, contract, v0_1, v0_4]
     default: auto
   request_timeout:
-    description: Seconds that one request may take.
+    description: Timeout for each API request, in seconds.
     type: int
     default: 5
 """

@@ -1,23 +1,26 @@
 # -*- coding: utf-8 -*-
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of the modules by which members join and leave."""
+"""Options of the modules that add members to raft groups or remove them."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """``GATHER_SPEC`` of ``membership/gather_run`` is its specification."""
+    """Documentation of ``GATHER_SPEC``."""
 
     DOCUMENTATION = r"""
 options:
   gather:
-    description: Where it is refused because different members lead the raft groups, or one leads that is to
-      leave, do first what M(robustmq.placement_center.pc_gather) does.
+    description:
+      - Whether to first move the leadership of all raft groups to one member, as
+        M(robustmq.placement_center.pc_gather) does.
+      - The module does this only if it would otherwise fail because the groups have different leaders, or
+        because a member that must leave is a leader.
     type: bool
     default: false
   confirm:
-    description: The cluster's name, typed by the operator, where O(gather) has to stop all writes.
+    description: Name of the cluster, as a confirmation. Required only if O(gather) has to stop all writes.
     type: str
     default: ""
 """

@@ -1,27 +1,28 @@
 # -*- coding: utf-8 -*-
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of what everything carries that is made."""
+"""Options that add labels and annotations to the objects that a module creates."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Shared text, no code."""
+    """Documentation of ``LABELS_SPEC``."""
 
     DOCUMENTATION = r"""
 options:
   labels:
     description:
-      - Labels of everything that is made, as a policy of the cluster may want them.
-      - A deployment gives them to its objects, to the members and, where the set is new, to their claims.
-        Members that run are updated one by one for it.
-      - Everything else that is made for a set which is there has the set's own, and these over them. The
-        labels by which the members are found are never given to anything else.
+      - Labels to add to every object that the module creates, for example to satisfy an admission policy.
+      - A deployment adds them to its objects and to the member pods. If the StatefulSet is new, it also adds
+        them to the PVCs. Changing them causes a rolling update of running members.
+      - Other objects that are created for an existing StatefulSet inherit its labels, and these labels take
+        precedence. Such objects never get the selector labels of the members.
     type: dict
     default: {}
   annotations:
-    description: Annotations of everything that is made, in the same way.
+    description: Annotations to add to every object that the module creates. They are applied and inherited in
+      the same way as O(labels).
     type: dict
     default: {}
 """

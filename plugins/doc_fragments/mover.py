@@ -1,51 +1,56 @@
 # -*- coding: utf-8 -*-
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of the modules that read or fill volumes."""
+"""Options of the modules that create, list or restore backups."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Documentation shared by ``pc_backup``, ``pc_backup_info`` and ``pc_restore``."""
+    """Documentation of the restic and signing options in ``MOVER_SPEC``."""
 
     DOCUMENTATION = r"""
 options:
   repository:
     description:
-      - The restic repository, in restic's own words, as C(s3:https://host/bucket/folder) or
-        C(rest:https://host/folder); or C(pvc:CLAIM/folder), a folder of a claim in the cluster's namespace.
-        It is made where it does not exist.
-      - It holds no login, since it stands in a Job. An C(@) of a folder is written C(%40).
+      - Location of the restic repository, in restic's syntax, such as C(s3:https://host/bucket/folder) or
+        C(rest:https://host/folder). Use C(pvc:CLAIM/folder) for a directory on a PVC in the cluster's
+        namespace. The repository is created if it does not exist.
+      - The location must not contain credentials, because it is visible in a Job's spec. Write an C(@) in a
+        directory name as C(%40).
     type: str
   secret:
-    description:
-      - Name of the Secret with what restic needs in its environment, RESTIC_PASSWORD at least, for S3
-        AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY too. Without it C(NAME-backup).
+    description: Name of the Secret that provides restic's environment variables. It must contain
+      C(RESTIC_PASSWORD), and for S3 also C(AWS_ACCESS_KEY_ID) and C(AWS_SECRET_ACCESS_KEY). If unset, the
+      name is C(NAME-backup).
     type: str
   ca:
     description:
-      - The certificate of the authority that has signed the repository's, where that is a company's own. As
-        PEM text, or the file with it on the host where the task runs.
-      - restic trusts it in place of those that are in its image.
+      - Certificate of the private CA that signed the repository's TLS certificate. Give PEM text, or the path
+        of a PEM file on the host where the task runs.
+      - restic then trusts this CA instead of the CAs in its image.
     type: str
   restic_image:
-    description: Image with restic 0.17 or later as its entry point, with a fixed tag or a digest.
+    description: Container image whose entry point is restic 0.17 or later. It must have a fixed tag or a
+      digest.
     type: str
     default: restic/restic:0.18.1
   signing_key_file:
     description:
-      - A file on the host where the task runs, with the key (at least 16 bytes) that signs and proves
-        manifests. Of several lines the first signs, and each is accepted.
-      - Without it the key is in Secret C(NAME-backup-key), which the first backup makes. Whoever reads
-        Secrets there can sign manifests, and it is lost with its namespace, so a file is better.
+      - Path of a file with the key that signs and verifies backup manifests, on the host where the task runs.
+        A key must be at least 16 bytes long. If the file has several lines, the first key signs, and all keys
+        are accepted for verification.
+      - If unset, the key is in the Secret C(NAME-backup-key), which the first backup creates. A file is
+        safer, because anyone who can read that Secret can sign manifests, and the Secret is lost if the
+        namespace is deleted.
     type: path
   step_timeout:
-    description: How long in seconds one part may stand still before it is given up.
+    description: Seconds that one step, such as a snapshot or a restic Job, may go without progress before the
+      task fails.
     type: int
     default: 900
   progress_file:
-    description: Set by the action plugin. A file on the host that runs the module, to which progress is
-      appended.
+    description: File to which the module appends progress lines, on the host where the task runs. The action
+      plugin sets this option; you do not need to.
     type: path
 """

@@ -1,219 +1,233 @@
 # -*- coding: utf-8 -*-
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of the parts that a deployment is made of."""
+"""Options for the StorageClass, ConfigMap and StatefulSet of a deployment."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Documentation of ``pc_apply``'s parts; their specification is ``module_utils/_parts``."""
+    """Documentation of ``PARTS_SPEC``, which ``pc_apply`` uses."""
 
     DOCUMENTATION = r"""
 options:
   storage:
-    description: The StorageClass of the members' volumes. Left alone when not given.
+    description: Settings of the StorageClass for the members' volumes. If unset, the module does not manage
+      the StorageClass.
     type: dict
     suboptions:
       name:
-        description: Name of the class.
+        description: Name of the StorageClass.
         type: str
         default: ssd
       provisioner:
         description:
-          - V(ebs.csi.aws.com), its in-tree name V(kubernetes.io/aws-ebs), or any other.
-          - Empty means the provisioner of the class if the class exists, else V(ebs.csi.aws.com).
+          - Provisioner of the StorageClass, such as V(ebs.csi.aws.com) or its in-tree name
+            V(kubernetes.io/aws-ebs). Any other provisioner is accepted too.
+          - If empty, an existing StorageClass keeps its provisioner, and a new one gets V(ebs.csi.aws.com).
         type: str
         default: ""
       parameters:
-        description: Parameters of the class. With an EBS provisioner the default is gp3 with 3000 iops and
-          125 MiB/s, else none.
+        description: Parameters of the StorageClass. For an EBS provisioner, the default is gp3 with 3000 IOPS
+          and 125 MiB/s. Other provisioners get no parameters by default.
         type: dict
       expandable:
-        description: Whether claims can grow.
+        description: Whether the StorageClass allows PVCs to be expanded.
         type: bool
         default: true
       reclaim_policy:
-        description: What becomes of a volume when its claim is deleted.
+        description: What happens to a PersistentVolume when its PVC is deleted.
         type: str
         choices: [Retain, Delete]
         default: Retain
       binding_mode:
-        description: When a volume is made. V(WaitForFirstConsumer) makes it in the zone of the pod.
+        description: When a PersistentVolume is provisioned. V(WaitForFirstConsumer) provisions it in the zone
+          where the pod is scheduled.
         type: str
         choices: [WaitForFirstConsumer, Immediate]
         default: WaitForFirstConsumer
       require_driver:
-        description: Refuse when the cluster has no CSIDriver object of the provisioner. Switch off for
-          provisioners that are no CSI driver.
+        description: Whether to fail if Kubernetes has no CSIDriver object for the provisioner. Set this to
+          V(false) for a provisioner that is not a CSI driver.
         type: bool
         default: true
   config:
-    description: The ConfigMap with the server's configuration. Left alone when not given.
+    description: Settings of the ConfigMap that contains the server's configuration. If unset, the module does
+      not manage the ConfigMap.
     type: dict
     suboptions:
       values:
         description:
-          - Keys of the server's TOML, laid over the defaults. A key that the profile's server does not know
-            is refused, and one that only another release knows too, where O(statefulset.image) names one.
-          - Where members listen, meet and keep their data is derived; another value for these keys is
-            refused.
+          - Settings for the server's TOML file, which override the defaults.
+          - The module rejects a key that the profile's server does not know. If O(statefulset.image) names a
+            release, it also rejects a key that only other releases know.
+          - The module computes the members' listen addresses, peer addresses and data directories, and
+            rejects other values for these keys.
         type: dict
         default: {}
       log_level:
         description:
-          - Level of the server's log, V(trace), V(debug), V(info), V(warn) or V(error). Empty means the
-            server's usual one.
-          - With O(profile=v0_4) it goes into the C(logger.toml) beside the server's file. The server of
-            O(profile=v0_1) writes no log at any level.
+          - Log level of the server, one of V(trace), V(debug), V(info), V(warn) and V(error). If empty, the
+            server's default level is used.
+          - With O(profile=v0_4), the level is written to C(logger.toml), next to the server's configuration
+            file. With O(profile=v0_1), the server writes no log at any level.
         type: str
         default: ""
       versioned:
-        description: Keep an immutable copy beside the current text, which the members mount, so that a
-          revision carries its configuration.
+        description: Whether to also create an immutable copy of the ConfigMap for the members to mount, so
+          that each StatefulSet revision keeps its own configuration.
         type: bool
         default: true
       admin_secret:
         description:
-          - The same as O(statefulset.admin_secret). The configuration of a new cluster takes the login from
-            the members' environment in any case; that of one which an older release of this collection has
-            made does so with its next change, and naming a Secret is one.
+          - Name of the Secret with the administrator credentials. Use the same value as for
+            O(statefulset.admin_secret).
+          - The configuration of a new cluster always reads the credentials from the members' environment. A
+            cluster that an older release of this collection created switches to this with its next
+            configuration change. Setting this option counts as such a change.
         type: str
         default: ""
   statefulset:
-    description: The services, disruption budget, network policy and StatefulSet. Left alone when not given.
+    description: Settings of the StatefulSet and of its Services, PodDisruptionBudget and NetworkPolicy. If
+      unset, the module does not manage these objects.
     type: dict
     suboptions:
       image:
         description:
-          - Image by tag (not C(latest)) or digest. Where none is named, a cluster keeps the one that it has,
-            and a new one has C(robustmq/placement-center:0.3.0).
-          - Where there are claims of a cluster without a StatefulSet, an image must be named unless it is the
-            one that has written to them; an older one, and one that skips releases, is refused.
+          - Container image of the members, with a digest or a tag other than C(latest). If unset, an existing
+            cluster keeps its image, and a new cluster gets C(robustmq/placement-center:0.3.0).
+          - If the cluster's PVCs exist without a StatefulSet, you must set the image, unless the default
+            image is the one that wrote their data. The module rejects an older image, and an image that skips
+            releases.
         type: str
       storage_class:
-        description: StorageClass of the claims.
+        description: Name of the StorageClass for the members' PVCs.
         type: str
         default: ssd
       storage_size:
-        description: Size of each claim.
+        description: Size of each member's PVC, as a Kubernetes quantity.
         type: str
         default: 20Gi
       probes:
         description:
-          - A preset, V(tcp), V(basic), V(tuned) or V(update).
-          - Or a table with C(preset) and, under C(readiness), C(liveness) and C(startup), fields of a
-            Kubernetes probe that go over the preset's.
-          - With O(profile=v0_4) readiness asks C(/health/ready) where the image's tag names a release that
-            has it, v0.4.12 or newer, else the port.
+          - Probes of the member container. Give the name of a preset, one of V(tcp), V(basic), V(tuned) and
+            V(update).
+          - To adjust a preset, give a dictionary with the key C(preset), and with Kubernetes probe fields
+            under C(readiness), C(liveness) and C(startup). These fields override the preset.
+          - With O(profile=v0_4), the readiness probe requests C(/health/ready) if the image tag is v0.4.12 or
+            newer. Otherwise it checks the port.
         type: raw
         default: tuned
       resources:
-        description: Requests and limits. The default requests 512Mi and 500m and is limited to 1Gi and 1000m.
+        description: Resource requests and limits of the member container. By default it requests 512Mi of
+          memory and 500m of CPU, with limits of 1Gi and 1000m.
         type: dict
       config_versioned:
-        description: Mount the immutable copy of the ConfigMap rather than the ConfigMap itself. The same as
-          O(config.versioned).
+        description: Whether the members mount the immutable copy of the ConfigMap instead of the ConfigMap
+          itself. Use the same value as for O(config.versioned).
         type: bool
         default: true
       user:
-        description: Numeric user, group and file system group of the members. When unset, 1000, or the first
-          that their project of OpenShift takes.
+        description: Numeric ID that the members use as their user, group and file system group. If unset, the
+          ID is 1000, or on OpenShift the first ID that the project allows.
         type: int
       grace_period:
-        description: Seconds that a member has to stop by itself. When unset, 60 for O(profile=contract), 30
-          for the others.
+        description: Termination grace period of the member pods, in seconds. If unset, it is 60 for
+          O(profile=contract) and 30 for the other profiles.
         type: int
       pre_stop:
         description:
-          - A Kubernetes lifecycle handler, run before a member is told to stop. An empty one is none.
-          - When unset, O(profile=v0_1) sends SIGINT by a shell, because that server does not heed SIGTERM;
-            the others need none.
+          - Kubernetes lifecycle handler (C(preStop)) that runs before a member receives its stop signal. An
+            empty dictionary means no handler.
+          - If unset, O(profile=v0_1) gets a handler that sends SIGINT from a shell, because that server
+            ignores SIGTERM. The other profiles need no handler.
         type: dict
       spread:
         description:
-          - What to do when members cannot be spread over nodes.
-          - V(auto) keeps what a cluster has. A new one is spread over nodes and zones, and without exception
-            where there are more of them than members.
+          - What the scheduler does if it cannot spread the members across nodes (C(whenUnsatisfiable)).
+          - V(auto) keeps the setting of an existing cluster. A new cluster is spread across nodes and zones,
+            with a hard constraint if there are more nodes, or zones, than members.
         type: str
         choices: [auto, ScheduleAnyway, DoNotSchedule]
         default: auto
       disruption_budget:
-        description: Make a PodDisruptionBudget that lets at most one member be evicted.
+        description: Whether to create a PodDisruptionBudget that allows at most one member to be evicted at a
+          time.
         type: bool
         default: true
       network_policy:
-        description: Make a NetworkPolicy that lets in only peers, O(statefulset.clients),
-          O(statefulset.http_clients) and the API server.
+        description: Whether to create a NetworkPolicy that admits only the other members,
+          O(statefulset.clients), O(statefulset.http_clients) and the API server.
         type: bool
         default: true
       clients:
         description:
-          - Who may reach the members' gRPC port, as NetworkPolicy peers. The default is every pod of the
-            namespace that is labelled C(app=robustmq).
-          - There is no authentication on it at any version. Whoever reaches it may change the membership.
+          - NetworkPolicy peers that may connect to the members' gRPC port. The default is every pod in the
+            namespace with the label C(app=robustmq).
+          - No server version authenticates requests on this port. Any client that can connect to it can
+            change the raft membership.
         type: list
         elements: dict
         default: [{podSelector: {matchLabels: {app: robustmq}}}]
       http_clients:
         description:
-          - Who may reach the members' HTTP port, as NetworkPolicy peers. Whoever scrapes C(/metrics) is one
-            of them.
-          - With O(profile=v0_4) metrics and the administrator's API share that port, so a client of the one
-            can try to log in to the other.
+          - NetworkPolicy peers that may connect to the members' HTTP port. Include the pods that scrape
+            C(/metrics).
+          - With O(profile=v0_4), the metrics and the admin API share this port, so a metrics client can also
+            try to log in to the admin API.
         type: list
         elements: dict
         default: []
       admin_secret:
         description:
-          - Name of a Secret in the cluster's namespace with the keys C(username), C(password) and
-            C(jwt_secret), the login of the administrator's API.
-          - Empty means C(NAME-admin), which is made with random values where it does not exist, and never
-            written over.
-          - The members get it by an immutable copy, C(NAME-admin-HASH), that their template names. So a
-            Secret that has changed is an update of the template like another, and each revision carries its
-            own login.
-          - Only with O(profile=v0_4); the other servers have no administrator.
+          - Name of the Secret with the credentials for the admin API. It must be in the cluster's namespace
+            and have the keys C(username), C(password) and C(jwt_secret).
+          - If empty, the name is C(NAME-admin). The module creates that Secret with random values if it does
+            not exist, and never overwrites it.
+          - The pod template refers to an immutable copy of the Secret, C(NAME-admin-HASH). Changing the
+            Secret therefore changes the pod template, and each revision keeps its own credentials.
+          - Used only with O(profile=v0_4). The other servers have no admin API.
         type: str
         default: ""
       api_server_cidrs:
-        description: Where the API server's pod proxy comes from. The default is the endpoints of the service
-          C(kubernetes).
+        description: Source CIDRs of the API server's pod proxy, which the NetworkPolicy admits. If unset, the
+          module uses the endpoints of the Service C(kubernetes).
         type: list
         elements: str
       guard_claims:
         description:
-          - Give the members' claims a finalizer for life, so that a claim which somebody deletes never leads
-            to an empty member. No pod is made behind a claim that is being deleted;
-            M(robustmq.placement_center.pc_replace_member) and M(robustmq.placement_center.pc_restore) let it
-            go, and M(robustmq.placement_center.pc_destroy) where it deletes claims.
-          - Claims that do not exist yet are in RV(unguarded); call again when they do.
-          - Switched off it is taken off again, but never from a claim that is being deleted.
+          - Whether to put a permanent finalizer on the members' PVCs, so that deleting a PVC never makes a
+            member start on an empty volume. Kubernetes creates no pod for a PVC that is Terminating.
+          - M(robustmq.placement_center.pc_replace_member) and M(robustmq.placement_center.pc_restore) remove
+            the finalizer when they replace a PVC, and M(robustmq.placement_center.pc_destroy) does when it
+            deletes PVCs.
+          - PVCs that do not exist yet are listed in RV(unguarded). Run the module again when they exist.
+          - V(false) removes the finalizer, except from a PVC that is being deleted.
         type: bool
         default: false
       env:
-        description: Further environment variables of the container.
+        description: Additional environment variables for the member container.
         type: dict
         default: {}
       annotations:
-        description: Annotations of the pods.
+        description: Annotations to add to the member pods.
         type: dict
         default: {}
       node_selector:
-        description: Node labels that the pods need.
+        description: Node selector of the member pods.
         type: dict
         default: {}
       tolerations:
-        description: Tolerations of the pods.
+        description: Tolerations of the member pods.
         type: list
         elements: dict
         default: []
       priority_class:
-        description: Priority class of the pods.
+        description: Name of the PriorityClass for the member pods. If empty, none is set.
         type: str
         default: ""
       pull_secrets:
-        description: Names of secrets to pull the image with.
+        description: Names of the image pull Secrets for the member pods.
         type: list
         elements: str
         default: []

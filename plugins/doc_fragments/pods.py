@@ -1,35 +1,39 @@
 # -*- coding: utf-8 -*-
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of the pods that are made beside the members."""
+"""Options for helper pods, such as those that copy a volume or pull an image."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Shared text, no code."""
+    """Documentation of the image pull and scheduling options of helper pods."""
 
     DOCUMENTATION = r"""
 options:
   pull_secrets:
     description:
-      - Names of secrets to pull the images of the pods with that are made beside the members, for a backup or
-        to bring an image. These pods have the members' own too, and run where members may run, with the same
-        priority, service account and limits.
+      - Names of additional image pull Secrets for helper pods, such as those that make a backup or pull an
+        image in advance.
+      - Helper pods also inherit the members' pull Secrets, node constraints, priority, service account and
+        resource limits.
     type: list
     elements: str
     default: []
   node_selector:
-    description: Node labels that those pods need, if not the same as the members.
+    description: Node selector for helper pods, such as those that copy a volume. If empty, they use the
+      members' node selector.
     type: dict
     default: {}
   tolerations:
-    description: Tolerations of those pods, beside the members' own.
+    description: Tolerations for helper pods, such as those that copy a volume, in addition to the members'
+      tolerations.
     type: list
     elements: dict
     default: []
   priority_class:
-    description: Priority class of those pods, if not the members' own.
+    description: Name of the PriorityClass for helper pods, such as those that copy a volume. If empty, they
+      use the members' PriorityClass.
     type: str
     default: ""
 """

@@ -1,24 +1,25 @@
 # -*- coding: utf-8 -*-
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of the modules that run pods with rclone."""
+"""Options of the modules that run rclone pods."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Documentation shared by those that read or fill volumes, and ``pc_replace_member``."""
+    """Documentation of ``RCLONE_SPEC``."""
 
     DOCUMENTATION = r"""
 options:
   rclone_image:
-    description: Image with rclone as its entry point, with a fixed tag or a digest. It lists a volume's files
-      with their hashes, and copies them.
+    description: Container image whose entry point is rclone. It must have a fixed tag or a digest. The module
+      uses rclone to list, hash and copy the files on a volume.
     type: str
     default: rclone/rclone:1.76.0
   mover_resources:
-    description: Requests and limits of the pods that run restic and rclone, as in a pod. Left empty, they
-      have the members' limits, and of memory 1Gi at least.
+    description: Resource requests and limits of the data mover pods, which run restic and rclone, in the same
+      format as in a container spec. If empty, these pods get the members' limits, with a memory limit of at
+      least 1Gi.
     type: dict
     default: {}
 """

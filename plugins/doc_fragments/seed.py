@@ -1,28 +1,31 @@
 # -*- coding: utf-8 -*-
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of the modules that may give a member a copy of another's volume."""
+"""Options of the modules that can give a member a copy of another member's volume."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """``SEED_SPEC`` of ``replace/run`` is its specification."""
+    """Documentation of the options that are specific to ``SEED_SPEC``."""
 
     DOCUMENTATION = r"""
 options:
   snapshot_class:
-    description: The VolumeSnapshotClass for a copy; empty is the driver's only one, or its default.
+    description: Name of the VolumeSnapshotClass for copying a member's volume. If empty, the module uses the
+      CSI driver's default VolumeSnapshotClass, or else its first one by name.
     type: str
     default: ""
   pause_writes:
     description:
-      - Seconds for which writes may stand still, once, where a member cannot be copied while it serves. That
-        is where more is written than the log keeps (C(log_window)), or the storage makes no snapshots
-        (C(no_snapshot_class)). The refusal names the seconds; V(0) allows none. Where they are allowed,
-        they are also taken for a server that does not sync its files.
-      - The member that is copied is stopped then. It starts again within these seconds, whether the copy is
-        ready or not. Three members are needed.
+      - Maximum number of seconds for which the module may pause writes, once, to copy the volume of a stopped
+        member. V(0) allows no pause.
+      - A pause is needed if clients would write more during the copy than the raft log retains
+        (C(log_window)), or if the storage does not support snapshots (C(no_snapshot_class)). The error
+        message states how many seconds are needed. If a pause is allowed, the module also uses it for a
+        server that does not sync its files to disk.
+      - The module stops the member whose volume it copies. That member starts again within this time, even if
+        the copy is not finished. The cluster must have three members.
     type: int
     default: 0
   discard_messages:
@@ -31,8 +34,8 @@ options:
         that raft does not replicate.
       - An operation that would lose the only good copy of a shard, or make a follower truncate its copy,
         fails with C(messages_at_risk) unless this option names the member. The error names the topics.
-      - M(robustmq.placement_center.pc_recover) needs it only where gathering the leaders gives a healthy
-        member a new volume. For lost volumes, the confirmation of its plan is enough.
+      - M(robustmq.placement_center.pc_recover) needs this option only if moving all raft leaders to one
+        member gives a healthy member a new volume. For lost volumes, confirming the recovery plan is enough.
     type: list
     elements: str
     default: []

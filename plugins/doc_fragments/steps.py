@@ -1,71 +1,77 @@
 # -*- coding: utf-8 -*-
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Options of the modules that replace members one by one."""
+"""Options of the modules that restart members one at a time."""
 
 from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Documentation shared by ``pc_partition_step``, ``pc_rollback`` and ``pc_restart``."""
+    """Documentation of the options that ``pc_partition_step``, ``pc_rollback`` and ``pc_restart`` share."""
 
     DOCUMENTATION = r"""
 options:
   stable_seconds:
-    description: How long in seconds everything must be proven without a break before the next member goes,
-      and before the end.
+    description: Seconds for which the cluster must stay healthy without interruption before the module
+      restarts the next member, and before it finishes. Must be less than O(step_timeout).
     type: int
     default: 10
   step_timeout:
     description:
-      - How long in seconds nothing may be gained, a member be away or a gate be shut, before it holds.
-      - With the profile C(v0_1) at least 140 and the stable window, since a member that is back may be cut
-        off for so long.
+      - Seconds that a step may go without progress, for example while a member is down or a health check
+        fails, before the operation stops.
+      - With O(profile=v0_1), the timeout is at least 140 seconds plus O(stable_seconds), because a restarted
+        member can be cut off from its leader for that long.
     type: int
     default: 900
   wait_patience:
-    description: How long in seconds a state that seldom mends by itself is borne before it holds with that
-      state's own reason.
+    description: Seconds for which a pod may stay in an error state that rarely clears by itself, such as a
+      failed image pull. The operation then stops with the reason code of that state.
     type: int
     default: 15
   min_free_percent:
-    description: How much of every member's volume must be free; 0 asks nothing, and needs no right to node
-      statistics.
+    description: Minimum free space on every member's volume, in percent. V(0) skips the check, so no
+      permission to read node statistics is needed.
     type: int
     default: 0
   write_probe:
-    description: Write through the leader while members are replaced, and read it back at the end. It uses one
-      key, C(placement-center-canary).
+    description: Whether to send test writes through the raft leader while members restart, and read them back
+      at the end. The writes use a single key, C(placement-center-canary).
     type: bool
     default: true
   max_write_gap_ms:
-    description: Hold before the next member when writes have once waited longer than this, in milliseconds; 0
-      sets no limit.
+    description: Longest acceptable interruption of writes, in milliseconds. After a longer interruption, the
+      operation stops before it restarts the next member. V(0) means no limit.
     type: int
     default: 0
   pause_writes:
     description:
-      - Seconds for which writes may stand still while a member is away, where more is written meanwhile than
-        the server's log keeps and whoever has missed more would lack it for good (C(log_window)).
-      - Another member's pod is restarted beside it then, so that nobody can write until one of both is back.
-        Three members are needed. V(0) holds instead.
+      - Maximum number of seconds for which the module may pause writes while a member restarts.
+      - A pause is needed if clients would write more during the restart than the raft log retains, so that
+        the member would permanently miss records (C(log_window)). With V(0), the operation stops in that
+        case.
+      - To pause writes, the module restarts a second member at the same time. No client can write until one
+        of the two is back. The cluster must have three members.
     type: int
     default: 0
   rest_partition:
-    description: The partition to leave when all is done. Any but V(0) is at least the number of members, and
-      guards them against updates made past this collection.
+    description: Value of the StatefulSet's C(partition) after the operation. A value other than V(0) must be
+      at least the number of members. It keeps Kubernetes from restarting members when another tool changes
+      the pod template.
     type: int
     default: 0
   receipt_dest:
     description:
-      - Folder for the receipt as a file, on the host where the task runs, in NAMESPACE/NAME below it; the
-        last ten are kept. An empty string means no file.
-      - When unset, C(robustmq-placement-center/receipts) in the user's state directory (C($XDG_STATE_HOME),
-        else C(~/.local/state)).
-      - A file that cannot be written is among the receipt's C(concerns), and no failure.
+      - Directory for receipts (operation records), on the host where the task runs. The module writes each
+        receipt to the subdirectory C(NAMESPACE/NAME) and keeps the last ten. An empty string means that no
+        file is written.
+      - If unset, the directory is C(robustmq-placement-center/receipts) in the user's state directory
+        (C($XDG_STATE_HOME), or else C(~/.local/state)).
+      - If the file cannot be written, the task does not fail. The module adds a warning to C(concerns), in
+        the result or in the returned receipt.
     type: path
   progress_file:
-    description: Set by the action plugin. A file on the host that runs the module, to which progress is
-      appended.
+    description: File to which the module appends progress lines, on the host where the task runs. The action
+      plugin sets this option; you do not need to.
     type: path
 """

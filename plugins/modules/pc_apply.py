@@ -7,19 +7,18 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_apply
-short_description: Provisions a placement-center cluster's StorageClass, ConfigMap and StatefulSet, planned
-  before written
+short_description: Deploy the StorageClass, ConfigMap and StatefulSet of a placement-center cluster
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Makes the parts that are named (O(storage), O(config), O(statefulset)) as the options say, in one go.
-  - Everything is decided before anything is written. Options are checked, the cluster is read, and every
-    write is first rehearsed on the API server as a dry run; one refusal, and nothing is changed.
+  - Creates or updates the objects for each of O(storage), O(config) and O(statefulset) that is set.
+  - Before it writes anything, the module validates the options, reads the cluster, and tests every write with
+    a server-side dry run. If any check fails, nothing is changed.
   - For a new cluster, the module waits until every member is a raft voter; see O(wait_timeout).
-  - Objects that already are as they should be are not written at all, so a second run makes no write.
-  - A change that would restart running members is refused; that is the work of an upgrade.
-  - Server-side apply with the field manager C(robustmq.placement_center); a field that somebody else has set
-    to another value is refused by name unless O(force) is set.
+  - The module does not write objects that are already up to date, so a second run writes nothing.
+  - The module rejects a change that would restart running members. Use an upgrade for such a change.
+  - The module uses server-side apply with the field manager C(robustmq.placement_center). If another field
+    manager has set a field to a different value, the task fails and names the field, unless O(force) is set.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
@@ -28,79 +27,83 @@ extends_documentation_fragment:
   - robustmq.placement_center.parts
 options:
   replicas:
-    description: Number of members; odd. When unset as many as there are, and 3 of a new cluster.
+    description: Number of members, which must be odd. If unset, an existing cluster keeps its size, and a new
+      cluster gets 3 members.
     type: int
   cluster_domain:
     description: DNS domain of the Kubernetes cluster.
     type: str
     default: cluster.local
   create_namespace:
-    description: Make the namespace if it does not exist. An existing one is never changed.
+    description: Whether to create the namespace if it does not exist. An existing namespace is never changed.
     type: bool
     default: true
   force:
-    description: Take over fields that another field manager has set.
+    description: Whether to take ownership of fields that another field manager has set.
     type: bool
     default: false
   stage:
     description:
-      - Leave a changed pod template of a set that exists to M(robustmq.placement_center.pc_stage), as
-        RV(template), and apply the rest.
-      - Without it such a change is refused, since it restarts members.
-      - A cluster that has not finished its first start is corrected at once in either case. Its profile can
-        change only if no member has ever run on its volumes.
+      - Whether to defer a change to the pod template of an existing StatefulSet. The module applies all other
+        changes and returns the new template in RV(template), for M(robustmq.placement_center.pc_stage).
+      - With V(false), a change to the pod template makes the task fail, because it would restart members.
+      - If the cluster has not finished its first start, the template is changed immediately with either
+        value. The profile of such a cluster can change only if no member has ever run on its volumes.
     type: bool
     default: false
   adopt:
     description:
-      - Take over a StatefulSet that this collection has not made, as it runs. Services, disruption budget and
-        network policy are added or brought in line, also where another field manager has set them; the pod
-        template and the configuration stay, and no member is restarted.
-      - Without it such a set is refused, and the message says what taking it over would add and change.
-        Nothing else of this collection needs it, from M(robustmq.placement_center.pc_health) to
-        M(robustmq.placement_center.pc_restore).
+      - Whether to take over a running StatefulSet that this collection did not create. The module creates or
+        updates the Services, PodDisruptionBudget and NetworkPolicy, even if another field manager owns their
+        fields. The pod template and the configuration stay unchanged, and no member is restarted.
+      - With V(false), the task fails for such a StatefulSet, and the error lists what adoption would add and
+        change. The other modules, such as M(robustmq.placement_center.pc_health) and
+        M(robustmq.placement_center.pc_restore), work without adoption.
     type: bool
     default: false
   wait_timeout:
     description:
-      - Seconds to wait for the members of a new cluster. They start one at a time, each after raft counts the
-        one before as a working voter. The task fails if they have not all joined by then.
-      - V(0) starts only the first member and returns RV(bootstrapping).
-      - A later call with O(statefulset), or without any of O(storage), O(config) and O(statefulset),
-        continues an unfinished first start.
+      - Seconds to wait for the members of a new cluster. Members start one at a time, each after the previous
+        one has become a working raft voter. The task fails if they have not all joined in this time.
+      - With V(0), the module starts only the first member and returns RV(bootstrapping).
+      - To continue an unfinished first start, run the module again, either with O(statefulset) or with none
+        of O(storage), O(config) and O(statefulset).
     type: int
     default: 900
   wait_patience:
-    description: Seconds after which that wait ends if a member stays in a state that rarely ends by itself.
+    description: Seconds for which a member of a new cluster may stay in an error state that rarely clears by
+      itself, such as a failed image pull, before the task fails.
     type: int
     default: 15
   progress_file:
-    description: File to which the module appends its progress. The action plugin sets it.
+    description: File to which the module appends progress lines, on the host where the task runs. The action
+      plugin sets this option; you do not need to.
     type: path
   record_claims:
     description:
-      - Record on the StatefulSet, in an annotation, which claim and volume each member stands on. A claim
-        that somebody deletes is made again by Kubernetes, empty, and only this record tells it from the one
-        before (C(claim_unknown)).
-      - Every member must be there, and all must hold the same; they are asked only where something is to be
-        recorded. A claim in the place of a recorded one is accepted by that too.
-      - Record on each claim, in an annotation, which image has written to it and how many members the cluster
-        has. A later deployment that meets these claims without a StatefulSet is refused where its image may
-        not follow.
-      - Works with and without the parts. What could not be recorded yet is in RV(unrecorded); call again when
-        the members serve.
+      - Whether to record each member's PVC and PersistentVolume in an annotation on the StatefulSet.
+        Kubernetes recreates a deleted PVC with an empty volume, and only this record can distinguish the new
+        PVC from the original (C(claim_unknown)).
+      - To be recorded, all members must be running and contain the same data. A PVC that replaced a recorded
+        one is accepted on the same condition. The module queries the members only if there is something to
+        record.
+      - The module also annotates each PVC with the image that wrote its data and with the number of members.
+        A later deployment that finds these PVCs without a StatefulSet fails if its image is not a valid
+        successor.
+      - This option works with or without O(storage), O(config) and O(statefulset). PVCs that could not be
+        recorded yet are listed in RV(unrecorded). Run the module again when the members are serving.
     type: bool
     default: false
 """
 
 EXAMPLES = r"""
-- name: The whole cluster with the contract's values
+- name: Deploy a cluster with the default settings
   robustmq.placement_center.pc_apply:
     storage: {}
     config: {}
     statefulset: {}
 
-- name: Only the configuration, with shorter elections
+- name: Apply only the configuration, with shorter election timeouts
   robustmq.placement_center.pc_apply:
     config:
       values:
@@ -109,64 +112,68 @@ EXAMPLES = r"""
 
 RETURN = r"""
 actions:
-  description: What was done (or would be, in check mode) to each object, in order.
+  description: The action taken on each object, in order. In check mode, the action that would be taken.
   type: list
   elements: dict
   returned: always
   sample: [{"action": "create", "kind": "StorageClass", "name": "ssd"}]
 summary:
-  description: How much of it is new, in one line.
+  description: One-line summary of the changes.
   type: str
   returned: success
 template:
-  description: The pod template that is left to be staged; empty where there is none.
+  description: The new pod template, to pass to M(robustmq.placement_center.pc_stage). Empty if there is
+    nothing to stage.
   type: dict
   returned: always
 bootstrapping:
-  description: Members of a new cluster have yet to start, as with a O(wait_timeout) of V(0).
+  description: Whether some members of a new cluster have not started yet, for example because O(wait_timeout)
+    is V(0).
   type: bool
   returned: success
 broker:
   description:
-    - What a broker needs to connect; null without O(statefulset).
-    - C(meta_addrs) and C(cluster_name) go into its configuration; C(ids) is the range for its C(broker_id).
+    - The settings that a broker needs to connect to the cluster. Null if O(statefulset) is unset.
+    - C(meta_addrs) and C(cluster_name) belong in the broker's configuration. C(ids) is the allowed range for
+      its C(broker_id).
     - C(client_labels) are the pod labels that the NetworkPolicy admits. They are empty without a policy, and
       null if the policy does not select clients by pod labels.
-    - C(ports) are the members' ports, and C(summary) is all of it in one line.
+    - C(ports) are the members' ports. C(summary) gives all these settings in one line.
   type: dict
   returned: success
-  sample: {"cluster_name": "placement-center", "meta_addrs": {"1": "HOST:1228"}, "client_labels": {"app":
-    "robustmq"}, "ids": {"first": 101, "last": 2147483647}, "ports": {"grpc": 1228, "http": 58080, "engine":
-    1779}, "summary": "for brokers: ..."}
+  sample: {"cluster_name": "placement-center", "meta_addrs": {"1": "HOST:1228"},
+    "client_labels": {"app": "robustmq"}, "ids": {"first": 101, "last": 2147483647},
+    "ports": {"grpc": 1228, "http": 58080, "engine": 1779}, "summary": "..."}
 unguarded:
-  description: Claims that are to be guarded and do not exist yet.
+  description: PVCs that did not get the finalizer of O(statefulset.guard_claims) because they do not exist
+    yet.
   type: list
   elements: str
   returned: always
 unrecorded:
-  description: Members' claims that were to be recorded and are not yet.
+  description: PVCs that O(record_claims) could not record yet.
   type: list
   elements: str
   returned: always
 admin_secret:
   description:
-    - Where the login of the administrator's API is, and whether this run has made it. Its values are never
-      returned.
-    - Empty where the server has no administrator. In check mode C(made) is true where a run would make it.
+    - The C(name) of the Secret with the admin API credentials, and in C(made) whether this run created it.
+      The credentials themselves are never returned.
+    - Empty if the server has no admin API. In check mode, C(made) is true if a real run would create the
+      Secret.
   type: dict
   returned: always
   sample: {"name": "placement-center-admin", "made": false}
 reason:
-  description: Stable code of the refusal or failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 refusals:
-  description: Every refusal, not only the first.
+  description: All preconditions that failed, not only the first.
   type: list
   elements: dict
-  returned: when refused
-  sample: [{"reason": "image_unpinned", "message": "image names no fixed tag and no digest", "hint": "name the
-    version"}]
+  returned: when a precondition fails
+  sample: [{"reason": "image_unpinned", "message": "...", "hint": "..."}]
 """
 
 import typing as t

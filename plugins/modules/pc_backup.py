@@ -7,23 +7,25 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_backup
-short_description: Backs up the members' volumes and verifies the copies
+short_description: Back up the members' volumes and verify the backup
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - On profile V(v0_4) members also store messages, so every member's volume is copied, followers first and
-    raft leaders last. On the other profiles one member is copied, and a restore gives that copy to every
-    member. Writes are never paused.
-  - The main copy is of a voter that had applied everything committed when the backup started. If a leader,
-    term or voter changes while snapshots are taken, they are deleted and taken again.
-  - Method V(snapshot) keeps a VolumeSnapshot, with C(Retain) whatever its class says. Method V(restic) stores
-    the volume in a restic repository, from a claim made of a snapshot, or from the claim of the highest
-    ordinal while that is stopped (O(source=cold)).
-  - Every file is hashed; with restic it is read back out of the repository into a volume of its own and
-    compared. Then the server opens the copy in a pod that reaches no member. What was proven is the V(level)
-    in the result.
-  - The manifest is written last, signed, and kept in the cluster and beside the data. A run that was killed
-    leaves nothing that the next one does not remove.
+  - With O(profile=v0_4), members also store messages, so the module copies every member's volume, followers
+    first and raft leaders last. With the other profiles, it copies one member's volume, and a restore gives
+    that copy to every member. Writes are never paused.
+  - The main copy comes from a voter that has applied every entry that was committed when the backup started.
+    If a leader, a term or the set of voters changes while snapshots are being taken, the module deletes the
+    snapshots and takes them again.
+  - O(method=snapshot) keeps a VolumeSnapshot, with the deletion policy C(Retain) regardless of its
+    VolumeSnapshotClass. O(method=restic) stores the files in a restic repository. restic reads them from a
+    PVC created from a snapshot or, with O(source=cold), from the PVC of the highest ordinal while that member
+    is stopped.
+  - The module hashes every file. With restic, it restores the files to a temporary volume and compares the
+    hashes. The server then opens the copy in a pod that cannot reach any member. RV(level) reports which
+    checks passed.
+  - The backup manifest is written last. It is signed, and stored both in Kubernetes and next to the data. If
+    a run is interrupted, the next run removes its leftovers.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
@@ -35,62 +37,69 @@ extends_documentation_fragment:
   - robustmq.placement_center.attributes
 options:
   method:
-    description: How the copy is kept.
+    description: Whether to store the backup as VolumeSnapshots or in a restic repository.
     type: str
     choices: [snapshot, restic]
     default: snapshot
   source:
     description:
-      - Of what restic copies. V(snapshot) is a claim made of a VolumeSnapshot; V(cold) the claim of the
-        highest ordinal, which is stopped for as long as restic reads; V(live) is database files while they
-        are written, and wants O(grade_c). On profile V(v0_4), V(cold) reads the other members live.
-      - V(auto) is V(snapshot).
+      - Where restic reads the data from.
+      - V(snapshot) reads a PVC created from a VolumeSnapshot. V(auto) is the same as V(snapshot).
+      - V(cold) reads the PVC of the highest ordinal, and stops that member while restic reads. With
+        O(profile=v0_4), the other members are read while they run.
+      - V(live) reads the database files while the server writes to them, and requires O(grade_c).
     type: str
     choices: [auto, snapshot, cold, live]
     default: auto
   grade_c:
-    description: Take a copy of live files all the same. It may not open, and may lack acknowledged writes.
+    description: Whether to allow a backup of files that the server is writing to (O(source=live)). The server
+      may be unable to open such a backup, and acknowledged writes may be missing from it.
     type: bool
     default: false
   ordinal:
-    description: The member of the main copy. The default is the caught-up follower with the highest ordinal.
+    description: Ordinal of the member that provides the main copy. If unset, the module uses the caught-up
+      follower with the highest ordinal.
     type: int
   snapshot_class:
-    description: The VolumeSnapshotClass. Without it the driver's default, else its first by name.
+    description: Name of the VolumeSnapshotClass. If empty, the module uses the CSI driver's default
+      VolumeSnapshotClass, or else its first one by name.
     type: str
     default: ""
   verify:
-    description: Prove the copy. Without it nothing is read back and nothing is opened.
+    description: Whether to verify the backup. With V(false), the files are not read back, and the server does
+      not open the copy.
     type: bool
     default: true
   allow_small:
-    description: Take a copy that has less than half the bytes of the newest verified backup.
+    description: Whether to accept a backup that is less than half the size of the newest verified backup.
     type: bool
     default: false
   keep_last:
     description:
-      - How many verified backups to keep of those that are kept in the same way and place; 0 keeps all,
-        unless another rule is given.
+      - Number of most recent verified backups to keep, among those with the same method and location. V(0)
+        keeps all backups, unless O(keep_daily) or O(keep_weekly) is set.
       - The newest verified backup and the newest complete backup are never removed. Nothing is removed after
-        a backup that failed.
+        a failed backup.
     type: int
     default: 0
   keep_daily:
-    description: Of how many days to keep the newest verified backup.
+    description: Number of days for which to keep that day's newest verified backup. Only days with a verified
+      backup are counted. V(0) turns this rule off.
     type: int
     default: 0
   keep_weekly:
-    description: Of how many weeks to keep the newest verified backup.
+    description: Number of weeks for which to keep that week's newest verified backup. Only weeks with a
+      verified backup are counted. V(0) turns this rule off.
     type: int
     default: 0
 """
 
 EXAMPLES = r"""
-- name: Back up into VolumeSnapshots
+- name: Back up to VolumeSnapshots
   robustmq.placement_center.pc_backup:
     namespace: robustmq
 
-- name: Into S3, the keys being in Secret placement-center-backup
+- name: Back up to S3, with the credentials in the Secret placement-center-backup
   robustmq.placement_center.pc_backup:
     namespace: robustmq
     method: restic
@@ -105,23 +114,25 @@ state:
   type: str
   returned: success
 id:
-  description: The backup's id.
+  description: ID of the backup.
   type: str
   returned: success and not check mode
 level:
-  description: How far it is proven; 1 every file was read back, 2 the server opened it.
+  description: Verification level. V(1) means that every file was read back, and V(2) that the server also
+    opened the copy.
   type: int
   returned: success and not check mode
 grade:
-  description: V(A) a stopped member, V(B) a snapshot in one term of one leader, V(C) live files.
+  description: Consistency grade of the backup. V(A) is a copy of a stopped member, V(B) a snapshot taken
+    without a change of leader or term, and V(C) a copy of live files.
   type: str
   returned: success
 member:
-  description: Ordinal of the main copy.
+  description: Ordinal of the member that provides the main copy.
   type: int
   returned: success
 members:
-  description: Ordinals of all members whose volume is copied.
+  description: Ordinals of all members whose volumes are copied.
   type: list
   elements: int
   returned: success
@@ -131,62 +142,65 @@ complete:
   returned: success and not check mode
 shards:
   description:
-    - The message shards, as the lists C(covered) and C(not_covered) with one row per leading node. Null if no
-      member could list them.
-    - C(reason) is V(on_broker), V(in_memory) or V(no_own_copy) for shards that are not covered. C(topics)
-      is cut off in large clusters; C(topic_count) is exact.
+    - The message shards, as the lists C(covered) and C(not_covered), with one entry for each node that leads
+      shards. Null if no member could list the shards.
+    - For shards that the backup does not cover, C(reason) is V(on_broker), V(in_memory) or V(no_own_copy). In
+      large clusters C(topics) is truncated, but C(topic_count) is exact.
   type: dict
   returned: success
   sample: {"covered": [{"node": 1, "shards": 1, "topic_count": 1, "topics": ["$retain-message"], "reason":
     ""}], "not_covered": []}
 fence:
-  description: Raft group and the log index up to which the copy has everything.
+  description: The commit index of each raft group when the backup started. The backup contains all entries up
+    to that index.
   type: dict
   returned: success and not check mode
   sample: {"metadata_0": 812}
 bytes:
-  description: Size of all files.
+  description: Total size of the backed-up files, in bytes.
   type: int
   returned: success and not check mode
 files:
-  description: Number of files.
+  description: Number of backed-up files.
   type: int
   returned: success and not check mode
 seconds:
   description:
-    - How long each part took; C(whole) is all of it. C(snapshot) and C(ready) are from its request, and from
-      the start, until it could be used.
-    - C(restic) is the Job that stores, C(fill) the one that gives back.
+    - Duration of each phase, in seconds. C(whole) is the total.
+    - C(snapshot) is the time from requesting the snapshot until it was ready to use. C(ready) is the time
+      from the start of the backup until then.
+    - C(restic) is the duration of the Job that stores the files, and C(fill) that of the Job that reads them
+      back.
   type: dict
   returned: success and not check mode
 summary:
-  description: What was copied, in one line.
+  description: One-line summary of the backup.
   type: str
   returned: success
 removed:
-  description: Backups that retention has removed.
+  description: IDs of the backups that the retention rules removed.
   type: list
   elements: str
   returned: success
 cleaned:
-  description: What a run that was killed had left, and was removed (in check mode would be).
+  description: Leftovers of an interrupted run that the module removed, or would remove in check mode.
   type: list
   elements: str
   returned: success
 concerns:
-  description: What else is worth knowing.
+  description: Warnings that did not make the task fail.
   type: list
   elements: dict
   returned: success
 reason:
-  description: Stable code of the refusal or failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 refusals:
-  description: Every refusal, not only the first.
+  description: All preconditions that failed, not only the first.
   type: list
   elements: dict
-  returned: when refused
+  returned: when a precondition fails
 """
 
 import typing as t

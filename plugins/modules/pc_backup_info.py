@@ -7,14 +7,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_backup_info
-short_description: Lists the backups of a cluster, what each is worth, and what is left of unfinished ones
+short_description: List a cluster's backups, their verification status, and leftovers of unfinished backups
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Reads the manifests that the cluster keeps, and those that lie beside snapshots, which outlive the
-    namespace. Each is held against its hash and its signature. It changes nothing.
-  - With O(repository) the manifests in a restic repository are read too, by a Job that is removed again; that
-    is how the backups of a cluster that is gone are found.
+  - Reads the backup manifests that are stored in the cluster's namespace, and those stored with the
+    snapshots, which survive the deletion of the namespace. Checks the hash and the signature of each
+    manifest. Changes nothing.
+  - If O(repository) is set, a temporary Job also reads the manifests in that restic repository. Use this to
+    find the backups of a cluster that no longer exists.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
@@ -27,53 +28,65 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Which backups are there?
+- name: List the backups
   robustmq.placement_center.pc_backup_info:
     namespace: robustmq
   register: known
 
-- name: The newest that counts is younger than a day
+- name: Check that the newest usable backup is less than a day old
   ansible.builtin.assert:
     that: known.newest.age_seconds < 86400
 """
 
 RETURN = r"""
 backups:
-  description: Every backup that is known, the newest first.
+  description: All known backups, newest first.
   type: list
   elements: dict
   returned: success
   contains:
-    id: {description: Its id., type: str}
-    created: {description: When it was made., type: str}
-    age_seconds: {description: How old it is., type: int}
-    grade: {description: 'V(A), V(B) or V(C).', type: str}
-    method: {description: How it is kept., type: str}
-    level: {description: How far it is proven; 3 means that a cluster was restored from it., type: int}
+    id: {description: ID of the backup., type: str}
+    created: {description: When the backup was created., type: str}
+    age_seconds: {description: "Age of the backup, in seconds.", type: int}
+    grade:
+      description: Consistency grade. V(A) is a copy of a stopped member, V(B) a snapshot, and V(C) a copy of
+        live files.
+      type: str
+    method: {description: "How the backup is stored, V(snapshot) or V(restic).", type: str}
+    level:
+      description: Verification level. V(1) means that every file was read back, V(2) that the server opened
+        the copy, and V(3) that a cluster was restored from it.
+      type: int
     complete: {description: Whether a restore brings back the data of every member., type: bool}
-    counts: {description: Whether a restore would take it without further questions., type: bool}
-    reason: {description: Stable code of what is wrong with it; empty where nothing is., type: str}
-    where: {description: 'Where its manifest was read: V(cluster), V(storage) or V(repository).', type: str}
-    bytes: {description: Size of all files., type: int}
-    fence: {description: Raft group and log index., type: dict}
-    proven: {description: When a cluster was restored from it; empty for never., type: str}
-    key: {description: 'Id of the key that has signed it, one of RV(signing_keys).', type: str}
+    counts:
+      description: Whether the backup is usable, which means that a restore accepts it without an override.
+      type: bool
+    reason: {description: Reason code of the backup's problem. Empty if there is none., type: str}
+    where:
+      description: Where the manifest was found, one of V(cluster), V(storage) and V(repository).
+      type: str
+    bytes: {description: "Total size of the backed-up files, in bytes.", type: int}
+    fence: {description: The commit index of each raft group when the backup started., type: dict}
+    proven:
+      description: When a cluster was restored from this backup. Empty if that never happened.
+      type: str
+    key: {description: ID of the key that signed the backup; see RV(signing_keys)., type: str}
 newest:
-  description: The newest that counts; empty where there is none.
+  description: The newest usable backup, in the same format as RV(backups). Empty if there is none.
   type: dict
   returned: success
 signing_keys:
-  description: Ids of the signing keys that are known; the first signs the next backup.
+  description: IDs of the known signing keys. The first key signs the next backup.
   type: list
   elements: str
   returned: success
 unfinished:
-  description: What runs that were killed have left; the next backup removes it.
+  description: Leftovers of interrupted backup runs. The next backup removes them.
   type: list
   elements: str
   returned: success
 reason:
-  description: Stable code of the failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 """

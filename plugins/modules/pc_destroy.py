@@ -7,50 +7,54 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_destroy
-short_description: Takes a placement-center cluster down and keeps its data unless told otherwise
+short_description: Delete a placement-center cluster, keeping its data by default
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Deletes the StatefulSet, services, disruption budget, network policy and ConfigMaps of one cluster, each
-    under its UID, and waits until its pods are gone; the network policy goes after them.
-  - The policy of M(robustmq.placement_center.pc_protect) goes last, where the account may read it.
-  - Refuses while another operation is at work on the cluster, or a restore is not finished. An account
-    without permission on Leases cannot see another operation, and gets a warning.
-  - Pods that a deleted StatefulSet has left behind (C(--cascade=orphan)) go too.
-  - Claims and volumes stay, also where the set says that they are deleted with it
-    (C(persistentVolumeClaimRetentionPolicy)), which is set to C(Retain) first. Each claim says which image
-    has written to it.
-  - With O(delete_claims) the claims go too; volumes of a class with C(Retain) still stay. A guard that
-    M(robustmq.placement_center.pc_apply) has given them is taken off. Such volumes are marked as given up
-    where the account may write them, so that a later deployment starts without them unasked.
-  - A claim that somebody has deleted goes with the last pod that mounts it. Where its volume is not seen to
-    stay, nothing is done (C(claim_terminating)).
-  - Copies of a volume that a killed M(robustmq.placement_center.pc_replace_member) has left go with what was
-    made for them; those that may not be removed are in RV(kept_copies).
-  - A service, budget or network policy of the cluster's name that selects other pods stays, as a service that
-    leads to another cluster by now.
-  - The StorageClass and the namespace are shared with others and are left alone.
+  - Deletes the cluster's StatefulSet, Services, PodDisruptionBudget, NetworkPolicy and ConfigMaps, each with
+    its UID as a precondition, and waits until the pods are gone. The NetworkPolicy is deleted after the pods.
+  - The admission policy created by M(robustmq.placement_center.pc_protect) is deleted last, if the account
+    may read it.
+  - Fails if another operation is running on the cluster or a restore is unfinished. An account without
+    permission on Leases cannot detect another operation, and gets a warning.
+  - Also deletes pods that were orphaned when the StatefulSet was deleted with C(--cascade=orphan).
+  - PVCs and PersistentVolumes are kept. If the StatefulSet's C(persistentVolumeClaimRetentionPolicy) would
+    delete the PVCs, the module first sets it to C(Retain). An annotation on each PVC records the image that
+    wrote its data.
+  - With O(delete_claims), the module also deletes the PVCs and removes the finalizer that
+    M(robustmq.placement_center.pc_apply) put on them. PersistentVolumes with the reclaim policy C(Retain) are
+    still kept. If the account may update them, the module marks them as retired, so that a later deployment
+    starts without them and needs no confirmation.
+  - A PVC that is already Terminating disappears with the last pod that mounts it. If the module cannot
+    confirm that its PersistentVolume will be retained, it fails with C(claim_terminating) and changes
+    nothing.
+  - Deletes the temporary volume copies and related objects that an interrupted
+    M(robustmq.placement_center.pc_replace_member) left behind. Copies that cannot be deleted are listed in
+    RV(kept_copies).
+  - Keeps a Service, PodDisruptionBudget or NetworkPolicy that has the cluster's name but selects other pods,
+    such as a Service that now points to another cluster.
+  - Keeps the StorageClass and the namespace, because other workloads may use them.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
   - robustmq.placement_center.attributes
 options:
   confirm:
-    description: The cluster's name, typed by the operator. Anything else is refused.
+    description: Name of the cluster, as a confirmation. The task fails with any other value.
     type: str
     required: true
   delete_claims:
-    description: Delete the members' claims as well.
+    description: Whether to also delete the members' PVCs.
     type: bool
     default: false
   wait_timeout:
-    description: How long in seconds to wait for the pods to be gone.
+    description: Seconds to wait for the member pods to be deleted.
     type: int
     default: 180
 """
 
 EXAMPLES = r"""
-- name: Take the cluster down, keep its data
+- name: Delete the cluster and keep its data
   robustmq.placement_center.pc_destroy:
     namespace: robustmq
     confirm: placement-center
@@ -58,39 +62,42 @@ EXAMPLES = r"""
 
 RETURN = r"""
 actions:
-  description: What was deleted (or would be, in check mode); C(retain) is a StatefulSet that would have
-    deleted its claims, C(give up) a volume that stays and is marked so.
+  description:
+    - The action taken on each object, or in check mode the action that would be taken.
+    - C(retain) means that the StatefulSet was changed so that it does not delete its PVCs. C(give up) means
+      that a PersistentVolume is kept and marked as retired.
   type: list
   elements: dict
   returned: always
   sample: [{"action": "delete", "kind": "StatefulSet", "name": "placement-center"}]
 kept:
   description:
-    - Claims that stay, with their volumes; then volumes that claims of this cluster have left behind, or
-      leave behind now, and that stay with their data, where persistent volumes may be listed.
+    - The PVCs that are kept, with their PersistentVolumes.
+    - If the account may list PersistentVolumes, these entries are followed by the volumes that keep their
+      data after their PVCs were deleted, in this run or earlier.
   type: list
   elements: dict
   returned: always
   sample: [{"claim": "data-placement-center-0", "volume": "pvc-1b4e"}]
 kept_secrets:
-  description: Secrets that were made for the cluster and stay, with the login of the administrator's API; a
-    later deployment takes them again.
+  description: Secrets with the admin API credentials that were created for the cluster and are kept. A later
+    deployment reuses them.
   type: list
   elements: str
   returned: success
 kept_copies:
-  description: Temporary copies of a volume that could not be removed, each with its kind; for want of a
-    permission, mostly.
+  description: Kind and name of each temporary volume copy that could not be deleted, usually because a
+    permission is missing.
   type: list
   elements: str
   returned: success
   sample: ["VolumeSnapshot placement-center-seed-1-4f3a9c"]
 summary:
-  description: What stays, in one line.
+  description: One-line summary of what is kept.
   type: str
   returned: always
 reason:
-  description: Stable code of the refusal or failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 """

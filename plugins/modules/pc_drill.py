@@ -7,17 +7,19 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_drill
-short_description: Restores a backup into a namespace of its own, proves it, and removes it again
+short_description: Test a backup by restoring it into a temporary namespace
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - The copy is brought to new volumes and every file compared; then as many members as the cluster has run on
-    it in a namespace of their own, until they are healthy, hold all that the manifest says, and give
-    the canary back that was written before the fence. The backup gets a signed proof, and is of level 3 from
-    then on. All that was made is removed.
-  - Production is not touched. Raft knows the members by production's names; the copies know no DNS, and their
-    hosts files lead those names to the copies. A network policy lets them speak to each other alone.
-  - A run that was killed leaves nothing that the next one does not remove.
+  - Restores the backup to new volumes and compares every file with the backup manifest. Then starts as many
+    test members as the cluster has, in a separate namespace.
+  - The test passes when these members are healthy, contain everything that the manifest lists, and return the
+    test record that was written before the backup. The backup then gets a signed record of the test and has
+    verification level 3. The module deletes everything that it created.
+  - The production cluster is not affected. Raft addresses the test members by their production names, so the
+    test members have no DNS, and their hosts files map those names to each other. A NetworkPolicy blocks all
+    other traffic.
+  - If a run is interrupted, the next run removes its leftovers.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
@@ -29,29 +31,31 @@ extends_documentation_fragment:
   - robustmq.placement_center.attributes
 options:
   backup_id:
-    description: The backup's exact id, or V(latest) for the newest that is finished, verified and signed; the
-      result names it.
+    description: ID of the backup to test, or V(latest) for the newest backup that is finished, verified and
+      signed. RV(id) reports which backup was used.
     type: str
     default: latest
   stable_seconds:
-    description: How long in seconds the copies must be proven without a break.
+    description: Seconds for which the test members must stay healthy without interruption.
     type: int
     default: 10
   scratch:
     description:
-      - A namespace that is there, for the copies to run in. It stays, with whatever else is in it. So a drill
-        needs no right to make namespaces, nor any in all of them. It must not be the cluster's own.
-      - Without it a namespace is made for each drill, and removed.
+      - Name of an existing namespace in which to run the test members. It must not be the cluster's own
+        namespace. The module keeps this namespace and any other objects in it.
+      - With this option, the account needs no permission to create namespaces and no permissions across all
+        namespaces.
+      - If empty, the module creates a namespace for each test and deletes it afterwards.
     type: str
     default: ""
 """
 
 EXAMPLES = r"""
-- name: Does the newest backup restore?
+- name: Test that the newest backup can be restored
   robustmq.placement_center.pc_drill:
     namespace: robustmq
 
-- name: The same, by an account that has rights in two namespaces alone
+- name: Test the backup with an account that has permissions in only two namespaces
   robustmq.placement_center.pc_drill:
     namespace: robustmq
     scratch: robustmq-drill
@@ -63,37 +67,37 @@ state:
   type: str
   returned: success
 id:
-  description: The backup.
+  description: ID of the tested backup.
   type: str
   returned: success
 scratch:
-  description: The namespace of the copies.
+  description: Namespace of the test members.
   type: str
   returned: success
 proven:
-  description: When it was proven; empty in check mode.
+  description: When the backup passed the restore test. Empty in check mode.
   type: str
   returned: success
 seconds:
-  description: From the first write until all was removed again.
+  description: Seconds from the module's first write until the end of the cleanup.
   type: float
   returned: success and not check mode
 summary:
-  description: What is proven, in one line.
+  description: One-line summary of the test result.
   type: str
   returned: success
 cleaned:
-  description: What a run that was killed had left, and was removed (in check mode would be).
+  description: Leftovers of an interrupted run that the module removed, or would remove in check mode.
   type: list
   elements: str
   returned: success
 concerns:
-  description: Warnings about message data that a restore of this backup would lack.
+  description: Warnings about message data that would be missing after a restore of this backup.
   type: list
   elements: dict
   returned: success
 reason:
-  description: Stable code of the refusal or failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 """

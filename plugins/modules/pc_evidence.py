@@ -7,22 +7,22 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_evidence
-short_description: Collects all that explains a failure of a placement-center cluster into one redacted
-  archive
+short_description: Collect a redacted support bundle for a placement-center cluster
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Collects the cluster's objects, the namespace's events, the logs of this and the previous container of
-    every member, the health of every member, the history of revisions and the receipts of operations. Changes
-    nothing in the cluster.
-  - Runs C(oc) or C(kubectl) through the Python package openshift-client; health is asked for as
-    M(robustmq.placement_center.pc_health) asks.
-  - What cannot be had is listed in RV(failed_items) and hinders nothing else; the archive is written even
-    when nothing answers.
-  - Secrets are never read. Values of variables, settings and annotations whose names look like those of
-    secrets, bearer tokens, C(Authorization) headers, private keys and passwords in URLs are replaced by
-    C(<redacted>), and such values of variables and settings wherever else they stand. Redaction works by
-    names and forms, so read an archive before you give it away.
+  - Collects the cluster's objects, the events in its namespace, each member's current and previous container
+    logs, each member's health, the revision history, and the receipts (operation records). Changes nothing in
+    the cluster.
+  - Runs C(oc) or C(kubectl) through the Python package openshift-client. Checks health in the same way as
+    M(robustmq.placement_center.pc_health).
+  - Items that cannot be collected are listed in RV(failed_items) and do not affect the other items. The
+    archive is written even if every request fails.
+  - Never reads Secrets. Replaces bearer tokens, C(Authorization) headers, private keys and passwords in URLs
+    with C(<redacted>). Does the same for the values of environment variables, settings and annotations whose
+    names suggest a secret. The values of such variables and settings are also redacted wherever else they
+    appear.
+  - Redaction relies on names and patterns, so review an archive before you share it.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
@@ -30,88 +30,90 @@ extends_documentation_fragment:
 attributes:
   idempotent:
     support: none
-    details: Every run writes an archive of its own.
+    details: Every run writes a new archive.
 requirements:
   - openshift-client >= 2.0
   - C(oc) or C(kubectl)
 options:
   dest:
     description:
-      - Folder for the archive, on the host where the task runs; made where it is missing.
-      - When unset or empty, C(robustmq-placement-center/evidence) in the user's state directory
-        (C($XDG_STATE_HOME), else C(~/.local/state)).
+      - Directory for the archive, on the host where the task runs. It is created if it does not exist.
+      - If unset or empty, the directory is C(robustmq-placement-center/evidence) in the user's state
+        directory (C($XDG_STATE_HOME), or else C(~/.local/state)).
     type: path
   client:
-    description: Path or name of the program. When unset, C(oc) if it is on the path, else C(kubectl).
+    description: Path or name of the C(oc) or C(kubectl) binary. If unset, the module uses C(oc) if it is on
+      the C(PATH), and otherwise C(kubectl).
     type: str
   tail:
-    description: How many lines of each log are taken, counted from its end.
+    description: Number of lines to collect from the end of each log.
     type: int
     default: 5000
   item_timeout:
-    description: Seconds that one item may take.
+    description: Timeout for collecting one item, such as a log, in seconds.
     type: int
     default: 30
 notes:
-  - The program is told the connection in a file that only this user can read and that is gone afterwards.
-    O(username), O(password), O(proxy), O(no_proxy) and O(proxy_headers) cannot be handed over so and are
-    refused; a kubeconfig can say the same.
+  - The module passes the connection settings to C(oc) or C(kubectl) in a temporary file that only the current
+    user can read. It cannot pass O(username), O(password), O(proxy), O(no_proxy) and O(proxy_headers) this
+    way, and rejects them. Put these settings in a kubeconfig instead.
 """
 
 EXAMPLES = r"""
-- name: Keep what explains it, then fail
+- name: Collect a support bundle if the health check fails
   block:
-    - name: Prove it whole
+    - name: Check the cluster's health
       robustmq.placement_center.pc_health:
         namespace: robustmq
         must_pass: true
   rescue:
-    - name: Collect evidence
+    - name: Collect the support bundle
       robustmq.placement_center.pc_evidence:
         namespace: robustmq
         dest: /var/tmp/evidence
       register: evidence
 
-    - name: Say where it is
+    - name: Fail with the path of the support bundle
       ansible.builtin.fail:
         msg: "{{ ansible_failed_result.msg }}; evidence is in {{ evidence.path }}"
 """
 
 RETURN = r"""
 path:
-  description: The archive (in check mode, its name had it been written now).
+  description: Path of the archive. In check mode, the path that the archive would have.
   type: str
   returned: success
   sample: /var/tmp/evidence/robustmq-placement-center-20260101T000000Z.tar.gz
 size:
-  description: Its size in bytes; 0 in check mode.
+  description: Size of the archive in bytes, or V(0) in check mode.
   type: int
   returned: success
 entries:
-  description: What is in it, below the folder of the archive's name.
+  description: Paths of the files in the archive, relative to its top-level directory, which is named after
+    the archive.
   type: list
   elements: str
   returned: success
   sample: [health.json, history.json, logs/placement-center-0/placement-center.log, manifest.json,
     objects/pods.json]
 failed_items:
-  description: What could not be had, and why.
+  description: Items that could not be collected, each with the reason.
   type: list
   elements: dict
   returned: success
-  sample: [{"item": "objects/leases.json", "reason": "Unreachable: leases.coordination.k8s.io is forbidden"}]
+  sample: [{"item": "objects/leases.json", "reason": "..."}]
 notes:
-  description: What an archive of this kind of server cannot hold, so that nobody looks for it.
+  description: Notes on information that this kind of server does not provide, and that is therefore missing
+    from the archive.
   type: list
   elements: str
   returned: success
-  sample: ["a server of profile v0_1 writes no log: files in logs are empty but for a crash's last words"]
 summary:
-  description: How much was collected, in one line.
+  description: One-line summary of what was collected.
   type: str
   returned: success
 reason:
-  description: Stable code of the failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 """

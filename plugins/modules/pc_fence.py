@@ -7,15 +7,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_fence
-short_description: Keeps one member from starting, so that its disk can be looked at
+short_description: Stop one member and keep it stopped so that its volume can be inspected
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - The member stops while the others serve. The pod C(NAME-fence) mounts its claim read-only at C(/source),
-    and keeps the member from every node.
-  - When that is lifted the member starts on its own volume, or on a copy of another's where it has missed
-    more than the server's log keeps.
-  - It may be killed at any moment; run again it goes on.
+  - Stops one member while the others keep serving. The pod C(NAME-fence) mounts the member's PVC read-only at
+    C(/source), and prevents the member's pod from being scheduled on any node.
+  - When the fence is lifted, the member starts on its own volume. If it has missed more entries than the raft
+    log retains, it starts on a copy of another member's volume.
+  - The module can be interrupted at any time. Run it again to continue.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
@@ -28,17 +28,18 @@ extends_documentation_fragment:
   - robustmq.placement_center.attributes
 options:
   ordinal:
-    description: The member, as in its pod's name.
+    description: Ordinal of the member, which is the number at the end of its pod name.
     type: int
     required: true
   fenced:
-    description: V(false) lifts the fence.
+    description: V(true) stops the member and keeps it stopped. V(false) lifts the fence and lets the member
+      start again.
     type: bool
     default: true
 """
 
 EXAMPLES = r"""
-- name: Fence member 1
+- name: Stop member 1 so that its volume can be inspected
   robustmq.placement_center.pc_fence:
     namespace: robustmq
     ordinal: 1
@@ -46,31 +47,34 @@ EXAMPLES = r"""
 
 RETURN = r"""
 state:
-  description: V(done), V(planned), or V(held).
+  description: Outcome of the operation. V(done) if it finished, V(planned) in check mode, or V(held) if it
+    stopped before the end.
   type: str
   returned: success or held
 plan:
-  description: What was to be done and what it costs, line by line; empty where all was as wanted.
+  description: The planned steps and their expected impact, as lines of text. Empty if the cluster was already
+    in the requested state.
   type: list
   elements: str
   returned: success or held
 summary:
-  description: What became of it, in one line.
+  description: One-line summary of the outcome.
   type: str
   returned: success
 receipt_path:
-  description: The receipt as a file; empty where none was written.
+  description: Path of the receipt (operation record) file. Empty if no file was written.
   type: str
-  returned: when something was done
+  returned: when the module changed something
 reason:
-  description: Stable code of the refusal, hold or failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 kept:
-  description: Volumes that members no longer use, with the command that removes each with its data.
+  description: PersistentVolumes that members no longer use, each with the command that deletes the volume and
+    its data.
   type: list
   elements: dict
-  returned: when there are some
+  returned: when volumes were retained
 """
 
 import typing as t

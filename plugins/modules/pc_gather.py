@@ -7,14 +7,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_gather
-short_description: Has one member lead every raft group
+short_description: Move the leadership of all raft groups to one member
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - The member that leads fewest groups is kept from starting until the others have elected; these groups take
-    no writes meanwhile. Nobody can choose who is elected, so it may take several rounds.
-  - Where it would miss more than the server's log keeps, it comes back on a copy of another member's volume.
-  - It may be killed at any moment; run again it goes on. A hold ends by itself.
+  - Stops the member that leads the fewest raft groups, and keeps it from starting until the other members
+    have elected new leaders. Those groups accept no writes during the election. The winner cannot be chosen,
+    so several rounds may be needed.
+  - If the stopped member would miss more entries than the raft log retains, it restarts on a copy of another
+    member's volume.
+  - The module can be interrupted at any time. Run it again to continue. The block that keeps a member from
+    starting expires by itself.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
@@ -27,42 +30,44 @@ extends_documentation_fragment:
   - robustmq.placement_center.attributes
 options:
   confirm:
-    description: The cluster's name, typed by the operator, where there is no majority without the member that
-      is held, so that all writes stop.
+    description: Name of the cluster, as a confirmation. Required only if stopping a member leaves no raft
+      majority, which stops all writes.
     type: str
     default: ""
 """
 
 EXAMPLES = r"""
-- name: One leader for all groups
+- name: Make one member the leader of all raft groups
   robustmq.placement_center.pc_gather:
     namespace: robustmq
 """
 
 RETURN = r"""
 state:
-  description: V(done), V(planned), or V(held).
+  description: Outcome of the operation. V(done) if it finished, V(planned) in check mode, or V(held) if it
+    stopped before the end.
   type: str
   returned: success or held
 plan:
-  description: What was to be done and what it costs, line by line; empty where all was as wanted.
+  description: The planned steps and their expected impact, as lines of text. Empty if the cluster was already
+    in the requested state.
   type: list
   elements: str
   returned: success or held
 summary:
-  description: What became of it, in one line.
+  description: One-line summary of the outcome.
   type: str
   returned: success
 receipt_path:
-  description: The receipt as a file; empty where none was written.
+  description: Path of the receipt (operation record) file. Empty if no file was written.
   type: str
-  returned: when something was done
+  returned: when the module changed something
 reason:
-  description: Stable code of the refusal, hold or failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 rounds:
-  description: How often a member was held.
+  description: Number of times that the module stopped a member to force an election.
   type: int
   returned: success
 """

@@ -7,15 +7,16 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_health
-short_description: Says whether a placement-center cluster is whole, and if not, why
+short_description: Check the health of a placement-center cluster
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Reads the StatefulSet, its pods and claims, and asks every member at once for its health and for its view
-    of raft, through the API server's pod proxy. Changes nothing.
-  - Every fact that could not be learned is a reason against health, never an omission.
-  - With O(wait_timeout) it waits, on changes of the pods and with quick looks at raft, until the cluster has
-    been healthy for O(stable_seconds) without a break, and prints one line for each change of a member.
+  - Reads the StatefulSet, its pods and its PVCs. Queries all members in parallel for their health and raft
+    status, through the API server's pod proxy. Changes nothing.
+  - If the module cannot get a piece of information that it needs, it reports the cluster as unhealthy. It
+    never skips the check silently.
+  - With O(wait_timeout), the module watches the pods and polls raft until the cluster has been healthy for
+    O(stable_seconds) without interruption. It prints one line each time a member's state changes.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
@@ -23,86 +24,90 @@ extends_documentation_fragment:
   - robustmq.placement_center.attributes
 options:
   stable_seconds:
-    description: How long in seconds the cluster must be healthy without a break. Needs O(wait_timeout) when
-      above 0.
+    description: Seconds for which the cluster must stay healthy without interruption. A value above V(0)
+      requires a larger O(wait_timeout).
     type: int
     default: 0
   wait_timeout:
-    description: How long in seconds to wait for health. With 0 the answer is that of one look.
+    description: Seconds to wait for the cluster to become healthy. With V(0), the module checks once and does
+      not wait.
     type: int
     default: 0
   measure_timeout:
     description:
-      - How long in seconds to look again where nothing speaks against health but volumes that their kubelets,
-        which measure once a minute, have not measured since a member started. With 0, and with
-        O(wait_timeout), nothing is waited for on that account alone.
+      - Seconds to keep checking if the only problem is that a volume has not been measured since its member
+        started. The kubelet measures volumes once a minute.
+      - V(0) means no such wait. This option is ignored if O(wait_timeout) is set.
     type: int
     default: 0
   wait_patience:
     description:
-      - How long in seconds a wait bears a state that seldom mends by itself (no node fits, image cannot be
-        had, container exits at start, pod cannot be created) before it ends with that state's own reason.
-        Raise it where an autoscaler adds nodes.
+      - Seconds for which a pod may stay in an error state that rarely clears by itself. The wait then ends
+        with the reason code of that state.
+      - These states are an unschedulable pod, a failed image pull, a container that exits at startup, and a
+        pod that cannot be created. Increase the value if an autoscaler needs time to add nodes.
     type: int
     default: 15
   min_free_percent:
     description:
-      - How much of every member's volume must be free, of bytes and of inodes alike. Free space that could
-        not be learned does not pass.
-      - Unless it is given, 10 percent are, where the account may read node statistics (C(nodes/proxy), a
-        right that is worth withholding). Where it may not, that is a concern and speaks against nobody.
-      - With 0 nothing is asked of the volumes.
+      - Minimum free space on every member's volume, in percent of both bytes and inodes. A volume whose free
+        space is unknown fails the check.
+      - If unset, the minimum is 10 percent, provided that the account may read node statistics. That needs
+        access to C(nodes/proxy), a powerful permission that you may prefer not to grant. Without it, the
+        module only returns a warning.
+      - V(0) skips the check.
     type: int
   content:
     description:
-      - Whether the members are compared by what they hold, each asked for its own records. Raft's numbers do
-        not tell that on a server whose snapshots do not carry everything.
-      - V(auto) compares where such a server may have filled a member by a snapshot, V(full) always, V(off)
-        never.
+      - When to compare the records that each member stores. If a server's raft snapshots omit some data,
+        matching raft indexes do not prove that members have the same records.
+      - V(auto) compares them if such a server may have sent a raft snapshot to a member. V(full) always
+        compares them, and V(off) never does.
     type: str
     choices: [auto, full, "off"]
     default: auto
   checks:
-    description: Your own conditions of health, over the result of this module. One that is not true, or
-      cannot be evaluated, is a reason.
+    description: Custom health checks, which are evaluated against this module's result. The cluster is
+      unhealthy if a check is not true or cannot be evaluated.
     type: list
     elements: dict
     default: []
     suboptions:
       that:
-        description: A JMESPath expression; false, null and empty values are not true. It is compiled before
-          anything is read.
+        description: JMESPath expression that must be true. False, null and empty values fail the check. The
+          expression is compiled before the module reads the cluster.
         type: str
         required: true
       says:
-        description: What it means when the expression is not true.
+        description: Message to report if the check fails.
         type: str
         required: true
   show:
-    description: Show the screen that C(status) shows, in colours, when the module has ended.
+    description: Whether to print the coloured report of the C(status) playbook when the module finishes.
     type: bool
     default: false
   must_pass:
-    description: Fail unless the cluster is healthy; the failure's RV(reason) is the code of the first reason.
+    description: Whether to fail the task if the cluster is unhealthy. RV(reason) is then the code of the
+      first entry in RV(reasons).
     type: bool
     default: false
   progress_file:
-    description: Set by the action plugin. A file on the host that runs the module, to which progress is
-      appended.
+    description: File to which the module appends progress lines, on the host where the task runs. The action
+      plugin sets this option; you do not need to.
     type: path
 """
 
 EXAMPLES = r"""
-- name: Is the cluster whole?
+- name: Check the cluster's health
   robustmq.placement_center.pc_health:
     namespace: robustmq
   register: health
 
-- name: Which members could be restarted now?
+- name: Show which members can be restarted safely
   ansible.builtin.debug:
     msg: "{{ health.restart_safe }}"
 
-- name: Whole, on one version, and with a fifth of every volume free
+- name: Also require 20 percent free space, a single version and few restarts
   robustmq.placement_center.pc_health:
     namespace: robustmq
     min_free_percent: 20
@@ -111,9 +116,9 @@ EXAMPLES = r"""
           length(members[].version | sort(@)) == length(members) && members[0].version == members[-1].version
         says: the members run different versions
       - that: "max(members[].restarts) < `5`"
-        says: a member restarts again and again
+        says: a member keeps restarting
 
-- name: Wait until it has been whole for half a minute, or fail with the first reason
+- name: Wait until the cluster has been healthy for 30 seconds, or fail
   robustmq.placement_center.pc_health:
     namespace: robustmq
     stable_seconds: 30
@@ -123,39 +128,39 @@ EXAMPLES = r"""
 
 RETURN = r"""
 healthy:
-  description: Nothing speaks against it.
+  description: Whether the cluster passed all health checks.
   type: bool
   returned: always
 summary:
-  description: The verdict in one sentence.
+  description: One-sentence summary of the cluster's health.
   type: str
   returned: always
 writes_possible:
-  description: Every raft group has a leader whom a majority follows.
+  description: Whether every raft group has a leader that a majority of voters follows.
   type: bool
   returned: always
 reasons:
-  description: All that speaks against health, each with a stable code; empty when healthy.
+  description: All problems that make the cluster unhealthy. Empty if the cluster is healthy.
   type: list
   elements: dict
   returned: always
   contains:
-    code: {description: Stable code of the finding., type: str, returned: always}
-    member: {description: Ordinal of the member it is about., type: int, returned: always}
-    group: {description: Raft group it is about., type: str, returned: always}
-    message: {description: The finding in words., type: str, returned: always}
-    next: {description: What to do about it; empty where only the message can tell., type: str, returned:
-      always}
+    code: {description: Stable reason code of the problem., type: str, returned: always}
+    member: {description: Ordinal of the affected member., type: int, returned: always}
+    group: {description: Name of the affected raft group., type: str, returned: always}
+    message: {description: Description of the problem., type: str, returned: always}
+    next:
+      description: Recommended action. Empty if there is no advice beyond the message.
+      type: str
+      returned: always
 concerns:
-  description: Worth knowing, in the same form; does not speak against health.
+  description: Warnings that do not make the cluster unhealthy, in the same format as RV(reasons).
   type: list
   elements: dict
   returned: always
-  sample: [{"code": "restarted", "member": 2, "group": null, "message": "placement-center-2 restarted 40 s
-    ago, after exit code 137 (OOMKilled)",
-            "next": "Read why it ended."}]
+  sample: [{"code": "restarted", "member": 2, "group": null, "message": "...", "next": "..."}]
 members:
-  description: One row an ordinal.
+  description: Status of each member, by ordinal.
   type: list
   elements: dict
   returned: always
@@ -171,7 +176,7 @@ members:
             1, committed"},
             "applied": {"metadata_0": 12}, "lags": {"metadata_0": 0}, "content": null}]
 groups:
-  description: One row a raft group, with its leader's ordinal, term and voters (raft ids).
+  description: Status of each raft group, with the leader's ordinal, the term, and the raft IDs of the voters.
   type: list
   elements: dict
   returned: always
@@ -180,75 +185,78 @@ single_copy_topics:
   description:
     - One entry for each member that has the only good copy of a message shard (RobustMQ 0.4), with the number
       of affected topics and up to 100 of their names. Shards known to be empty are omitted.
-    - Null if no member lists the shards, and with O(wait_timeout), which does not read them.
+    - Null if no member lists the shards. Also null if O(wait_timeout) is set, because the module then does
+      not read them.
   type: list
   elements: dict
   returned: always
   sample: [{"member": 1, "count": 2, "topics": ["$retain-message", "sensors/1"]}]
 profile:
-  description: Generation of the server, as O(profile) or the set has it.
+  description: The server profile in use, from O(profile) or detected from the StatefulSet.
   type: str
   returned: always
   sample: v0_4
 rollout:
-  description: Replicas, partition, revisions and image of the set, and whether its controller has seen the
-    newest specification.
+  description: The StatefulSet's replica count, partition, revisions and image, and whether its controller has
+    observed the latest spec.
   type: dict
   returned: always
   sample: {"replicas": 3, "observed": true, "partition": 0, "current_revision": "placement-center-6d5f",
            "update_revision": "placement-center-6d5f", "image": "robustmq/placement-center:0.3.0"}
 budgets:
-  description: The disruption budgets that cover the members, and how many disruptions each would grant now.
+  description: The PodDisruptionBudgets that select the members, and how many disruptions each currently
+    allows.
   type: list
   elements: dict
   returned: always
   sample: [{"name": "placement-center", "disruptions_allowed": 1}]
 events:
-  description: Warnings of the last ten minutes about the set, its pods and its claims, the oldest first.
+  description: Warning events from the last ten minutes for the StatefulSet, its pods and its PVCs, oldest
+    first.
   type: list
   elements: dict
   returned: always
   sample: [{"object": "Pod/placement-center-2", "reason": "Unhealthy", "message": "Readiness probe failed",
     "count": 3, "at": "2026-01-01T00:00:00Z"}]
 restart_safe:
-  description: Ordinals whose loss every raft group would survive now.
+  description: Ordinals of the members that could go down now without any raft group losing its majority.
   type: list
   elements: int
   returned: always
 restart:
-  description: For each ordinal whether it may be restarted, and why not.
+  description: For each member, whether a restart is safe, and why.
   type: list
   elements: dict
   returned: always
-  sample: [{"ordinal": 2, "safe": true, "reason": "every group keeps a majority of caught-up voters"}]
+  sample: [{"ordinal": 2, "safe": true, "reason": "..."}]
 broker:
   description:
-    - What a broker needs to connect, as M(robustmq.placement_center.pc_apply) returns it; null if the
-      StatefulSet does not exist.
+    - The settings that a broker needs to connect, in the format that M(robustmq.placement_center.pc_apply)
+      returns. Null if the StatefulSet does not exist.
     - C(client_labels) is null if this account may not read the NetworkPolicy.
   type: dict
   returned: always
 screen:
-  description: The screen of C(status), line by line, each with a state (V(good), V(bad) or V(note)) that
-    gives its colour.
+  description: The lines of the report that the C(status) playbook prints. Each line has a state (V(good),
+    V(bad) or V(note)) that sets its colour.
   type: list
   elements: dict
   returned: always
-  sample: [{"text": "healthy: 3 members, metadata_0 led by 0 in term 1", "state": "good"}]
+  sample: [{"text": "...", "state": "good"}]
 waited_seconds:
-  description: How long it waited.
+  description: Seconds that the module waited for the cluster to become healthy.
   type: float
   returned: always
 observed_in_ms:
-  description: Duration of the last look in milliseconds.
+  description: Duration of the last health check, in milliseconds.
   type: int
   returned: always
 requests:
-  description: API requests of the last look.
+  description: Number of API requests in the last health check.
   type: int
   returned: always
 reason:
-  description: Stable code of the failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 """

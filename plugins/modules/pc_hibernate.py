@@ -7,15 +7,15 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_hibernate
-short_description: Stops all members of a healthy cluster, or wakes them
+short_description: Stop all members of a healthy cluster, or start them again
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Each member's volume, term and index are noted on the StatefulSet; the followers stop together, and the
-    leader last.
-  - To wake it needs the same volumes and the same pod template. Clients are kept away until all members are
-    there, hold the same, and have all that they had.
-  - It may be killed at any moment; run again it goes on.
+  - Records each member's volume, raft term and log index in an annotation on the StatefulSet. Then stops all
+    followers together, and the leader last.
+  - Waking the cluster requires the same volumes and the same pod template. Clients are blocked until all
+    members are running, contain the same data, and have everything that they had before.
+  - The module can be interrupted at any time. Run it again to continue.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
@@ -25,18 +25,18 @@ extends_documentation_fragment:
   - robustmq.placement_center.attributes
 options:
   state:
-    description: What it is to be.
+    description: V(asleep) stops all members. V(awake) starts them again.
     type: str
     choices: [asleep, awake]
     default: asleep
 """
 
 EXAMPLES = r"""
-- name: Stop it
+- name: Stop all members
   robustmq.placement_center.pc_hibernate:
     namespace: robustmq
 
-- name: Start it again
+- name: Start the members again
   robustmq.placement_center.pc_hibernate:
     namespace: robustmq
     state: awake
@@ -44,28 +44,30 @@ EXAMPLES = r"""
 
 RETURN = r"""
 state:
-  description: V(done), V(planned), or V(held).
+  description: Outcome of the operation. V(done) if it finished, V(planned) in check mode, or V(held) if it
+    stopped before the end.
   type: str
   returned: success or held
 plan:
-  description: What was to be done and what it costs, line by line; empty where all was as wanted.
+  description: The planned steps and their expected impact, as lines of text. Empty if the cluster was already
+    in the requested state.
   type: list
   elements: str
   returned: success or held
 summary:
-  description: What became of it, in one line.
+  description: One-line summary of the outcome.
   type: str
   returned: success
 receipt_path:
-  description: The receipt as a file; empty where none was written.
+  description: Path of the receipt (operation record) file. Empty if no file was written.
   type: str
-  returned: when something was done
+  returned: when the module changed something
 reason:
-  description: Stable code of the refusal, hold or failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 served:
-  description: It had not begun to hibernate before this task, so that a backup could be made.
+  description: Whether hibernation had not yet started before this task, so that a backup was still possible.
   type: bool
   returned: success, with O(state=asleep)
 """

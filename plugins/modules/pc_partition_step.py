@@ -7,20 +7,21 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_partition_step
-short_description: Moves members to the staged revision, one at a time, each behind proof
+short_description: Update members to the staged revision one at a time, with health checks
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Before a member goes, every other one must be Ready, alive and caught up, every raft group must keep a
-    majority without it, nobody may have changed the template, no pod may be on its way out, no volume short
-    of space, and the operation's Lease ours.
-  - After it, its pod must be another one, on the staged revision, Ready, a voter in every group, with
-    everything applied that the leader had when it joined, and all of that for O(stable_seconds) without a
-    break. Only then it returns, or goes on.
-  - A writer writes through the leader all the while; the longest time between two acknowledgements is the
-    write gap that is reported.
-  - It may be killed at any moment. Run again it goes on from what it finds; all state is in Kubernetes.
-  - Where a gate stays shut it holds, with the reason, and leaves the cluster as it is.
+  - Before the module restarts a member, all other members must be Ready, alive and caught up, and every raft
+    group must keep a majority without that member. In addition, the pod template must be unchanged, no pod
+    may be Terminating, no volume may be low on space, and this run must own the operation's Lease.
+  - After the restart, the member must have a new pod that runs the staged revision and is Ready. It must be a
+    voter in every raft group, and must have applied all entries that the leader had when it rejoined. This
+    must stay true for O(stable_seconds) before the module continues or returns.
+  - A write probe sends test writes through the leader throughout. The reported write gap is the longest time
+    between two acknowledged writes.
+  - The module can be interrupted at any time. All its state is stored in Kubernetes, so run it again to
+    continue.
+  - If a check keeps failing, the module stops, reports the reason, and leaves the cluster as it is.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
@@ -30,27 +31,28 @@ extends_documentation_fragment:
   - robustmq.placement_center.steps
 options:
   in_place:
-    description: Where only CPU and memory change and all members are to go (O(to=all)), resize their pods as
-      they run, if Kubernetes and the account's rights allow it. A lower limit of memory always restarts them.
+    description: Whether to resize pods without a restart if only CPU and memory change and O(to=all) is set.
+      Kubernetes must support in-place resizing, and the account must have permission for it. Lowering a
+      memory limit always restarts the pods.
     type: bool
     default: true
   to:
     description:
-      - How far to go. V(next) moves one member, V(all) every one; an ordinal moves members until that one is
-        on the staged revision.
-      - V(canary) moves one only where none is on the staged revision yet.
+      - How many members to update. V(next) updates one member, and V(all) updates every member. With an
+        ordinal, the module updates members until that member runs the staged revision.
+      - V(canary) updates one member, but only if no member runs the staged revision yet.
     type: str
     default: next
 """
 
 EXAMPLES = r"""
-- name: One member, proven for half a minute
+- name: Update one member and require 30 seconds of health
   robustmq.placement_center.pc_partition_step:
     namespace: robustmq
     stable_seconds: 30
   register: step
 
-- name: What would it do next?
+- name: Show the next action without taking it
   robustmq.placement_center.pc_partition_step:
     namespace: robustmq
   check_mode: true
@@ -58,83 +60,92 @@ EXAMPLES = r"""
 
 RETURN = r"""
 state:
-  description: V(done), V(canary) (it went as far as was asked), V(paused), or V(held).
+  description: Outcome of the update. V(done) if all members are updated, V(canary) if the update went as far
+    as O(to) requested, V(paused) if updates are paused, or V(held) if it stopped because of a problem.
+    V(planned) in check mode.
   type: str
   returned: always
 next_action:
-  description: In check mode, what would be done first.
+  description: The first action that the module would take outside check mode.
   type: str
   returned: check mode
 receipt:
-  description: What each step took, caused and cost; empty where no member was moved. The last ten are kept in
-    the ConfigMap C(NAME-receipts).
+  description: The operation record, with the duration and impact of each step. Empty if no member was
+    restarted, unless the run failed after a write. The last ten receipts are kept in the ConfigMap
+    C(NAME-receipts).
   type: dict
   returned: always
   contains:
-    operation: {description: Its name., type: str}
-    started: {description: When it began., type: str}
-    ended: {description: When it ended., type: str}
-    seconds: {description: How long it took., type: float}
-    state: {description: How it ended., type: str}
-    reason: {description: Code of what it holds for., type: str}
-    requests: {description: Requests to the API server without those of the canary writer., type: int}
+    operation: {description: Name of the operation., type: str}
+    started: {description: When the operation started., type: str}
+    ended: {description: When the operation ended., type: str}
+    seconds: {description: "Duration of the operation, in seconds.", type: float}
+    state: {description: State in which the operation ended., type: str}
+    reason: {description: "Reason code, if the operation stopped or failed.", type: str}
+    requests: {description: "Number of API requests, excluding those of the write probe.", type: int}
     forecast:
-      description: What was expected of the canary's raft group when the first member went - elections and
-        milliseconds without writes.
+      description: Expected number of elections and milliseconds without writes in the write probe's raft
+        group, as estimated when the first member was restarted.
       type: dict
-    measured: {description: The same as it came., type: dict}
+    measured: {description: The measured values that correspond to RV(receipt.forecast)., type: dict}
     writer:
       description:
-        - What the canary writer saw - writes acknowledged, the longest time without one, the sum of those of
-          a quarter of a second and more.
-        - C(excused_ms) was its own silence or the API server's, and counts as no gap.
-        - C(latency_ms) is how long acknowledged writes took (C(median), C(p99), C(max)); C(lost) the keys in
-          which an acknowledged write was missing at the end, null where that could not be found out.
+        - Results of the write probe. They include the number of acknowledged writes, the longest gap between
+          two of them, and the sum of all gaps of 250 milliseconds or more.
+        - C(excused_ms) is time in which the probe itself or the API server stalled. It does not count as a
+          gap.
+        - C(latency_ms) has the C(median), C(p99) and C(max) latency of acknowledged writes. C(lost) gives the
+          keys for which an acknowledged write was missing at the end, and is null if that could not be
+          determined.
       type: dict
     totals:
       description:
-        - Of all steps together the members that went, holds and elections; C(longest_away_ms),
-          C(longest_write_gap_ms), and C(most_behind) in entries. Null is unknown.
+        - Totals over all steps. They include the numbers of restarted members, blocking problems (C(holds))
+          and elections.
+        - C(longest_away_ms) is the longest downtime of a member, C(longest_write_gap_ms) the longest write
+          gap, and C(most_behind) the largest lag in log entries. Null means unknown.
       type: dict
     notes:
-      description: What the turn of a leader costs clients beyond what the writer measures, where the server
-        is known for it and a leader went.
+      description: Effects of a leader restart on clients that the write probe does not measure. Filled only
+        if a leader was restarted and the server is known to have such effects.
       type: list
       elements: str
-    members: {description: All ordinals., type: list, elements: int}
+    members: {description: Ordinals of all members., type: list, elements: int}
     steps:
       description:
-        - For each member its revision, image and the leader, term and last index of every group before and
-          after.
-        - The seconds of each phase, the groups that it led, milliseconds until it was back among its peers,
-          elections, write gap and holds.
-        - All that follows counts from the step's begin - in C(reached) the second at which each phase ended;
-          in C(lag) pairs of second and entries behind, null where the member did not answer, 60 at most; in
-          C(leaders) each change of who leads a group (C(member) is an ordinal) and its term.
-        - C(write_latency_ms) has C(median), C(p99) and C(max) of the acknowledged writes of this step; null
-          where there was none.
+        - One entry for each restarted member. It has the member's revision and image, and each raft group's
+          leader, term and last index, both before and after the restart.
+        - It also has the duration of each phase in seconds, the groups that the member led, the milliseconds
+          until it rejoined its groups, the elections, the write gap, and the problems that delayed the step
+          (C(holds)).
+        - Times in C(reached), C(lag) and C(leaders) are seconds since the start of the step. C(reached) gives
+          the end of each phase. C(lag) has up to 60 pairs of a time and the lag in log entries, which is null
+          if the member did not respond. C(leaders) lists each change of a group's leader, with the term and
+          the leader's ordinal (C(member)).
+        - C(write_latency_ms) has the C(median), C(p99) and C(max) latency of the writes acknowledged during
+          the step. It is null if there were none.
       type: list
       elements: dict
 receipt_path:
-  description: The file that holds it; empty where nothing was done, none was wanted, or none could be
-    written.
+  description: Path of the receipt file. Empty if the run left no receipt, O(receipt_dest) is an empty string,
+    or the file could not be written.
   type: str
   returned: always
   sample: /var/tmp/receipts/robustmq/placement-center/20260101T000000.000Z-update-1a2b3c.json
 summary:
-  description: The verdict at the end, in one sentence.
+  description: One-sentence summary of the cluster's health at the end of the run.
   type: str
   returned: always
 healthy:
-  description: Nothing speaks against the cluster's health at the end.
+  description: Whether the cluster passed the health check at the end of the run.
   type: bool
   returned: always
 reason:
-  description: Stable code of the hold or failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 reasons:
-  description: All reasons of a hold, the first one first.
+  description: All reasons why the operation stopped, starting with the main reason.
   type: list
   elements: dict
   returned: failure

@@ -7,32 +7,32 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_pause
-short_description: Holds the updates of a placement-center cluster, or lets them go on
+short_description: Pause or resume updates of a placement-center cluster
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Notes on the StatefulSet that updates are to hold, in one guarded patch of its annotations. An update that
-    runs elsewhere sees the note before its next step and holds; a step that has begun is finished first. No
-    pod is touched.
-  - The note stays until it is lifted with O(paused=false); an update that is started meanwhile holds at once.
+  - Marks updates as paused in an annotation on the StatefulSet, with a single conditional patch. An update
+    that is running elsewhere finishes its current step and then stops. No pod is changed.
+  - Updates stay paused until you run the module with O(paused=false). An update that is started in the
+    meantime stops immediately.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
   - robustmq.placement_center.attributes
 options:
   paused:
-    description: V(true) holds updates, V(false) lets them go on. The update itself is started again by
-      C(upgrade).
+    description: V(true) pauses updates, and V(false) allows them again. To continue a paused update
+      afterwards, run the C(upgrade) playbook.
     type: bool
     default: true
 """
 
 EXAMPLES = r"""
-- name: Hold the update that runs, after the step that it is in
+- name: Pause the running update after its current step
   robustmq.placement_center.pc_pause:
     namespace: robustmq
 
-- name: Let updates go on
+- name: Allow updates again
   robustmq.placement_center.pc_pause:
     namespace: robustmq
     paused: false
@@ -40,19 +40,20 @@ EXAMPLES = r"""
 
 RETURN = r"""
 paused:
-  description: Whether updates are held (or would be, in check mode).
+  description: Whether updates are paused. In check mode, whether they would be.
   type: bool
   returned: success
 state:
-  description: Where the last operation stands, as the set says; V(paused) while updates are held.
+  description: State of the last operation, as recorded on the StatefulSet. V(paused) while updates are
+    paused.
   type: str
   returned: success
 summary:
-  description: The same for people, in one line.
+  description: One-line summary of whether updates are paused.
   type: str
   returned: success
 reason:
-  description: Stable code of the failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 """

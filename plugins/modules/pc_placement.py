@@ -7,35 +7,36 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_placement
-short_description: Says what the loss of a node or a zone would cost a placement-center cluster
+short_description: Report how the loss of a node or zone would affect a placement-center cluster
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Tells of members that share a node or a zone, and of network policies that nothing is seen to enforce.
-    None of it speaks against health. Changes nothing.
-  - What the account may not list, nodes and DaemonSets, is left out; O(what_if) needs the nodes.
+  - Warns about members that share a node or a zone, and about NetworkPolicies that no network plugin appears
+    to enforce. These warnings do not make the cluster unhealthy. Changes nothing.
+  - If the account may not list nodes or DaemonSets, the module skips the checks that need them. O(what_if)
+    requires permission to list nodes.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
   - robustmq.placement_center.attributes
 options:
   what_if:
-    description: Names of nodes and zones. Of each it says whether writes would stop without it, for how long,
-      and where its members could go.
+    description: Names of nodes and zones whose loss to simulate. For each, the module reports whether writes
+      would stop, for how long, and to which nodes the affected members could move.
     type: list
     elements: str
     default: []
   show:
-    description: Show RV(screen) when the module has ended.
+    description: Whether to print RV(screen) when the module finishes.
     type: bool
     default: false
   progress_file:
-    description: Set by the action plugin; nothing is written to it.
+    description: Set by the action plugin. This module writes nothing to the file.
     type: path
 """
 
 EXAMPLES = r"""
-- name: Would writes go on without this zone?
+- name: Fail if the loss of a zone would stop writes
   robustmq.placement_center.pc_placement:
     namespace: robustmq
     what_if: [eu-west-1a]
@@ -45,29 +46,37 @@ EXAMPLES = r"""
 
 RETURN = r"""
 concerns:
-  description: Worth knowing, as M(robustmq.placement_center.pc_health) has them.
+  description: Warnings, in the format that M(robustmq.placement_center.pc_health) returns.
   type: list
   elements: dict
   returned: success
 outages:
-  description: One for each of O(what_if).
+  description: The simulated outage of each node or zone in O(what_if).
   type: list
   elements: dict
   returned: success
   contains:
-    place: {description: The node or zone., type: str}
-    stopped: {description: Raft groups that would have no majority of members that are well., type: list}
-    elections: {description: Other groups that would lose their leader., type: list}
-    topics: {description: Topics with a shard whose good copies are all there; null if unknown., type: list}
-    election_ms: {description: For how long writes are expected to wait for a new one., type: int}
-    moves: {description: Its members as M(robustmq.placement_center.pc_restart) has them., type: list}
+    place: {description: Name of the node or zone., type: str}
+    stopped: {description: Raft groups that would be left without a majority of healthy members., type: list}
+    elections: {description: Raft groups that would keep their majority but lose their leader., type: list}
+    topics:
+      description: Topics with a shard whose good copies are all on this node or in this zone. Null if
+        unknown.
+      type: list
+    election_ms:
+      description: Expected time for which writes wait for a new leader, in milliseconds.
+      type: int
+    moves:
+      description: The affected members and the nodes to which they could move, in the format that
+        M(robustmq.placement_center.pc_restart) returns.
+      type: list
 screen:
-  description: All of it for people, line by line, each with a state that gives its colour.
+  description: The report as human-readable lines. Each line has a state that sets its colour.
   type: list
   elements: dict
   returned: success
 reason:
-  description: Stable code of the refusal or failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 """

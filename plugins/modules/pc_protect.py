@@ -7,37 +7,38 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_protect
-short_description: Lets only some users delete a placement-center cluster
+short_description: Restrict who can delete a placement-center cluster
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Makes a ValidatingAdmissionPolicy by which nobody but O(users) and Kubernetes' controllers
-    may delete the StatefulSet, its members' claims, or their namespace. It holds after some seconds.
-  - It needs Kubernetes 1.30 or later. On an older server O(state=present) fails with V(kubernetes_too_old).
-  - It guards against a slip and against a tool that prunes. Whoever may delete the policy can lift it.
-  - M(robustmq.placement_center.pc_destroy) removes it.
+  - Creates a ValidatingAdmissionPolicy that allows only O(users) and the Kubernetes controllers to delete the
+    StatefulSet, the members' PVCs or their namespace. The policy takes effect after a few seconds.
+  - Requires Kubernetes 1.30 or later. On an older version, O(state=present) fails with V(kubernetes_too_old).
+  - The policy protects against mistakes and against tools that prune objects. Anyone who may delete the
+    policy can remove the protection.
+  - M(robustmq.placement_center.pc_destroy) deletes the policy.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
   - robustmq.placement_center.attributes
 options:
   state:
-    description: Whether the cluster is protected.
+    description: V(present) creates the admission policy, and V(absent) deletes it.
     type: str
     choices: [present, absent]
     default: present
   users:
     description:
-      - Names of the users and groups who may. An account that restores, replaces a member, grows claims or
-        destroys has to be among them.
-      - Without any it is this account, and a protection that is there stays as it is.
+      - Names of the users and groups that may delete the protected objects. Include every account that
+        restores the cluster, replaces a member, expands PVCs or destroys the cluster.
+      - If empty, a new policy allows only the current account, and an existing policy stays unchanged.
     type: list
     elements: str
     default: []
 """
 
 EXAMPLES = r"""
-- name: Nobody deletes it but the account of AWX
+- name: Allow only the AWX service account to delete the cluster
   robustmq.placement_center.pc_protect:
     namespace: robustmq
     users: [system:serviceaccount:awx:placement-center]
@@ -45,11 +46,11 @@ EXAMPLES = r"""
 
 RETURN = r"""
 summary:
-  description: Who may delete it now.
+  description: One-line summary of who may delete the cluster.
   type: str
   returned: success
 reason:
-  description: Stable code of the refusal or failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 """

@@ -7,18 +7,19 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_pvc_check
-short_description: Says whether every member has the claim that it should have, and how full its volume is
+short_description: Check the members' PVCs and the free space on their volumes
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Compares the claims of a StatefulSet with its claim templates and ordinals, claim by claim and by name,
+  - Compares a StatefulSet's PVCs with its volume claim templates and ordinals. PVCs are matched by name,
     never by label. Changes nothing.
-  - Looks behind each claim at its volume, its StorageClass, the snapshot classes of its driver, the pods that
-    mount it, and at what the kubelet measured of bytes and inodes.
-  - Every fact that could not be learned is a reason against RV(ignore:ok), never an omission.
-  - Free space is measured by the kubelet, by default once a minute, and read through the API server. That
-    needs C(get) on C(nodes/proxy), a right that is worth withholding; without it the figures are missing,
-    which is a concern unless O(min_free_percent) demands them.
+  - For each PVC, checks its PersistentVolume, its StorageClass, its driver's VolumeSnapshotClasses, the pods
+    that mount it, and the byte and inode usage that the kubelet measured.
+  - If the module cannot get a piece of information that it needs, RV(ignore:ok) is false. It never skips the
+    check silently.
+  - The kubelet measures free space, by default once a minute, and the module reads the figures through the
+    API server. That needs C(get) on C(nodes/proxy), a powerful permission that you may prefer not to grant.
+    Without it the figures are missing, which is only a warning unless O(min_free_percent) requires them.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
@@ -26,45 +27,47 @@ extends_documentation_fragment:
 options:
   min_free_percent:
     description:
-      - How much of each volume must be free, of its bytes and of its inodes. Free space that is unknown fails
-        like space that is short.
-      - Unless it is given, 10 percent are demanded where the account may read node statistics.
-      - V(0) asks for nothing; figures are still returned where they can be had.
+      - Minimum free space on every member's volume, in percent of both bytes and inodes. A volume whose free
+        space is unknown fails the check.
+      - If unset, the minimum is 10 percent, provided that the account may read node statistics.
+      - V(0) skips the check. The module still returns the figures that are available.
     type: int
   previous:
     description:
-      - A former result of this module, as registered. With it RV(claims) has the growth of each volume since,
-        and when it will be full.
-      - A claim or volume that was replaced since, or that was not measured anew, has no growth.
+      - A registered earlier result of this module. If set, RV(claims) reports how fast each volume has filled
+        since then, and when it will be full.
+      - No growth is reported for a PVC or volume that has been replaced since then, or that has no newer
+        measurement.
     type: dict
     default: {}
   must_pass:
-    description: Fail when there is a reason; the failure's RV(reason) is the code of the first.
+    description: Whether to fail the task if a check fails. RV(reason) is then the code of the first entry in
+      RV(reasons).
     type: bool
     default: false
 """
 
 EXAMPLES = r"""
-- name: Has every member its volume, and room on it?
+- name: Check every member's PVC and free space
   robustmq.placement_center.pc_pvc_check:
     namespace: robustmq
   register: volumes
 
-- name: Show them
+- name: Show the PVCs as a table
   ansible.builtin.debug:
     msg: "{{ volumes.table }}"
 
-- name: Look again later
+- name: Check again later to measure growth
   robustmq.placement_center.pc_pvc_check:
     namespace: robustmq
     previous: "{{ volumes }}"
   register: later
 
-- name: Warn while there is time
+- name: Fail if a volume will be full within 48 hours
   ansible.builtin.assert:
     that: (later.claims | map(attribute='hours_until_full') | reject('none') | select('lt', 48) | list) == []
 
-- name: Stop here unless all is well; this user may not read the nodes' statistics
+- name: Fail on any problem, with an account that may not read node statistics
   robustmq.placement_center.pc_pvc_check:
     namespace: robustmq
     min_free_percent: 0
@@ -73,98 +76,104 @@ EXAMPLES = r"""
 
 RETURN = r"""
 ok:
-  description: Nothing speaks against the claims.
+  description: Whether all PVCs passed the checks.
   type: bool
   returned: always
 summary:
-  description: The answer in one sentence.
+  description: One-sentence summary of the result.
   type: str
   returned: always
 reasons:
-  description: All that speaks against them, each with a stable code; empty when RV(ok) is true.
+  description: All problems with the PVCs. Empty if RV(ok) is true.
   type: list
   elements: dict
   returned: always
   contains:
-    code: {description: Stable code of the finding., type: str, returned: always}
-    claim: {description: Claim that it is about., type: str, returned: always}
-    ordinal: {description: Ordinal that the claim's name gives., type: int, returned: always}
-    message: {description: The finding in words., type: str, returned: always}
+    code: {description: Stable reason code of the problem., type: str, returned: always}
+    claim: {description: Name of the affected PVC., type: str, returned: always}
+    ordinal: {description: The ordinal in the PVC's name., type: int, returned: always}
+    message: {description: Description of the problem., type: str, returned: always}
 concerns:
-  description: What is worth knowing and no reason, of the same form.
+  description: Warnings that do not fail the check, in the same format as RV(reasons).
   type: list
   elements: dict
   returned: always
 claims:
   description:
-    - One row for each ordinal and claim template; what is unknown is null.
-    - RV(claims[].expandable) and RV(claims[].snapshot_capable) are what the StorageClass and the driver's
-      snapshot classes say.
+    - One entry for each combination of ordinal and volume claim template. Unknown values are null.
+    - RV(claims[].expandable) comes from the StorageClass, and RV(claims[].snapshot_capable) from the driver's
+      VolumeSnapshotClasses.
   type: list
   elements: dict
   returned: always
   contains:
-    ordinal: {description: The member., type: int, returned: always}
-    template: {description: Name of the claim template., type: str, returned: always}
-    claim: {description: Name of the claim., type: str, returned: always}
-    phase: {description: "V(Missing), V(Pending), V(Bound), V(Lost) or V(Terminating).", type: str, returned:
-      always}
-    bound: {description: It is bound to a volume., type: bool, returned: always}
-    uid: {description: UID of the claim., type: str, returned: always}
-    size: {description: Size asked for., type: str, returned: always}
-    capacity: {description: Size that it has., type: str, returned: always}
-    class: {description: StorageClass., type: str, returned: always}
+    ordinal: {description: Ordinal of the member., type: int, returned: always}
+    template: {description: Name of the volume claim template., type: str, returned: always}
+    claim: {description: Name of the PVC., type: str, returned: always}
+    phase:
+      description: Phase of the PVC, one of V(Missing), V(Pending), V(Bound), V(Lost) and V(Terminating).
+      type: str
+      returned: always
+    bound: {description: Whether the PVC is bound to a PersistentVolume., type: bool, returned: always}
+    uid: {description: UID of the PVC., type: str, returned: always}
+    size: {description: Requested size of the PVC., type: str, returned: always}
+    capacity: {description: Actual capacity of the PVC., type: str, returned: always}
+    class: {description: Name of the StorageClass., type: str, returned: always}
     modes: {description: Access modes and volume mode., type: list, elements: str, returned: always}
-    volume: {description: PersistentVolume., type: str, returned: always}
-    reclaim_policy: {description: What becomes of the volume when the claim is deleted., type: str, returned:
-      always}
-    driver: {description: CSI driver., type: str, returned: always}
-    expandable: {description: It may grow., type: bool, returned: always}
-    snapshot_capable: {description: It can be snapshotted., type: bool, returned: always}
-    pods: {description: Pods that mount it., type: list, elements: str, returned: always}
-    measured: {description: When its file system was measured., type: str, returned: always}
-    capacity_bytes: {description: Bytes of the file system., type: int, returned: always}
-    used_bytes: {description: Bytes that are not free., type: int, returned: always}
-    free_bytes: {description: Bytes that the member can still write., type: int, returned: always}
-    inodes: {description: Inodes of the file system., type: int, returned: always}
-    inodes_used: {description: Inodes that are not free., type: int, returned: always}
-    inodes_free: {description: Inodes that are free., type: int, returned: always}
-    free_percent: {description: "Share that is free, of bytes or of inodes: the smaller.", type: float,
-      returned: always}
-    bytes_per_hour: {description: Growth since O(previous)., type: int, returned: always}
-    hours_until_full: {description: Hours until no byte is free at that growth; null where it does not grow.,
-      type: float, returned: always}
+    volume: {description: Name of the PersistentVolume., type: str, returned: always}
+    reclaim_policy:
+      description: What happens to the PersistentVolume when the PVC is deleted.
+      type: str
+      returned: always
+    driver: {description: Name of the CSI driver., type: str, returned: always}
+    expandable: {description: Whether the PVC can be expanded., type: bool, returned: always}
+    snapshot_capable: {description: Whether the PVC supports snapshots., type: bool, returned: always}
+    pods: {description: Pods that mount the PVC., type: list, elements: str, returned: always}
+    measured: {description: When the kubelet measured the file system., type: str, returned: always}
+    capacity_bytes: {description: Size of the file system in bytes., type: int, returned: always}
+    used_bytes: {description: Number of bytes that are not free., type: int, returned: always}
+    free_bytes: {description: Number of bytes that the member can still write., type: int, returned: always}
+    inodes: {description: Total number of inodes., type: int, returned: always}
+    inodes_used: {description: Number of inodes that are not free., type: int, returned: always}
+    inodes_free: {description: Number of free inodes., type: int, returned: always}
+    free_percent:
+      description: Percentage of free bytes or of free inodes, whichever is lower.
+      type: float
+      returned: always
+    bytes_per_hour: {description: Growth in bytes per hour since O(previous)., type: int, returned: always}
+    hours_until_full:
+      description: Hours until the volume is full at the current growth rate. Null if usage is not growing.
+      type: float
+      returned: always
 orphans:
-  description: Claims of ordinals that the set does not have, as a scale-in leaves them; each is a concern
-    too.
+  description: PVCs for ordinals that the StatefulSet does not have, such as those left after scaling in. Each
+    is also listed in RV(concerns).
   type: list
   elements: dict
   returned: always
-  sample: [{"code": "orphan", "claim": "data-placement-center-3", "ordinal": 3, "size": "20Gi", "volume":
-    "pvc-1f0c", "reclaim_policy": "Retain",
-            "message": "data-placement-center-3 is no member's: keep it for when the set grows, or delete
-            it"}]
+  sample: [{"code": "orphan", "claim": "data-placement-center-3", "ordinal": 3, "size": "20Gi",
+    "volume": "pvc-1f0c", "reclaim_policy": "Retain", "message": "..."}]
 foreign:
-  description: Claims that have an ordinal's name and were made for something else. One of an ordinal that the
-    set has is a reason too.
+  description: PVCs that are named like a member's PVC but were created for something else. If the StatefulSet
+    has that ordinal, the PVC is also listed in RV(reasons).
   type: list
   elements: dict
   returned: always
 table:
-  description: The claims as lines of a table, for people.
+  description: The PVCs as the lines of a human-readable table.
   type: list
   elements: str
   returned: always
 observed_in_ms:
-  description: Duration of the look in milliseconds.
+  description: Duration of the check, in milliseconds.
   type: int
   returned: always
 requests:
-  description: API requests of the look.
+  description: Number of API requests that the check made.
   type: int
   returned: always
 reason:
-  description: Stable code of the failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 """

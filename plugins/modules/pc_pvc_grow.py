@@ -7,21 +7,22 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_pvc_grow
-short_description: Grows the members' claims while they serve, one at a time, then the claim template
+short_description: Expand the members' PVCs one at a time while the cluster keeps serving
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Asks for the new size of one claim, waits until its file system has it, and goes on only while the cluster
-    is healthy. No pod is restarted, unless the driver grows no file system that is mounted.
-  - Everything is checked first and all refusals are told at once. The class must allow growth, no claim may
-    get smaller, the quota must have room, no update may be under way, and every member must be well; only a
-    member whose volume is full may be ill, and its claim grows first.
-  - A claim template cannot be changed, so at the end the StatefulSet is deleted without its pods and made
-    again as it was, with the new size. Pods, claims and revisions become its own again; nothing is rolled
-    out.
-  - It may be killed at any moment. Run again it goes on from what it finds; what is to be made again is kept
-    in the ConfigMap C(NAME-recreate) until it is made.
-  - With nothing to change it writes nothing.
+  - Requests the new size for one PVC, waits until its file system has grown, and continues only while the
+    cluster is healthy. No pod is restarted, unless the driver cannot expand a mounted file system.
+  - The module checks all preconditions first and reports all failures together. The StorageClass must allow
+    expansion, no PVC may shrink, the ResourceQuota must allow the new size, no update may be in progress, and
+    every member must be healthy. A member whose volume is full may be unhealthy, and its PVC is expanded
+    first.
+  - A volume claim template is immutable, so the module finally deletes the StatefulSet without its pods and
+    recreates it with the new size. The new StatefulSet adopts the pods, PVCs and revisions, and no rolling
+    update starts.
+  - The module can be interrupted at any time. Run it again to continue. The StatefulSet's definition is saved
+    in the ConfigMap C(NAME-recreate) until the StatefulSet has been recreated.
+  - If there is nothing to change, the module writes nothing.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
@@ -30,57 +31,65 @@ extends_documentation_fragment:
   - robustmq.placement_center.attributes
 options:
   size:
-    description: The size of every claim, as a Kubernetes quantity.
+    description: New size of every member's PVC, as a Kubernetes quantity.
     type: str
     required: true
   restart:
-    description: Restart a member, behind the gates of an update, whose file system has not grown within
-      O(wait_patience) while it is mounted. Without it that holds (C(resize_offline)).
+    description:
+      - Whether to restart a member whose file system does not grow while it is mounted. The restart uses the
+        same health checks as an update. With V(false), the operation stops with C(resize_offline) instead.
+      - The module first waits for O(wait_patience) seconds. If the kubelet has not started the resize, it
+        waits for at least 180 seconds.
     type: bool
     default: true
   measure:
     description:
-      - Wait until the kubelet has measured that the file system itself has the size, where the account may
-        read node statistics (C(get) on C(nodes/proxy)).
-      - Else, and where no kubelet measures the volume, the claim's own status is believed.
+      - Whether to wait until the kubelet reports that the file system has the new size. This needs permission
+        to read node statistics (C(get) on C(nodes/proxy)).
+      - The module relies on the PVC's status instead if this option is V(false), the permission is missing,
+        or no kubelet measures the volume.
     type: bool
     default: true
   stable_seconds:
-    description: How long in seconds everything must be healthy without a break before the next claim, and
-      before the end.
+    description: Seconds for which the cluster must stay healthy without interruption before the module
+      expands the next PVC, and before it finishes.
     type: int
     default: 10
   step_timeout:
-    description: How long in seconds one claim may stand still, and a shut gate may stay shut, before it
-      holds.
+    description: Seconds for which a PVC's expansion may make no progress, or a health check may keep failing,
+      before the operation stops.
     type: int
     default: 900
   wait_patience:
-    description: How long in seconds the driver may go on failing before it holds with the driver's own words.
+    description: Seconds for which the storage driver may keep failing to expand a volume. The operation then
+      stops and reports the driver's error.
     type: int
     default: 30
   receipt_dest:
     description:
-      - Folder for the receipt as a file, on the host where the task runs, in NAMESPACE/NAME below it; the
-        last ten are kept. An empty string means no file.
-      - When unset, C(robustmq-placement-center/receipts) in the user's state directory (C($XDG_STATE_HOME),
-        else C(~/.local/state)).
+      - Directory for receipts (operation records), on the host where the task runs. The module writes each
+        receipt to the subdirectory C(NAMESPACE/NAME) and keeps the last ten. An empty string means that no
+        file is written.
+      - If unset, the directory is C(robustmq-placement-center/receipts) in the user's state directory
+        (C($XDG_STATE_HOME), or else C(~/.local/state)).
+      - If the file cannot be written, the task does not fail. The module adds a warning to C(concerns), in
+        the result or in the returned receipt.
     type: path
   progress_file:
-    description: Set by the action plugin. A file on the host that runs the module, to which progress is
-      appended.
+    description: File to which the module appends progress lines, on the host where the task runs. The action
+      plugin sets this option; you do not need to.
     type: path
 """
 
 EXAMPLES = r"""
-- name: What would be done?
+- name: Show the plan without changing anything
   robustmq.placement_center.pc_pvc_grow:
     namespace: robustmq
     size: 40Gi
   check_mode: true
   register: planned
 
-- name: Grow every claim to 40Gi
+- name: Expand every PVC to 40Gi
   robustmq.placement_center.pc_pvc_grow:
     namespace: robustmq
     size: 40Gi
@@ -88,64 +97,70 @@ EXAMPLES = r"""
 
 RETURN = r"""
 state:
-  description: V(done), V(planned) in check mode, or V(held).
+  description: Outcome of the operation. V(done) if it finished, V(planned) in check mode, or V(held) if it
+    stopped before the end.
   type: str
   returned: success or held
 plan:
-  description: The claims that were to grow, in their order; O(size) is what they are to have and C(now) how
-    far each was at first.
+  description: The PVCs to expand, in order. C(from) is the original size, C(to) is O(size), and C(now) is the
+    stage of the PVC's expansion when the run started.
   type: list
   elements: dict
   returned: success or held
   sample: [{"claim": "data-placement-center-2", "ordinal": 2, "from": "20Gi", "to": "40Gi", "now": "small"}]
 claims:
-  description: The claims as they are at the end.
+  description: State of the PVCs at the end of the run.
   type: list
   elements: dict
   returned: success or held
   contains:
-    claim: {description: Its name., type: str}
-    ordinal: {description: The member., type: int}
-    size: {description: Size asked for., type: str}
-    capacity: {description: Size that it has., type: str}
-    filesystem_bytes: {description: What the kubelet has measured., type: int}
-    seconds: {description: From being asked to having the size; null where it had it already., type: float}
+    claim: {description: Name of the PVC., type: str}
+    ordinal: {description: Ordinal of the member., type: int}
+    size: {description: Requested size of the PVC., type: str}
+    capacity: {description: Actual capacity of the PVC., type: str}
+    filesystem_bytes:
+      description: Size of the file system in bytes, as measured by the kubelet.
+      type: int
+    seconds:
+      description: Seconds from the resize request until the PVC had the new size. Null if it already had that
+        size.
+      type: float
 template:
-  description: Size of the claim template before and after.
+  description: Size in the volume claim template before and after the run.
   type: dict
   returned: success or held
   sample: {"from": "20Gi", "to": "40Gi"}
 repaired:
-  description: A run before this one had deleted the StatefulSet and not made it again; this one has.
+  description: Whether this run recreated a StatefulSet that an interrupted earlier run had deleted.
   type: bool
   returned: success or held
 receipt_path:
-  description: The receipt as a file; empty where none was written.
+  description: Path of the receipt (operation record) file. Empty if no file was written.
   type: str
   returned: success or held
 concerns:
-  description: What else is worth knowing.
+  description: Warnings that did not make the task fail.
   type: list
   elements: str
   returned: success or held
 summary:
-  description: What became of it, in one line.
+  description: One-line summary of the outcome.
   type: str
   returned: success
 reason:
-  description: Stable code of the refusal, hold or failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 reasons:
-  description: All reasons of a hold, the first one first.
+  description: All reasons why the operation stopped, starting with the main reason.
   type: list
   elements: dict
   returned: held
 refusals:
-  description: Every refusal, not only the first.
+  description: All preconditions that failed, not only the first.
   type: list
   elements: dict
-  returned: when refused
+  returned: when a precondition fails
 """
 
 import typing as t

@@ -7,17 +7,20 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_recover
-short_description: Finds out what is left of a cluster, and brings it back from that
+short_description: Recover a cluster from the volumes that are left
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Without O(confirm) it says what it would do and what would be lost. Where too few volumes are left to
-    elect, it has the server open a copy of each for that, alone and out of reach, and removes the copies
-    again; in check mode it makes none.
-  - With a majority of the volumes, the other members are kept from starting until that has elected, and get
-    new volumes. So does one that has founded a cluster of its own.
-  - With fewer, the newest survivor's copy is kept as a signed backup. No survivor's volume is written to.
-  - What other modules do is left to them, and named in RV(then); the role C(recover) does all of it.
+  - Without O(confirm), the module only reports what it would do and which data would be lost. If too few
+    volumes are left to elect a leader, it inspects them by letting an isolated server open a temporary copy
+    of each. It deletes these copies afterwards, and creates none in check mode.
+  - If a majority of the volumes is left, the module keeps the other members from starting until that majority
+    has elected a leader, and then gives them new volumes. A member that has bootstrapped a separate cluster
+    also gets a new volume.
+  - If less than a majority is left, the module saves a copy of the most up-to-date surviving volume as a
+    signed backup. It never writes to a surviving volume.
+  - Steps that belong to other modules are not run, but are listed in RV(then). The C(recover) role runs all
+    steps.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
@@ -32,71 +35,77 @@ extends_documentation_fragment:
   - robustmq.placement_center.attributes
 options:
   confirm:
-    description: The cluster's name, typed by the operator.
+    description: Name of the cluster, as a confirmation. If empty, the module only reports its plan.
     type: str
     default: ""
   lost:
-    description: Ordinals whose volume is there and of no use, as one on which the server crashes.
+    description: Ordinals of members whose volumes exist but must be treated as lost, for example because the
+      server crashes on their data.
     type: list
     elements: int
     default: []
   survivor:
-    description: The ordinal of the survivor to go on from, whatever others and the backups have.
+    description: Ordinal of the surviving member to recover from, even if other members or backups have newer
+      data. If unset, the module uses the most up-to-date survivor.
     type: int
   replicas:
-    description: How many members there were, where no claim is left that says it.
+    description: Number of members that the cluster had. Needed only if no remaining PVC records that number.
     type: int
   size:
-    description: What the claims are to grow to, if they are full.
+    description: Size to which the PVCs should be expanded if they are full, as a Kubernetes quantity.
     type: str
 """
 
 EXAMPLES = r"""
-- name: What is left?
+- name: Show the recovery plan without recovering
   robustmq.placement_center.pc_recover:
     namespace: robustmq
 """
 
 RETURN = r"""
 state:
-  description: V(done), V(planned), or V(held).
+  description: Outcome of the operation. V(done) if it finished, V(planned) in check mode, or V(held) if it
+    stopped before the end.
   type: str
   returned: success or held
 plan:
-  description: What was to be done and what it costs, line by line; empty where all was as wanted.
+  description: The planned steps and their expected impact, as lines of text. Empty if the cluster was already
+    in the requested state.
   type: list
   elements: str
   returned: success or held
 summary:
-  description: What became of it, in one line.
+  description: One-line summary of the outcome.
   type: str
   returned: success
 receipt_path:
-  description: The receipt as a file; empty where none was written.
+  description: Path of the receipt (operation record) file. Empty if no file was written.
   type: str
-  returned: when something was done
+  returned: when the module changed something
 reason:
-  description: Stable code of the refusal, hold or failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 kept:
-  description: Volumes that members no longer use, with the command that removes each with its data.
+  description: PersistentVolumes that members no longer use, each with the command that deletes the volume and
+    its data.
   type: list
   elements: dict
-  returned: when there are some
+  returned: when volumes were retained
 then:
-  description: The playbooks that have the rest, in their order; of V(drill), V(restore), V(rollback),
-    V(expand) and V(deploy).
+  description: The playbooks that finish the recovery, in the order in which to run them. Possible values are
+    V(drill), V(restore), V(rollback), V(expand) and V(deploy).
   type: list
   elements: str
   returned: success
 id:
-  description: The backup that was made of a survivor; empty where none was.
+  description: ID of the backup that was created from a surviving volume. Empty if none was created.
   type: str
   returned: success
 entries:
-  description: For each raft group of that survivor the entry up to which all was C(committed), the C(last) of
-    its log, and the last that the newest C(backup) is sure to have.
+  description: Log indexes for each raft group of the surviving member. C(committed) is its last committed
+    entry, C(last) is the last entry in its log, and C(backup) is the last entry that the newest backup is
+    known to contain.
   type: list
   elements: dict
   returned: success

@@ -7,26 +7,30 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_replace_member
-short_description: Gives a member that has lost its volume a new one, while the others serve
+short_description: Replace one member's volume while the other members keep serving
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - For one member whose volume is lost or broken, or lacks records, while a majority lives. It is taken out
-    of every raft group, gets an empty volume, joins anew and is proven; or (O(fill)) it keeps its vote, and
-    gets a copy of a whole voter's volume.
-  - Refused unless a majority of caught-up voters lives without the member, and, where it leaves and joins,
-    one live member leads every raft group. Both go group by group on the one that is asked, and stay half
-    done where different members lead; RobustMQ has no transfer of leadership.
-  - Refused where the member answers as a voter and lacks nothing, unless O(discard) names its pod.
+  - Use this module if one member's volume is lost, damaged or missing records, and a majority of members is
+    still running. The module removes the member from every raft group, gives it an empty volume, adds it
+    again and checks its health. Depending on O(fill), the member instead stays a voter and gets a copy of a
+    healthy voter's volume.
+  - Fails unless the other members form a majority of caught-up voters. If the member must leave and rejoin,
+    one running member must also lead all raft groups. A server applies a membership change group by group, so
+    the change would stay incomplete with different leaders, and RobustMQ cannot transfer leadership.
+  - Fails if the member responds as a voter and has all records, unless O(discard) names its pod.
   - Fails with C(messages_at_risk) if the member has the only good copy of a message shard, unless
     O(discard_messages) names its pod. A member that leads replicated shards stays stopped until the server
     has moved their leadership.
-  - The old claim is deleted and held by a finalizer until the member votes nowhere. A StatefulSet makes no
-    pod while its claim is being deleted, so nobody starts on an empty volume while the member has a vote.
-  - The old volume stays (C(Retain)); RV(kept) has the command that removes it.
-  - It may be killed at any moment. Run again it goes on from what it finds; what cannot be seen is in an
-    annotation of the StatefulSet. A member that has left or joined only some groups is finished.
-  - A member that a run before this one has replaced, and that serves, is left alone.
+  - The module deletes the old PVC, and a finalizer keeps it in Terminating until the member is no longer a
+    voter in any group. A StatefulSet creates no pod while its PVC is Terminating, so a voter never starts on
+    an empty volume.
+  - The old PersistentVolume is kept, with the reclaim policy C(Retain). RV(kept) has the command that deletes
+    it.
+  - The module can be interrupted at any time. Run it again to continue from the cluster's state and from an
+    annotation on the StatefulSet. If the member has left or joined only some groups, the module completes the
+    change.
+  - If an earlier run has replaced the member and the member is serving, the module changes nothing.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
@@ -40,57 +44,61 @@ extends_documentation_fragment:
   - robustmq.placement_center.attributes
 options:
   ordinal:
-    description: The ordinal of the member, as in its pod's name.
+    description: Ordinal of the member to replace, which is the number at the end of its pod name.
     type: int
     required: true
   discard:
     description:
-      - The name of the member's pod, typed by the operator. Its volume is replaced although nothing says that
-        it is lost.
-      - Empty replaces only what is lost; any other name is refused.
+      - Name of the member's pod, as a confirmation that its volume should be replaced even though it does not
+        appear to be lost.
+      - If empty, the module replaces only a lost volume. The task fails with any other name.
     type: str
     default: ""
   node_off:
     description:
-      - The name of the member's node, typed by an operator who knows that it is switched off. A node that is
-        only cut off looks the same from here, and its member would then run twice.
-      - Unless its kubelet reports or a member answers from it within 15 seconds, it gets the taint
-        C(node.kubernetes.io/out-of-service), by which Kubernetes removes all of its pods. The member keeps
-        its volume where another node reaches that, and gets a new one otherwise, or with O(discard).
+      - Name of the member's node, as a confirmation that the node is powered off. Check this first. A node
+        that is only cut off from the network looks the same, and its member would then run twice.
+      - Unless the node's kubelet reports or a member on the node responds within 15 seconds, the module adds
+        the taint C(node.kubernetes.io/out-of-service). Kubernetes then removes all pods from the node.
+      - The member keeps its volume if another node can attach it. Otherwise, or with O(discard), it gets a
+        new volume.
     type: str
   fill:
     description:
-      - V(join) gives it an empty volume, which the others fill.
-      - V(seed) gives it a copy of another voter's volume, made by a VolumeSnapshot or file by file after it
-        has stopped. Nobody leaves or joins, so that it works while the groups are led by different members.
-      - V(auto) is V(seed) once the log no longer reaches back to its beginning and snapshots fill nobody
-        (profile C(v0_4); C(v0_1) from 2 MB on), and while the groups are led apart; else V(join).
+      - How the member's new volume gets its data.
+      - V(join) gives the member an empty volume, which the other members fill through raft.
+      - V(seed) gives the member a copy of another voter's volume, from a VolumeSnapshot or copied file by
+        file while that voter is stopped. The membership does not change, so this also works if the raft
+        groups have different leaders.
+      - V(auto) uses V(seed) if the groups have different leaders. It also uses V(seed) if the start of the
+        raft log has been purged and raft snapshots cannot fill a member (profile C(v0_4), or C(v0_1) from 2
+        MB of data). Otherwise it uses V(join).
     type: str
     choices: [auto, seed, join]
     default: auto
   seed_from:
     description:
-      - The ordinal of the member whose volume is copied. It means V(seed) for O(fill).
-      - Refused where that member lacks records itself. Where two members disagree, and neither is known to
-        lack anything, it says which one is right.
-      - When unset, the best of those that hold everything.
+      - Ordinal of the member whose volume is copied. Setting this option implies O(fill=seed).
+      - The task fails if that member is missing records. If two members have different records and neither is
+        known to be missing any, this option decides which member is correct.
+      - If unset, the module chooses the best source among the members that have all records.
     type: int
 """
 
 EXAMPLES = r"""
-- name: What would be done?
+- name: Show the plan without changing anything
   robustmq.placement_center.pc_replace_member:
     namespace: robustmq
     ordinal: 1
   check_mode: true
   register: planned
 
-- name: Give member 1 a new volume, since its own is lost
+- name: Replace the lost volume of member 1
   robustmq.placement_center.pc_replace_member:
     namespace: robustmq
     ordinal: 1
 
-- name: Give member 1 a new volume although it serves, for example since its disk is slow
+- name: Replace the volume of a member that is still serving, for example because its disk is slow
   robustmq.placement_center.pc_replace_member:
     namespace: robustmq
     ordinal: 1
@@ -100,8 +108,10 @@ EXAMPLES = r"""
 RETURN = r"""
 state:
   description:
-    - V(done), V(planned) in check mode, or V(held).
-    - V(undone) where another run had begun, and the member was back by itself before its volume was given up.
+    - Outcome of the operation. V(done) if it finished, V(planned) in check mode, or V(held) if it stopped
+      before the end.
+    - V(undone) if an earlier run had started the replacement, but the member recovered by itself before its
+      volume was released.
   type: str
   returned: success or held
 member:
@@ -109,8 +119,8 @@ member:
   type: str
   returned: success or held
 plan:
-  description: The steps that were still to be taken at first, in their order; C(object) is what each is
-    about.
+  description: The steps that remained when the run started, in order. C(object) names the object that each
+    step acts on.
   type: list
   elements: dict
   returned: success or held
@@ -121,57 +131,59 @@ plan:
     - {"step": "leave", "object": "placement-center-1", "groups": ["metadata_0"]}
     - {"step": "release", "object": "data-placement-center-1"}
     - {"step": "join", "object": "placement-center-1", "groups": ["metadata_0"]}
-  # where messages are lost, first: discard_messages, with "why" and up to 100 "topics"
-  # with node_off first: taint, and move or replace
-  # with a copy: hold, delete, stop, copy (and "why" it is one), release, start
-  # before the copy of a stopped member: pause, with "why", the "seconds" expected, and "bytes" of files
+  # If messages will be lost, the first step is discard_messages, with "why" and up to 100 "topics".
+  # With node_off, the plan starts with taint, followed by move or replace.
+  # If a volume is copied, the steps are hold, delete, stop, copy (with "why"), release and start.
+  # If the source must be stopped, pause precedes copy, with "why", the expected "seconds" and the "bytes".
 groups:
-  description: Every raft group at the end, and what the member is in it.
+  description: State of each raft group at the end of the run, and the member's role in it.
   type: list
   elements: dict
   returned: success or held
   contains:
-    group: {description: Its name., type: str}
-    leader: {description: Raft id of its leader; null where it has none., type: int}
-    voters: {description: Raft ids of its voters., type: list}
-    member: {description: "V(voter), V(learner), V(none), or V(unknown) where the group has no leader.", type:
-      str}
+    group: {description: Name of the raft group., type: str}
+    leader: {description: Raft ID of the leader. Null if the group has no leader., type: int}
+    voters: {description: Raft IDs of the voters., type: list}
+    member:
+      description: The member's role, one of V(voter), V(learner) and V(none). V(unknown) if the group has no
+        leader.
+      type: str
 kept:
-  description: Volumes that the member had before and that stay, each with the command that removes it
-    together with its data.
+  description: The member's previous PersistentVolumes, which are retained, each with the command that deletes
+    the volume and its data.
   type: list
   elements: dict
   returned: success or held
   contains:
     volume: {description: Name of the PersistentVolume., type: str}
-    remove: {description: The command., type: str}
+    remove: {description: Command that deletes the volume and its data., type: str}
 receipt_path:
-  description: The receipt as a file; empty where none was written.
+  description: Path of the receipt (operation record) file. Empty if no file was written.
   type: str
   returned: success or held
 concerns:
-  description: What else is worth knowing.
+  description: Warnings that did not make the task fail.
   type: list
   elements: str
   returned: success or held
 summary:
-  description: What became of it, in one line.
+  description: One-line summary of the outcome.
   type: str
   returned: success
 reason:
-  description: Stable code of the refusal, hold or failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 reasons:
-  description: All reasons of a hold, the first one first.
+  description: All reasons why the operation stopped, starting with the main reason.
   type: list
   elements: dict
   returned: held
 refusals:
-  description: Every refusal, not only the first.
+  description: All preconditions that failed, not only the first.
   type: list
   elements: dict
-  returned: when refused
+  returned: when a precondition fails
 """
 
 import typing as t

@@ -7,22 +7,22 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_report
-short_description: Draws receipts and backups on one page that needs no network, and as a picture
+short_description: Render operation records and backups as an offline HTML page and an SVG image
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Takes receipts of updates, rollbacks and growths out of the ConfigMap C(NAME-receipts) or out of files,
-    and writes one HTML page and one SVG picture of the newest for chats and tickets. It changes nothing in
-    the cluster.
-  - The page shows members by time with each phase of a step, who led which raft group in which term, entries
-    behind, write latency and every stop of writes, holds with their reasons, and the forecast beside what
-    came. Each picture is there as a table too.
-  - Both files stand alone. They ask for nothing, run no script, and follow the reader's choice of light or
-    dark.
-  - The same receipts and backups make the same files, so a second run changes nothing. Ages of backups are
-    told in full hours, and are news when they change.
-  - Receipts are read with care, since people can edit them. What is no number is not drawn, and every text is
-    shown as the text that it is.
+  - Reads receipts (operation records) of updates, rollbacks and volume expansions from the ConfigMap
+    C(NAME-receipts) or from files. Writes one HTML page, and one SVG image of the newest operation for use in
+    chats and tickets. Changes nothing in the cluster.
+  - The page shows a timeline of each member's phases, the leader and term of each raft group, replication
+    lag, write latency, write interruptions, the reasons for delays and stops, and forecast against measured
+    values. Each chart is also available as a table.
+  - Both files are self-contained. They load no resources, run no scripts, and follow the reader's light or
+    dark theme.
+  - The same receipts and backups produce the same files, so a second run changes nothing. Backup ages are
+    shown in whole hours, so the files do change when an age reaches the next hour.
+  - Receipts can be edited, so the module treats them as untrusted input. It does not plot values that are not
+    numbers, and it escapes all text.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
@@ -32,50 +32,54 @@ requirements:
 options:
   receipts:
     description:
-      - Receipts out of the ConfigMap, each by its operation as C(update-1a2b3c) or by its key.
-      - When neither this nor O(files) is given, all that are kept, which are the last ten.
+      - Receipts to read from the ConfigMap. Identify each by its operation, such as C(update-1a2b3c), or by
+        its key in the ConfigMap.
+      - If neither this option nor O(files) is set, the module uses all stored receipts, which are the last
+        ten.
     type: list
     elements: str
     default: []
   files:
-    description: Receipts as files, on the host where the task runs; together with O(receipts) twenty at most.
+    description: Paths of receipt files, on the host where the task runs. This option and O(receipts) together
+      may list at most twenty receipts.
     type: list
     elements: path
     default: []
   backups:
     description:
-      - Backups as M(robustmq.placement_center.pc_backup_info) returns them in
+      - Backups to show, as M(robustmq.placement_center.pc_backup_info) returns them in
         RV(robustmq.placement_center.pc_backup_info#module:backups).
-      - When unset, the page says nothing of backups.
+      - If unset, the page does not mention backups.
     type: list
     elements: dict
   backups_unknown:
-    description: Why O(backups) could not be had; said on the page in their place.
+    description: Explanation of why the backups could not be listed. The page shows this text instead of
+      O(backups).
     type: str
     default: ""
   dest:
     description:
-      - Folder for C(NAMESPACE-NAME.html) and C(NAMESPACE-NAME.svg), on the host where the task runs; made
-        where it is missing.
-      - When unset or empty, C(robustmq-placement-center/reports) in the user's state directory
-        (C($XDG_STATE_HOME), else C(~/.local/state)).
+      - Directory for C(NAMESPACE-NAME.html) and C(NAMESPACE-NAME.svg), on the host where the task runs. It is
+        created if it does not exist.
+      - If unset or empty, the directory is C(robustmq-placement-center/reports) in the user's state directory
+        (C($XDG_STATE_HOME), or else C(~/.local/state)).
     type: path
 """
 
 EXAMPLES = r"""
-- name: Which backups are there?
+- name: List the backups
   robustmq.placement_center.pc_backup_info:
     namespace: robustmq
   register: known
 
-- name: Draw the last ten operations, and what insures against the next
+- name: Report on the last ten operations and the backups
   robustmq.placement_center.pc_report:
     namespace: robustmq
     backups: "{{ known.backups }}"
     dest: /var/tmp/reports
   register: report
 
-- name: Draw one receipt that somebody has sent; no cluster is asked
+- name: Report on one receipt file without contacting a cluster
   robustmq.placement_center.pc_report:
     files: [/var/tmp/20260101T000000.000Z-update-1a2b3c.json]
     dest: /var/tmp/reports
@@ -83,32 +87,32 @@ EXAMPLES = r"""
 
 RETURN = r"""
 path:
-  description: The page; in check mode, its name had it been written.
+  description: Path of the HTML page. In check mode, the path that the page would have.
   type: str
   returned: success
   sample: /var/tmp/reports/robustmq-placement-center.html
 picture:
-  description: The picture; in check mode, its name had it been written.
+  description: Path of the SVG image. In check mode, the path that the image would have.
   type: str
   returned: success
   sample: /var/tmp/reports/robustmq-placement-center.svg
 size:
-  description: Bytes of the page.
+  description: Size of the HTML page in bytes.
   type: int
   returned: success
 operations:
-  description: What is on it, the newest first.
+  description: The operations in the report, newest first.
   type: list
   elements: str
   returned: success
   sample: [update-1a2b3c, expand]
 summary:
-  description: A line for each operation, and whether anything was written.
+  description: One line for each operation, and whether any file was written.
   type: list
   elements: str
   returned: success
 reason:
-  description: Stable code of the failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 """

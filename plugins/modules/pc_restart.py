@@ -7,20 +7,23 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_restart
-short_description: Restarts members as they are, one at a time, each behind proof
+short_description: Restart members one at a time, with health checks
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Makes the pods of members anew from the template that they have, through the same gates as
-    M(robustmq.placement_center.pc_partition_step). Nothing of the template changes, so no revision is added.
-  - Whoever leads most raft groups goes last, and a member that is broken first, where a new pod may cure it.
-  - A pod is deleted with its UID as the precondition. The StatefulSet says which pods were to go, so that a
-    run that follows within the hour one that was killed restarts nobody twice.
-  - With O(nodes) only the members go that are on these, to other nodes. It refuses before anything is
-    changed where one of them could go nowhere. A node that has no member is well (V(node_without_member)).
-  - Nobody else may evict a member meanwhile - the cluster's disruption budget is closed. Where a run was
-    killed the next operation opens it.
-  - The update strategy stays as it is, unless O(rest_partition) gives it another partition.
+  - Recreates member pods from their current pod template, with the same health checks as
+    M(robustmq.placement_center.pc_partition_step). The template does not change, so no revision is added.
+  - The member that leads the most raft groups is restarted last. A broken member is restarted first if a new
+    pod may fix it.
+  - Each pod is deleted with its UID as a precondition. An annotation on the StatefulSet lists the pods to
+    restart. If a run is interrupted and you run the module again within an hour, no member is restarted
+    twice.
+  - With O(nodes), the module only moves the members on those nodes to other nodes. If one of them cannot be
+    scheduled elsewhere, the task fails before anything is changed. A node without a member is not an error
+    (V(node_without_member)).
+  - During the run, the cluster's PodDisruptionBudget blocks all other evictions of members. If the run is
+    interrupted, the next operation allows evictions again.
+  - The StatefulSet's update strategy stays unchanged, unless O(rest_partition) sets a different partition.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
@@ -30,31 +33,32 @@ extends_documentation_fragment:
   - robustmq.placement_center.steps
 options:
   ordinal:
-    description: Restart this member alone.
+    description: Ordinal of a single member to restart. If neither this option nor O(nodes) is set, all
+      members are restarted.
     type: int
   nodes:
-    description: Names of nodes that are to be free of members. They must take no new pods, or O(cordon) be
-      set.
+    description: Names of the nodes to move members away from. The nodes must already be unschedulable, unless
+      O(cordon) is set.
     type: list
     elements: str
   cordon:
-    description: Cordon these nodes first. They stay so.
+    description: Whether to cordon the nodes in O(nodes) first. They stay cordoned afterwards.
     type: bool
     default: false
 """
 
 EXAMPLES = r"""
-- name: Every member once
+- name: Restart every member once
   robustmq.placement_center.pc_restart:
     namespace: robustmq
 
-- name: Have a node free of members, so that it can be patched
+- name: Move the members off a node before it is patched
   robustmq.placement_center.pc_restart:
     namespace: robustmq
     nodes: [worker-3]
     cordon: true
 
-- name: What would it cost?
+- name: Show the expected impact without restarting anything
   robustmq.placement_center.pc_restart:
     namespace: robustmq
   check_mode: true
@@ -63,51 +67,54 @@ EXAMPLES = r"""
 
 RETURN = r"""
 state:
-  description: V(done), V(paused), or V(held); in check mode V(planned).
+  description: Outcome of the restart. V(done) if it finished, V(paused) if updates are paused, V(held) if it
+    stopped because of a problem, or V(planned) in check mode.
   type: str
   returned: always
 next_action:
-  description: In check mode, what would be done first.
+  description: The first action that the module would take outside check mode.
   type: str
   returned: check mode
 plan:
-  description: Who goes when, what it is expected to cost, and in C(notes) what no order spares.
+  description: The restart order and its expected impact. C(notes) lists effects that no order can avoid.
   type: dict
   returned: success
 moves:
-  description: Of a drain, the members that had to leave, and the nodes that would take each. With C(bound)
-    another would take its pod, and none reaches its volume.
+  description: The members that had to leave O(nodes), and the nodes that could run each of them. C(bound) is
+    true if another node could run the pod, but none can attach its volume.
   type: list
   elements: dict
   returned: when O(nodes) is given
   sample: [{"ordinal": 2, "node": "worker-3", "to": ["worker-1", "worker-4"], "bound": false}]
 free:
-  description: Of a drain, the nodes that have no member now.
+  description: The nodes in O(nodes) that no longer run a member.
   type: list
   elements: str
   returned: when O(nodes) is given
 receipt:
-  description: What each step took, caused and cost, as M(robustmq.placement_center.pc_partition_step) has it.
+  description: The operation record, with the duration and impact of each step, in the format that
+    M(robustmq.placement_center.pc_partition_step) returns.
   type: dict
   returned: always
 receipt_path:
-  description: The file that holds it; empty where nothing was done, none was wanted, or none could be
-    written.
+  description: Path of the receipt file. Empty if the run left no receipt, O(receipt_dest) is an empty string,
+    or the file could not be written.
   type: str
   returned: always
   sample: /var/tmp/receipts/robustmq/placement-center/20260101T000000.000Z-restart-1a2b3c.json
 summary:
-  description: The verdict at the end, in one sentence.
+  description: One-sentence summary of the cluster's health at the end of the run.
   type: str
   returned: always
 healthy:
-  description: Nothing speaks against the cluster's health at the end.
+  description: Whether the cluster passed the health check at the end of the run.
   type: bool
   returned: always
 reason:
-  description: Stable code of the refusal, hold or failure; without one V(node_without_member).
+  description: Stable reason code that identifies why the task failed. If the task succeeded because no member
+    ran on O(nodes), the code is V(node_without_member).
   type: str
-  returned: failure, or no member was there
+  returned: failure, or when no member ran on the nodes
 """
 
 import typing as t

@@ -7,27 +7,28 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_restore
-short_description: Restores a whole cluster from one backup, keeps the volumes of before, and can be undone
+short_description: Restore a cluster from a backup, keeping the previous volumes
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Without O(confirm_name) and O(confirm_id) it is the dry run. It says what would be done and exactly which
-    log entries would be lost, and changes nothing; where a restic repository has to be asked, a Job does that
-    and is removed again.
-  - The copy of the backup comes to one new volume for each member, and every file is compared with the signed
-    manifest. Only then the members are stopped and the claims exchanged. The volumes of before are never
-    written to; they stay, with C(Retain), until somebody removes them, and the result has the command for
-    each.
-  - The restored members start while only they and the API server's proxy are let in. Clients are let in once
-    every raft group has one leader, the manifest's voters, at least its term and index, every member has the
-    same entries and the canary that was written before the backup, and has taken a new write. Until then it
-    can be undone with O(rollback).
-  - Objects that are missing are made again from the manifest, the namespace included; so a total loss takes
-    the same call.
-  - The whole cluster is restored or nothing. A single old member in a quorum that lives on would lose data,
-    and there is no option for it.
-  - It may be killed at any moment. Run again it goes on from the ConfigMap C(NAME-restore) and from what it
-    finds.
+  - Without O(confirm_name) and O(confirm_id), the module does a dry run. It reports what it would do and
+    exactly which log entries would be lost, and changes nothing. If it has to read a restic repository, it
+    uses a temporary Job.
+  - The module copies the backup to a new volume for each member, and compares every file with the signed
+    backup manifest. Only then does it stop the members and switch their PVCs to the new volumes.
+  - The previous volumes are never written to. They are kept with the reclaim policy C(Retain) until you
+    delete them. RV(kept) has the command for each.
+  - When the restored members start, only other members and the API server's proxy can connect to them. Until
+    clients are admitted, you can undo the restore with O(rollback).
+  - Clients are admitted once every raft group has one leader, the voters listed in the manifest, and at least
+    the manifest's term and index. In addition, every member must have the same entries and the test record
+    written before the backup, and must have applied a new write.
+  - Missing objects, including the namespace, are recreated from the manifest. The same task therefore also
+    works after a total loss.
+  - The module always restores the entire cluster. It cannot restore a single member, because a member with
+    old data in a running quorum would cause data loss.
+  - The module can be interrupted at any time. Run it again to continue from the cluster's state and from the
+    journal in the ConfigMap C(NAME-restore).
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
@@ -40,83 +41,93 @@ extends_documentation_fragment:
 options:
   backup_id:
     description:
-      - The backup's exact id, or V(latest), the newest that is finished, verified and properly signed. The
-        plan names it.
+      - ID of the backup to restore, or V(latest) for the newest backup that is finished, verified and
+        correctly signed. The plan shows which backup is used.
       - Not needed with O(rollback).
     type: str
     default: ""
   confirm_name:
-    description: The cluster's name, typed by the operator.
+    description: Name of the cluster, as a confirmation. Without this option and O(confirm_id), the module
+      does a dry run.
     type: str
     default: ""
   confirm_id:
-    description: The backup's exact id, typed by the operator.
+    description: Exact ID of the backup, as a confirmation. Without this option and O(confirm_name), the
+      module does a dry run.
     type: str
     default: ""
   rollback:
-    description: Undo a restore that has not let clients in yet. Every claim gets the volume that it had; the
-      copies go.
+    description: Whether to undo a restore that has not admitted clients yet. Every PVC gets its previous
+      volume back, and the restored volumes are deleted.
     type: bool
     default: false
   on_failure:
     description:
-      - What becomes of a restore that cannot go on. V(hold) leaves it as it is, for the next run to go on
-        with; V(rollback) undoes it.
-      - A backup that turns out to be damaged while nothing was stopped for it is always undone.
+      - What to do if the restore cannot continue. V(hold) stops and leaves everything in place, so that the
+        next run can continue. V(rollback) undoes the restore.
+      - If the backup turns out to be damaged before any member was stopped, the restore is always undone.
     type: str
     choices: [hold, rollback]
     default: hold
   again:
-    description: Restore the backup that was restored last once more. Without it that changes nothing.
+    description: Whether to repeat the restore if this backup is the one that was restored last. With
+      V(false), the module changes nothing in that case.
     type: bool
     default: false
   recovery:
-    description: It is the last part of a recovery. Only a survivor's copy is taken, and it is undone if the
-      members take writes again before they are stopped.
+    description: Whether this restore is the last step of a recovery with
+      M(robustmq.placement_center.pc_recover). The module then accepts only a backup made from a surviving
+      volume, and undoes the restore if the members accept writes again before they are stopped.
     type: bool
     default: false
   clone:
-    description: Take a backup that was made in another Kubernetes cluster, under the same namespace and name.
+    description: Whether to accept a backup that was made in another Kubernetes cluster. The namespace and the
+      name must be the same.
     type: bool
     default: false
   admin_secret:
     description:
-      - Name of the Secret with the login of the administrator's API (O(profile=v0_4)), which no backup has.
-        Empty means C(NAME-admin).
-      - Where the members' copy of it is missing, it is made again of this one. A set that is made again takes
-        what this one holds now, or new random values where there is none. One that is there keeps its
-        template, and the values must be those of before.
+      - Name of the Secret with the admin API credentials (O(profile=v0_4)), which backups do not contain. If
+        empty, the name is C(NAME-admin).
+      - If the members' copy of the credentials is missing, the module recreates it from this Secret.
+      - A recreated StatefulSet uses the Secret's current values, or new random values if the Secret does not
+        exist. An existing StatefulSet keeps its pod template, so the Secret must contain the same values as
+        when that template was created.
     type: str
     default: ""
   accept_unsigned:
     description:
-      - Take a backup whose manifest cannot be proven since the key is lost. One with a wrong signature is
-        never taken.
-      - Go on with, or undo, a restore whose journal (ConfigMap C(NAME-restore)) is not signed although there
-        is a key, as an earlier version has written it. Read the plan first; it names every volume.
+      - Whether to accept a backup whose manifest cannot be verified because the signing key is lost. A backup
+        with a wrong signature is never accepted.
+      - This option also lets you continue or undo a restore whose journal (ConfigMap C(NAME-restore)) is
+        unsigned although a key exists, as earlier versions of this collection wrote it. Read the plan first;
+        it names every volume.
     type: bool
     default: false
   stable_seconds:
-    description: How long in seconds the restored members must be proven without a break before clients are
-      let in.
+    description: Seconds for which the restored members must pass all checks without interruption before
+      clients are admitted.
     type: int
     default: 10
   receipt_dest:
     description:
-      - Folder for the receipt as a file, on the host where the task runs, in NAMESPACE/NAME below it; the
-        last ten are kept. An empty string means no file.
-      - When unset, C(robustmq-placement-center/receipts) in the user's state directory (C($XDG_STATE_HOME),
-        else C(~/.local/state)).
+      - Directory for receipts (operation records), on the host where the task runs. The module writes each
+        receipt to the subdirectory C(NAMESPACE/NAME) and keeps the last ten. An empty string means that no
+        file is written.
+      - If unset, the directory is C(robustmq-placement-center/receipts) in the user's state directory
+        (C($XDG_STATE_HOME), or else C(~/.local/state)).
+      - If the file cannot be written, the task does not fail. The module adds a warning to C(concerns), in
+        the result or in the returned receipt.
     type: path
 """
 
 EXAMPLES = r"""
-- name: What would be done, and what would be lost?
+- name: Show the plan and the data that would be lost
   robustmq.placement_center.pc_restore:
     namespace: robustmq
     backup_id: latest
 
-- name: Restore
+- name: Restore the cluster
   robustmq.placement_center.pc_restore:
     namespace: robustmq
     backup_id: 20261125-070501-4f3a
@@ -126,69 +137,70 @@ EXAMPLES = r"""
 
 RETURN = r"""
 state:
-  description: V(planned) for a dry run, V(done), V(held), or V(rolled_back).
+  description: Outcome of the restore. V(planned) for a dry run, V(done) if it finished, V(held) if it stopped
+    before the end, or V(rolled_back) if it was undone.
   type: str
   returned: success or held
 backup:
-  description: The backup.
+  description: Details of the selected backup.
   type: dict
   returned: success or held
   sample: {"id": "20261125-070501-4f3a", "created": "2026-11-25T07:05:01Z", "grade": "B", "method":
     "snapshot", "level": 2}
 plan:
-  description: The plan in words, line by line.
+  description: The restore plan, as lines of text.
   type: list
   elements: str
   returned: success or held
 lost:
-  description:
-    - For each raft group the log entries that were in the cluster and are not in the backup; C(last) is null
-      where no member told its newest.
+  description: For each raft group, the log entries that the cluster had and the backup does not contain.
+    C(last) is null if no member reported its last entry.
   type: list
   elements: dict
   returned: success or held
   sample: [{"group": "metadata_0", "first": 813, "last": 1040, "entries": 228}]
 kept:
-  description: The volumes of before, with the command that removes each with its data.
+  description: The members' previous PersistentVolumes, each with the command that deletes the volume and its
+    data.
   type: list
   elements: dict
   returned: success or held
 members:
-  description: How many members an undone restore has left to run on the volumes of before.
+  description: Number of members that run on the previous volumes after the restore was undone.
   type: int
   returned: when undone
 made:
-  description: Objects that were missing, and are made again.
+  description: Missing objects that the restore recreates.
   type: list
   elements: str
   returned: success or held
 receipt_path:
-  description: The receipt as a file; empty where none was written.
+  description: Path of the receipt (operation record) file. Empty if no file was written.
   type: str
   returned: success or held
 concerns:
-  description: What else is worth knowing.
+  description: Warnings that did not make the task fail.
   type: list
   elements: dict
   returned: success or held
 summary:
-  description: What became of it, or is missing for it, in one line.
+  description: One-line summary of the outcome, or of what is still needed to start the restore.
   type: str
   returned: success
 reason:
-  description: Stable code of the refusal, hold or failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 reasons:
-  description: All reasons of a hold, the first one first.
+  description: All reasons why the operation stopped, starting with the main reason.
   type: list
   elements: dict
   returned: held
 refusals:
-  description: Every refusal, not only the first.
+  description: All preconditions that failed, not only the first.
   type: list
   elements: dict
-  returned: when refused
+  returned: when a precondition fails
 """
 
 import typing as t

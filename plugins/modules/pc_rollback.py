@@ -7,17 +7,17 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_rollback
-short_description: Brings all members back to an earlier revision, one at a time, each behind proof
+short_description: Roll members back to an earlier revision one at a time, with health checks
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Puts the template of an earlier revision back, with the configuration that it names, and replaces the
-    members that are not on it, the newest first, through the same gates as
+  - Restores the pod template of an earlier revision, including the configuration that it refers to. Then
+    restarts the members that run another revision, newest first, with the same health checks as
     M(robustmq.placement_center.pc_partition_step).
-  - A pod that is stuck on a broken revision is deleted, with its UID as the precondition, because Kubernetes
-    does not replace it by itself.
-  - It may be killed at any moment. Run again it goes on from what it finds. When all are back, another run
-    writes nothing.
+  - Kubernetes does not replace a pod that is stuck on a broken revision, so the module deletes it, with its
+    UID as a precondition.
+  - The module can be interrupted at any time. Run it again to continue. Once all members are rolled back,
+    another run writes nothing.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
@@ -27,29 +27,28 @@ extends_documentation_fragment:
   - robustmq.placement_center.steps
 options:
   revision:
-    description:
-      - Name of the revision, as M(robustmq.placement_center.pc_history) lists it. Without it, the one from
-        which the last update began.
+    description: Name of the revision to return to, as listed by M(robustmq.placement_center.pc_history). If
+      unset, the module uses the revision from which the last update started.
     type: str
   unfinished_only:
-    description:
-      - Take back only an update, or go on with a way back, that has not come to its end. Otherwise nothing is
-        done (V(nothing_unfinished)), so that the last good update stays after one that was refused.
+    description: Whether to act only if an update or a rollback is unfinished. If neither is, the module
+      changes nothing and returns V(nothing_unfinished). This keeps the last successful update in place after
+      a later update was rejected.
     type: bool
     default: false
 """
 
 EXAMPLES = r"""
-- name: Back to where the update began
+- name: Roll back to the revision from which the last update started
   robustmq.placement_center.pc_rollback:
     namespace: robustmq
 
-- name: Back to a revision by name
+- name: Roll back to a specific revision
   robustmq.placement_center.pc_rollback:
     namespace: robustmq
     revision: placement-center-6d5f8b7c4
 
-- name: Whatever has become of the update before, end on a revision that has served
+- name: Roll back only if the last update did not finish
   robustmq.placement_center.pc_rollback:
     namespace: robustmq
     unfinished_only: true
@@ -57,43 +56,45 @@ EXAMPLES = r"""
 
 RETURN = r"""
 state:
-  description: V(done), V(paused), or V(held).
+  description: Outcome of the rollback. V(done) if it finished, V(paused) if updates are paused, V(held) if it
+    stopped because of a problem, or V(planned) in check mode.
   type: str
   returned: always
 revision:
-  description: The revision that members are brought back to; empty where nothing was unfinished.
+  description: Name of the revision that the members return to. Empty if O(unfinished_only) found nothing
+    unfinished.
   type: str
   returned: always
 next_action:
-  description: In check mode, what would be done first.
+  description: The first action that the module would take outside check mode.
   type: str
   returned: check mode
 changes:
-  description: The fields of the template that differ.
+  description: The pod template fields that differ.
   type: list
   elements: str
   returned: always
 receipt:
-  description: What each step took, caused and cost.
+  description: The operation record, with the duration and impact of each step.
   type: dict
   returned: always
 receipt_path:
-  description: The file that holds it; empty where nothing was done, none was wanted, or none could be
-    written.
+  description: Path of the receipt file. Empty if the run left no receipt, O(receipt_dest) is an empty string,
+    or the file could not be written.
   type: str
   returned: always
   sample: /var/tmp/receipts/robustmq/placement-center/20260101T000000.000Z-update-1a2b3c.json
 summary:
-  description: The verdict at the end, in one sentence.
+  description: One-sentence summary of the cluster's health at the end of the run.
   type: str
   returned: always
 healthy:
-  description: Nothing speaks against the cluster's health at the end.
+  description: Whether the cluster passed the health check at the end of the run.
   type: bool
   returned: always
 reason:
-  description: Stable code of the refusal, hold or failure; without one V(nothing_unfinished), where
-    O(unfinished_only) left all as it is.
+  description: Stable reason code that identifies why the task failed. If the task succeeded because
+    O(unfinished_only) found nothing to do, the code is V(nothing_unfinished).
   type: str
   returned: failure, or nothing was unfinished
 """

@@ -7,18 +7,21 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_scale
-short_description: Changes the number of members, one at a time, while the others serve
+short_description: Add or remove members one at a time while the cluster keeps serving
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - A new member starts on a copy of a whole voter's volume where the server would not fill an empty one, and
-    counts once it has caught up and was compared. Nobody else is restarted.
-  - The highest ordinal leaves every raft group before it stops. Its claim is deleted; its volume is kept and
-    marked, and nobody votes from it again.
+  - If the server cannot fill an empty volume, a new member starts on a copy of a healthy voter's volume. A
+    member counts as added once it has caught up and its records have been compared with those of the others.
+    No other member is restarted.
+  - To scale in, the module removes the member with the highest ordinal from every raft group and then stops
+    it. Its PVC is deleted. Its PersistentVolume is kept and marked as retired, so that no voter uses it
+    again.
   - On RobustMQ 0.4, replicated message shards are moved off a member before it leaves. If a leaving member
     has the only good copy of a shard, the module fails with C(messages_at_risk) unless O(discard_messages)
     names its pod.
-  - It may be killed at any moment; run again it goes on. With the number of before it goes back.
+  - The module can be interrupted at any time. Run it again to continue, or run it with the previous number of
+    members to undo the change.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
@@ -32,12 +35,13 @@ extends_documentation_fragment:
   - robustmq.placement_center.attributes
 options:
   replicas:
-    description: Number of members; odd. When unset as many as the set has.
+    description: Desired number of members, which must be odd. If unset, the module uses the StatefulSet's
+      current replica count.
     type: int
 """
 
 EXAMPLES = r"""
-- name: Five members
+- name: Scale to five members
   robustmq.placement_center.pc_scale:
     namespace: robustmq
     replicas: 5
@@ -45,31 +49,34 @@ EXAMPLES = r"""
 
 RETURN = r"""
 state:
-  description: V(done), V(planned), or V(held).
+  description: Outcome of the operation. V(done) if it finished, V(planned) in check mode, or V(held) if it
+    stopped before the end.
   type: str
   returned: success or held
 plan:
-  description: What was to be done and what it costs, line by line; empty where all was as wanted.
+  description: The planned steps and their expected impact, as lines of text. Empty if the cluster was already
+    in the requested state.
   type: list
   elements: str
   returned: success or held
 summary:
-  description: What became of it, in one line.
+  description: One-line summary of the outcome.
   type: str
   returned: success
 receipt_path:
-  description: The receipt as a file; empty where none was written.
+  description: Path of the receipt (operation record) file. Empty if no file was written.
   type: str
-  returned: when something was done
+  returned: when the module changed something
 reason:
-  description: Stable code of the refusal, hold or failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 kept:
-  description: Volumes that members no longer use, with the command that removes each with its data.
+  description: PersistentVolumes that members no longer use, each with the command that deletes the volume and
+    its data.
   type: list
   elements: dict
-  returned: when there are some
+  returned: when volumes were retained
 """
 
 import typing as t

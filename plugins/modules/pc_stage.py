@@ -7,19 +7,21 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_stage
-short_description: Puts a new pod template where it restarts nobody
+short_description: Stage a new pod template without restarting any member
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - Changes image, configuration, resources, probes, environment, grace period or preStop handler of the
-    members' template in one write that also raises the partition to the number of members, so that no pod is
-    restarted. M(robustmq.placement_center.pc_partition_step) then moves them.
-  - Only what is given is changed; every other field stays as it is, whoever set it.
-  - A changed configuration becomes an immutable ConfigMap that the new template names, so that each revision
-    carries its own.
-  - The image is brought to every node that runs a member before anything is changed; where it cannot be had,
-    that is the refusal.
-  - With nothing to change it writes nothing, and returns the plan of an update that is under way.
+  - Changes the image, configuration, resources, probes, environment, grace period or preStop handler in the
+    members' pod template. The same write raises the StatefulSet's partition to the number of members, so no
+    pod is restarted. Use M(robustmq.placement_center.pc_partition_step) to update the members afterwards.
+  - Only the fields that you set are changed. All other fields stay as they are, whichever field manager set
+    them.
+  - A changed configuration is stored in an immutable ConfigMap that the new template refers to, so each
+    revision keeps its own configuration.
+  - Before it changes anything, the module pulls the image on every node that runs a member. The task fails if
+    the image cannot be pulled.
+  - If there is nothing to change, the module writes nothing, and returns the plan of any update that is in
+    progress.
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
@@ -29,101 +31,106 @@ extends_documentation_fragment:
   - robustmq.placement_center.attributes
 options:
   template:
-    description: A whole pod template, as M(robustmq.placement_center.pc_apply) returns it, instead of the
-      fields below.
+    description: A complete pod template, as M(robustmq.placement_center.pc_apply) returns it. Use it instead
+      of the options for single fields, such as O(image).
     type: dict
   image:
-    description: The new image, by tag or digest.
+    description: New container image of the members, with a tag or a digest.
     type: str
   config:
-    description: Keys of the server's configuration, over those that it has now; unknown keys are refused, and
-      those of another release.
+    description: Server settings to merge into the current configuration. The module rejects unknown keys, and
+      keys that belong to another release.
     type: dict
   log_level:
-    description: Level of the server's log, V(trace), V(debug), V(info), V(warn) or V(error). Empty leaves it
-      as it is.
+    description: Log level of the server, one of V(trace), V(debug), V(info), V(warn) and V(error). If empty,
+      the level stays unchanged.
     type: str
     default: ""
   resources:
-    description: Requests and limits of the container; replaces those that it has.
+    description: Resource requests and limits of the member container. They replace the current ones.
     type: dict
   probes:
-    description: A preset (V(tcp), V(basic), V(tuned), V(update)) or a table over one, as in
-      M(robustmq.placement_center.pc_apply).
+    description: Probes of the member container. Give a preset (V(tcp), V(basic), V(tuned) or V(update)), or a
+      dictionary that overrides a preset, as in M(robustmq.placement_center.pc_apply).
     type: raw
   env:
-    description: Environment variables, over those that it has now.
+    description: Environment variables to merge into those of the member container.
     type: dict
   grace_period:
-    description: Seconds that a member is given to stop.
+    description: Termination grace period of the member pods, in seconds.
     type: int
   pre_stop:
-    description: A Kubernetes lifecycle handler, run before a member is told to stop, in place of the one that
-      it has; an empty one removes it.
+    description: Kubernetes lifecycle handler (C(preStop)) that runs before a member receives its stop signal.
+      It replaces the current handler. An empty dictionary removes the handler.
     type: dict
   order:
     description:
-      - With V(ordinal) the highest ordinal goes first, and a pod that is evicted meanwhile comes back on its
+      - Order in which the members are updated.
+      - V(ordinal) starts with the highest ordinal. A pod that is evicted during the update comes back on its
         old revision.
-      - With V(leader_last) followers go first and leaders last. Kubernetes has no partition for that, so the
-        set is C(OnDelete) while it lasts, and a pod that is evicted meanwhile comes back on the new revision.
-      - V(auto) is the one in which writes are expected to wait less, and V(ordinal) where that is the same.
+      - V(leader_last) updates followers first and leaders last. A partition cannot express this order, so the
+        StatefulSet uses the C(OnDelete) strategy during the update. A pod that is evicted during the update
+        comes back on the new revision.
+      - V(auto) chooses the order with the shorter expected interruption of writes, and V(ordinal) if both are
+        equal.
     type: str
     choices: [auto, ordinal, leader_last]
     default: ordinal
   allow_downgrade:
-    description: An older version is meant.
+    description: Whether to allow an image with an older version than the current one.
     type: bool
     default: false
   allow_unknown_version:
-    description: An image without a version in its tag is meant.
+    description: Whether to allow an image whose tag does not contain a version.
     type: bool
     default: false
   force:
-    description: Take over the configuration where another field manager has set it, as in a ConfigMap that
-      was applied by hand.
+    description: Whether to take ownership of the configuration if another field manager has set it, for
+      example in a ConfigMap that was applied manually.
     type: bool
     default: false
   bring_image:
-    description: Bring the image to the members' nodes first, by a short-lived pod on each that does not have
-      it; on all of them where each new pod asks the registry (C(imagePullPolicy=Always)).
+    description: Whether to pull the image on the members' nodes first. The module runs a short-lived pod on
+      each node that does not have the image, or on all these nodes if the members use
+      C(imagePullPolicy=Always).
     type: bool
     default: true
   image_timeout:
-    description: Seconds that this may take.
+    description: Seconds to wait for the image pulls of O(bring_image).
     type: int
     default: 300
   min_free_percent:
-    description: How much of every member's volume must be free; 0 asks nothing, and needs no right to node
-      statistics.
+    description: Minimum free space on every member's volume, in percent. V(0) skips the check, so no
+      permission to read node statistics is needed.
     type: int
     default: 0
   backup_max_age:
-    description: Refuse unless the newest backup that counts is younger than this, in hours; 0 asks for none.
+    description: Maximum age of the newest usable backup, in hours. The task fails if there is no backup this
+      recent. V(0) skips the check.
     type: int
     default: 0
   proof_max_age:
-    description: Refuse unless a cluster was restored from a backup (C(drill)) less than this ago, in days; 0
-      asks for none.
+    description: Maximum time since a backup last passed a restore test (the C(drill) playbook), in days. The
+      task fails if there is no test this recent. V(0) skips the check.
     type: int
     default: 0
   signing_key_file:
-    description: The file with the key that backups were signed with, where that is not in the Secret
-      C(NAME-backup-key).
+    description: Path of the file with the key that signed the backups. Needed only if the key is not in the
+      Secret C(NAME-backup-key).
     type: path
   progress_file:
-    description: Set by the action plugin. A file on the host that runs the module, to which progress is
-      appended.
+    description: File to which the module appends progress lines, on the host where the task runs. The action
+      plugin sets this option; you do not need to.
     type: path
 """
 
 EXAMPLES = r"""
-- name: Put 0.4.0 where it restarts nobody
+- name: Stage version 0.4.0 without restarting any member
   robustmq.placement_center.pc_stage:
     namespace: robustmq
     image: robustmq/placement-center:0.4.0
 
-- name: What would a change of the configuration do?
+- name: Preview a configuration change
   robustmq.placement_center.pc_stage:
     namespace: robustmq
     config: {raft: {heartbeat_interval_ms: 250}}
@@ -133,34 +140,34 @@ EXAMPLES = r"""
 
 RETURN = r"""
 staged:
-  description: Digest of the template that is staged.
+  description: Digest of the staged pod template.
   type: str
   returned: success
 previous:
-  description: The revision that a rollback returns to.
+  description: Name of the revision that a rollback returns to.
   type: str
   returned: success
 plan:
-  description: Who goes when, what it is expected to cost, and in C(notes) what no order spares.
+  description: The update order and its expected impact. C(notes) lists effects that no order can avoid.
   type: dict
   returned: success
   sample: {"order": "ordinal", "members": [{"ordinal": 2, "name": "placement-center-2", "from": "0.3.0", "to":
     "0.4.0", "leads": []}],
            "forecast": {"ordinal": {"order": [2, 1, 0], "elections": 0, "write_gap_ms": 1850}}, "notes": []}
 changes:
-  description: The fields of the template that differ.
+  description: The pod template fields that differ.
   type: list
   elements: str
   returned: success
 reason:
-  description: Stable code of the refusal or failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 refusals:
-  description: Every refusal, not only the first.
+  description: All preconditions that failed, not only the first.
   type: list
   elements: dict
-  returned: when refused
+  returned: when a precondition fails
 """
 
 import typing as t

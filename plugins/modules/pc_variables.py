@@ -8,27 +8,27 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: pc_variables
-short_description: Refuses variables of the playbooks that nobody reads
+short_description: Reject unknown or invalid playbook variables
 version_added: "0.1.0"
 author: The robustmq.placement_center developers (@robustmq)
 description:
-  - The first task of each playbook of this collection. It looks at the host's variables whose names begin
-    with V(pc_), on the controller, and refuses those that no playbook of this collection reads, since a
-    misspelt name would otherwise mean the default; the nearest name is told.
-  - A value that holds a carriage return is refused too; it comes from a file that was saved with Windows line
-    ends.
-  - So is a value that is not of the type that the roles want, with its code.
-  - Results of tasks that were registered under such a name, and other hosts' variables, are left alone.
-  - Tells the current context of the kubeconfig, with which the playbook goes on to its end, whoever switches
-    it meanwhile.
+  - Runs on the controller as the first task of each playbook in this collection. Checks the host's variables
+    whose names start with V(pc_).
+  - Rejects a variable that no playbook in this collection reads, because a misspelled name would silently
+    leave the default in effect. The error suggests the closest valid name.
+  - Rejects a value that contains a carriage return, which comes from a file saved with Windows line endings.
+  - Rejects a value that does not have the type that the roles expect, and reports a reason code for it.
+  - Ignores registered task results and the variables of other hosts.
+  - Returns the current kubeconfig context. The playbook uses that context until it ends, even if the current
+    context is switched in the meantime.
 extends_documentation_fragment:
   - ansible.builtin.action_common_attributes
   - ansible.builtin.action_common_attributes.conn
   - ansible.builtin.action_common_attributes.flow
 options:
   own:
-    description: Names that begin with V(pc_) and are somebody else's. The playbooks hand over
-      C(pc_own_variables).
+    description: Names of your own variables that start with V(pc_), which the check ignores. The playbooks
+      pass C(pc_own_variables) here.
     type: list
     elements: str
     default: []
@@ -45,7 +45,7 @@ attributes:
     support: full
   delegation:
     support: none
-    details: It looks at the variables of the host that the task is for.
+    details: The action checks the variables of the host that the task runs for.
   connection:
     support: none
   diff_mode:
@@ -56,25 +56,25 @@ attributes:
 """
 
 EXAMPLES = r"""
-- name: Refuse variables that nobody reads
+- name: Reject unknown variables
   robustmq.placement_center.pc_variables:
 
-- name: Leave those alone that another role of ours reads
+- name: Ignore variables that belong to another role
   robustmq.placement_center.pc_variables:
     own: [pc_owner, pc_ticket]
 """
 
 RETURN = r"""
 context:
-  description: The current context of the kubeconfig; empty where another setting goes before it.
+  description: The current kubeconfig context. Empty if another setting takes precedence over it.
   type: str
   returned: success
 reason:
-  description: Stable code of the failure.
+  description: Stable reason code that identifies why the task failed.
   type: str
   returned: failure
 refusals:
-  description: All that is wrong, each with C(reason), C(message) and C(hint).
+  description: All problems with the variables, each with C(reason), C(message) and C(hint).
   type: list
   elements: dict
   returned: failure
