@@ -13,7 +13,7 @@ import pathlib
 import re
 import subprocess
 import tempfile
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 import yaml
@@ -141,11 +141,20 @@ def _read_plugins(root: pathlib.Path) -> Iterator[tuple[str, tuple[dict[str, Any
             parts = [
                 fragments.get(name, {}) for name in documentation.get("extends_documentation_fragment", ())
             ]
-            options: dict[str, Any] = {}
-            for part in (*parts, documentation):
-                for name, option in (part.get("options") or {}).items():
-                    options[name] = {**options.get(name, {}), **option}
+            options = merge_options(documentation, parts)
             yield f"{folder}/{path.stem}", (options, _load_yaml(constants.get("RETURN", "")) or {})
+
+
+def merge_options(documentation: Mapping[str, Any], fragments: Iterable[Mapping[str, Any]]) -> dict[str, Any]:
+    """Return a plugin's documented options, merged with those of its doc fragments as Ansible does.
+
+    For each key of an option, the plugin's own value wins, and then the value of the fragment listed first.
+    """
+    options: dict[str, Any] = {}
+    for part in (documentation, *fragments):
+        for name, option in (part.get("options") or {}).items():
+            options[name] = {**option, **options.get(name, {})}
+    return options
 
 
 def _list_options(prefix: str, options: Mapping[str, Any]) -> Iterator[tuple[str, dict[str, Any]]]:

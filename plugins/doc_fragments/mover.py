@@ -7,7 +7,11 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """Documentation of the restic and signing options in ``MOVER_SPEC``."""
+    """Documentation of the restic and signing options in ``MOVER_SPEC``.
+
+    ``step_timeout`` gets its type and default from ``waits``. The fragment that a module lists first provides
+    the description.
+    """
 
     DOCUMENTATION = r"""
 options:
@@ -47,10 +51,4 @@ options:
   step_timeout:
     description: Seconds that one step, such as a snapshot or a restic Job, may go without progress before the
       task fails.
-    type: int
-    default: 900
-  progress_file:
-    description: File to which the module appends progress lines, on the host where the task runs. The action
-      plugin sets this option; you do not need to.
-    type: path
 """

@@ -39,4 +39,7 @@ options:
     type: list
     elements: str
     default: []
+notes:
+  - If a member is joining the raft groups and makes no progress for O(wait_patience) seconds, the module
+    completes the join.
 """

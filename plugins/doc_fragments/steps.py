@@ -11,29 +11,6 @@ class ModuleDocFragment:
 
     DOCUMENTATION = r"""
 options:
-  stable_seconds:
-    description: Seconds for which the cluster must stay healthy without interruption before the module
-      restarts the next member, and before it finishes. Must be less than O(step_timeout).
-    type: int
-    default: 10
-  step_timeout:
-    description:
-      - Seconds that a step may go without progress, for example while a member is down or a health check
-        fails, before the operation stops.
-      - With O(profile=v0_1), the timeout is at least 140 seconds plus O(stable_seconds), because a restarted
-        member can be cut off from its leader for that long.
-    type: int
-    default: 900
-  wait_patience:
-    description: Seconds for which a pod may stay in an error state that rarely clears by itself, such as a
-      failed image pull. The operation then stops with the reason code of that state.
-    type: int
-    default: 15
-  min_free_percent:
-    description: Minimum free space on every member's volume, in percent. V(0) skips the check, so no
-      permission to read node statistics is needed.
-    type: int
-    default: 0
   write_probe:
     description: Whether to send test writes through the raft leader while members restart, and read them back
       at the end. The writes use a single key, C(placement-center-canary).
@@ -60,18 +37,6 @@ options:
       the pod template.
     type: int
     default: 0
-  receipt_dest:
-    description:
-      - Directory for receipts (operation records), on the host where the task runs. The module writes each
-        receipt to the subdirectory C(NAMESPACE/NAME) and keeps the last ten. An empty string means that no
-        file is written.
-      - If unset, the directory is C(robustmq-placement-center/receipts) in the user's state directory
-        (C($XDG_STATE_HOME), or else C(~/.local/state)).
-      - If the file cannot be written, the task does not fail. The module adds a warning to C(concerns), in
-        the result or in the returned receipt.
-    type: path
-  progress_file:
-    description: File to which the module appends progress lines, on the host where the task runs. The action
-      plugin sets this option; you do not need to.
-    type: path
+notes:
+  - O(stable_seconds) must be less than O(step_timeout).
 """

@@ -25,6 +25,8 @@ extends_documentation_fragment:
   - robustmq.placement_center.labels
   - robustmq.placement_center.attributes
   - robustmq.placement_center.parts
+  - robustmq.placement_center.waits.wait_patience
+  - robustmq.placement_center.progress
 options:
   replicas:
     description: Number of members, which must be odd. If unset, an existing cluster keeps its size, and a new
@@ -70,15 +72,6 @@ options:
         of O(storage), O(config) and O(statefulset).
     type: int
     default: 900
-  wait_patience:
-    description: Seconds for which a member of a new cluster may stay in an error state that rarely clears by
-      itself, such as a failed image pull, before the task fails.
-    type: int
-    default: 15
-  progress_file:
-    description: File to which the module appends progress lines, on the host where the task runs. The action
-      plugin sets this option; you do not need to.
-    type: path
   record_claims:
     description:
       - Whether to record each member's PVC and PersistentVolume in an annotation on the StatefulSet.

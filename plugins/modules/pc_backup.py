@@ -31,6 +31,8 @@ extends_documentation_fragment:
   - robustmq.placement_center.cluster
   - robustmq.placement_center.lag
   - robustmq.placement_center.mover
+  - robustmq.placement_center.waits
+  - robustmq.placement_center.progress
   - robustmq.placement_center.rclone
   - robustmq.placement_center.labels
   - robustmq.placement_center.pods

@@ -25,6 +25,9 @@ extends_documentation_fragment:
   - robustmq.placement_center.cluster
   - robustmq.placement_center.lag
   - robustmq.placement_center.mover
+  - robustmq.placement_center.waits
+  - robustmq.placement_center.waits.stable_seconds
+  - robustmq.placement_center.progress
   - robustmq.placement_center.rclone
   - robustmq.placement_center.labels
   - robustmq.placement_center.pods
@@ -37,8 +40,6 @@ options:
     default: latest
   stable_seconds:
     description: Seconds for which the test members must stay healthy without interruption.
-    type: int
-    default: 10
   scratch:
     description:
       - Name of an existing namespace in which to run the test members. It must not be the cluster's own

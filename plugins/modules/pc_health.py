@@ -21,6 +21,9 @@ extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
   - robustmq.placement_center.lag
+  - robustmq.placement_center.free_space.checked
+  - robustmq.placement_center.waits.wait_patience
+  - robustmq.placement_center.progress
   - robustmq.placement_center.attributes
 options:
   stable_seconds:
@@ -40,23 +43,6 @@ options:
       - V(0) means no such wait. This option is ignored if O(wait_timeout) is set.
     type: int
     default: 0
-  wait_patience:
-    description:
-      - Seconds for which a pod may stay in an error state that rarely clears by itself. The wait then ends
-        with the reason code of that state.
-      - These states are an unschedulable pod, a failed image pull, a container that exits at startup, and a
-        pod that cannot be created. Increase the value if an autoscaler needs time to add nodes.
-    type: int
-    default: 15
-  min_free_percent:
-    description:
-      - Minimum free space on every member's volume, in percent of both bytes and inodes. A volume whose free
-        space is unknown fails the check.
-      - If unset, the minimum is 10 percent, provided that the account may read node statistics. That needs
-        access to C(nodes/proxy), a powerful permission that you may prefer not to grant. Without it, the
-        module only returns a warning.
-      - V(0) skips the check.
-    type: int
   content:
     description:
       - When to compare the records that each member stores. If a server's raft snapshots omit some data,
@@ -91,10 +77,6 @@ options:
       first entry in RV(reasons).
     type: bool
     default: false
-  progress_file:
-    description: File to which the module appends progress lines, on the host where the task runs. The action
-      plugin sets this option; you do not need to.
-    type: path
 """
 
 EXAMPLES = r"""

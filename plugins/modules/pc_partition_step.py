@@ -29,6 +29,12 @@ extends_documentation_fragment:
   - robustmq.placement_center.attributes
   - robustmq.placement_center.lag
   - robustmq.placement_center.steps
+  - robustmq.placement_center.free_space
+  - robustmq.placement_center.waits
+  - robustmq.placement_center.waits.stable_seconds
+  - robustmq.placement_center.waits.wait_patience
+  - robustmq.placement_center.receipt
+  - robustmq.placement_center.progress
 options:
   in_place:
     description: Whether to resize pods without a restart if only CPU and memory change and O(to=all) is set.

@@ -15,6 +15,7 @@ description:
     never by label. Changes nothing.
   - For each PVC, checks its PersistentVolume, its StorageClass, its driver's VolumeSnapshotClasses, the pods
     that mount it, and the byte and inode usage that the kubelet measured.
+  - With O(min_free_percent=0), the module still returns the usage figures that are available.
   - If the module cannot get a piece of information that it needs, RV(ignore:ok) is false. It never skips the
     check silently.
   - The kubelet measures free space, by default once a minute, and the module reads the figures through the
@@ -23,15 +24,9 @@ description:
 extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
+  - robustmq.placement_center.free_space.checked
   - robustmq.placement_center.attributes
 options:
-  min_free_percent:
-    description:
-      - Minimum free space on every member's volume, in percent of both bytes and inodes. A volume whose free
-        space is unknown fails the check.
-      - If unset, the minimum is 10 percent, provided that the account may read node statistics.
-      - V(0) skips the check. The module still returns the figures that are available.
-    type: int
   previous:
     description:
       - A registered earlier result of this module. If set, RV(claims) reports how fast each volume has filled

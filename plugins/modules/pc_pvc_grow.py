@@ -27,6 +27,11 @@ extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
   - robustmq.placement_center.lag
+  - robustmq.placement_center.waits
+  - robustmq.placement_center.waits.stable_seconds
+  - robustmq.placement_center.waits.wait_patience
+  - robustmq.placement_center.receipt
+  - robustmq.placement_center.progress
   - robustmq.placement_center.labels
   - robustmq.placement_center.attributes
 options:
@@ -53,32 +58,13 @@ options:
   stable_seconds:
     description: Seconds for which the cluster must stay healthy without interruption before the module
       expands the next PVC, and before it finishes.
-    type: int
-    default: 10
   step_timeout:
     description: Seconds for which a PVC's expansion may make no progress, or a health check may keep failing,
       before the operation stops.
-    type: int
-    default: 900
   wait_patience:
     description: Seconds for which the storage driver may keep failing to expand a volume. The operation then
       stops and reports the driver's error.
-    type: int
     default: 30
-  receipt_dest:
-    description:
-      - Directory for receipts (operation records), on the host where the task runs. The module writes each
-        receipt to the subdirectory C(NAMESPACE/NAME) and keeps the last ten. An empty string means that no
-        file is written.
-      - If unset, the directory is C(robustmq-placement-center/receipts) in the user's state directory
-        (C($XDG_STATE_HOME), or else C(~/.local/state)).
-      - If the file cannot be written, the task does not fail. The module adds a warning to C(concerns), in
-        the result or in the returned receipt.
-    type: path
-  progress_file:
-    description: File to which the module appends progress lines, on the host where the task runs. The action
-      plugin sets this option; you do not need to.
-    type: path
 """
 
 EXAMPLES = r"""

@@ -36,6 +36,10 @@ extends_documentation_fragment:
   - robustmq.placement_center.cluster
   - robustmq.placement_center.lag
   - robustmq.placement_center.waits
+  - robustmq.placement_center.waits.stable_seconds
+  - robustmq.placement_center.waits.wait_patience
+  - robustmq.placement_center.receipt
+  - robustmq.placement_center.progress
   - robustmq.placement_center.seed
   - robustmq.placement_center.gather
   - robustmq.placement_center.labels

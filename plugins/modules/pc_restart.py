@@ -31,6 +31,12 @@ extends_documentation_fragment:
   - robustmq.placement_center.attributes
   - robustmq.placement_center.lag
   - robustmq.placement_center.steps
+  - robustmq.placement_center.free_space
+  - robustmq.placement_center.waits
+  - robustmq.placement_center.waits.stable_seconds
+  - robustmq.placement_center.waits.wait_patience
+  - robustmq.placement_center.receipt
+  - robustmq.placement_center.progress
 options:
   ordinal:
     description: Ordinal of a single member to restart. If neither this option nor O(nodes) is set, all

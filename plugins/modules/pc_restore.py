@@ -34,6 +34,10 @@ extends_documentation_fragment:
   - robustmq.placement_center.cluster
   - robustmq.placement_center.lag
   - robustmq.placement_center.mover
+  - robustmq.placement_center.waits
+  - robustmq.placement_center.waits.stable_seconds
+  - robustmq.placement_center.receipt
+  - robustmq.placement_center.progress
   - robustmq.placement_center.rclone
   - robustmq.placement_center.labels
   - robustmq.placement_center.pods
@@ -107,18 +111,6 @@ options:
   stable_seconds:
     description: Seconds for which the restored members must pass all checks without interruption before
       clients are admitted.
-    type: int
-    default: 10
-  receipt_dest:
-    description:
-      - Directory for receipts (operation records), on the host where the task runs. The module writes each
-        receipt to the subdirectory C(NAMESPACE/NAME) and keeps the last ten. An empty string means that no
-        file is written.
-      - If unset, the directory is C(robustmq-placement-center/receipts) in the user's state directory
-        (C($XDG_STATE_HOME), or else C(~/.local/state)).
-      - If the file cannot be written, the task does not fail. The module adds a warning to C(concerns), in
-        the result or in the returned receipt.
-    type: path
 """
 
 EXAMPLES = r"""

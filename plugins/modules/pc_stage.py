@@ -26,6 +26,8 @@ extends_documentation_fragment:
   - robustmq.placement_center.auth
   - robustmq.placement_center.cluster
   - robustmq.placement_center.lag
+  - robustmq.placement_center.free_space
+  - robustmq.placement_center.progress
   - robustmq.placement_center.labels
   - robustmq.placement_center.pods
   - robustmq.placement_center.attributes
@@ -99,11 +101,6 @@ options:
     description: Seconds to wait for the image pulls of O(bring_image).
     type: int
     default: 300
-  min_free_percent:
-    description: Minimum free space on every member's volume, in percent. V(0) skips the check, so no
-      permission to read node statistics is needed.
-    type: int
-    default: 0
   backup_max_age:
     description: Maximum age of the newest usable backup, in hours. The task fails if there is no backup this
       recent. V(0) skips the check.
@@ -117,10 +114,6 @@ options:
   signing_key_file:
     description: Path of the file with the key that signed the backups. Needed only if the key is not in the
       Secret C(NAME-backup-key).
-    type: path
-  progress_file:
-    description: File to which the module appends progress lines, on the host where the task runs. The action
-      plugin sets this option; you do not need to.
     type: path
 """
 

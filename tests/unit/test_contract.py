@@ -31,6 +31,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.perm
     Right,
 )
 
+from tools.interface import merge_options
 from tools.package import EXAMPLE
 
 ROOT = pathlib.Path(__file__).parents[2]
@@ -78,11 +79,13 @@ def agree(spec: Spec, documented: Spec) -> None:
 def test_a_module_documents_exactly_its_options(module: str) -> None:
     found = importlib.import_module(f"ansible_collections.robustmq.placement_center.plugins.modules.{module}")
     said = yaml.safe_load(found.DOCUMENTATION)
-    options = said.get("options", {})
-    for name, fragment in FRAGMENTS.items():
-        if f"robustmq.placement_center.{name}" in said["extends_documentation_fragment"]:
-            options = {**options, **yaml.safe_load(fragment.ModuleDocFragment.DOCUMENTATION)["options"]}
-    agree(found.SPEC, options)
+    fragments = []
+    for reference in said["extends_documentation_fragment"]:
+        name, _, section = reference.removeprefix("robustmq.placement_center.").partition(".")
+        if name in FRAGMENTS:
+            text = getattr(FRAGMENTS[name].ModuleDocFragment, section.upper() or "DOCUMENTATION")
+            fragments.append(yaml.safe_load(text))
+    agree(found.SPEC, merge_options(said, fragments))
 
 
 @pytest.mark.parametrize("action", sorted(AT_HOME))
