@@ -85,7 +85,7 @@ class ActionModule(ActionBase):
         return commands.Target(
             variables={name: str(value) for name, value in values.items() if value},
             inventories=list(variables.get("ansible_inventory_sources") or ()) if uses_inventory else [],
-            api_server=Redactor().line(str(connection["host"] or "")),
+            api_server=Redactor().redact_text(str(connection["host"] or "")),
             rerun_arguments=self._list_rerun_arguments() if is_repeatable else None,
         )
 

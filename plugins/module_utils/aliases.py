@@ -7,9 +7,9 @@ from __future__ import annotations
 import typing as t
 
 Object = dict[str, t.Any]  # an object of the API, or a part of one
-Map = t.Mapping[str, t.Any]  # the same, only read
+ReadOnlyDict = t.Mapping[str, t.Any]  # the same, only read
 Options = t.Mapping[str, t.Any]  # what a module was given
-Say = t.Callable[[str], None]  # takes a line for people
+Log = t.Callable[[str], None]  # takes a line for people
 
 # After the name of a file of progress: locked by whoever reads it, for as long as ansible-playbook lives.
-LOCK = ".lock"
+PROGRESS_LOCK_SUFFIX = ".lock"

@@ -12,27 +12,29 @@ import zipimport
 from .errors import MissingLibrary
 
 # What is imported -> the package that brings it; the client brings urllib3 and PyYAML along.
-PACKAGES = {
+PIP_PACKAGE_BY_MODULE = {
     "drawsvg": "drawsvg",
     "jinja2": "jinja2",
     "jmespath": "jmespath",
     "markupsafe": "jinja2",
     "openshift_client": "openshift-client",
 }
-EVERYTHING = "kubernetes jmespath openshift-client drawsvg jinja2"
-COLLECTION = "ansible-galaxy collection install kubernetes.core"
+ALL_PIP_PACKAGES = "kubernetes jmespath openshift-client drawsvg jinja2"
+INSTALL_COLLECTION_COMMAND = "ansible-galaxy collection install kubernetes.core"
 
 
-def missing(doing: str, exc: ImportError) -> MissingLibrary:
+def build_missing_library_error(doing: str, exc: ImportError) -> MissingLibrary:
     """The error; ``doing`` is what cannot be done without it."""
     module = (exc.name or "").partition(".")[0]
     if module == "ansible_collections":
-        return MissingLibrary(f"{doing}: the collection kubernetes.core is missing", COLLECTION)
-    package = PACKAGES.get(module, "kubernetes")
-    return MissingLibrary(f"{doing}: {exc}", _install(package))
+        return MissingLibrary(
+            f"{doing}: the collection kubernetes.core is missing", INSTALL_COLLECTION_COMMAND
+        )
+    package = PIP_PACKAGE_BY_MODULE.get(module, "kubernetes")
+    return MissingLibrary(f"{doing}: {exc}", _format_install_hint(package))
 
 
-def _install(package: str) -> str:
+def _format_install_hint(package: str) -> str:
     """How this Python gets it: a distribution's own lets nobody install into it, and some have no pip."""
     import importlib.util
     import sysconfig
@@ -42,7 +44,7 @@ def _install(package: str) -> str:
     if sys.prefix == sys.base_prefix and os.path.exists(managed):
         place = shlex.quote(os.path.expanduser("~/placement-center-python"))
         return (
-            f"{python} -m venv {place} && {place}/bin/python -m pip install {EVERYTHING}; then add"
+            f"{python} -m venv {place} && {place}/bin/python -m pip install {ALL_PIP_PACKAGES}; then add"
             f" -e ansible_python_interpreter={place}/bin/python"
         )
     pip = "" if importlib.util.find_spec("pip") else f"{python} -m ensurepip && "
@@ -65,7 +67,7 @@ except ImportError as exc:
 __all__ = ["UTC", "tomllib"]
 
 
-class _Archive(zipimport.zipimporter):
+class _FastZipImporter(zipimport.zipimporter):
     """Ansible ships a module as an archive of sources, and Python compiles each merely to learn its name."""
 
     def get_filename(self, fullname: str) -> str:
@@ -74,14 +76,14 @@ class _Archive(zipimport.zipimporter):
         return os.path.join(stem, "__init__.py") if self.is_package(fullname) else f"{stem}.py"
 
 
-def compile_once() -> None:
+def avoid_double_compilation() -> None:
     """Spare the files of this library that are imported from now on the first of two compilations."""
     home = os.path.dirname(__file__)
 
-    def ours(path: str) -> _Archive:
+    def ours(path: str) -> _FastZipImporter:
         if not path.startswith(home):
             raise ImportError(path)
-        return _Archive(path)
+        return _FastZipImporter(path)
 
     if isinstance(sys.path_importer_cache.get(home), zipimport.zipimporter):
         sys.path_importer_cache[home] = ours(home)

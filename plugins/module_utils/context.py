@@ -76,9 +76,9 @@ class ModuleContext:
 
         :raises Refused: the StatefulSet records another profile than the option names.
         """
-        return self.profile_of(self.kube.get("StatefulSet", self.name, self.namespace))
+        return self.profile_for_statefulset(self.kube.get("StatefulSet", self.name, self.namespace))
 
-    def profile_of(self, statefulset: Object | None) -> Profile:
+    def profile_for_statefulset(self, statefulset: Object | None) -> Profile:
         """Return the server profile for a StatefulSet that was already read."""
         return choose_profile(statefulset, self.params["profile"])
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from .reasons import next_step
+from .reasons import get_hint
 from .redact import Redactor
 
 
@@ -26,13 +26,13 @@ class PcError(Exception):
 
     reason = "internal"
 
-    def __init__(self, msg: str, hint: str = "", partial: dict[str, t.Any] | None = None) -> None:
+    def __init__(self, msg: str, hint: str = "", partial_result: dict[str, t.Any] | None = None) -> None:
         super().__init__(msg)
         self.hint = hint
-        self.partial = partial or {}
+        self.partial_result = partial_result or {}
 
     @property
-    def words(self) -> str:
+    def full_message(self) -> str:
         """What is wrong, and the way out."""
         return f"{end_sentence(str(self))} {self.hint}" if self.hint else str(self)
 
@@ -55,8 +55,8 @@ class BadInput(PcError):
         # An option of ours is no secret, or Ansible hides it; of what is within one only its name tells.
         told = value
         if "." in option:
-            told = Redactor().tree({option: value}, free=True)[option]
-        advice = next_step(reason) if hint is None else hint
+            told = Redactor().redact_object({option: value}, has_user_keys=True)[option]
+        advice = get_hint(reason) if hint is None else hint
         super().__init__(f"Invalid value {told!r} for option {option}: {problem}", advice)
         self.reason = reason
 
@@ -67,9 +67,9 @@ class Refused(PcError):
     """
 
     def __init__(
-        self, reason: str, msg: str, hint: str | None = None, partial: dict[str, t.Any] | None = None
+        self, reason: str, msg: str, hint: str | None = None, partial_result: dict[str, t.Any] | None = None
     ) -> None:
-        super().__init__(msg, next_step(reason) if hint is None else hint, partial)
+        super().__init__(msg, get_hint(reason) if hint is None else hint, partial_result)
         self.reason = reason
 
 
@@ -95,16 +95,16 @@ class Unreachable(PcError):
     """Could not learn; never read as healthy."""
 
     reason = "unreachable"
-    worth = float("inf")  # seconds for which it is worth asking again, of a longer patience
+    max_retry_seconds = float("inf")  # seconds for which it is worth asking again, of a longer patience
 
 
-class Unserved(Unreachable):
+class ApiServerFailing(Unreachable):
     """The API server answers, and cannot do it: what it has to ask, a webhook or its storage, fails. The
     words are its own.
     """
 
     reason = "api_failing"
-    worth = 60.0
+    max_retry_seconds = 60.0
 
 
 class Unauthorized(PcError):
@@ -136,12 +136,12 @@ class FieldConflict(Conflict):
 
     reason = "field_conflict"
 
-    def __init__(self, msg: str, hint: str = "", own: bool = False) -> None:
+    def __init__(self, msg: str, hint: str = "", is_own_manager: bool = False) -> None:
         super().__init__(msg, hint)
-        self.own = own
+        self.is_own_manager = is_own_manager
 
 
-class Invalid(PcError):
+class InvalidObject(PcError):
     """The API server refused the object; its own words are the message."""
 
     reason = "invalid_object"
@@ -160,18 +160,20 @@ class TimedOut(PcError):
 
 
 T = t.TypeVar("T")
-Why = t.TypeVar("Why")
+FailureT = t.TypeVar("FailureT")
 
 
-def attempt(why: t.Callable[[str, str], Why], ask: t.Callable[..., T], *given: t.Any) -> T | Why:
+def call_or_describe_error(
+    why: t.Callable[[str, str], FailureT], ask: t.Callable[..., T], *given: t.Any
+) -> T | FailureT:
     """The answer, or why there is none: made of the code and the words."""
     try:
         return ask(*given)
     except PcError as exc:
-        return why(exc.reason, exc.words)
+        return why(exc.reason, exc.full_message)
 
 
-def retry_conflicts(write: t.Callable[[], T], attempts: int = 5) -> T:
+def retry_on_conflict(write: t.Callable[[], T], attempts: int = 5) -> T:
     """What a write returns, tried again where somebody else, such as a controller, was quicker.
 
     :param write: reads its object anew each time. :raises Conflict: the last attempt's.
@@ -185,10 +187,10 @@ def retry_conflicts(write: t.Callable[[], T], attempts: int = 5) -> T:
 
 
 @contextlib.contextmanager
-def after(changed: bool) -> t.Iterator[None]:
+def report_changed_on_error(changed: bool) -> t.Iterator[None]:
     """Whatever fails in here also tells whether something was changed before."""
     try:
         yield
     except PcError as exc:
-        exc.partial["changed"] = changed or bool(exc.partial.get("changed"))
+        exc.partial_result["changed"] = changed or bool(exc.partial_result.get("changed"))
         raise

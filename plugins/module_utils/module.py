@@ -9,13 +9,13 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from . import typed
+from . import kubectl_commands
 from .aliases import Options
 from .connection import AUTH_SPEC
 from .context import CLUSTER_SPEC, ModuleContext
 from .errors import BadInput, PcError
 from .k8s import auth
-from .redact import Redactor, presentable, readable
+from .redact import Redactor, sanitize_line, sanitize_result
 
 KUBECONFIG_PLACEHOLDER = "the content of a kubeconfig"  # Ansible sees this instead of the content
 VERBATIM_KEYS = {"template"}  # result keys that a later task writes to the cluster unchanged
@@ -40,7 +40,7 @@ class Kubeconfig(str):
         """Return a path unchanged, or the placeholder for a kubeconfig's content."""
         if not isinstance(given, str):
             self.content = given
-        elif "\n" not in given and Redactor().line(given) == given:
+        elif "\n" not in given and Redactor().redact_text(given) == given:
             return given
         return KUBECONFIG_PLACEHOLDER
 
@@ -56,9 +56,9 @@ def redact_options(options: t.Any) -> t.Any:
     redacted = {}
     for name, value in options.items():
         if name in FREE_FORM_OPTIONS:
-            redacted[name] = redactor.tree(value, free=True)
+            redacted[name] = redactor.redact_object(value, has_user_keys=True)
         elif name == "proxy" and isinstance(value, str):
-            redacted[name] = redactor.line(value)
+            redacted[name] = redactor.redact_text(value)
         else:
             redacted[name] = redact_options(value)
     return redacted
@@ -100,7 +100,10 @@ def reject_negative_numbers(
 
 
 def _strip_message_markup(result: dict[str, t.Any]) -> dict[str, t.Any]:
-    return {key: typed.strip_markup(value) if key in MESSAGE_KEYS else value for key, value in result.items()}
+    return {
+        key: kubectl_commands.strip_markup(value) if key in MESSAGE_KEYS else value
+        for key, value in result.items()
+    }
 
 
 def run(
@@ -119,23 +122,27 @@ def run(
     module.no_log_values.update(auth.secrets_of(kubeconfig.content))
     invocation = {"invocation": {"module_args": redact_options(module.params)}}
     contents = {} if kubeconfig.content is None else {"kubeconfig": kubeconfig.content}
-    kubectl = typed.kubectl({**module.params, **contents}, os.environ)
+    kubectl = kubectl_commands.build_kubectl_prefix({**module.params, **contents}, os.environ)
 
     try:
         reject_negative_numbers(options, module.params)
         is_read_only = read_only(module.params) if callable(read_only) else read_only
         result = work(ModuleContext({**module.params, **contents}, module.check_mode, is_read_only))
     except PcError as exc:
-        messages = {"msg": readable(exc.words), "hint": readable(exc.hint)}
-        facts = presentable({"changed": False, **exc.partial})
-        failure = typed.reaching({**facts, **messages}, kubectl)
-        if literals := typed.list_literals(failure["hint"]):
+        messages = {"msg": sanitize_line(exc.full_message), "hint": sanitize_line(exc.hint)}
+        facts = sanitize_result({"changed": False, **exc.partial_result})
+        failure = kubectl_commands.add_kubectl_flags({**facts, **messages}, kubectl)
+        if literals := kubectl_commands.list_literals(failure["hint"]):
             failure["hint_literals"] = literals  # the summary derives its commands from these
-        module.fail_json(reason=exc.reason, **_strip_message_markup(failure), **presentable(invocation))
+        module.fail_json(reason=exc.reason, **_strip_message_markup(failure), **sanitize_result(invocation))
     else:
         for text in result.pop("warnings", ()):
-            module.warn(typed.strip_markup(readable(text)))
+            module.warn(kubectl_commands.strip_markup(sanitize_line(text)))
         output = {}
         for name, value in result.items():
-            output[name] = value if name in VERBATIM_KEYS else typed.reaching(presentable(value), kubectl)
+            output[name] = (
+                value
+                if name in VERBATIM_KEYS
+                else kubectl_commands.add_kubectl_flags(sanitize_result(value), kubectl)
+            )
         module.exit_json(**_strip_message_markup(output), **invocation)

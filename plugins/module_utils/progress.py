@@ -9,8 +9,8 @@ import fcntl
 import os
 import typing as t
 
-from .aliases import LOCK
-from .redact import readable
+from .aliases import PROGRESS_LOCK_SUFFIX
+from .redact import sanitize_line
 
 
 class Progress:
@@ -18,22 +18,22 @@ class Progress:
 
     def __init__(self, path: str | None) -> None:
         self._path = path
-        self._said: list[str] = []
-        self._lock: int | None = None
+        self._previous_lines: list[str] = []
+        self._lock_fd: int | None = None
 
-    def tell(self, lines: t.Sequence[str]) -> None:
+    def log_changes(self, lines: t.Sequence[str]) -> None:
         """Append what differs from the last call, line by line."""
-        before = self._said
-        self._said = list(lines)
+        before = self._previous_lines
+        self._previous_lines = list(lines)
         for line in lines:
             if line not in before:
-                self.say(line)
+                self.log(line)
 
-    def say(self, line: str) -> None:
+    def log(self, line: str) -> None:
         """Append one line. A full disk, or a folder that was tidied away, ends no operation."""
         if self._path:
             with contextlib.suppress(OSError), open(self._path, "a", encoding="utf-8") as told:
-                told.write(f"{readable(line)}\n")
+                told.write(f"{sanitize_line(line)}\n")
 
     @property
     def abandoned(self) -> bool:
@@ -41,8 +41,8 @@ class Progress:
         nobody reads there is nobody to ask, and the answer is no.
         """
         with contextlib.suppress(OSError):
-            if self._lock is None:  # kept open: the folder goes with a task that was given up
-                self._lock = os.open(f"{self._path}{LOCK}", os.O_RDONLY)
-            fcntl.flock(self._lock, fcntl.LOCK_SH | fcntl.LOCK_NB)
+            if self._lock_fd is None:  # kept open: the folder goes with a task that was given up
+                self._lock_fd = os.open(f"{self._path}{PROGRESS_LOCK_SUFFIX}", os.O_RDONLY)
+            fcntl.flock(self._lock_fd, fcntl.LOCK_SH | fcntl.LOCK_NB)
             return True
         return False

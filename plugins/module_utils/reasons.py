@@ -9,29 +9,35 @@ from __future__ import annotations
 
 import typing as t
 
-PAGE = "the page of reason codes says what to do"
+DEFAULT_HINT = "the page of reason codes says what to do"
 
 
 class Rule(t.NamedTuple):
     """What a code means to whoever decides. A property that is not given does not hold."""
 
     next: str = ""  # what to do, one sentence; empty where only the page and the place itself say it
-    rank: int = 50  # told first where lower: what may be losing data, then what keeps writes from happening
+    sort_rank: int = (
+        50  # told first where lower: what may be losing data, then what keeps writes from happening
+    )
     # A new pod may mend it. Never where a member's data or identity is in doubt, or its node is.
-    curable: bool = False
-    consequence: bool = False  # said of the whole when one member is away: it speaks against nobody else
-    stuck: bool = False  # seldom mends by itself: a wait need not last to its end
-    bars_backup: bool = False  # keeps a copy of a caught-up voter from being whole
-    passes: bool = False  # an election or a join brings it about, and takes it away again
-    lasting: bool = False  # only another operation, or somebody's decision, puts it right
-    no_room: bool = False  # the member answers well until its next write: nobody else is to rely on it
-    volume_unharmed: bool = False  # explains why a member is silent, without its volume being lost
-    growth_cures: bool = False  # what the growth of the volumes itself goes on with
-    not_ours: bool = False  # another may act now: this run neither goes on nor undoes
-    unbelieved: bool = False  # of a backup: nothing that its manifest says is believed
-    retry: bool = False  # of a copy: another pod may end otherwise
-    futile: bool = False  # of a copy: to repeat the same request never helps
-    quiet: tuple[str, ...] = ()  # operations that do not say that they wait for it: other lines do
+    fixable_by_new_pod: bool = False
+    is_side_effect: bool = False  # said of the whole when one member is away: it speaks against nobody else
+    is_stuck: bool = False  # seldom mends by itself: a wait need not last to its end
+    blocks_backup: bool = False  # keeps a copy of a caught-up voter from being whole
+    is_transient: bool = False  # an election or a join brings it about, and takes it away again
+    needs_intervention: bool = False  # only another operation, or somebody's decision, puts it right
+    unsafe_for_writes: bool = (
+        False  # the member answers well until its next write: nobody else is to rely on it
+    )
+    volume_intact: bool = False  # explains why a member is silent, without its volume being lost
+    fixed_by_expansion: bool = False  # what the growth of the volumes itself goes on with
+    control_lost: bool = False  # another may act now: this run neither goes on nor undoes
+    manifest_untrusted: bool = False  # of a backup: nothing that its manifest says is believed
+    retry_in_new_pod: bool = False  # of a copy: another pod may end otherwise
+    never_retry: bool = False  # of a copy: to repeat the same request never helps
+    silent_in_operations: tuple[
+        str, ...
+    ] = ()  # operations that do not say that they wait for it: other lines do
 
 
 RULES: t.Mapping[str, Rule] = {
@@ -68,8 +74,8 @@ RULES: t.Mapping[str, Rule] = {
     "api_failing": Rule("Mend what its words name, as a webhook's service or a full etcd; then run again."),
     "unauthorized": Rule("Log in again, or fetch the kubeconfig anew; then run again, which goes on."),
     "login_ends": Rule("Get another before that; one by ``exec`` or ``tokenFile`` is renewed by itself."),
-    "set_missing": Rule("Deploy, or correct the name or namespace.", bars_backup=True),
-    "service_missing": Rule("``deploy`` makes it again.", stuck=True),
+    "set_missing": Rule("Deploy, or correct the name or namespace.", blocks_backup=True),
+    "service_missing": Rule("``deploy`` makes it again.", is_stuck=True),
     "set_foreign": Rule(
         "Say ``adopt: true`` (``pc_adopt=true``) to take it over as it runs; nothing is restarted. All but"
         " ``deploy`` works without that."
@@ -81,7 +87,9 @@ RULES: t.Mapping[str, Rule] = {
     "bootstrap_unfinished": Rule("Run ``deploy`` again; it starts the remaining members."),
     "profile_differs": Rule("Leave ``profile`` (``pc_profile``) away, or take a wrong annotation away."),
     "profile_unknown": Rule("Use the release of this collection that wrote it, or take the annotation away."),
-    "set_not_observed": Rule("Wait; if it lasts, the controllers are down.", bars_backup=True, passes=True),
+    "set_not_observed": Rule(
+        "Wait; if it lasts, the controllers are down.", blocks_backup=True, is_transient=True
+    ),
     "replacement_unfinished": Rule("Run ``replace_member`` for the member that it names; it goes on."),
     "nothing_unfinished": Rule(
         "Nothing. To go back from an update that has come to its end, leave ``pc_unfinished_only`` away."
@@ -102,7 +110,9 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "ordinal_unknown": Rule("Set ``pc_ordinal`` to one that the message names."),
     "log_window": Rule("Allow the pause, where one is named; else slow the writers, or take a quieter hour."),
-    "member_held": Rule("If no replacement runs, run ``replace_member`` for the other member now.", rank=5),
+    "member_held": Rule(
+        "If no replacement runs, run ``replace_member`` for the other member now.", sort_rank=5
+    ),
     "pause_exceeded": Rule("Run again with more seconds in ``pc_pause_writes``."),
     "pause_impossible": Rule("Mend what it names and run again; or slow the writers, and allow no pause."),
     "begun_anew": Rule("Find out why it does not join, then run again, which waits for it."),
@@ -120,79 +130,94 @@ RULES: t.Mapping[str, Rule] = {
     "foreign_pod": Rule("Usually a scale-in that is still going on."),
     "no_members": Rule("``deploy`` brings them back, with the number that there were."),
     "pod_missing": Rule("In an ordered start it waits for the one before."),
-    "pod_cannot_be_created": Rule("Often a quota or an admission policy.", stuck=True),
+    "pod_cannot_be_created": Rule("Often a quota or an admission policy.", is_stuck=True),
     "pod_unschedulable": Rule(
         "Free room, add a node, or loosen what it names; ``replace_member`` where its volume's node is gone.",
-        curable=True,
-        stuck=True,
+        fixable_by_new_pod=True,
+        is_stuck=True,
     ),
-    "pod_image": Rule("Correct the name or the pull secret.", curable=True, stuck=True, volume_unharmed=True),
+    "pod_image": Rule(
+        "Correct the name or the pull secret.", fixable_by_new_pod=True, is_stuck=True, volume_intact=True
+    ),
     "pod_config": Rule(
-        "Often a ConfigMap or Secret that is missing.", curable=True, stuck=True, volume_unharmed=True
+        "Often a ConfigMap or Secret that is missing.",
+        fixable_by_new_pod=True,
+        is_stuck=True,
+        volume_intact=True,
     ),
-    "pod_crashing": Rule("Read why it exits before anything else.", curable=True, stuck=True),
+    "pod_crashing": Rule("Read why it exits before anything else.", fixable_by_new_pod=True, is_stuck=True),
     "pod_terminating": Rule("Wait; if it lasts, look at its node."),
-    "pod_not_ready": Rule("See the member's own reason beside it.", curable=True),
-    "not_started": Rule("See the pod's own reason beside it.", curable=True),
-    "not_stable": Rule("Look for a member that comes and goes.", quiet=("expand", "replace", "upgrade")),
-    "starting": Rule("Wait; its log says what it is doing.", curable=True, volume_unharmed=True),
-    "port_closed": Rule("Wait while it starts; read its log if it stays so.", curable=True),
+    "pod_not_ready": Rule("See the member's own reason beside it.", fixable_by_new_pod=True),
+    "not_started": Rule("See the pod's own reason beside it.", fixable_by_new_pod=True),
+    "not_stable": Rule(
+        "Look for a member that comes and goes.", silent_in_operations=("expand", "replace", "upgrade")
+    ),
+    "starting": Rule("Wait; its log says what it is doing.", fixable_by_new_pod=True, volume_intact=True),
+    "port_closed": Rule("Wait while it starts; read its log if it stays so.", fixable_by_new_pod=True),
     "no_answer": Rule(
         "If Kubernetes says Ready, suspect the network first, and its policy: where the API server has a"
         " tunnel to pods, as in GKE and AKS, ``pc_api_server_cidrs`` names its end. A hung member is"
         " restarted by its liveness probe where the profile has one (``contract``), by nobody elsewhere:"
         " keep its log, and delete its pod once ``restart_safe`` of ``pc_health`` names it.",
-        curable=True,
+        fixable_by_new_pod=True,
     ),
-    "connection_cut": Rule("Read its log; a mesh with strict mTLS cuts us off too.", curable=True),
-    "garbled": Rule("Check the profile; something else may listen there.", curable=True),
-    "raft_not_ready": Rule("Look at the raft reasons beside it.", curable=True),
-    "cluster_disconnected": Rule("Check DNS of the headless service and the network policy.", curable=True),
-    "storage_error": Rule("Grow the claim, or look at the node's disk.", curable=True),
-    "process_unresponsive": Rule("The liveness probe restarts it; keep the log.", curable=True),
-    "critical_threads_dead": Rule("The liveness probe restarts it; keep the log.", curable=True),
+    "connection_cut": Rule("Read its log; a mesh with strict mTLS cuts us off too.", fixable_by_new_pod=True),
+    "garbled": Rule("Check the profile; something else may listen there.", fixable_by_new_pod=True),
+    "raft_not_ready": Rule("Look at the raft reasons beside it.", fixable_by_new_pod=True),
+    "cluster_disconnected": Rule(
+        "Check DNS of the headless service and the network policy.", fixable_by_new_pod=True
+    ),
+    "storage_error": Rule("Grow the claim, or look at the node's disk.", fixable_by_new_pod=True),
+    "process_unresponsive": Rule("The liveness probe restarts it; keep the log.", fixable_by_new_pod=True),
+    "critical_threads_dead": Rule("The liveness probe restarts it; keep the log.", fixable_by_new_pod=True),
     "no_leader": Rule(
         "An election ends it while a majority lives; else ``recover`` says what is left. Restart nothing.",
-        rank=7,
-        bars_backup=True,
-        passes=True,
+        sort_rank=7,
+        blocks_backup=True,
+        is_transient=True,
     ),
     "member_empty": Rule("It joins now, or its volume is empty: look at its claim before any restart."),
-    "two_of_one_id": Rule("Stop the newer one before both vote, and look at their claims.", rank=3),
+    "two_of_one_id": Rule("Stop the newer one before both vote, and look at their claims.", sort_rank=3),
     "split_brain": Rule(
         "Restart nothing and write nothing. ``recover`` stops who stands alone, and keeps its volume.",
-        rank=1,
-        bars_backup=True,
-        lasting=True,
+        sort_rank=1,
+        blocks_backup=True,
+        needs_intervention=True,
     ),
     "founded_apart": Rule(
         "Correct what keeps them apart: ``pc_cluster_domain``, or a network policy. Then found it anew:"
         " ``destroy`` with ``pc_destroy_claims: true``, and ``deploy``.",
-        rank=0,
-        stuck=True,
-        bars_backup=True,
-        lasting=True,
+        sort_rank=0,
+        is_stuck=True,
+        blocks_backup=True,
+        needs_intervention=True,
     ),
     "leader_deposed": Rule(
         "It is cut off, or was frozen; mend its network. It follows by itself once it hears the others.",
-        rank=9,
-        bars_backup=True,
-        passes=True,
+        sort_rank=9,
+        blocks_backup=True,
+        is_transient=True,
     ),
-    "leaders_differ": Rule("Passes after an election; if it lasts, that member is cut off.", curable=True),
-    "term_behind": Rule("Passes when it hears the leader; else it is cut off or half joined.", curable=True),
+    "leaders_differ": Rule(
+        "Passes after an election; if it lasts, that member is cut off.", fixable_by_new_pod=True
+    ),
+    "term_behind": Rule(
+        "Passes when it hears the leader; else it is cut off or half joined.", fixable_by_new_pod=True
+    ),
     "not_voter": Rule("It is catching up, or its join stopped halfway."),
-    "lagging": Rule("Wait; if it grows, look at its disk and network.", curable=True),
-    "not_caught_up": Rule(quiet=("replace",)),
-    "lag_unknown": Rule("It has applied nothing yet, or gave no index.", curable=True),
+    "lagging": Rule("Wait; if it grows, look at its disk and network.", fixable_by_new_pod=True),
+    "not_caught_up": Rule(silent_in_operations=("replace",)),
+    "lag_unknown": Rule("It has applied nothing yet, or gave no index.", fixable_by_new_pod=True),
     "membership_differs": Rule(
         "Finish the join or leave that stopped halfway: ``replace_member`` for the member that only some"
         " groups know.",
-        bars_backup=True,
-        passes=True,
+        blocks_backup=True,
+        is_transient=True,
     ),
     "membership_changing": Rule(
-        "Passes in moments; if it lasts, a majority of one of them is missing.", bars_backup=True, passes=True
+        "Passes in moments; if it lasts, a majority of one of them is missing.",
+        blocks_backup=True,
+        is_transient=True,
     ),
     "voter_missing": Rule(
         "It has not joined yet; if its volume was lost, the playbook ``replace_member`` gives it a new one."
@@ -200,80 +225,89 @@ RULES: t.Mapping[str, Rule] = {
     "voter_unexpected": Rule("A member left without leaving raft."),
     "join_blocked": Rule(
         "Have the leaders gathered first: ``pc_gather=true``. A replacement by a copy needs none of this.",
-        consequence=True,
-        lasting=True,
+        is_side_effect=True,
+        needs_intervention=True,
     ),
     "content_missing": Rule(
         "Run ``replace_member``, which gives the member a copy of a healthy member's volume. On 0.4 no repair"
         " keeps message shards that only this member stores; ``replace_member`` names them and asks first.",
-        rank=10,
-        stuck=True,
-        no_room=True,
+        sort_rank=10,
+        is_stuck=True,
+        unsafe_for_writes=True,
     ),
     "content_surplus": Rule(
         "On 0.1 ``replace_member``; on 0.4 ``backup`` the right member (``pc_ordinal``), and ``restore`` it.",
-        rank=11,
-        stuck=True,
-        no_room=True,
+        sort_rank=11,
+        is_stuck=True,
+        unsafe_for_writes=True,
     ),
-    "content_stale": Rule("As for ``content_missing``.", rank=12, stuck=True, no_room=True),
-    "filled_by_snapshot": Rule("As for ``content_missing``.", rank=13, stuck=True, no_room=True),
-    "claim_unknown": Rule("``deploy`` accepts it, or says what is wrong.", rank=14, stuck=True, no_room=True),
-    "snapshot_unfinished": Rule("As for ``content_missing``, if it stays so.", rank=15, stuck=True),
+    "content_stale": Rule("As for ``content_missing``.", sort_rank=12, is_stuck=True, unsafe_for_writes=True),
+    "filled_by_snapshot": Rule(
+        "As for ``content_missing``.", sort_rank=13, is_stuck=True, unsafe_for_writes=True
+    ),
+    "claim_unknown": Rule(
+        "``deploy`` accepts it, or says what is wrong.", sort_rank=14, is_stuck=True, unsafe_for_writes=True
+    ),
+    "snapshot_unfinished": Rule("As for ``content_missing``, if it stays so.", sort_rank=15, is_stuck=True),
     "leaders_apart": Rule(
         "Nothing, while all serve: writes go on. In a quiet hour, the playbook ``gather``."
     ),
     "member_leads": Rule(
         "What leads has its data. If it is to go all the same, let another lead first: ``pc_gather=true``.",
-        lasting=True,
+        needs_intervention=True,
     ),
-    "too_few_voters": Rule("Bring the missing voters back first.", lasting=True),
+    "too_few_voters": Rule("Bring the missing voters back first.", needs_intervention=True),
     "group_missing": Rule("Its version differs, or its join stopped halfway."),
-    "quorum_stale": Rule("Look at the followers and their network.", rank=8, bars_backup=True, passes=True),
-    "raft_stopped": Rule("Keep the log; restart that member once it is safe.", curable=True),
-    "wrong_id": Rule("Stop it before it votes as another, and look at its claim.", rank=4, bars_backup=True),
-    "unknown_fact": Rule("Run again; what is not known is not healthy.", quiet=("restore",)),
+    "quorum_stale": Rule(
+        "Look at the followers and their network.", sort_rank=8, blocks_backup=True, is_transient=True
+    ),
+    "raft_stopped": Rule("Keep the log; restart that member once it is safe.", fixable_by_new_pod=True),
+    "wrong_id": Rule(
+        "Stop it before it votes as another, and look at its claim.", sort_rank=4, blocks_backup=True
+    ),
+    "unknown_fact": Rule("Run again; what is not known is not healthy.", silent_in_operations=("restore",)),
     "node_not_ready": Rule(
-        "Look after the node; a member there may be gone without anybody knowing.", rank=16
+        "Look after the node; a member there may be gone without anybody knowing.", sort_rank=16
     ),
     "node_pressure": Rule("Free what the node is short of."),
     "not_in_service": Rule(
         "Passes in a moment after a start; else compare the service's selector with the pod's labels.",
-        curable=True,
+        fixable_by_new_pod=True,
     ),
-    "claim_shared": Rule("Delete that pod at once.", rank=2),
+    "claim_shared": Rule("Delete that pod at once.", sort_rank=2),
     "claim_missing": Rule(
-        "If a claim was deleted under a running pod, take a backup before that pod goes.", no_room=True
+        "If a claim was deleted under a running pod, take a backup before that pod goes.",
+        unsafe_for_writes=True,
     ),
     "claim_pending": Rule(
         "Mend what its provisioner says (``pc_pvc_check`` tells it too); it tries again by itself.",
-        no_room=True,
-        quiet=("restore",),
+        unsafe_for_writes=True,
+        silent_in_operations=("restore",),
     ),
     "claim_terminating": Rule(
         "Keep the pod, set the volume's reclaim policy to ``Retain`` and take a backup. Where the pod is gone"
         " and the claim's guard keeps it: ``replace_member`` while a majority lives, ``restore`` where none"
         " does; the guard stays until then.",
-        quiet=("restore",),
+        silent_in_operations=("restore",),
     ),
     "claim_resizing": Rule("Wait; if it lasts, ``pc_pvc_check`` tells the driver's own words."),
     "claim_lost": Rule(
         "Restart nothing: the other members have the data. Restore the volume, or give the member a new one:"
         " ``replace_member``.",
-        rank=6,
-        no_room=True,
+        sort_rank=6,
+        unsafe_for_writes=True,
     ),
     "free_space_unknown": Rule(
         "Grant get on nodes/proxy (see the page of permissions), or switch the gate off with"
         " ``min_free_percent: 0`` (``pc_min_free_percent=0``).",
-        no_room=True,
+        unsafe_for_writes=True,
     ),
     "space_unread": Rule("Watch their metrics, or grant ``docs/permissions/node-statistics.yml``."),
     "space_unmeasurable": Rule("Watch it by other means: of a folder, the free space of its node."),
-    "volume_full": Rule("Grow the claims before the members stop writing.", no_room=True),
+    "volume_full": Rule("Grow the claims before the members stop writing.", unsafe_for_writes=True),
     "check_failed": Rule("What the message says."),
     "budget_missing": Rule("Deploy, which makes one."),
-    "budget_exhausted": Rule("Let one budget alone cover them, one member at a time.", consequence=True),
+    "budget_exhausted": Rule("Let one budget alone cover them, one member at a time.", is_side_effect=True),
     "budget_closed": Rule("Wait for that operation; if it was killed, run it again, or ``deploy``."),
     "voters_together": Rule(
         "Once there is another place, ``restart`` one (``pc_ordinal``); ``replace_member`` with"
@@ -316,21 +350,23 @@ RULES: t.Mapping[str, Rule] = {
     "mover_killed": Rule(
         "Find out who takes them: eviction, memory or a person; ``mover_resources`` (``pc_mover_resources``)"
         " gives them more memory.",
-        retry=True,
+        retry_in_new_pod=True,
     ),
-    "mover_failed": Rule("Mend what the message names, then run again.", retry=True),
+    "mover_failed": Rule("Mend what the message names, then run again.", retry_in_new_pod=True),
     "repository_missing": Rule(
         "Name the repository as the backup did, as ``s3:https://host/bucket`` or ``pvc:CLAIM/folder``.",
-        futile=True,
+        never_retry=True,
     ),
     "repository_password": Rule("Put the password with which the repository was made into the Secret."),
     "repository_locked": Rule(
         "Wait until the other has ended. A lock that is left is given up half an hour after it was last"
         " renewed; run again then.",
-        retry=True,
+        retry_in_new_pod=True,
     ),
-    "repository_forbidden": Rule("Correct the Secret's keys or rights; set the nodes' clocks.", futile=True),
-    "repository_untrusted": Rule("Give its CA's certificate: ``ca``, ``pc_backup_ca``.", futile=True),
+    "repository_forbidden": Rule(
+        "Correct the Secret's keys or rights; set the nodes' clocks.", never_retry=True
+    ),
+    "repository_untrusted": Rule("Give its CA's certificate: ``ca``, ``pc_backup_ca``.", never_retry=True),
     "repository_unreachable": Rule("Correct the address, or let the Jobs' pods out to it; then run again."),
     "repository_full": Rule("Make room there, or grow it; then run again."),
     "backup_incomplete": Rule(
@@ -345,9 +381,11 @@ RULES: t.Mapping[str, Rule] = {
     "manifest_damaged": Rule(
         "Do not restore from it. Where the manifest lies beside the data too, delete the ConfigMap and ask"
         " again; else take another backup.",
-        unbelieved=True,
+        manifest_untrusted=True,
     ),
-    "manifest_unknown_schema": Rule("Use the version that wrote it, or a newer one.", unbelieved=True),
+    "manifest_unknown_schema": Rule(
+        "Use the version that wrote it, or a newer one.", manifest_untrusted=True
+    ),
     "signature_unknown": Rule("Give the kept copy: ``signing_key_file`` (``pc_backup_signing_key_file``)."),
     "signature_bad": Rule(
         "Give the key that was used then with ``signing_key_file`` (``pc_backup_signing_key_file``); if you"
@@ -409,17 +447,17 @@ RULES: t.Mapping[str, Rule] = {
         "Grant ``docs/permissions/api-server.yml``, say ``pc_network_policy: true``, or stop whom it names."
     ),
     "paper_not_kept": Rule("Nothing, as long as it lies beside the data."),
-    "claim_size": Rule(growth_cures=True),
+    "claim_size": Rule(fixed_by_expansion=True),
     "resize_pending": Rule(
         "Wait. Some file systems grow only once the pod is restarted; ``FileSystemResizePending`` says so.",
-        growth_cures=True,
-        quiet=("expand",),
+        fixed_by_expansion=True,
+        silent_in_operations=("expand",),
     ),
     "resize_failed": Rule(
         "Ask for a size that the driver can give; Kubernetes lets a failed growth be reduced to any size"
         " above the present one.",
-        growth_cures=True,
-        quiet=("expand",),
+        fixed_by_expansion=True,
+        silent_in_operations=("expand",),
     ),
     "no_snapshot_class": Rule(
         "Install the snapshot controller and a class, if the driver knows snapshots; else back up by another"
@@ -428,21 +466,21 @@ RULES: t.Mapping[str, Rule] = {
     "retention_delete": Rule("Set both of its fields to ``Retain``."),
     "asleep": Rule(
         "Run the playbook ``wake``; where a member does not, ``recover`` with its ordinal in ``pc_lost``.",
-        rank=17,
-        stuck=True,
-        bars_backup=True,
+        sort_rank=17,
+        is_stuck=True,
+        blocks_backup=True,
     ),
     "scale_unfinished": Rule(
         "Run ``scale`` again with the number that is wanted (``pc_replicas``); it goes on, or back."
         " Without a leader for good, ``restore`` a backup.",
-        stuck=True,
-        bars_backup=True,
+        is_stuck=True,
+        blocks_backup=True,
     ),
     "member_fenced": Rule(
         "Run ``fence`` with its ordinal and ``pc_fence=false``; or ``replace_member``, to give its volume"
         " up.",
-        rank=18,
-        stuck=True,
+        sort_rank=18,
+        is_stuck=True,
     ),
     "note_damaged": Rule("Put it back as it was; or take it away, and see what ``status`` says."),
     "replicas_too_few": Rule("Keep three: ``pc_replicas=3``."),
@@ -452,7 +490,7 @@ RULES: t.Mapping[str, Rule] = {
         " that claim."
     ),
     "volume_changed": Rule("Run the playbook ``recover``."),
-    "woke_behind": Rule("``restore`` the backup that was made before it stopped.", lasting=True),
+    "woke_behind": Rule("``restore`` the backup that was made before it stopped.", needs_intervention=True),
     "writes_would_stop": Rule(
         "Type the cluster's name as the message has it; or let ``replace_member`` make a copy, which"
         " stops nothing."
@@ -473,17 +511,17 @@ RULES: t.Mapping[str, Rule] = {
     ),
     "resize_offline": Rule("Let ``expand`` restart that member: ``pc_expand_restart=true``."),
     "changed_meanwhile": Rule("Run again."),
-    "lease_lost": Rule("Let the other operation end, then run again: it goes on.", not_ours=True),
-    "abandoned": Rule("Run again; it goes on from what it finds.", not_ours=True),
+    "lease_lost": Rule("Let the other operation end, then run again: it goes on.", control_lost=True),
+    "abandoned": Rule("Run again; it goes on from what it finds.", control_lost=True),
 }
-NOTHING = Rule()
+DEFAULT_RULE = Rule()
 
 
-def rule_of(code: str) -> Rule:
+def get_rule(code: str) -> Rule:
     """The row of a code; one without properties where the table has none."""
-    return RULES.get(code, NOTHING)
+    return RULES.get(code, DEFAULT_RULE)
 
 
-def next_step(code: str) -> str:
+def get_hint(code: str) -> str:
     """What to do next, in one sentence; where the table has none, where to read it."""
-    return rule_of(code).next or PAGE
+    return get_rule(code).next or DEFAULT_HINT

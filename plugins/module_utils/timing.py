@@ -11,11 +11,11 @@ from .aliases import Options
 
 STABLE_SECONDS = 10
 STEP_TIMEOUT_SECONDS = 900
-PATIENCE_SECONDS = 15
+STUCK_TIMEOUT_SECONDS = 15
 
-STABLE_SPEC: dict[str, t.Any] = {"stable_seconds": {"type": "int", "default": STABLE_SECONDS}}
+STABLE_SECONDS_SPEC: dict[str, t.Any] = {"stable_seconds": {"type": "int", "default": STABLE_SECONDS}}
 STEP_TIMEOUT_SPEC: dict[str, t.Any] = {"step_timeout": {"type": "int", "default": STEP_TIMEOUT_SECONDS}}
-PATIENCE_SPEC: dict[str, t.Any] = {"wait_patience": {"type": "int", "default": PATIENCE_SECONDS}}
+STUCK_TIMEOUT_SPEC: dict[str, t.Any] = {"wait_patience": {"type": "int", "default": STUCK_TIMEOUT_SECONDS}}
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -24,7 +24,9 @@ class Timing:
 
     stable_seconds: float = 0.0  # how long the cluster must stay healthy after a step
     step_timeout: float = STEP_TIMEOUT_SECONDS  # how long a step may go without progress
-    patience: float = PATIENCE_SECONDS  # how long one error state may last before the operation stops
+    stuck_timeout: float = (
+        STUCK_TIMEOUT_SECONDS  # how long one error state may last before the operation stops
+    )
 
 
 def read_timing(params: Options) -> dict[str, t.Any]:
@@ -32,5 +34,5 @@ def read_timing(params: Options) -> dict[str, t.Any]:
     return {
         "stable_seconds": params["stable_seconds"],
         "step_timeout": params["step_timeout"],
-        "patience": params.get("wait_patience", PATIENCE_SECONDS),
+        "stuck_timeout": params.get("wait_patience", STUCK_TIMEOUT_SECONDS),
     }

@@ -13,12 +13,12 @@ import typing as t
 
 from .aliases import Object
 
-DEEPEST = 100  # values within one another; an object of Kubernetes has some twenty
-DIGITS = 40  # of a number; a whole one of 128 bits has no more
-COUNTABLE = 18  # digits of a whole number that stands in a text: what 64 bits hold in any case
+MAX_NESTING_DEPTH = 100  # values within one another; an object of Kubernetes has some twenty
+MAX_JSON_NUMBER_DIGITS = 40  # of a number; a whole one of 128 bits has no more
+MAX_INT64_DIGITS = 18  # digits of a whole number that stands in a text: what 64 bits hold in any case
 
 
-def parse(text: object) -> t.Any:
+def parse_json(text: object) -> t.Any:
     """What a JSON text says; nothing in it is too deep, too large or too odd to be counted, told or written.
 
     :raises ValueError: it is no such text.
@@ -28,36 +28,41 @@ def parse(text: object) -> t.Any:
     raw = text.encode() if isinstance(text, str) else text  # half a character, which no file takes, ends here
     said = raw.decode()
     try:
-        found = json.loads(said, parse_int=_whole, parse_float=_finite, parse_constant=_finite)
+        found = json.loads(
+            said,
+            parse_int=_parse_bounded_int,
+            parse_float=_parse_finite_float,
+            parse_constant=_parse_finite_float,
+        )
     except RecursionError:
         raise ValueError("it is nested too deep") from None
 
-    if _is_deep(found):
+    if _is_nested_too_deeply(found):
         raise ValueError("it is nested too deep")
     if "\\ud" in said or "\\uD" in said:  # the same, written as an escape
         json.dumps(found, ensure_ascii=False).encode()
     return found
 
 
-def parse_object(text: object) -> Object:
+def parse_json_object(text: object) -> Object:
     """The same, of a text that holds an object.
 
     :raises ValueError: it holds none.
     """
-    found = parse(text)
+    found = parse_json(text)
     if not isinstance(found, dict):
         raise ValueError("it holds no object")
     return found
 
 
-def natural(text: object) -> int | None:
+def parse_non_negative_int(text: object) -> int | None:
     """A whole number that is not negative, as a text has it; None where it is something else."""
     said = str(text)
-    plain = said.isascii() and said.isdigit() and len(said) <= COUNTABLE
+    plain = said.isascii() and said.isdigit() and len(said) <= MAX_INT64_DIGITS
     return int(said) if plain else None
 
 
-def fits(said: object, shape: t.Mapping[str, type]) -> t.TypeGuard[Object]:
+def has_typed_keys(said: object, shape: t.Mapping[str, type]) -> t.TypeGuard[Object]:
     """Is it an object that has all these keys, each with a value of that type?"""
     if not isinstance(said, dict):
         return False
@@ -68,22 +73,22 @@ def fits(said: object, shape: t.Mapping[str, type]) -> t.TypeGuard[Object]:
     return True
 
 
-def _whole(digits: str) -> int:
-    if len(digits) > DIGITS:
+def _parse_bounded_int(digits: str) -> int:
+    if len(digits) > MAX_JSON_NUMBER_DIGITS:
         raise ValueError(f"it has a number of {len(digits)} digits")
     return int(digits)
 
 
-def _finite(said: str) -> float:
+def _parse_finite_float(said: str) -> float:
     number = float(said)
     if not abs(number) < float("inf"):
-        raise ValueError(f"it has the number {said[:DIGITS]}")
+        raise ValueError(f"it has the number {said[:MAX_JSON_NUMBER_DIGITS]}")
     return number
 
 
-def _is_deep(found: t.Any) -> bool:
+def _is_nested_too_deeply(found: t.Any) -> bool:
     level = [found]
-    for _depth in range(DEEPEST):
+    for _depth in range(MAX_NESTING_DEPTH):
         inside: list[t.Any] = []
         for each in level:
             if isinstance(each, dict):

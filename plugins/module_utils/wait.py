@@ -8,7 +8,7 @@ import time
 import typing as t
 from dataclasses import dataclass, field, replace
 
-from .errors import Unreachable, Unserved
+from .errors import ApiServerFailing, Unreachable
 
 T = t.TypeVar("T")
 
@@ -21,7 +21,7 @@ class Clock:
     pause: t.Callable[[float], None] = time.sleep
 
 
-def attempts(
+def poll_until_timeout(
     seconds: float, pause: float, check: t.Callable[[], None] = lambda: None, clock: Clock = Clock()
 ) -> t.Iterator[None]:
     """The turns of a loop that waits for something, and is left once that is there. What stands behind the
@@ -53,7 +53,7 @@ class Waiter:
         :param limit_seconds: used instead of ``timeout_seconds``.
         """
         seconds = self.timeout_seconds if limit_seconds is None else limit_seconds
-        return attempts(seconds, pause_seconds, self.check, self.clock)
+        return poll_until_timeout(seconds, pause_seconds, self.check, self.clock)
 
     def retry(self, request: t.Callable[[], T]) -> T:
         """Return the result of a request that is safe to repeat. Repeat it while the API server is down.
@@ -65,7 +65,7 @@ class Waiter:
             try:
                 return request()
             except Unreachable as error:
-                if self.clock.now() - start > min(self.timeout_seconds, error.worth):
+                if self.clock.now() - start > min(self.timeout_seconds, error.max_retry_seconds):
                     raise
             self.check()
             self.clock.pause(1.0)
@@ -91,12 +91,12 @@ class Waiter:
         return Waiter(self.timeout_seconds, clock=self.clock)
 
 
-AWAY = "waits: unreachable: the API server does not answer"
+API_UNREACHABLE_MESSAGE = "waits: unreachable: the API server does not answer"
 
 
-def away_line(away: Unreachable) -> str:
+def format_api_outage(away: Unreachable) -> str:
     """What to say of it while it is waited for: who answers has words of his own."""
-    return f"waits: {away.reason}: {away}" if isinstance(away, Unserved) else AWAY
+    return f"waits: {away.reason}: {away}" if isinstance(away, ApiServerFailing) else API_UNREACHABLE_MESSAGE
 
 
 def observe_or_wait(
@@ -111,48 +111,48 @@ def observe_or_wait(
     try:
         return look()
     except Unreachable as away:
-        if since is None or time.monotonic() - since > min(seconds, away.worth):
+        if since is None or time.monotonic() - since > min(seconds, away.max_retry_seconds):
             raise
-        say(away_line(away))
+        say(format_api_outage(away))
 
     time.sleep(pause)
     return None
 
 
 @dataclass(frozen=True)
-class Waited(t.Generic[T]):
+class WaitResult(t.Generic[T]):
     """How a wait ended, always with the last look: held without a break, given up, or out of time."""
 
-    last: T
-    held: bool
+    last_observation: T
+    is_stable: bool
     gave_up: bool
-    seconds: float
+    elapsed_seconds: float
 
 
-class Patience(t.Generic[T]):
+class StuckDetector(t.Generic[T]):
     """True once the same hopeless state has lasted too long; a look without one starts afresh."""
 
     def __init__(self, seconds: float, state: t.Callable[[T], str]) -> None:
-        self._seconds = seconds
-        self._state = state
-        self._last = ""
-        self._since = 0.0
+        self._timeout_seconds = seconds
+        self._get_error_state = state
+        self._last_error_state = ""
+        self._error_started_at = 0.0
 
     def __call__(self, seen: T, passed: float) -> bool:
-        now = self._state(seen)
-        if now != self._last:
-            self._last, self._since = now, passed
-        return bool(now) and passed - self._since >= self._seconds
+        now = self._get_error_state(seen)
+        if now != self._last_error_state:
+            self._last_error_state, self._error_started_at = now, passed
+        return bool(now) and passed - self._error_started_at >= self._timeout_seconds
 
 
-def until_stable(
-    look: t.Callable[[], T],
-    good: t.Callable[[T], bool],
-    stable: float,
-    timeout: float,
+def wait_until_stable(
+    observe: t.Callable[[], T],
+    is_good: t.Callable[[T], bool],
+    stable_seconds: float,
+    timeout_seconds: float,
     clock: Clock,
-    give_up: t.Callable[[T, float], bool] = lambda last, passed: False,
-) -> Waited[T]:
+    should_give_up: t.Callable[[T, float], bool] = lambda last, passed: False,
+) -> WaitResult[T]:
     """Look again and again until ``good`` has held for ``stable`` seconds without a break.
 
     :param stable: seconds; 0 is satisfied by one good look.
@@ -164,9 +164,9 @@ def until_stable(
     answered = False
     while True:
         try:
-            seen = look()
+            seen = observe()
         except Unreachable:  # who has answered once may be back; nobody watches meanwhile
-            if not answered or clock.now() >= start + timeout:
+            if not answered or clock.now() >= start + timeout_seconds:
                 raise
             since = None
             clock.pause(1.0)
@@ -175,17 +175,17 @@ def until_stable(
         now = clock.now()
         passed = now - start
 
-        if good(seen):
+        if is_good(seen):
             since = now if since is None else since
-            if now - since >= stable:
-                return Waited(seen, held=True, gave_up=False, seconds=passed)
+            if now - since >= stable_seconds:
+                return WaitResult(seen, is_stable=True, gave_up=False, elapsed_seconds=passed)
         else:
             since = None
-            if timeout and give_up(seen, passed):
-                return Waited(seen, held=False, gave_up=True, seconds=passed)
+            if timeout_seconds and should_give_up(seen, passed):
+                return WaitResult(seen, is_stable=False, gave_up=True, elapsed_seconds=passed)
 
-        left = start + timeout - now
+        left = start + timeout_seconds - now
         if left <= 0:
-            return Waited(seen, held=False, gave_up=False, seconds=passed)
-        still = stable - (now - since) if since is not None else 1.0
+            return WaitResult(seen, is_stable=False, gave_up=False, elapsed_seconds=passed)
+        still = stable_seconds - (now - since) if since is not None else 1.0
         clock.pause(max(0.05, min(still, left, 1.0)))

@@ -109,11 +109,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import MOVER_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.drill_run import run_drill
-from ansible_collections.robustmq.placement_center.plugins.module_utils.timing import STABLE_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.timing import STABLE_SECONDS_SPEC
 
 SPEC: dict[str, t.Any] = {
     "backup_id": {"type": "str", "default": "latest"},
-    **STABLE_SPEC,
+    **STABLE_SECONDS_SPEC,
     "scratch": {"type": "str", "default": ""},
     **MOVER_SPEC,
     **DRESS_SPEC,

@@ -247,7 +247,7 @@ import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils import compat
 
-compat.compile_once()  # most of the time of a look is that of its imports
+compat.avoid_double_compilation()  # most of the time of a look is that of its imports
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import (
     AUTO,
@@ -257,14 +257,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import LAG_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.status.health import check_health
-from ansible_collections.robustmq.placement_center.plugins.module_utils.timing import PATIENCE_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.timing import STUCK_TIMEOUT_SPEC
 
 SPEC: dict[str, t.Any] = {
     **LAG_SPEC,
     "stable_seconds": {"type": "int", "default": 0},
     "wait_timeout": {"type": "int", "default": 0},
     "measure_timeout": {"type": "int", "default": 0},
-    **PATIENCE_SPEC,
+    **STUCK_TIMEOUT_SPEC,
     "min_free_percent": {"type": "int"},
     "content": {"type": "str", "choices": [AUTO, FULL, OFF], "default": AUTO},
     "checks": {

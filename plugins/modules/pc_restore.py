@@ -201,7 +201,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import MOVER_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.run import restore_cluster
-from ansible_collections.robustmq.placement_center.plugins.module_utils.timing import STABLE_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.timing import STABLE_SECONDS_SPEC
 
 SPEC: dict[str, t.Any] = {
     "backup_id": {"type": "str", "default": ""},
@@ -214,7 +214,7 @@ SPEC: dict[str, t.Any] = {
     "recovery": {"type": "bool", "default": False},
     "clone": {"type": "bool", "default": False},
     "accept_unsigned": {"type": "bool", "default": False},
-    **STABLE_SPEC,
+    **STABLE_SECONDS_SPEC,
     "receipt_dest": {"type": "path"},
     **MOVER_SPEC,
     **DRESS_SPEC,

@@ -89,7 +89,11 @@ def list_rerun_arguments(extra_vars: t.Iterable[str | t.Mapping[str, t.Any]]) ->
             if name in TARGET_VARIABLES:
                 continue
             text = format_variable(name, value) if isinstance(value, str) else json.dumps({name: value})
-            if not name.startswith("pc_") or name in SENSITIVE_VARIABLES or Redactor().line(text) != text:
+            if (
+                not name.startswith("pc_")
+                or name in SENSITIVE_VARIABLES
+                or Redactor().redact_text(text) != text
+            ):
                 return None
             words += ["-e", text]
     return words

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import readable
+from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import sanitize_line
 
 COLLECTION_PREFIX = "robustmq.placement_center."
 VARIABLES_ACTION = COLLECTION_PREFIX + "pc_variables"  # does not contact the cluster
@@ -82,4 +82,4 @@ def format_table(lines: t.Collection[Line], play_hosts: t.Collection[str]) -> li
 
 
 def _to_one_line(text: object) -> str:
-    return " ".join(readable(text).split())
+    return " ".join(sanitize_line(text).split())

@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.receipt import named
-from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import readable
+from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import sanitize_line
 
 Result = t.Mapping[str, t.Any]
 
@@ -83,4 +83,4 @@ def _get_receipt_name(result: Result) -> str:
 def _to_one_line(message: object) -> str:
     """Return a message or a list of lines as one shortened line."""
     text = "; ".join(map(str, message)) if isinstance(message, (list, tuple)) else str(message)
-    return readable(" ".join(text.split()), MAX_MESSAGE_LENGTH)
+    return sanitize_line(" ".join(text.split()), MAX_MESSAGE_LENGTH)

@@ -21,7 +21,7 @@ import threading
 import typing as t
 
 from ansible.plugins.action import ActionBase
-from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import LOCK
+from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import PROGRESS_LOCK_SUFFIX
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import terminal
 
 
@@ -57,7 +57,7 @@ class ProgressAction(ActionBase):
 def _follow_progress_file(path: str, ended: threading.Event, playbook_pid: int) -> None:
     """Print each complete line of the growing file until the module ends or ansible-playbook exits."""
     offset, rest = 0, ""
-    with open(f"{path}{LOCK}", "wb") as lock:
+    with open(f"{path}{PROGRESS_LOCK_SUFFIX}", "wb") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         while os.getppid() == playbook_pid:
             is_last_read = ended.wait(0.2)

@@ -8,7 +8,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import end_sentence
-from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import readable
+from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import sanitize_line
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands
 
 Result = t.Mapping[str, t.Any]
@@ -76,7 +76,7 @@ def build_rows(run: Run) -> list[Row]:
     else:
         advice, to_paste = _advise_after_success(run, results[-1], bool(warnings))
     rows += [Row("Next", advice), *(Row("", command) for command in to_paste)]
-    return [Row(label, readable(text)) for label, text in rows if text]
+    return [Row(label, sanitize_line(text)) for label, text in rows if text]
 
 
 def format_row(row: Row) -> str:

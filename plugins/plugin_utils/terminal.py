@@ -11,8 +11,8 @@ import typing as t
 from ansible import constants
 from ansible.utils.color import stringc
 from ansible.utils.display import Display
-from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import readable
-from ansible_collections.robustmq.placement_center.plugins.module_utils.typed import strip_markup
+from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import strip_markup
+from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import sanitize_line
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import run_summary
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils.commands import COLLECTION
 
@@ -32,13 +32,13 @@ def get_stdout_callback() -> str:
 
 def print_line(line: str, color: str | None = None) -> None:
     """Print one line. It goes to stderr if a callback writes JSON to stdout."""
-    text = readable(strip_markup(line))
+    text = sanitize_line(strip_markup(line))
     Display().display(text, color=color, stderr=get_stdout_callback() in JSON_CALLBACKS)
 
 
 def print_summary(subject: str, rows: t.Iterable[run_summary.Row]) -> None:
     """Print a summary in one call, so that the summaries of several hosts do not mix."""
-    lines = [readable(f"Summary of {subject}")]
+    lines = [sanitize_line(f"Summary of {subject}")]
     for row in rows:
         line = strip_markup(run_summary.format_row(row))
         lines.append(stringc(line, COLORS[row.label]) if row.label in COLORS else line)
@@ -65,7 +65,7 @@ def shorten_failure(task: t.Any, result: dict[str, t.Any], host: str) -> dict[st
         return result
 
     task.loop = [host]
-    notice = readable(f"{host} failed with reason code {result['reason']}. The summary has the details.")
+    notice = sanitize_line(f"{host} failed with reason code {result['reason']}. The summary has the details.")
     return {**result, "results": [], "exception": ErrorSummary(event=Event(msg=notice))}
 
 

@@ -18,8 +18,10 @@ import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import admin
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.manifests import PRESETS
+from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import (
+    KUBECTL_COMMAND_PATTERN,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.typed import COMMAND
 
 from tools import reason_page, reference
 from tools.role_options import ROLES, calls, load, module_options, options
@@ -178,7 +180,7 @@ def test_kubectl_knows_the_command_and_is_told_the_namespace(said: Said) -> None
     for command in re.findall(r"kubectl ([^`;]+)", said.words):
         verb, kind, *more = command.split()
         assert (verb, kind) in KUBECTL, command
-        assert COMMAND.match(f"kubectl {command}"), "it reaches the cluster that it is about"
+        assert KUBECTL_COMMAND_PATTERN.match(f"kubectl {command}"), "it reaches the cluster that it is about"
         assert "-n" in more or UNKNOWN not in more or not KUBECTL[verb, kind], command
 
 

@@ -174,7 +174,7 @@ def codes_in_source() -> set[str]:
     """
     found = (
         set(pod_trouble.WAITING.values())
-        | {code for code, rule in reasons.RULES.items() if rule.stuck}
+        | {code for code, rule in reasons.RULES.items() if rule.is_stuck}
         | set(output.CODES.values())
         | {code for code, _mark in output.MEANINGS}
     )
@@ -239,7 +239,7 @@ def looked_up() -> t.Iterator[str]:
 def test_a_refusal_without_a_hint_finds_its_next_step_in_the_table() -> None:
     codes = set(looked_up())
     assert len(codes) > 30
-    assert {code for code in codes if not reasons.rule_of(code).next} == set()
+    assert {code for code in codes if not reasons.get_rule(code).next} == set()
 
 
 def test_every_code_of_the_table_is_one_that_the_source_says() -> None:

@@ -17,7 +17,7 @@ from ..cluster.model import Member
 from ..copies import commit_index
 from ..errors import PcError, Refused
 from ..k8s.limits import is_quota_error
-from ..reasons import rule_of
+from ..reasons import get_rule
 from ..server.shard_calls import read_shards
 from ..server.shards import Shard, stores_messages
 from . import layout
@@ -210,7 +210,7 @@ def _run_in_parallel(step: t.Callable[[VolumeCopy], None], volumes: t.Sequence[V
         try:
             step(volume)
         except PcError as error:
-            if volume.is_required or rule_of(error.reason).not_ours:
+            if volume.is_required or get_rule(error.reason).control_lost:
                 raise
             volume.data, volume.defect = {}, str(error)
 

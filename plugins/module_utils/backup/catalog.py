@@ -12,7 +12,7 @@ from ..aliases import Object
 from ..cluster.model import Reason
 from ..compat import UTC
 from ..errors import Refused
-from ..reasons import rule_of
+from ..reasons import get_rule
 from . import manifest
 from .manifest import Keys, Stored
 
@@ -84,7 +84,7 @@ def reason(backup: Stored, known: Keys | None) -> str:
     if not backup.finished:
         return "backup_unfinished"
     wrong = manifest.verify(backup.paper, backup.seal, known)
-    read_unsigned = wrong and not rule_of(wrong).unbelieved
+    read_unsigned = wrong and not get_rule(wrong).manifest_untrusted
     if read_unsigned and not manifest.complete(backup.paper):
         return "manifest_damaged"
     if not wrong and backup.paper["level"] < COUNTS:
@@ -105,7 +105,7 @@ def row(backup: Stored, known: Keys | None, now: float) -> Object:
         "proven": proven,
         "key": backup.seal.key,
     }
-    if not paper or rule_of(wrong).unbelieved:
+    if not paper or get_rule(wrong).manifest_untrusted:
         nothing = {"created": "", "age_seconds": 0, "grade": "", "method": "", "level": 0, "bytes": 0}
         return {**told, **nothing, "fence": {}, "complete": False}
 

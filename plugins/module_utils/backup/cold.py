@@ -19,7 +19,7 @@ from ..k8s.objects import ordinals_of
 from ..k8s.sets import patch_beside_pods
 from ..operation import away
 from ..server.profiles import Snapshots
-from ..untrusted import natural
+from ..untrusted import parse_non_negative_int
 from ..wait import Waiter
 from .member import Fencing, Look
 from .plan import COLD
@@ -147,7 +147,7 @@ class Cold:
             if note is None:
                 return False
 
-            replicas = natural(note)  # what nobody can read is no number of ours
+            replicas = parse_non_negative_int(note)  # what nobody can read is no number of ours
             ours = replicas is not None and live["spec"]["replicas"] == replicas - 1
             patch: Object = {
                 "metadata": {"resourceVersion": meta["resourceVersion"], "annotations": {COLD: None}}

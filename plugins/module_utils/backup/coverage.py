@@ -12,9 +12,9 @@ import typing as t
 from collections import defaultdict
 
 from ..aliases import Object
-from ..redact import readable
+from ..redact import sanitize_line
 from ..server.shards import MAX_TOPIC_LENGTH, MAX_TOPICS_SHOWN, Shard
-from ..untrusted import fits
+from ..untrusted import has_typed_keys
 
 # The manifest has to fit into an annotation, and MQTT creates a shard for every topic.
 MAX_TOPICS_STORED = 600
@@ -48,7 +48,9 @@ def summarize(shards: t.Iterable[Shard], member_ids: t.Container[int], own_copy:
     summary: Object = {"covered": [], "not_covered": []}
     for (node, reason), group in sorted(groups.items()):
         topics = sorted({shard.topic for shard in group})
-        stored = [readable(topic, MAX_TOPIC_LENGTH) for topic in topics[: MAX_TOPICS_STORED // len(groups)]]
+        stored = [
+            sanitize_line(topic, MAX_TOPIC_LENGTH) for topic in topics[: MAX_TOPICS_STORED // len(groups)]
+        ]
         count = len({shard.name for shard in group})
         row = {"node": node, "shards": count, "topic_count": len(topics), "topics": stored, "reason": reason}
         summary["not_covered" if reason else "covered"].append(row)
@@ -59,10 +61,10 @@ def is_valid(summary: t.Any) -> bool:
     """Return whether a manifest's summary has the form that ``summarize`` returns, or is None (unknown)."""
     if summary is None:
         return True
-    if not fits(summary, {"covered": list, "not_covered": list}):
+    if not has_typed_keys(summary, {"covered": list, "not_covered": list}):
         return False
-    return all(fits(row, _ROW) for row in summary["covered"]) and all(
-        fits(row, _ROW) and row["reason"] in _PLACES for row in summary["not_covered"]
+    return all(has_typed_keys(row, _ROW) for row in summary["covered"]) and all(
+        has_typed_keys(row, _ROW) and row["reason"] in _PLACES for row in summary["not_covered"]
     )
 
 
@@ -77,6 +79,6 @@ def describe_gaps(summary: Object | None) -> list[str]:
 
 
 def _format_topics(row: Object) -> str:
-    shown = [readable(str(topic), MAX_TOPIC_LENGTH) for topic in row["topics"][:MAX_TOPICS_SHOWN]]
+    shown = [sanitize_line(str(topic), MAX_TOPIC_LENGTH) for topic in row["topics"][:MAX_TOPICS_SHOWN]]
     more = row["topic_count"] - len(shown)
     return ", ".join(shown) + (f" and {more} more topics" if more > 0 else "")

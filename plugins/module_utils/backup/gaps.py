@@ -8,7 +8,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster.model import Reason
-from ..redact import readable
+from ..redact import sanitize_line
 from . import coverage, manifest
 
 
@@ -42,7 +42,7 @@ def _warn_about_layout(backup: Object) -> list[Reason]:
     layout = manifest.read_layout(backup)
     if not layout.borrowers:
         return []
-    problems = "; ".join(readable(problem) for problem in backup["layout"]["problems"])
+    problems = "; ".join(sanitize_line(problem) for problem in backup["layout"]["problems"])
     donor = layout.copy_of[layout.borrowers[0]]
     text = (
         f"Cannot verify that all copies form one raft cluster ({problems}). A restore is safe, but gives the"

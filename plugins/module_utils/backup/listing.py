@@ -34,4 +34,4 @@ def _reader(job: ModuleContext) -> Runner:
         .get("spec", {})
     )
     mover = mover_of(job, manifest.labels(job.name, "info"), template)
-    return Runner(job.kube, mover, job.progress.say, Waiter(job.params["step_timeout"]))
+    return Runner(job.kube, mover, job.progress.log, Waiter(job.params["step_timeout"]))

@@ -24,7 +24,7 @@ from ..k8s.volume_specs import Taken
 from ..server.content import Digest
 from ..server.profiles import OWN_RECORDS, PROFILES
 from ..server.shards import stores_messages
-from ..untrusted import fits, natural, parse, parse_object
+from ..untrusted import has_typed_keys, parse_json, parse_json_object, parse_non_negative_int
 from . import coverage
 from .layout import Layout
 
@@ -188,7 +188,7 @@ def proven(text: str, backup: str, known: Keys | None) -> str:
     owner of one of the keys wrote.
     """
     try:
-        said = parse(text or "{}")
+        said = parse_json(text or "{}")
         at, mark = str(said["at"]), str(said["hmac"])
     except (ValueError, KeyError, TypeError):
         return ""
@@ -206,8 +206,8 @@ def read(texts: t.Mapping[str, str]) -> tuple[Object, Signature]:
 
     :raises ValueError: they are no paper.
     """
-    paper = parse_object(texts.get("manifest.json", ""))
-    seal = parse(texts.get("seal.json", ""))
+    paper = parse_json_object(texts.get("manifest.json", ""))
+    seal = parse_json(texts.get("seal.json", ""))
     if not ID.fullmatch(str(paper.get("id", ""))):
         raise ValueError("it has no id")
 
@@ -251,39 +251,41 @@ def complete(paper: Object) -> bool:
     """Has it all that its readers count on? Of a paper that is not signed a hash that fits says nothing:
     anybody can make one.
     """
-    if not fits(paper, _PARTS) or not _is_time(paper["created"]):
+    if not has_typed_keys(paper, _PARTS) or not _is_time(paper["created"]):
         return False
-    if not fits(paper["cluster"], _CLUSTER) or not all(map(_is_valid_volume, list_volumes(paper))):
+    if not has_typed_keys(paper["cluster"], _CLUSTER) or not all(map(_is_valid_volume, list_volumes(paper))):
         return False
     if not 0 <= paper["cluster"]["replicas"] <= MOST:
         return False
 
     groups = paper["groups"].values()
-    if not all(fits(group, _GROUP) for group in groups):
+    if not all(has_typed_keys(group, _GROUP) for group in groups):
         return False
-    numbers = [natural(number) for group in groups for number in group["nodes"]]
+    numbers = [parse_non_negative_int(number) for group in groups for number in group["nodes"]]
     return (
         None not in numbers
-        and all(fits(each, _OBJECT) for each in paper["objects"])
+        and all(has_typed_keys(each, _OBJECT) for each in paper["objects"])
         and (not has_all_volumes(paper) or _is_valid_layout(paper))
     )
 
 
 def _is_valid_volume(volume: Object) -> bool:
     return (
-        fits(volume, _PARTS)
-        and fits(volume["source"], _SOURCE)
-        and all(fits(file, _FILE) for file in volume["files"])
-        and all(fits(where, {}) for where in volume["data"].values())
+        has_typed_keys(volume, _PARTS)
+        and has_typed_keys(volume["source"], _SOURCE)
+        and all(has_typed_keys(file, _FILE) for file in volume["files"])
+        and all(has_typed_keys(where, {}) for where in volume["data"].values())
     )
 
 
 def _is_valid_layout(paper: Object) -> bool:
-    if not fits(paper, {"others": list, "layout": dict}) or not fits(paper["layout"], _LAYOUT):
+    if not has_typed_keys(paper, {"others": list, "layout": dict}) or not has_typed_keys(
+        paper["layout"], _LAYOUT
+    ):
         return False
     layout = paper["layout"]
     stored_copies = [volume["source"]["ordinal"] for volume in list_volumes(paper)]
-    ordinals = [natural(ordinal) for ordinal in layout["copy_of"]]
+    ordinals = [parse_non_negative_int(ordinal) for ordinal in layout["copy_of"]]
     first = layout["start_first"]
     return (
         None not in ordinals
@@ -380,7 +382,7 @@ def unpacked(text: str) -> dict[str, str]:
     try:
         unpacker = zlib.decompressobj(wbits=GZIP)
         whole = unpacker.decompress(base64.b64decode(text, validate=True), LARGEST_UNPACKED)
-        found = parse_object(whole)
+        found = parse_json_object(whole)
     except (ValueError, zlib.error) as exc:
         raise ValueError("it cannot be unpacked") from exc
     if not unpacker.eof:

@@ -16,7 +16,7 @@ from ..cluster.observe import Observer
 from ..cluster.raft import Limits
 from ..copies import commit_index
 from ..errors import Refused, TimedOut
-from ..reasons import next_step, rule_of
+from ..reasons import get_hint, get_rule
 from ..server.calls import contents
 from ..server.content import Lists, in_both, lacking
 from ..wait import Waiter
@@ -56,7 +56,7 @@ class Fencing:
                 return
         first = verdict.reasons[0]
         text = f"the member that was stopped for the copy is not well: {first.code}: {first.message}"
-        raise TimedOut(text, next_step(first.code))
+        raise TimedOut(text, get_hint(first.code))
 
     def fenced(self) -> tuple[Member, dict[str, int], Look]:
         """A voter that has all that was committed when it was asked for.
@@ -75,7 +75,7 @@ class Fencing:
                 return found, fence, look
 
         text = f"no member got to the fence: {behind[0].code}: {behind[0].message}"
-        raise TimedOut(text, next_step(behind[0].code))
+        raise TimedOut(text, get_hint(behind[0].code))
 
     def calm(self) -> Look:
         """A look at a raft whose groups have one leader and one membership each; an election is waited
@@ -86,7 +86,7 @@ class Fencing:
             bars = commit_index.blockers(verdict)
             if not bars:
                 return seen, verdict
-            lasting = [r for r in bars if not rule_of(r.code).passes]
+            lasting = [r for r in bars if not get_rule(r.code).is_transient]
             if lasting:
                 break
         first = (lasting or bars)[0]

@@ -12,7 +12,7 @@ from ..aliases import Object, Options
 from ..copies.runner import Runner
 from ..errors import Refused
 from ..k8s.client import Kube
-from ..untrusted import fits
+from ..untrusted import has_typed_keys
 from . import manifest, restic, snapshot
 from .manifest import BackupRef, Content, Signature, Stored
 
@@ -94,6 +94,6 @@ def of(paper: Object) -> tuple[Method, Object]:
             f"backup {paper.get('id')} is kept by method {name or 'none'}, which this version does not know"
         )
         raise Refused("manifest_unknown_schema", text)
-    if not fits(where, METHODS[name].PLACE):
+    if not has_typed_keys(where, METHODS[name].PLACE):
         raise Refused("manifest_damaged", f"backup {paper.get('id')} does not say where its copy is")
     return METHODS[name], where

@@ -182,7 +182,7 @@ def result(job: ModuleContext, maker: BackupRun, facts: Object) -> Object:
     try:
         paper = make(maker, keys[0], good[0].paper if good else None)
     except PcError as exc:
-        exc.partial["changed"] = True
+        exc.partial_result["changed"] = True
         raise
     finally:
         maker.clean()

@@ -12,7 +12,7 @@ from ..errors import Refused
 from ..k8s.client import Kube
 from ..k8s.snapshots import Snapshots, handle_of
 from ..k8s.volume_specs import Taken
-from ..untrusted import fits
+from ..untrusted import has_typed_keys
 from . import manifest
 from .manifest import BACKUP, BESIDE, SET, BackupRef, Content, Signature, Stored
 
@@ -76,7 +76,7 @@ def manifests(kube: Kube, ref: BackupRef, runner: Runner | None) -> list[Stored]
 
         each = manifest.stored(texts, meta["labels"][BACKUP], "storage")
         cluster = each.paper.get("cluster")
-        elsewhere = fits(cluster, {"namespace": str}) and cluster["namespace"] != ref.namespace
+        elsewhere = has_typed_keys(cluster, {"namespace": str}) and cluster["namespace"] != ref.namespace
         if not elsewhere:
             told.append(each)
     return told

@@ -10,7 +10,7 @@ import os
 import secrets
 from dataclasses import dataclass, replace
 
-from ..aliases import Object, Say
+from ..aliases import Log, Object
 from ..cluster.model import Reason
 from ..copies.runner import Runner
 from ..errors import BadInput, Conflict, PcError, Refused
@@ -198,7 +198,7 @@ class Store:
     # What the rules let go
 
     def expire(
-        self, runner: Runner, rules: Rules, known: Keys, latest: Object, say: Say
+        self, runner: Runner, rules: Rules, known: Keys, latest: Object, say: Log
     ) -> tuple[list[str], list[Reason]]:
         """Called after a good backup only, and among those that were kept in the same way and place as this
         ``latest``. Ids of what was removed, and what kept others from it.

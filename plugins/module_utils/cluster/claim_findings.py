@@ -14,7 +14,7 @@ import typing as t
 from dataclasses import replace
 
 from ..errors import Forbidden
-from ..untrusted import parse_object
+from ..untrusted import parse_json_object
 from . import names
 from .model import Claim, Reason, Usage
 from .names import CLAIMS, GUARD, ReplacementNote
@@ -283,7 +283,7 @@ def read_claims(annotations: t.Mapping[str, str]) -> dict[str, BoundClaim] | Non
     if text is None:
         return {}
     try:
-        return dict(map(_bound, parse_object(text).items()))
+        return dict(map(_bound, parse_json_object(text).items()))
     except (ValueError, TypeError):
         return None
 

@@ -15,7 +15,7 @@ import typing as t
 from ..server.content import Comparison
 from ..server.metrics import GroupView
 from ..server.profiles import ADDITIVE, COMPLETE, EMPTY, OWN_RECORDS, PROFILES, Snapshots
-from ..untrusted import parse_object
+from ..untrusted import parse_json_object
 from .model import Member, Observation, Reason, Verdict
 from .names import PREFIX
 from .raft import follows, heads, lag
@@ -246,7 +246,7 @@ def _groups_missing_records(m: Member, seen: Observation) -> list[str]:
 def _recorded_installs(seen: Observation) -> dict[str, list[str]]:
     """Return the raft groups by the UID of the PVC. Invalid parts of the annotation are ignored."""
     try:
-        recorded = parse_object(seen.set.annotations.get(SNAPSHOT_INSTALLS) if seen.set else None)
+        recorded = parse_json_object(seen.set.annotations.get(SNAPSHOT_INSTALLS) if seen.set else None)
     except ValueError:
         return {}
     return {

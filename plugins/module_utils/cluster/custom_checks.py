@@ -41,7 +41,7 @@ def _compile(text: str) -> t.Any:
     try:
         import jmespath
     except ImportError as exc:
-        raise compat.missing("checks are JMESPath expressions", exc) from exc
+        raise compat.build_missing_library_error("checks are JMESPath expressions", exc) from exc
     try:
         return jmespath.compile(text)
     except ValueError as exc:

@@ -13,7 +13,7 @@ from ..aliases import Object
 from ..errors import Refused, raise_first
 from ..server import profiles, versions
 from ..server.profiles import PROFILES, Profile, container
-from ..untrusted import fits, natural, parse_object
+from ..untrusted import has_typed_keys, parse_json_object, parse_non_negative_int
 
 PREFIX = "placement-center.robustmq.io/"
 STAGED, PREVIOUS, STATE, WHY, PAUSED, RETURNING = (
@@ -44,7 +44,10 @@ def note(set_object: Object, name: str) -> str:
 
 def bootstrap_target(set_object: Object) -> int:
     """Return the final number of members of a StatefulSet in its first start; 0 for any other."""
-    return natural((set_object.get("metadata", {}).get("annotations") or {}).get(BOOTSTRAP, "")) or 0
+    return (
+        parse_non_negative_int((set_object.get("metadata", {}).get("annotations") or {}).get(BOOTSTRAP, ""))
+        or 0
+    )
 
 
 def controller_refusals(set_object: Object) -> list[Refused]:
@@ -80,10 +83,10 @@ def unfinished_restore(found: Object | None) -> str:
     if not found:
         return ""
     try:
-        said = parse_object((found.get("data") or {}).get(JOURNAL))
+        said = parse_json_object((found.get("data") or {}).get(JOURNAL))
     except ValueError:
         return UNREADABLE_RESTORE
-    if not fits(said, {"ended": str, "backup": str}):
+    if not has_typed_keys(said, {"ended": str, "backup": str}):
         return UNREADABLE_RESTORE
     return "" if said["ended"] else str(said["backup"])
 
@@ -317,7 +320,7 @@ def read_replacement(annotations: t.Mapping[str, str]) -> ReplacementNote | None
     if text is None:
         return None
     try:
-        found = parse_object(text)
+        found = parse_json_object(text)
         volumes = tuple(map(str, found["volumes"]))
         note = ReplacementNote(
             int(found["ordinal"]),
@@ -394,10 +397,10 @@ def with_own_ordinals(profile: Profile, set_object: Object) -> Profile:
     that field only counts for a StatefulSet that says nothing else about its ids.
     """
     annotations = set_object["metadata"].get("annotations") or {}
-    first = natural(annotations.get(FIRST_ORDINAL, ""))
+    first = parse_non_negative_int(annotations.get(FIRST_ORDINAL, ""))
     if first is None and PROFILE not in annotations and not _takes_id_from_ordinal(profile, set_object):
         try:
-            first = natural(parse_object(annotations.get(ASLEEP, "")).get("first"))
+            first = parse_non_negative_int(parse_json_object(annotations.get(ASLEEP, "")).get("first"))
         except ValueError:
             first = (set_object["spec"].get("ordinals") or {}).get("start", 0)
     return profile if first is None else replace(profile, first_ordinal=first)

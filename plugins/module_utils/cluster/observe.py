@@ -10,7 +10,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
-from ..errors import attempt
+from ..errors import call_or_describe_error
 from ..k8s.client import Found, Kube
 from ..k8s.connections import POOL
 from ..k8s.events import create_failure
@@ -108,7 +108,9 @@ class Observer:
         if value is None or seen.set is None:
             return seen
         meta = {"resourceVersion": seen.set.version, "annotations": {content.SNAPSHOT_INSTALLS: value}}
-        sts = attempt(Reason, self.kube.merge, "StatefulSet", self.namespace, self.name, {"metadata": meta})
+        sts = call_or_describe_error(
+            Reason, self.kube.merge, "StatefulSet", self.namespace, self.name, {"metadata": meta}
+        )
         if isinstance(sts, Reason):
             return seen
         written = sts["metadata"]
@@ -219,14 +221,18 @@ class Observer:
     ) -> dict[int, str]:
         """Members that no node would take again; others are asked only where their own would not."""
         closed = nodes.closed(pods)
-        every = learned(attempt(Reason, self.kube.find, "Node")) if closed else None
+        every = learned(call_or_describe_error(Reason, self.kube.find, "Node")) if closed else None
         if every is None:  # few may list them: the scheduler has the last word
             return {}
 
         found = {}
         for ordinal, why in closed.items():
             name = claims[ordinal].volume if ordinal in claims else ""
-            volume = learned(attempt(Reason, self.kube.get, "PersistentVolume", name)) if name else None
+            volume = (
+                learned(call_or_describe_error(Reason, self.kube.get, "PersistentVolume", name))
+                if name
+                else None
+            )
             taken = [pod["spec"].get("nodeName", "") for other, pod in pods.items() if other != ordinal]
             if not places.open_to(pods[ordinal], volume, every.items, taken):
                 found[ordinal] = f"{why}, and no other would take its pod and its volume"
@@ -237,7 +243,9 @@ class Observer:
         asked = {}
         for ordinal, claim in claims.items():
             if claim.volume and not isinstance(claim.usage, Usage):
-                asked[ordinal] = pool.submit(attempt, Reason, self.kube.get, "PersistentVolume", claim.volume)
+                asked[ordinal] = pool.submit(
+                    call_or_describe_error, Reason, self.kube.get, "PersistentVolume", claim.volume
+                )
 
         found = dict(claims)
         for ordinal, answer in asked.items():
@@ -252,7 +260,7 @@ class Observer:
         """Those that no pod starts without; one that may not be read is taken for there."""
         named = references(sts["spec"]["template"]) if sts else {}
         return {
-            name: pool.submit(attempt, Reason, self.kube.get, kind, name, self.namespace)
+            name: pool.submit(call_or_describe_error, Reason, self.kube.get, kind, name, self.namespace)
             for (kind, name), needed in named.items()
             if needed and kind == "ConfigMap"
         }

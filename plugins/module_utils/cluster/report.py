@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ..reasons import rule_of
-from ..redact import readable
+from ..reasons import get_rule
+from ..redact import sanitize_line
 from ..server.content import Comparison
 from ..server.profiles import PROFILES, WHOLE
 from ..server.versions import tag
@@ -70,7 +70,7 @@ def screen(seen: Observation, verdict: Verdict) -> list[dict[str, str]]:
     if seen.content and profile and profile.not_compared:
         lines.append((f"not compared: {profile.not_compared}", "note"))
 
-    return [{"text": readable(text), "state": state} for text, state in lines]
+    return [{"text": sanitize_line(text), "state": state} for text, state in lines]
 
 
 def _table(seen: Observation, verdict: Verdict) -> list[str]:
@@ -104,7 +104,7 @@ def _table(seen: Observation, verdict: Verdict) -> list[str]:
 
 def aligned(rows: t.Sequence[t.Sequence[str]]) -> list[str]:
     """A line a row; every column is as wide as its widest cell."""
-    told = [list(map(readable, row)) for row in rows]
+    told = [list(map(sanitize_line, row)) for row in rows]
     widths = [max(map(len, column)) for column in zip(*told)]
     lines = []
     for row in told:
@@ -152,7 +152,7 @@ def advice(found: tuple[Reason, ...]) -> list[str]:
     lines: list[str] = []
     for code in dict.fromkeys(r.code for r in found):
         lines += [f"{code}: {r.message}" for r in found if r.code == code]
-        next_step = rule_of(code).next
+        next_step = get_rule(code).next
         if next_step:
             lines.append(f"    next: {next_step}")
     return lines
@@ -220,7 +220,7 @@ def _records(found: Comparison | None) -> dict[str, t.Any] | None:
 
 def with_next(r: Reason) -> dict[str, t.Any]:
     """A finding as results have it, with what to do about it."""
-    return {**r.row(), "next": rule_of(r.code).next}
+    return {**r.row(), "next": get_rule(r.code).next}
 
 
 def _event(e: Event) -> dict[str, t.Any]:

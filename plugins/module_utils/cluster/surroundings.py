@@ -10,12 +10,12 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import replace
 
 from ..aliases import Object
-from ..errors import PcError, attempt
+from ..errors import PcError, call_or_describe_error
 from ..k8s.client import Kube
 from ..k8s.events import event_time
 from ..k8s.facts import events_about
 from ..k8s.pod_trouble import CRASHING
-from ..redact import LONGEST, WORDS, quoted
+from ..redact import MAX_EXCERPT_LENGTH, MAX_LINE_LENGTH, format_safe_excerpt
 from . import places
 from . import views as cluster_views
 from .model import Node, Pod, Reason, Usage
@@ -72,7 +72,7 @@ def with_last_words(kube: Kube, namespace: str, pod: Pod, found: Object, said: S
         said[end] = ""
         with contextlib.suppress(PcError):
             log = kube.log(namespace, pod.name, ended["name"], LAST_LINES, before=True, seconds=LOG_SECONDS)
-            said[end] = quoted(log, LONGEST)[-WORDS:]
+            said[end] = format_safe_excerpt(log, MAX_LINE_LENGTH)[-MAX_EXCERPT_LENGTH:]
     words = said[end]
     return replace(pod, message=f"{pod.message}; its last words: {words}") if words else pod
 
@@ -84,7 +84,9 @@ class KubernetesFacts:
 
     def __init__(self, pool: ThreadPoolExecutor, kube: Kube, namespace: str) -> None:
         def ask(kind: str, **more: str) -> Future[list[Object] | Reason]:
-            return pool.submit(attempt, Reason, lambda: kube.find(kind, namespace, **more).items)
+            return pool.submit(
+                call_or_describe_error, Reason, lambda: kube.find(kind, namespace, **more).items
+            )
 
         self._now = kube.now
         self.claims = ask("PersistentVolumeClaim")
@@ -125,8 +127,12 @@ class Nodes:
             return cluster_views.usages(kube.stats(node), namespace)
 
         measuring = names if measure else ()
-        self._nodes = {name: pool.submit(attempt, Reason, kube.get, "Node", name) for name in names}
-        self._usages = {name: pool.submit(attempt, Reason, measured, name) for name in measuring}
+        self._nodes = {
+            name: pool.submit(call_or_describe_error, Reason, kube.get, "Node", name) for name in names
+        }
+        self._usages = {
+            name: pool.submit(call_or_describe_error, Reason, measured, name) for name in measuring
+        }
 
     def views(self) -> tuple[dict[str, Node], tuple[Reason, ...]]:
         """Every node that could be read, and why the others could not."""

@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ..reasons import rule_of
+from ..reasons import get_rule
 from ..server.metrics import GroupView
 from ..server.profiles import ADDITIVE, PROFILES
 from .claim_findings import refused
@@ -51,7 +51,7 @@ def judge(seen: Observation, limits: Limits) -> Verdict:
         others = [r for r in reasons if r.code != "split_brain"]
         reasons = [Reason("founded_apart", text), *others]
 
-    reasons.sort(key=lambda r: rule_of(r.code).rank)
+    reasons.sort(key=lambda r: get_rule(r.code).sort_rank)
     doubtful = _doubtful(seen, reasons)
     restarts = tuple(_may_restart(m, seen, groups, limits, doubtful) for m in seen.members)
     return Verdict(not reasons, tuple(reasons), groups, restarts, tuple(beside))
@@ -70,7 +70,7 @@ def _group_names(seen: Observation) -> list[str]:
 
 def _doubtful(seen: Observation, reasons: list[Reason]) -> set[int | None]:
     """Ordinals that do not count while another member restarts."""
-    without_room = {r.member for r in reasons if rule_of(r.code).no_room}
+    without_room = {r.member for r in reasons if get_rule(r.code).unsafe_for_writes}
     without_claim = {m.ordinal for m in seen.members if m.claim is None}
     return without_room | without_claim
 
@@ -101,7 +101,7 @@ def stuck(verdict: Verdict) -> str:
     node either: the claim says why.
     """
     hopeless = [r for r in verdict.reasons if refused(r)]
-    hopeless += [r for r in verdict.reasons if rule_of(r.code).stuck]
+    hopeless += [r for r in verdict.reasons if get_rule(r.code).is_stuck]
     return next((r.code for r in hopeless), "")
 
 

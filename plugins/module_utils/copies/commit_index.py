@@ -10,7 +10,7 @@ from ..aliases import Object
 from ..cluster import content
 from ..cluster.model import Member, Observation, Reason, Verdict
 from ..cluster.raft import Limits, caught_up, heads
-from ..reasons import rule_of
+from ..reasons import get_rule
 from ..server.content import Lists, digest
 from ..server.metrics import GroupView
 from ..server.profiles import EMPTY, Snapshots
@@ -22,7 +22,7 @@ def blockers(verdict: Verdict) -> tuple[Reason, ...]:
     """Why no copy would be worth anything now; where nothing bars, every group has one leader and one
     membership.
     """
-    found = tuple(r for r in verdict.reasons if rule_of(r.code).bars_backup)
+    found = tuple(r for r in verdict.reasons if get_rule(r.code).blocks_backup)
     if not verdict.groups and not found:
         return (Reason("no_leader", "no raft group could be read"),)
     return found

@@ -10,12 +10,12 @@ import time
 import typing as t
 from dataclasses import dataclass
 
-from ..aliases import Object, Say
+from ..aliases import Log, Object
 from ..cluster import views
 from ..cluster.model import Member
 from ..cluster.names import COPY_OF, INDEX, data_template
 from ..cluster.observe import Observer
-from ..errors import Forbidden, Invalid, PcError, Refused
+from ..errors import Forbidden, InvalidObject, PcError, Refused
 from ..k8s.client import Kube, missing_names
 from ..k8s.facts import events_about, known_servers
 from ..k8s.limits import is_quota_error
@@ -24,7 +24,7 @@ from ..k8s.pod_references import references
 from ..k8s.pod_trouble import taken_away
 from ..k8s.ways_in import api_sources
 from ..nodes import spread
-from ..redact import LONGEST, WORDS, quoted
+from ..redact import MAX_EXCERPT_LENGTH, MAX_LINE_LENGTH, format_safe_excerpt
 from ..server.metrics import GroupView
 from ..wait import Waiter
 from . import isolation, jobs, output
@@ -37,7 +37,7 @@ T = t.TypeVar("T")
 UNWRITTEN = ("copy_short", "copy_does_not_open")
 
 
-def when_written(make: t.Callable[[int], T], unwritten: int, say: Say) -> T:
+def when_written(make: t.Callable[[int], T], unwritten: int, say: Log) -> T:
     """What ``make`` makes of a snapshot; of one that lacks what was committed, once more, when the disk has
     what the server had acknowledged and not synced.
 
@@ -193,7 +193,7 @@ class Opener:
             return doubt
         try:
             self.isolate()
-        except (Forbidden, Invalid) as exc:  # an account's rights, or a policy of the cluster
+        except (Forbidden, InvalidObject) as exc:  # an account's rights, or a policy of the cluster
             return f"it may not be kept apart from others: {exc}"
         made = create_within_quota(kube, wanted, self.quota_seconds, self.waiter)
         try:
@@ -236,8 +236,11 @@ class Opener:
             if taken := taken_away(found, member):  # that says nothing of the copy
                 return f"its pod was ended by Kubernetes: {taken}"
             if view.phase in ("Failed", "Succeeded") or exit_code(found, member) is not None:
-                words = quoted(kube.log(namespace, name, member, 5), LONGEST) or "it said nothing"
-                text = f"the server ended on the copy: {words[-WORDS:]}"
+                words = (
+                    format_safe_excerpt(kube.log(namespace, name, member, 5), MAX_LINE_LENGTH)
+                    or "it said nothing"
+                )
+                text = f"the server ended on the copy: {words[-MAX_EXCERPT_LENGTH:]}"
                 raise Refused("copy_does_not_open", text)
 
             stuck = "" if view.started else kept(found, member, [])

@@ -10,9 +10,9 @@ from dataclasses import dataclass
 
 from ..aliases import Object
 from ..errors import Refused
-from ..reasons import rule_of
-from ..redact import quoted
-from ..untrusted import fits, natural, parse
+from ..reasons import get_rule
+from ..redact import format_safe_excerpt
+from ..untrusted import has_typed_keys, parse_json, parse_non_negative_int
 from .jobs import DATA, RETRIES
 
 
@@ -118,15 +118,15 @@ def last_words(log: str) -> str:
 
 def _text(line: str) -> str:
     try:
-        said = parse(line)
+        said = parse_json(line)
     except ValueError:
-        return quoted(line)
+        return format_safe_excerpt(line)
 
     if not isinstance(said, dict):
         return ""
     error = said.get("error")
     inner = error.get("message") if isinstance(error, dict) else error
-    return quoted(said.get("message") or inner or "")
+    return format_safe_excerpt(said.get("message") or inner or "")
 
 
 def moving(log: str) -> str:
@@ -154,7 +154,7 @@ def complaint(log: str) -> Failure | None:
 
 def final(failed: Failure) -> bool:
     """Would another pod only fail in the same way?"""
-    return not rule_of(failed.code).retry
+    return not get_rule(failed.code).retry_in_new_pod
 
 
 def lines_of(log: str, kind: str) -> list[Object]:
@@ -168,7 +168,7 @@ def objects(log: str) -> list[Object]:
     for line in log.splitlines():
         if line.lstrip().startswith("{"):
             try:
-                found.append(parse(line.strip().rstrip(",")))
+                found.append(parse_json(line.strip().rstrip(",")))
             except ValueError:
                 continue  # a line that was cut
     return found
@@ -179,7 +179,7 @@ def array(log: str) -> list[Object]:
     for line in log.splitlines():
         if line.startswith("["):
             try:
-                found = parse(line)
+                found = parse_json(line)
             except ValueError:
                 continue
             return [o for o in found if isinstance(o, dict)]
@@ -194,7 +194,7 @@ def files(log: str) -> tuple[File, ...] | None:
 
     listed = "\n".join(lines[lines.index("[") :])
     try:
-        found = [_file(each) for each in parse(listed)]
+        found = [_file(each) for each in parse_json(listed)]
     except (ValueError, KeyError, TypeError, AttributeError):  # cut somewhere, or a file could not be read
         return None
     if not all(file.sha256 for file in found):
@@ -214,7 +214,7 @@ def unread(log: str) -> str:
     """What rclone says of a file that it could not read; empty where it says nothing."""
     for line in log.splitlines():
         if _UNREAD.search(line):
-            return quoted(_UNREAD.sub("", line, count=1))
+            return format_safe_excerpt(_UNREAD.sub("", line, count=1))
     return ""
 
 
@@ -244,7 +244,7 @@ def pace(log: str) -> Pace | None:
 
 def count(said: Object, key: str) -> int | None:
     """A whole number that restic tells; None where it tells none."""
-    return natural(said.get(key))
+    return parse_non_negative_int(said.get(key))
 
 
 _SNAPSHOT: t.Mapping[str, type] = {"id": str, "time": str}
@@ -266,6 +266,6 @@ def snapshots(log: str) -> list[Object]:
     found = []
     for said in array(log):
         tags = said.get("tags") or []
-        if fits(said, _SNAPSHOT) and _ID.fullmatch(said["id"]) and isinstance(tags, list):
+        if has_typed_keys(said, _SNAPSHOT) and _ID.fullmatch(said["id"]) and isinstance(tags, list):
             found.append({**said, "tags": [str(tag) for tag in tags]})
     return found

@@ -18,7 +18,7 @@ from ..k8s.client import Kube, live_set
 from ..k8s.facts import events_about
 from ..operation import pods
 from ..operation.stepper import next_pod
-from ..wait import attempts
+from ..wait import poll_until_timeout
 from .isolation import beside_members
 from .waiting import kept
 
@@ -65,7 +65,7 @@ class Holder:
     def _ensure(self, ordinal: int) -> None:
         """Not even a run that is given up leaves before a member has a pod: the controller may make none."""
         name = f"{self.observer.name}-{ordinal}"
-        for _attempt in attempts(self.patience, LOOK_SECONDS):
+        for _attempt in poll_until_timeout(self.patience, LOOK_SECONDS):
             with contextlib.suppress(Conflict, Unreachable):
                 live = self._pod(name)
                 if live is None:
@@ -104,7 +104,7 @@ class Holder:
         self._ensure(source)
 
         # Some schedulers miss that a pod which kept others away is gone (kubernetes/kubernetes#134393).
-        for _attempt in attempts(PLACED_SECONDS, LOOK_SECONDS):
+        for _attempt in poll_until_timeout(PLACED_SECONDS, LOOK_SECONDS):
             if not self._unplaced(source):
                 return
         for ordinal, pod in self._unplaced(source).items():
@@ -140,7 +140,7 @@ class Holder:
     def _taken(self, hold: Object, seconds: float) -> None:
         """Wait until its node counts its time, and has shown that it still gets the source's image."""
         name = hold["metadata"]["name"]
-        for _attempt in attempts(seconds, LOOK_SECONDS):
+        for _attempt in poll_until_timeout(seconds, LOOK_SECONDS):
             hold = self._pod(name) or hold
             if views.pod_view(hold, pods.HOLD).trouble == "pod_config":
                 return

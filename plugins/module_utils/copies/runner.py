@@ -18,8 +18,8 @@ from ..k8s.events import create_failure, event_words
 from ..k8s.facts import events_about
 from ..k8s.objects import exit_code, true_conditions
 from ..k8s.pod_trouble import NEVER_RAN, NO_MEMORY, taken_away
-from ..reasons import next_step, rule_of
-from ..typed import new_values
+from ..kubectl_commands import format_secret_patch_command
+from ..reasons import get_hint, get_rule
 from ..wait import Waiter
 from . import jobs, output
 from .jobs import RETRIES, Mover, Task
@@ -133,13 +133,13 @@ class Runner:
         try:
             live = self.kube.get("Secret", name, self.mover.namespace) or {}
         except PcError:  # few operators may read it
-            hint = f"{next_step(code)} See that no value in Secret {name} ends with a line end."
+            hint = f"{get_hint(code)} See that no value in Secret {name} ends with a line end."
             return Refused(code, text, hint)
         keys = line_ends(live.get("data") or {})
         if not keys:
             return Refused(code, text)
         said = f"{text}; in Secret {name} a line end is part of {', '.join(keys)}"
-        anew = new_values(name, self.mover.namespace, keys)
+        anew = format_secret_patch_command(name, self.mover.namespace, keys)
         return Refused("secret_line_end", said, f"write the value anew, without it: ``{anew}``")
 
     def _begun(self, task: Task) -> Object:
@@ -214,7 +214,7 @@ class Runner:
                 told_of = news
                 self.say(f"{task.name}: {text}")
 
-            hopeless = not task.claim and wrong is not None and rule_of(wrong.code).futile
+            hopeless = not task.claim and wrong is not None and get_rule(wrong.code).never_retry
             if hopeless or time.monotonic() - moved > self._limit(seen, patience):
                 raise self._late(task, seen, time.monotonic() - moved)
             self.kube.wait_for_change("Pod", self.mover.namespace, seen.version, LOOK_SECONDS)

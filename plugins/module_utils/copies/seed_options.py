@@ -12,7 +12,7 @@ from ..cluster.dress import DRESS_SPEC
 from ..context import ModuleContext
 from ..errors import BadInput
 from ..operation.run_context import WAIT_SPEC, RunContext
-from ..untrusted import natural
+from ..untrusted import parse_non_negative_int
 from .options import RCLONE_SPEC, rclone_mover
 from .snapshot_clone import VolumeCopier
 
@@ -33,7 +33,7 @@ def parse_discard_messages(job: ModuleContext) -> frozenset[int]:
     """
     ordinals = set()
     for pod in filter(None, map(str.strip, job.params["discard_messages"])):
-        ordinal = natural(pod.rpartition("-")[2])
+        ordinal = parse_non_negative_int(pod.rpartition("-")[2])
         if ordinal is None or pod != f"{job.name}-{ordinal}":
             hint = f"set ``pc_discard_messages`` to pod names such as {job.name}-1, separated by commas"
             raise BadInput("discard_messages", pod, f"is not a pod of {job.name}", hint, "not_confirmed")

@@ -11,7 +11,7 @@ import typing as t
 from copy import deepcopy
 from dataclasses import dataclass
 
-from ..aliases import Object, Say
+from ..aliases import Log, Object
 from ..cluster.content import log_ends
 from ..cluster.model import Claim, EvaluatedState, Member
 from ..cluster.names import SEED, SEED_KINDS, ReplacementNote, data_template, hold_pod
@@ -56,7 +56,7 @@ class VolumeCopier:
     kube: Kube
     observer: Observer
     snapshot_class: str
-    say: Say
+    say: Log
     waiter: Waiter
     mover: Mover
 

@@ -13,12 +13,12 @@ from ..cluster import names, report
 from ..cluster import verdict as cluster_verdict
 from ..cluster.model import Observation, Reason, SetView, Verdict
 from ..context import ModuleContext
-from ..errors import Conflict, PcError, Refused, Unreachable, retry_conflicts
+from ..errors import Conflict, PcError, Refused, Unreachable, retry_on_conflict
 from ..k8s.client import Kube
 from ..server import calls, protocol
 from ..server.profiles import Profile
-from ..timing import PATIENCE_SPEC, STEP_TIMEOUT_SECONDS
-from ..wait import Clock, Patience, until_stable
+from ..timing import STEP_TIMEOUT_SECONDS, STUCK_TIMEOUT_SPEC
+from ..wait import Clock, StuckDetector, wait_until_stable
 from . import bootstrap, manifests, settings
 from .bootstrap import Action, Finish, FinishJoin, Scale, Wait
 from .kept_settings import Files
@@ -26,7 +26,7 @@ from .settings import Cluster
 
 SPEC: dict[str, t.Any] = {
     "wait_timeout": {"type": "int", "default": STEP_TIMEOUT_SECONDS},
-    **PATIENCE_SPEC,
+    **STUCK_TIMEOUT_SPEC,
     "progress_file": {"type": "path"},
 }
 JOIN_SECONDS = 10.0  # a join that makes no progress for this long was interrupted
@@ -68,7 +68,7 @@ def _write_guard(kube: Kube, profile: Profile, namespace: str, cluster: str, nam
             version = {"resourceVersion": live["metadata"]["resourceVersion"]}
             kube.merge("ConfigMap", namespace, name, {"metadata": version, **patch})
 
-    retry_conflicts(write)
+    retry_on_conflict(write)
 
 
 class State(t.NamedTuple):
@@ -87,11 +87,11 @@ def start_members(job: ModuleContext) -> bool:
     live = job.kube.get("StatefulSet", job.name, job.namespace)
     if live is None or not names.bootstrap_target(live):
         return False
-    run = Bootstrap(job, job.profile_of(live))
+    run = Bootstrap(job, job.profile_for_statefulset(live))
     try:
         run.complete()
     except PcError as exc:
-        exc.partial["changed"] = run.wrote
+        exc.partial_result["changed"] = run.wrote
         raise
     return run.wrote
 
@@ -108,27 +108,27 @@ class Bootstrap:
         self._observer = job.new_observer(profile)
         self._limits = job.health_limits(profile)
         self._progress = job.progress
-        self._join_stalled = Patience[State](JOIN_SECONDS, _unfinished_join_code)
+        self._join_stalled = StuckDetector[State](JOIN_SECONDS, _unfinished_join_code)
         self._pods_version = ""
         self.wrote = False
 
     def complete(self) -> None:
         """:raises Refused: a member is stuck, or the timeout has passed."""
         job, options = self._job, self._job.params
-        stuck = Patience[State](options["wait_patience"], _stuck_code)
-        unpublished = Patience[State](DEFAULT_IMAGE_SECONDS, _default_image_code)
-        waited = until_stable(
+        stuck = StuckDetector[State](options["wait_patience"], _stuck_code)
+        unpublished = StuckDetector[State](DEFAULT_IMAGE_SECONDS, _default_image_code)
+        waited = wait_until_stable(
             self._step,
-            good=lambda state: state.action is None,
-            stable=0,
-            timeout=options["wait_timeout"],
-            give_up=lambda state, seconds: stuck(state, seconds) | unpublished(state, seconds),
+            is_good=lambda state: state.action is None,
+            stable_seconds=0,
+            timeout_seconds=options["wait_timeout"],
+            should_give_up=lambda state, seconds: stuck(state, seconds) | unpublished(state, seconds),
             clock=Clock(
                 pause=lambda s: job.kube.wait_for_change("Pod", job.namespace, self._pods_version, s)
             ),
         )
-        if not waited.held:
-            raise _failure(waited.last, waited.seconds, options)
+        if not waited.is_stable:
+            raise _failure(waited.last_observation, waited.elapsed_seconds, options)
 
     def _step(self) -> State:
         if self._progress.abandoned:
@@ -137,7 +137,7 @@ class Bootstrap:
         self._pods_version = observation.version
         verdict = cluster_verdict.judge(observation, self._limits)
         verdict = cluster_verdict.without_reasons(verdict, {"bootstrap_unfinished"})
-        self._progress.tell(report.lines(observation, verdict))
+        self._progress.log_changes(report.lines(observation, verdict))
 
         statefulset = observation.set
         if statefulset is None or statefulset.terminating:
@@ -164,11 +164,11 @@ class Bootstrap:
             self._set_guard(statefulset, on=True)
         self._patch(statefulset, {}, {"replicas": replicas})
         if replicas < statefulset.replicas:
-            self._progress.say("no earlier member answers: the newest member stops until one is back")
+            self._progress.log("no earlier member answers: the newest member stops until one is back")
 
     def _finish_join(self, action: FinishJoin) -> None:
-        self._progress.say(f"raft id {action.member_id} joined only some raft groups: repeating its join")
-        self._join_stalled = Patience[State](JOIN_SECONDS, _unfinished_join_code)
+        self._progress.log(f"raft id {action.member_id} joined only some raft groups: repeating its join")
+        self._join_stalled = StuckDetector[State](JOIN_SECONDS, _unfinished_join_code)
         call = protocol.join(self._profile, action.member_id, action.address, range(1, action.member_id))
         with contextlib.suppress(Unreachable):  # the next observation shows the result
             calls.change(self._job.kube, self._job.namespace, action.leader_pod, self._profile, call)

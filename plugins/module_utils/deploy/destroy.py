@@ -17,7 +17,16 @@ from ..aliases import Object
 from ..cluster import members, names
 from ..cluster.names import TEMPLATE
 from ..context import ModuleContext
-from ..errors import Conflict, Forbidden, PcError, Refused, TimedOut, attempt, raise_first, retry_conflicts
+from ..errors import (
+    Conflict,
+    Forbidden,
+    PcError,
+    Refused,
+    TimedOut,
+    call_or_describe_error,
+    raise_first,
+    retry_on_conflict,
+)
 from ..k8s.client import Kube
 from ..k8s.objects import owners
 from ..k8s.selectors import selects_others
@@ -28,7 +37,7 @@ from ..server.profiles import PROFILES, container, running
 from ..volumes import data_note, protection
 from ..volumes.claims import delete_claim, note_data, retain
 from ..volumes.data_note import DataNote
-from ..wait import Clock, Waiter, until_stable
+from ..wait import Clock, Waiter, wait_until_stable
 from . import in_use, kept_settings
 
 LAST = ("NetworkPolicy", protection.POLICY, protection.BINDING)
@@ -123,7 +132,7 @@ def _copies(kube: Kube, namespace: str, name: str) -> t.Iterator[Object]:
     be listed.
     """
     for kind in names.SEED_KINDS:
-        found = attempt(Refused, kube.find, kind, namespace, f"{names.SEED}={name}")
+        found = call_or_describe_error(Refused, kube.find, kind, namespace, f"{names.SEED}={name}")
         if isinstance(found, Refused):
             continue
         for each in found.items:
@@ -147,7 +156,7 @@ def left_behind(kube: Kube, namespace: str, name: str, templates: t.Container[st
 
     :param templates: by which the cluster's claims are named.
     """
-    found = attempt(Refused, lambda: kube.find("PersistentVolume").items)
+    found = call_or_describe_error(Refused, lambda: kube.find("PersistentVolume").items)
     if isinstance(found, Refused):
         return {}
     return released(found, namespace, lambda claim: names.claim_parts(claim, name)[0] in templates)
@@ -217,7 +226,7 @@ def doomed(kube: Kube, claims: t.Iterable[Object]) -> t.Iterator[Refused]:
         volume = claim["spec"].get("volumeName", "")
         if not volume or not names.going(claim) or names.held(meta.get("finalizers", ())):
             continue
-        live = attempt(Refused, kube.get, "PersistentVolume", volume)
+        live = call_or_describe_error(Refused, kube.get, "PersistentVolume", volume)
         if live is None or _stays(live):
             continue
         text = f"{meta['name']} is being deleted, and goes with its pod; volume {volume} is not seen to stay"
@@ -279,7 +288,7 @@ def _named_as(what: str, objects: t.Iterable[Object]) -> list[str]:
 
 def _empty(left: t.Callable[[], list[str]], seconds: float, pause: t.Callable[[float], None]) -> list[str]:
     """The last answer: nothing, unless the time is over."""
-    return until_stable(left, lambda those: not those, 0, seconds, Clock(pause=pause)).last
+    return wait_until_stable(left, lambda those: not those, 0, seconds, Clock(pause=pause)).last_observation
 
 
 def give_up(kube: Kube, namespace: str, volumes: t.Mapping[str, str], dry_run: bool) -> list[str]:
@@ -299,7 +308,7 @@ def give_up(kube: Kube, namespace: str, volumes: t.Mapping[str, str], dry_run: b
             if (live["metadata"].get("annotations") or {}).get(names.GIVEN_UP) == uid:
                 continue
             patch = {"metadata": {"annotations": {names.GIVEN_UP: uid}}}
-            retry_conflicts(functools.partial(patch_volume, kube, volume, patch, ours, dry_run))
+            retry_on_conflict(functools.partial(patch_volume, kube, volume, patch, ours, dry_run))
             marked.append(volume)
     return marked
 
@@ -365,7 +374,7 @@ def _keep_claims(job: ModuleContext, found: Found, owner: Object | None) -> None
     with contextlib.suppress(PcError):  # a later deployment is told less; that keeps no cluster alive
         note_data(job.kube, job.namespace, found.wrote)
     with contextlib.suppress(PcError):
-        retry_conflicts(lambda: _record_settings(job, found))
+        retry_on_conflict(lambda: _record_settings(job, found))
     if owner:
         retain(job.kube, owner, found.pods, job.params["wait_timeout"])
 

@@ -26,7 +26,7 @@ from ..operation.run_context import leased
 from ..server import versions
 from ..server.profiles import PROFILES, Profile, container
 from ..volumes import data_note
-from ..wait import attempts
+from ..wait import poll_until_timeout
 from . import settings, unused_volumes
 from .plan import SHOWN, Facts, Step, changed_paths
 from .settings import Cluster
@@ -105,7 +105,7 @@ def renew(kube: Kube, where: Cluster, facts: Facts, changed: bool, check_mode: b
 
 def _record_first_pod(kube: Kube, where: Cluster, deleted_pod: Object) -> None:
     """Record on the PVC that no server ran before the next pod; a later correction relies on that."""
-    for _attempt in attempts(OBSERVED_SECONDS, 0.2):
+    for _attempt in poll_until_timeout(OBSERVED_SECONDS, 0.2):
         pvcs = kube.find("PersistentVolumeClaim", where.namespace).items
         pvc = next((each for each in pvcs if each["metadata"]["name"] == where.claims[0]), None)
         pod = unused_volumes.pod_of(pvc, kube.find("Pod", where.namespace).items) if pvc else None
@@ -132,7 +132,9 @@ def deleted(live: Object | None) -> list[Refused]:
 
 def _revision(kube: Kube, where: Cluster, at_once: bool) -> str:
     """The revision that the controller gives to new pods, once it has seen the set as it is."""
-    for _attempt in attempts(OBSERVED_SECONDS, 0.1):  # nobody may watch a StatefulSet who may only get it
+    for _attempt in poll_until_timeout(
+        OBSERVED_SECONDS, 0.1
+    ):  # nobody may watch a StatefulSet who may only get it
         live = kube.get("StatefulSet", where.name, where.namespace) or {"metadata": {}}
         status: Object = live.get("status", {})
         if at_once or status.get("observedGeneration") == live["metadata"].get("generation"):

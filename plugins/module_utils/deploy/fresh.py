@@ -11,11 +11,11 @@ import re
 import typing as t
 
 from ..aliases import Object
-from ..errors import Conflict, Forbidden, Invalid, PcError
+from ..errors import Conflict, Forbidden, InvalidObject, PcError
 from ..k8s import rest
 from ..k8s.client import Kube
 from ..operation.pods import member_claim, owner
-from ..wait import attempts
+from ..wait import poll_until_timeout
 from . import plan
 from .plan import Step
 
@@ -49,7 +49,7 @@ def outside(kube: Kube, obj: Object) -> Step:
             kube.apply(elsewhere(obj), dry_run=True, force=True)
         except Forbidden:
             pass  # the same is said once the namespace is there
-        except Invalid as exc:
+        except InvalidObject as exc:
             if not POLICY.search(str(exc)):
                 raise
     return Step(obj, None, obj)
@@ -109,7 +109,7 @@ def shut_out(kube: Kube, set_object: Object) -> str:
         kube.create(made, dry_run=True)
     except Forbidden:
         return ""
-    except Invalid as exc:
+    except InvalidObject as exc:
         words = str(exc)
         return "" if _of_rehearsal(words, counted=True) else words
     return ""
@@ -162,12 +162,12 @@ def members(kube: Kube, steps: t.Iterable[Step], counted: bool = False) -> None:
 
 
 def _tried(kube: Kube, made: Object, counted: bool) -> None:
-    for _attempt in attempts(ACCOUNT_SECONDS, LOOK_SECONDS):
+    for _attempt in poll_until_timeout(ACCOUNT_SECONDS, LOOK_SECONDS):
         try:
             kube.create(made, dry_run=True)
         except Forbidden:
             return
-        except Invalid as exc:
+        except InvalidObject as exc:
             said = str(exc)
             if _of_rehearsal(said, counted):
                 return

@@ -10,7 +10,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import views
-from ..errors import Forbidden, Refused, retry_conflicts
+from ..errors import Forbidden, Refused, retry_on_conflict
 from ..k8s.client import Kube
 from ..server import defaults
 from ..server.defaults import ENGINE_PORT
@@ -145,4 +145,4 @@ def _update_policy(
         kube.merge("NetworkPolicy", namespace, name, patch, dry_run)
         return True
 
-    return retry_conflicts(functools.partial(write, meta["namespace"], meta["name"]))
+    return retry_on_conflict(functools.partial(write, meta["namespace"], meta["name"]))

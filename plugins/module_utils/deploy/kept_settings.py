@@ -13,7 +13,7 @@ from ..errors import Refused
 from ..server import defaults, toml, versions
 from ..server.defaults import ENGINE_PORT, NODE_TIMEOUT, RAFT_GROUPS, REPLICAS, Settings
 from ..server.profiles import Profile, container
-from ..untrusted import fits, parse_object
+from ..untrusted import has_typed_keys, parse_json_object
 
 Files = t.Mapping[str, str]  # the data of a ConfigMap
 
@@ -73,13 +73,13 @@ def settings_on_volumes(profile: Profile, pvcs: t.Iterable[Object], image: str) 
     known = defaults.for_new_cluster(profile)
     for pvc in pvcs:
         try:
-            recorded = parse_object((pvc["metadata"].get("annotations") or {}).get(SETTINGS, ""))
+            recorded = parse_json_object((pvc["metadata"].get("annotations") or {}).get(SETTINGS, ""))
         except ValueError:
             continue
         if (
             REPLICAS in recorded
             and recorded.keys() <= known.keys()
-            and fits(recorded, dict.fromkeys(recorded, int))
+            and has_typed_keys(recorded, dict.fromkeys(recorded, int))
         ):
             return {NODE_TIMEOUT: defaults.DEFAULT_NODE_TIMEOUT_MS, **recorded}
     implied = defaults.effective(profile, {"runtime": {}}, versions.parse(image))

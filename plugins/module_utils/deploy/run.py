@@ -12,7 +12,7 @@ from ..cluster import dress, names
 from ..cluster.observe import PURGED
 from ..cluster.views import is_closed
 from ..context import ModuleContext
-from ..errors import Forbidden, PcError, after, raise_first
+from ..errors import Forbidden, PcError, raise_first, report_changed_on_error
 from ..k8s.facts import but_for_new_nodes
 from ..k8s.tested_versions import version_warnings
 from ..nodes.observe import unenforced
@@ -65,7 +65,7 @@ def deploy(job: ModuleContext) -> dict[str, t.Any]:
     if not job.check_mode:
         _write(job, planned)
     brought = _members_brought(job, planned)
-    with after(bool(brought) or any(step.action != "unchanged" for step in planned.steps)):
+    with report_changed_on_error(bool(brought) or any(step.action != "unchanged" for step in planned.steps)):
         started = _continues_bootstrap(job, planned) and bootstrap_run.start_members(job)
     result = _finished(job, planned, brought)
     return {**result, "changed": result["changed"] or started}
@@ -215,7 +215,9 @@ def _recorded(job: ModuleContext, planned: Planned, starting: bool) -> tuple[Rec
     """
     if starting or (not job.params["statefulset"] and _is_starting(job)):
         return Recorded(wrote=job.check_mode, left=tuple(planned.where.claims)), [], []
-    observer = job.new_observer(job.profile_of(None), content=PURGED, profile_of=job.profile_of)
+    observer = job.new_observer(
+        job.profile_for_statefulset(None), content=PURGED, profile_of=job.profile_for_statefulset
+    )
     return record_act.record_claims(observer, job.check_mode), *data_note_act.note_members(
         observer, job.check_mode
     )

@@ -7,10 +7,10 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..redact import MARK, Redactor
+from ..redact import REDACTED, Redactor
 from .plan import normalized
 
-ANOTHER = f"{MARK}, another than before"
+ANOTHER = f"{REDACTED}, another than before"
 HIDDEN = "..."
 APPLIED = "kubectl.kubernetes.io/last-applied-configuration"  # the whole object once more, as one text
 
@@ -30,7 +30,7 @@ def _shown(obj: Object, before: t.Mapping[tuple[str, str], str]) -> Object:
     if obj.get("kind") == "Secret":
         return _secret(obj)
 
-    told = t.cast(Object, Redactor().tree(normalized(obj)))
+    told = t.cast(Object, Redactor().redact_object(normalized(obj)))
     annotations = told.get("metadata", {}).get("annotations") or {}
     if APPLIED in annotations:
         annotations[APPLIED] = HIDDEN
@@ -40,7 +40,7 @@ def _shown(obj: Object, before: t.Mapping[tuple[str, str], str]) -> Object:
         place = (container, variable["name"])
         value = values[place]
         stays = before.get(place, value) == value
-        variable["value"] = MARK if stays else ANOTHER
+        variable["value"] = REDACTED if stays else ANOTHER
     return told
 
 

@@ -9,7 +9,7 @@ import typing as t
 from ..aliases import Object, Options
 from ..errors import BadInput, Refused
 from ..k8s.asked import texts
-from ..untrusted import natural
+from ..untrusted import parse_non_negative_int
 from ..volumes.model import EBS
 from .config import near
 
@@ -72,7 +72,7 @@ def parameters(provisioner: str, given: Options | None) -> dict[str, str]:
             )
     for key, least, kinds in (("iops", 100, {"gp3", "io1", "io2"}), ("throughput", 125, {"gp3"})):
         value = found.get(key)
-        if value is not None and (kind not in kinds or (natural(value) or 0) < least):
+        if value is not None and (kind not in kinds or (parse_non_negative_int(value) or 0) < least):
             hint = f"a whole number from {least}, and only with type {' or '.join(sorted(kinds))}"
             raise BadInput(
                 f"storage.parameters.{key}", value, f"does not fit type {kind}", hint, "class_parameter"

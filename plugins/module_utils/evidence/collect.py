@@ -20,7 +20,7 @@ from ..cluster.observe import Observer
 from ..cluster.raft import Limits
 from ..context import ModuleContext
 from ..errors import BadInput, Unreachable
-from ..untrusted import parse
+from ..untrusted import parse_json
 from . import selection
 from .oc import Client
 
@@ -49,7 +49,7 @@ def collect(job: ModuleContext, client: Client, tail: int) -> Collected:
     basket = Collected()
     with ThreadPoolExecutor(max_workers=AT_ONCE) as pool:
         pool.submit(basket.put, "health.json", _health, job)
-        pool.submit(basket.put, "versions.json", lambda: parse(client.ask("version", "-o=json")))
+        pool.submit(basket.put, "versions.json", lambda: parse_json(client.ask("version", "-o=json")))
         pool.submit(basket.put, "events.json", client.objects, selection.resource("Event"))
         sets = basket.put(selection.entry("StatefulSet"), _set, client, job.name) or []
 

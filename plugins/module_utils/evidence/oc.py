@@ -15,10 +15,10 @@ import tempfile
 import typing as t
 
 from .. import compat
-from ..aliases import Map, Object
+from ..aliases import Object, ReadOnlyDict
 from ..errors import BadInput, MissingLibrary, Unreachable
 from ..k8s import auth
-from ..untrusted import parse_object
+from ..untrusted import parse_json_object
 
 try:
     import openshift_client as oc
@@ -51,7 +51,7 @@ class Client:
     def objects(self, *what: str) -> list[Object]:
         """Objects, by ``resource`` or by ``resource/name``, any number; none for what is missing."""
         said = self.ask("get", "-o=json", "--ignore-not-found", *what)
-        found = parse_object(said) if said.strip() else {"items": []}
+        found = parse_json_object(said) if said.strip() else {"items": []}
         items: list[Object] = found.get("items", [found])
         return items
 
@@ -85,7 +85,7 @@ def program(wanted: str | None) -> str:
     :raises MissingLibrary: there is none, or openshift-client is missing.
     """
     if MISSING:
-        raise compat.missing("cannot collect evidence", MISSING)
+        raise compat.build_missing_library_error("cannot collect evidence", MISSING)
 
     names = [wanted] if wanted else ["oc", "kubectl"]
     found = next((path for path in map(shutil.which, names) if path), None)
@@ -99,7 +99,7 @@ def program(wanted: str | None) -> str:
 
 
 @contextlib.contextmanager
-def access(options: Map, env: Map) -> t.Iterator[ConnectionFlags]:
+def access(options: ReadOnlyDict, env: ReadOnlyDict) -> t.Iterator[ConnectionFlags]:
     """What kubernetes.core's options and environment mean for the program; a file made for it lasts as long
     as the block.
 
@@ -134,7 +134,7 @@ def access(options: Map, env: Map) -> t.Iterator[ConnectionFlags]:
         yield ConnectionFlags(path, flags)
 
 
-def _impersonation(given: Map) -> list[str]:
+def _impersonation(given: ReadOnlyDict) -> list[str]:
     user = given.get("impersonate_user")
     groups = given.get("impersonate_groups") or []
     if isinstance(groups, str):
@@ -172,7 +172,7 @@ def _pem(name: str, value: str | bytes | None) -> Object:
     return {name: os.path.abspath(value)}
 
 
-def secrets(options: Map, env: Map) -> set[str]:
+def secrets(options: ReadOnlyDict, env: ReadOnlyDict) -> set[str]:
     """The connection's own secrets."""
     found = auth.secrets_of(options.get("kubeconfig"))
     for name in ("api_key", "password"):
@@ -187,7 +187,7 @@ def secrets(options: Map, env: Map) -> set[str]:
     return found
 
 
-def _given(options: Map, env: Map, name: str) -> t.Any:
+def _given(options: ReadOnlyDict, env: ReadOnlyDict, name: str) -> t.Any:
     if options.get(name) is not None:
         return options[name]
     for each in (name, auth.OPTIONS.get(name, name)):

@@ -10,7 +10,7 @@ import time
 import typing as t
 from datetime import datetime
 
-from .. import files as files_
+from .. import local_files as files_
 from ..compat import UTC
 from ..connection import AUTH_SPEC
 from ..context import ModuleContext
@@ -29,7 +29,7 @@ def collect_evidence(job: ModuleContext) -> dict[str, t.Any]:
     program = oc.program(want["client"])
     options = {name: want[name] for name in AUTH_SPEC}
     profile = _profile(job)
-    folder = files_.place("dest", want["dest"], "evidence")
+    folder = files_.resolve_output_directory("dest", want["dest"], "evidence")
     path = os.path.join(folder, f"{job.namespace}-{job.name}-{now:%Y%m%dT%H%M%SZ}.tar.gz")
     with oc.access(options, os.environ) as access:
         if job.check_mode:
@@ -47,11 +47,12 @@ def collect_evidence(job: ModuleContext) -> dict[str, t.Any]:
             job, oc.Client(program, access, job.namespace, want["item_timeout"]), want["tail"]
         )
     redactor = Redactor(
-        known=oc.secrets(options, os.environ), kept=(job.namespace, job.name, profile.container)
+        known_secrets=oc.secrets(options, os.environ),
+        public_values=(job.namespace, job.name, profile.container),
     )
     files = selection.files(basket.found, redactor)
-    failed = redactor.everywhere(
-        [{**item, "reason": redactor.line(item["reason"])} for item in basket.failed]
+    failed = redactor.redact_known_secrets(
+        [{**item, "reason": redactor.redact_text(item["reason"])} for item in basket.failed]
     )
     files["manifest.json"] = _manifest(job, profile, now, files, failed)
     size = collect.write(path, files, int(time.time()))
@@ -71,7 +72,7 @@ def _profile(job: ModuleContext) -> Profile:
     try:
         return job.profile
     except PcError:
-        return job.profile_of(None)
+        return job.profile_for_statefulset(None)
 
 
 def _manifest(

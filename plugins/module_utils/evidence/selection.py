@@ -138,15 +138,17 @@ def files(found: t.Mapping[str, t.Any], redactor: Redactor) -> dict[str, bytes]:
     """Entries as they are written; objects are redacted first, so that their secrets are known when the logs'
     turn comes.
     """
-    trees = {name: redactor.tree(value) for name, value in found.items() if not isinstance(value, str)}
-    texts = {name: redactor.line(value) for name, value in found.items() if isinstance(value, str)}
+    trees = {
+        name: redactor.redact_object(value) for name, value in found.items() if not isinstance(value, str)
+    }
+    texts = {name: redactor.redact_text(value) for name, value in found.items() if isinstance(value, str)}
 
     written = {}
     for name in sorted(found):
         if name in texts:
-            text = redactor.everywhere(texts[name])
+            text = redactor.redact_known_secrets(texts[name])
         else:
-            text = json.dumps(redactor.everywhere(trees[name]), indent=1, ensure_ascii=False)
+            text = json.dumps(redactor.redact_known_secrets(trees[name]), indent=1, ensure_ascii=False)
             text += "\n"
         written[name] = text.encode(errors="replace")
     return written

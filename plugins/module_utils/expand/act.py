@@ -9,11 +9,11 @@ import time
 import typing as t
 from dataclasses import dataclass, field, replace
 
-from ..aliases import Object, Say
+from ..aliases import Log, Object
 from ..cluster import names, verdict
 from ..cluster.observe import Observer
 from ..cluster.raft import Limits
-from ..errors import Conflict, PcError, Refused, retry_conflicts
+from ..errors import Conflict, PcError, Refused, retry_on_conflict
 from ..k8s.client import Kube, live_set
 from ..operation.reconcile import Operation, Pass
 from ..volumes.observe import Storage
@@ -34,7 +34,7 @@ class Expansion(Operation[State]):
     observer: Observer
     limits: Limits
     goal: Goal
-    say: Say
+    say: Log
     waiter: Waiter
     resumed: bool = False  # a run before this one has changed something
     phases: dict[str, str] = field(default_factory=dict)  # claim -> what was last said of it
@@ -100,7 +100,7 @@ class Expansion(Operation[State]):
                 self.kube, live, template.name if template else "", self.goal.size, self.say, self.waiter
             )
         except PcError as exc:
-            exc.partial.setdefault("changed", True)
+            exc.partial_result.setdefault("changed", True)
             raise
 
 
@@ -117,7 +117,7 @@ def rehearse(kube: Kube, live: Object, template: str, size: str) -> None:
     kube.delete({**live, "kind": "StatefulSet"}, dry_run=True)
 
 
-def recreate(kube: Kube, live: Object, template: str, size: str, say: Say, waiter: Waiter) -> None:
+def recreate(kube: Kube, live: Object, template: str, size: str, say: Log, waiter: Waiter) -> None:
     """Delete exactly this version, leaving its pods, and make it with larger claims.
 
     :raises Conflict: it was changed since it was read; nothing was done.
@@ -141,7 +141,7 @@ def pending(kube: Kube, namespace: str, name: str) -> Object | None:
     return kube.get("ConfigMap", names.recreate_note(name), namespace)
 
 
-def repair(kube: Kube, namespace: str, name: str, say: Say, waiter: Waiter) -> bool:
+def repair(kube: Kube, namespace: str, name: str, say: Log, waiter: Waiter) -> bool:
     """Finish it from the note; True where the set was not there.
 
     :param waiter: stops the wait when another operation has the cluster: the old set may take minutes to go.
@@ -200,4 +200,4 @@ def _give_back(kube: Kube, namespace: str, name: str, managers: list[Object]) ->
             kube.merge("StatefulSet", namespace, name, plan.given_back(live, managers))
 
     with contextlib.suppress(Conflict):
-        retry_conflicts(write, 10)  # the controller writes the status of a new set several times at first
+        retry_on_conflict(write, 10)  # the controller writes the status of a new set several times at first

@@ -215,7 +215,7 @@ def _under_way(claim: Claim, where: str, look: State, goal: Goal) -> Action:
     reasons = tuple(growth(claim))
     if where == FAILED:
         reasons = tuple(replace(r, code="resize_failed") for r in reasons)
-        if look.memory.failed_for >= goal.patience:
+        if look.memory.failed_for >= goal.stuck_timeout:
             return Hold(reasons)
     return _patiently(reasons, look, goal)
 
@@ -223,7 +223,7 @@ def _under_way(claim: Claim, where: str, look: State, goal: Goal) -> Action:
 def _mounted(claim: Claim, look: State, goal: Goal) -> Wait | Hold:
     """Its node is given time to grow the file system under the member."""
     begun = claim.resize == "NodeResizeInProgress"
-    if look.memory.gain.waited < max(goal.patience, 0 if begun else KUBELET_SECONDS):
+    if look.memory.gain.waited < max(goal.stuck_timeout, 0 if begun else KUBELET_SECONDS):
         return _patiently(tuple(growth(claim)), look, goal)
     text = f"the file system of {claim.name} does not grow while it is mounted"
     return Hold.of(Reason("resize_offline", text, claim.ordinal), *growth(claim))

@@ -25,8 +25,8 @@ from ..k8s.objects import ordinals_of
 from ..k8s.quantities import quantity
 from ..k8s.rest import FIELD_MANAGER
 from ..operation.model import Hold, Wait
-from ..reasons import rule_of
-from ..untrusted import fits, parse, parse_object
+from ..reasons import get_rule
+from ..untrusted import has_typed_keys, parse_json, parse_json_object
 from ..volumes import findings, model
 from ..volumes.model import Facts
 from .decide import (
@@ -52,7 +52,7 @@ def refusals(look: State, goal: Goal, quotas: t.Sequence[Object]) -> list[Refuse
     if seen.set is None or chosen(seen) is None:
         return [Refused(f.code, f.message) for f in against if f.code in ("set_missing", "no_claim_template")]
 
-    incurable = [f for f in against if not rule_of(f.code).growth_cures]
+    incurable = [f for f in against if not get_rule(f.code).fixed_by_expansion]
     return [
         *_shrink(seen, goal),
         *(Refused(f.code, f.message) for f in incurable),
@@ -243,7 +243,7 @@ def _whole(action: Action) -> str:
     text = f"{first.code}: {first.message}"
     if isinstance(action, Hold):
         return f"holds: {text}"
-    return "" if "expand" in rule_of(first.code).quiet else f"waits: {text}"
+    return "" if "expand" in get_rule(first.code).silent_in_operations else f"waits: {text}"
 
 
 REPAIR = "look at who may write ConfigMaps here; deploy and expand go on once the note is as it was, or gone"
@@ -304,10 +304,10 @@ def read(found: Object) -> tuple[str, Object, list[Object]]:
     try:
         data = found["data"]
         uid = data["uid"]
-        wanted = parse_object(data["set"])
-        managers = parse(data["managers"])
+        wanted = parse_json_object(data["set"])
+        managers = parse_json(data["managers"])
         spec = {**_DEFAULTS, **wanted["spec"]}
-        whole = fits(data, {"uid": str}) and fits(spec, {"template": dict} | _SHAPE)
+        whole = has_typed_keys(data, {"uid": str}) and has_typed_keys(spec, {"template": dict} | _SHAPE)
         if not (whole and isinstance(spec["ordinals"].get("start", 0), int) and isinstance(managers, list)):
             raise ValueError("a part has another type")
         kind = (wanted["apiVersion"], wanted["kind"])

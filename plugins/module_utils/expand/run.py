@@ -12,7 +12,15 @@ from ..aliases import Object
 from ..cluster.model import Reason, Usage
 from ..cluster.observe import PURGED
 from ..context import ModuleContext
-from ..errors import Conflict, PcError, Refused, Unreachable, after, attempt, raise_first
+from ..errors import (
+    Conflict,
+    PcError,
+    Refused,
+    Unreachable,
+    call_or_describe_error,
+    raise_first,
+    report_changed_on_error,
+)
 from ..k8s import asked
 from ..k8s.quantities import quantity
 from ..operation.reconcile import Ended
@@ -22,7 +30,7 @@ from ..timing import read_timing
 from ..upgrade.run import restart_one
 from ..volumes import record, record_act
 from ..volumes.observe import Storage
-from ..wait import attempts
+from ..wait import poll_until_timeout
 from . import act, plan
 from .act import Expansion
 from .decide import Goal, Memory, State, chosen, ordered, whole
@@ -38,16 +46,16 @@ def expand_volumes(job: ModuleContext) -> Object:
     params = job.params
     goal = Goal(asked.size("size", params["size"]), params["measure"], **read_timing(params))
     while True:
-        with after(changed=bool(goal.restarted)):
+        with report_changed_on_error(changed=bool(goal.restarted)):
             try:
                 result = run_procedure(_Expand(job, goal))
                 return {**result, "changed": result["changed"] or bool(goal.restarted)}
             except Refused as stop:
                 if stop.reason != "resize_offline" or not params["restart"]:
                     raise
-                ordinal = stop.partial["reasons"][0]["member"]
+                ordinal = stop.partial_result["reasons"][0]["member"]
 
-        with after(changed=True):
+        with report_changed_on_error(changed=True):
             restart_one(job, ordinal)
         goal = replace(goal, restarted=goal.restarted | {ordinal})
 
@@ -78,7 +86,7 @@ class _Expand(Procedure[State]):
         """Recreate a StatefulSet that a killed run had deleted, then compare the PVCs with the size."""
         goal = self._goal
         repaired = self._repair()
-        for _attempt in attempts(SETTLE_SECONDS if self.changed else 0.0, 1.0):
+        for _attempt in poll_until_timeout(SETTLE_SECONDS if self.changed else 0.0, 1.0):
             state = self._expansion.look(Memory(), False)
             quotas = self.run.kube.find("ResourceQuota", self._job.namespace).items
             self._refusals = plan.refusals(state, goal, quotas)
@@ -133,7 +141,7 @@ class _Expand(Procedure[State]):
         """Record which PVCs the members use. A failure to do so is only a warning."""
         if ended.writes:
             observer = self._job.new_observer(content=PURGED)
-            recorded = attempt(Reason, record_act.record_claims, observer, False)
+            recorded = call_or_describe_error(Reason, record_act.record_claims, observer, False)
             warnings = [recorded.message] if isinstance(recorded, Reason) else record.warnings(recorded)
             self.result["concerns"] += warnings
 

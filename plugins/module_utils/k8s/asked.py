@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import re
 
-from ..aliases import Map, Object
+from ..aliases import Object, ReadOnlyDict
 from ..errors import BadInput
 from .quantities import quantity
 
@@ -29,7 +29,7 @@ def size(option: str, value: object) -> str:
     raise BadInput(option, value, problem, "write it as 20Gi or 512Mi", "size_invalid")
 
 
-def resources(option: str, given: Map) -> Object:
+def resources(option: str, given: ReadOnlyDict) -> Object:
     """Requests and limits of a container.
 
     :raises BadInput: their memory is no size. Kubernetes takes any quantity, and the container never starts.
@@ -61,7 +61,7 @@ def pinned(option: str, value: str, example: str) -> str:
     return value
 
 
-def texts(option: str, given: Map) -> dict[str, str]:
+def texts(option: str, given: ReadOnlyDict) -> dict[str, str]:
     """Values that Kubernetes wants as strings, of what YAML has made of them: a truth value is ``true`` or
     ``false``, as its readers compare it.
 

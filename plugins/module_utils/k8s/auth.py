@@ -18,7 +18,7 @@ import shutil
 import sys
 import typing as t
 
-from ..aliases import Map
+from ..aliases import ReadOnlyDict
 from ..redact import Redactor
 
 # The options that are read here -> kubernetes.core's other name for it, which the environment may use as
@@ -73,7 +73,7 @@ class _Other(Exception):
     """Not plain."""
 
 
-def plain(options: Map, env: Map) -> Settings | None:
+def plain(options: ReadOnlyDict, env: ReadOnlyDict) -> Settings | None:
     """The settings where they are plain, else None: kubernetes.core knows what they mean, or what is wrong
     with them.
     """
@@ -83,7 +83,7 @@ def plain(options: Map, env: Map) -> Settings | None:
         return None
 
 
-def overruled(options: Map, env: Map) -> tuple[str, str] | None:
+def overruled(options: ReadOnlyDict, env: ReadOnlyDict) -> tuple[str, str] | None:
     """The option that names a cluster, and the words for it, where the environment names another one.
 
     kubernetes.core takes each option that is not given from the environment, and a host before any
@@ -97,7 +97,7 @@ def overruled(options: Map, env: Map) -> tuple[str, str] | None:
     return named, value
 
 
-def another_token(options: Map, env: Map) -> str:
+def another_token(options: ReadOnlyDict, env: ReadOnlyDict) -> str:
     """What to do where a token is not taken that somebody has given beside the kubeconfig."""
     token, said_by = _said(options, env, "api_key")
     return f"give another token: {said_by}, which in AWX is the job's credential" if token else ""
@@ -109,11 +109,11 @@ def secrets_of(kubeconfig: object) -> set[str]:
     for name in _OPEN:
         text = text.replace(f'"{name}":', '"open":')
     redactor = Redactor()
-    redactor.tree(json.loads(text), free=True)
-    return redactor.values
+    redactor.redact_object(json.loads(text), has_user_keys=True)
+    return redactor.secret_values
 
 
-def _given(options: Map, env: Map) -> dict[str, t.Any]:
+def _given(options: ReadOnlyDict, env: ReadOnlyDict) -> dict[str, t.Any]:
     """The options that have a value, the environment's included."""
     names = {f"K8S_AUTH_{name.upper()}" for pair in OPTIONS.items() for name in pair}
     foreign = any(value is not None and name not in OPTIONS for name, value in options.items())
@@ -137,7 +137,7 @@ def _given(options: Map, env: Map) -> dict[str, t.Any]:
     return given
 
 
-def _settings(given: Map, env: Map) -> Settings:
+def _settings(given: ReadOnlyDict, env: ReadOnlyDict) -> Settings:
     own = {
         "ca": "ca_cert",
         "cert": "client_cert",
@@ -168,12 +168,12 @@ def _settings(given: Map, env: Map) -> Settings:
     return found._replace(**over)
 
 
-def _of_kubeconfig(config: Map, context: str | None, folder: str) -> Settings:
+def _of_kubeconfig(config: ReadOnlyDict, context: str | None, folder: str) -> Settings:
     def named(kind: str, name: str) -> dict[str, t.Any]:
         (found,) = (entry[kind] for entry in config[f"{kind}s"] if entry["name"] == name)
         return found
 
-    def pem(entry: Map, key: str) -> str | bytes | None:
+    def pem(entry: ReadOnlyDict, key: str) -> str | bytes | None:
         if key not in entry and f"{key}-data" not in entry:
             return None
         data, path = (
@@ -229,7 +229,7 @@ class _Wrong(Exception):
     """The problem, and what to type."""
 
 
-def problem(options: Map, env: Map) -> tuple[str, str] | None:
+def problem(options: ReadOnlyDict, env: ReadOnlyDict) -> tuple[str, str] | None:
     """The first thing that is wrong, and what to type; None where it is another one's fault than the
     kubeconfig's.
     """
@@ -243,7 +243,7 @@ def problem(options: Map, env: Map) -> tuple[str, str] | None:
     return None
 
 
-def _check(options: Map, env: Map) -> None:
+def _check(options: ReadOnlyDict, env: ReadOnlyDict) -> None:
     config, said_by = _said(options, env, "kubeconfig")
     context = _said(options, env, "context")[0]
     if isinstance(config, t.Mapping):
@@ -266,7 +266,7 @@ def _check(options: Map, env: Map) -> None:
     return _content(parsed, context, first, folder)
 
 
-def _beside_host(options: Map, env: Map, config: str) -> None:
+def _beside_host(options: ReadOnlyDict, env: ReadOnlyDict, config: str) -> None:
     """With a host, what logs in may come from options or from a kubeconfig; with neither the client speaks of
     a file that nobody has meant.
     """
@@ -282,7 +282,7 @@ def _beside_host(options: Map, env: Map, config: str) -> None:
         )
 
 
-def _said(options: Map, env: Map, name: str) -> tuple[t.Any, str]:
+def _said(options: ReadOnlyDict, env: ReadOnlyDict, name: str) -> tuple[t.Any, str]:
     """An option's value and who has said it."""
     variable = f"K8S_AUTH_{name.upper()}"
     if options.get(name):
@@ -304,7 +304,7 @@ def _text(path: str, said_by: str) -> str:
     return text
 
 
-def _parsed(text: str, path: str) -> Map:
+def _parsed(text: str, path: str) -> ReadOnlyDict:
     import yaml  # here, as above: who gives host and api_key needs none
 
     try:
@@ -321,7 +321,7 @@ def _parsed(text: str, path: str) -> Map:
     return found
 
 
-def _content(config: Map, context: str | None, path: str, folder: str) -> None:
+def _content(config: ReadOnlyDict, context: str | None, path: str, folder: str) -> None:
     wanted = _context_name(config, context, path)
     chosen = next(entry["context"] for entry in config["contexts"] if entry["name"] == wanted)
     for kind, keys in FILES.items():
@@ -339,7 +339,7 @@ def _content(config: Map, context: str | None, path: str, folder: str) -> None:
         _login_program(entry, path, folder)
 
 
-def _context_name(config: Map, context: str | None, path: str) -> t.Any:
+def _context_name(config: ReadOnlyDict, context: str | None, path: str) -> t.Any:
     """That which is asked for, else the current one."""
     names = [str(entry["name"]) for entry in config.get("contexts") or []]
     if not names:
@@ -355,7 +355,7 @@ def _context_name(config: Map, context: str | None, path: str) -> t.Any:
     return wanted
 
 
-def _login_program(entry: Map, path: str, folder: str) -> None:
+def _login_program(entry: ReadOnlyDict, path: str, folder: str) -> None:
     program = (entry.get("exec") or {}).get("command")
     if not program:
         return
@@ -366,7 +366,7 @@ def _login_program(entry: Map, path: str, folder: str) -> None:
         raise _Wrong(text, f"install {program}, or add its folder to PATH")
 
 
-def _pem(entry: Map, key: str, path: str, folder: str) -> None:
+def _pem(entry: ReadOnlyDict, key: str, path: str, folder: str) -> None:
     """A certificate or key is there, and looks like one."""
     if entry.get(f"{key}-data"):
         try:

@@ -15,8 +15,8 @@ import time
 import typing as t
 
 from ..aliases import Object
-from ..errors import Conflict, FieldConflict, Forbidden, Invalid, PcError, Refused, Unreachable
-from ..untrusted import parse
+from ..errors import Conflict, FieldConflict, Forbidden, InvalidObject, PcError, Refused, Unreachable
+from ..untrusted import parse_json
 from . import rest
 from .rest import FIELD_MANAGER, Reply
 from .transport import ConnectionLost, Transport
@@ -87,7 +87,7 @@ class Kube:
             self.create({"apiVersion": "v1", "kind": kind, "metadata": meta}, dry_run=True)
         except Conflict:
             return True
-        except (Forbidden, Invalid) as exc:
+        except (Forbidden, InvalidObject) as exc:
             unknown = 'namespaces "' not in str(exc)  # else there is none
             if unknown and surely:
                 raise
@@ -235,7 +235,7 @@ class Kube:
         try:
             return self._json("PATCH", path, doing, obj, content="application/apply-patch+yaml") or {}
         except FieldConflict as exc:
-            if force or not exc.own:
+            if force or not exc.is_own_manager:
                 raise
         return self.apply(obj, dry_run, force=True)
 
@@ -332,7 +332,9 @@ class Kube:
             raise Forbidden(
                 f"could not {doing}: {status.get('message')}", f"allow {method.lower()} on pods/proxy"
             )
-        raise Unreachable(f"could not {doing}: {status.get('message')}", partial={"status": reply.status})
+        raise Unreachable(
+            f"could not {doing}: {status.get('message')}", partial_result={"status": reply.status}
+        )
 
     # Inside
 
@@ -368,7 +370,7 @@ class Kube:
         if reply.status >= 400:
             raise self._refused(reply, doing)
         try:
-            found = parse(reply.body)
+            found = parse_json(reply.body)
         except ValueError as exc:
             raise Unreachable(
                 f"could not {doing}: {self.host} does not speak JSON", "is this a Kubernetes API server?"

@@ -61,7 +61,7 @@ def open_connection(options: t.Mapping[str, t.Any]) -> Connection:
         raise BadInput(*named, "is not the cluster that K8S_AUTH_HOST names, which goes before it", hint)
     try:
         if MISSING:
-            raise compat.missing("cannot talk to Kubernetes", MISSING)
+            raise compat.build_missing_library_error("cannot talk to Kubernetes", MISSING)
         plain = auth.plain(options, os.environ)
         found = through_core(options) if plain is None else _open(plain)
         found.pool.connection_pool_kw |= {"maxsize": POOL, "socket_options": SOCKET}
@@ -81,7 +81,7 @@ def through_core(options: t.Mapping[str, t.Any]) -> Connection:
         import kubernetes
         from ansible_collections.kubernetes.core.plugins.module_utils.k8s import client as core
     except ImportError as exc:
-        raise compat.missing("cannot talk to Kubernetes", exc) from exc
+        raise compat.build_missing_library_error("cannot talk to Kubernetes", exc) from exc
     with credentials.hearing() as heard:
         spec = core._create_auth_spec(None, **options)
         config = credentials.in_time(lambda: core._create_configuration(spec), credentials.LOGIN_SECONDS)

@@ -11,7 +11,7 @@ import threading
 import typing as t
 
 from ..errors import Unauthorized
-from ..redact import quoted
+from ..redact import format_safe_excerpt
 
 T = t.TypeVar("T")
 LOGIN_SECONDS = 60.0  # for a program that logs in; one that asks the cloud takes a few
@@ -53,7 +53,7 @@ class Heard(logging.Handler):
     @property
     def told(self) -> str:
         """In a sentence; empty where nothing was said."""
-        words = quoted(self._words.removeprefix("exec: "))
+        words = format_safe_excerpt(self._words.removeprefix("exec: "))
         return f"the program that logs in has failed: {words}" if words else ""
 
 

@@ -10,7 +10,7 @@ import typing as t
 from datetime import datetime
 
 from ..compat import UTC
-from ..untrusted import parse
+from ..untrusted import parse_json
 
 SOON = 30  # days
 
@@ -44,7 +44,7 @@ def _ends(pem: bytes, token: str) -> dict[str, datetime]:
 def token_until(token: str) -> datetime | None:
     """The end that a JSON web token names, as a service account's does; other tokens say nothing."""
     try:
-        claims = parse(base64.urlsafe_b64decode(token.split(".")[1] + "=="))
+        claims = parse_json(base64.urlsafe_b64decode(token.split(".")[1] + "=="))
         return datetime.fromtimestamp(claims["exp"], UTC)
     except (ValueError, IndexError, KeyError, TypeError, OverflowError, OSError):
         return None

@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..redact import quoted
+from ..redact import format_safe_excerpt
 from .objects import container_status
 
 CRASHING = "CrashLoopBackOff"
@@ -67,7 +67,7 @@ def taken_away(pod: Object, name: str) -> str:
     if ended.get("reason") == NO_MEMORY:
         return f"{NO_MEMORY}: it took more memory than it may"
     if ended.get("reason") in NEVER_RAN:
-        return f"{ended['reason']}: {quoted(ended.get('message') or 'no words')}"
+        return f"{ended['reason']}: {format_safe_excerpt(ended.get('message') or 'no words')}"
     status = pod.get("status", {})
     return f"{status['reason']}: {status.get('message', 'no words')}" if status.get("reason") else ""
 
@@ -87,7 +87,9 @@ def _trouble(conditions: Object, container: Object) -> tuple[str, str]:
     if "exitCode" in last:
         why = "" if last.get("reason") in (None, "Error", "Completed") else f" ({last['reason']})"
         text += f"; last exit code {last['exitCode']}{why}"
-        if said := quoted(last.get("message") or ""):  # of a program that never began there is no log
+        if said := format_safe_excerpt(
+            last.get("message") or ""
+        ):  # of a program that never began there is no log
             text += f": {said}"
     return WAITING[reason], text
 

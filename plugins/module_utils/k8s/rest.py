@@ -9,9 +9,18 @@ import typing as t
 from urllib.parse import quote, urlencode
 
 from ..aliases import Object
-from ..errors import Conflict, FieldConflict, Forbidden, Invalid, PcError, Unauthorized, Unreachable, Unserved
-from ..redact import quoted
-from ..untrusted import parse
+from ..errors import (
+    ApiServerFailing,
+    Conflict,
+    FieldConflict,
+    Forbidden,
+    InvalidObject,
+    PcError,
+    Unauthorized,
+    Unreachable,
+)
+from ..redact import format_safe_excerpt
+from ..untrusted import parse_json
 
 FIELD_MANAGER = "robustmq.placement_center"
 
@@ -121,7 +130,7 @@ UNTYPED = "failed to create typed patch object"
 def status_object(body: bytes) -> Object | None:
     """The API server's own failure (``kind: Status``), or None where the body is somebody else's."""
     try:
-        found = parse(body)
+        found = parse_json(body)
     except ValueError:
         return None
     is_status = isinstance(found, dict) and (found.get("kind"), found.get("apiVersion")) == ("Status", "v1")
@@ -202,10 +211,10 @@ def error(reply: Reply, doing: str, host: str) -> PcError:
     if reply.status == 409 and status is not None:
         return _conflict(status, text)
     if UNTYPED in said:
-        return Invalid(text, "correct the name or the type of the field at the end of these words")
+        return InvalidObject(text, "correct the name or the type of the field at the end of these words")
     if 400 <= reply.status < 500 and reply.status != 429:
-        return Invalid(text)
-    return Unserved(text) if BEHIND.search(said) else Unreachable(text)
+        return InvalidObject(text)
+    return ApiServerFailing(text) if BEHIND.search(said) else Unreachable(text)
 
 
 def _conflict(status: Object, text: str) -> Conflict:
@@ -221,13 +230,13 @@ def _conflict(status: Object, text: str) -> Conflict:
 def _page(reply: Reply, host: str) -> str:
     """An answer that is none of the API server's, in words: a gateway's, a balancer's, a proxy's."""
     page = reply.body[:PAGE].decode(errors="replace")
-    said = quoted(TAGS.sub(" ", page), LONGEST_PAGE)
+    said = format_safe_excerpt(TAGS.sub(" ", page), LONGEST_PAGE)
     return f"HTTP {reply.status} from {host}{said and f': {said}'}"
 
 
 def _is_json(body: bytes) -> bool:
     try:
-        parse(body)
+        parse_json(body)
     except ValueError:
         return False
     return True

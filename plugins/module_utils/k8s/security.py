@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 from ..aliases import Object
-from ..untrusted import natural
+from ..untrusted import parse_non_negative_int
 
 CONTAINER_SECURITY = {"allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]}}
 
@@ -32,7 +32,7 @@ def project_user(namespace: Object | None) -> int | None:
     elsewhere.
     """
     given = ((namespace or {}).get("metadata", {}).get("annotations") or {}).get(SCC_USERS, "")
-    return natural(str(given).partition("/")[0].partition("-")[0])
+    return parse_non_negative_int(str(given).partition("/")[0].partition("-")[0])
 
 
 def security_like(pod: Object, container: Object, user: int = USER) -> Object:

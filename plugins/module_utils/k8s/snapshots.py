@@ -12,7 +12,7 @@ import typing as t
 from dataclasses import dataclass
 
 from ..aliases import Object
-from ..errors import Conflict, PcError, Refused, TimedOut, retry_conflicts
+from ..errors import Conflict, PcError, Refused, TimedOut, retry_on_conflict
 from ..wait import Waiter
 from .client import Kube
 from .volume_specs import Taken
@@ -233,7 +233,7 @@ class Snapshots:
                     raise
                 return None  # the snapshot controller has been quicker
 
-        return retry_conflicts(write)
+        return retry_on_conflict(write)
 
     def _stands_for(self, content: Object, snapshot: str, uid: str) -> bool:
         ref = content["spec"].get("volumeSnapshotRef") or {}

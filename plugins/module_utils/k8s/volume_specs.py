@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..aliases import Map, Object
+from ..aliases import Object, ReadOnlyDict
 
 
 def reclaim(policy: str, version: str = "") -> Object:
@@ -42,7 +42,7 @@ def discard(version: str, claim_uid: str) -> Object:
 
 
 def volume_claim(
-    namespace: str, name: str, labels: t.Mapping[str, str], like: Map, snapshot: str = ""
+    namespace: str, name: str, labels: t.Mapping[str, str], like: ReadOnlyDict, snapshot: str = ""
 ) -> Object:
     """A PersistentVolumeClaim of this ``size``, ``class`` and ``mode``: empty, or of a VolumeSnapshot."""
     spec: Object = {

@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..errors import Conflict, Refused, retry_conflicts
+from ..errors import Conflict, Refused, retry_on_conflict
 from .client import Kube
 from .volume_specs import reclaim
 
@@ -80,4 +80,4 @@ def let_go_with(kube: Kube, claim: Object) -> None:
         if live is not None and claim_ref(live) == own:
             _merge(kube, live, reclaim("Delete"))
 
-    retry_conflicts(write)
+    retry_on_conflict(write)

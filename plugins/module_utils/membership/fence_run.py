@@ -59,7 +59,7 @@ class Fence(Stepper):
             return self.run(look, f"{look.name(ordinal)} is not fenced")
 
         line = f"{look.name(ordinal)}  has missed more than the log keeps: it gets a copy; its volume is kept"
-        self.progress.say(f"plan: {line}")
+        self.progress.log(f"plan: {line}")
         replaced = replace_member(job, goal_of(job, ordinal, discard=True), SEED)
         lost = [step["why"] for step in replaced["plan"] if step["step"] == "discard_messages"]
         return {**replaced, "plan": [line, *lost]}

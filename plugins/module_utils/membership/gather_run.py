@@ -13,7 +13,7 @@ from ..cluster.shard_loss import Loss
 from ..context import ModuleContext
 from ..copies.seed_options import parse_discard_messages
 from ..deploy import fresh
-from ..errors import Refused, after
+from ..errors import Refused, report_changed_on_error
 from ..k8s.client import live_set
 from ..operation.costs import read_costs
 from ..operation.stepper import Stepper, confirmed
@@ -83,7 +83,7 @@ def gathered(job: ModuleContext, not_on: t.Sequence[int] = ()) -> Object:
 
     rounds, plan, concerns = 0, list[str](), list[str]()
     while True:
-        with after(changed=rounds > 0):
+        with report_changed_on_error(changed=rounds > 0):
             if reseed is not None:
                 replaced = replace_member(job, goal_of(job, reseed, discard=True), SEED)
                 concerns += replaced["concerns"]
@@ -111,14 +111,14 @@ def after_gathering(job: ModuleContext, going: t.Sequence[int], operation: t.Cal
         try:
             return operation()
         except Refused as refused:
-            every = {refused.reason, *(each["reason"] for each in refused.partial.get("refusals", ()))}
+            every = {refused.reason, *(each["reason"] for each in refused.partial_result.get("refusals", ()))}
             if not every <= CURED:
                 raise
 
     first = gathered(job, going)
     if job.check_mode:
         return first
-    with after(changed=first["changed"]):
+    with report_changed_on_error(changed=first["changed"]):
         done = operation()
     concerns = [*first["concerns"], *done.get("concerns", ())]
     return {**done, "concerns": concerns, "changed": first["changed"] or done["changed"]}

@@ -197,7 +197,7 @@ def _take_in(look: Look, note: Scaling, membership: Membership) -> Action:
     at_once = seeded or (profile.learner_path and half != OUTSIDE)
     others = [r for r in steps.ill(look, [m.ordinal]) if r.member is not None]
 
-    if not half or others or not (at_once or look.roll.gain.waited >= look.times.patience):
+    if not half or others or not (at_once or look.roll.gain.waited >= look.times.stuck_timeout):
         own = [r for r in look.verdict.reasons if r.member == m.ordinal]
         return steps.patiently(
             look, *others, *own, Reason("not_voter", f"member {m.ordinal} joins", m.ordinal)

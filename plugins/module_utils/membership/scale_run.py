@@ -18,7 +18,7 @@ from ..copies.seed_options import copier_of, parse_discard_messages
 from ..copies.snapshot_clone import VolumeCopier
 from ..deploy import fresh
 from ..deploy.settings import odd
-from ..errors import Conflict, raise_first, retry_conflicts
+from ..errors import Conflict, raise_first, retry_on_conflict
 from ..k8s.client import live_set
 from ..k8s.limits import claims_need, exceeded_quotas
 from ..k8s.objects import ordinals_of
@@ -156,7 +156,7 @@ class Scale(Stepper):
         """Its own actions too."""
         if isinstance(action, MakeSeed):
             made = self._copier(look).make(action.source, look, ReplacementNote(action.note.joining))
-            retry_conflicts(lambda: self._note_seed(action.note, made.volume))
+            retry_on_conflict(lambda: self._note_seed(action.note, made.volume))
         elif isinstance(action, HandOver):
             self._copier(look).hand_over(action.note.seed, look.sts.claim(action.note.joining))
         elif isinstance(action, Configure):

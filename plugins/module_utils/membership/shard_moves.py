@@ -72,7 +72,7 @@ def move_shards(look: Look, state: ShardState, ordinal: int, leader: int) -> Act
     in_use = [shard for shard in listed if shard.resyncs and node in placement.good_copies(shard)]
     if not in_use:
         return None
-    if look.roll.gain.waited >= (calls + 1) * max(look.times.patience, 1):
+    if look.roll.gain.waited >= (calls + 1) * max(look.times.stuck_timeout, 1):
         return _build_call(look, ordinal, leader, stopped=False)
     topics = shards.format_topics(shard.topic for shard in in_use)
     return steps.patiently(
@@ -86,7 +86,7 @@ def _wait_or_refuse(look: Look, state: ShardState, ordinal: int, loss: shard_los
     refusals = shard_loss.check_confirmation(loss, name, state.confirmed, f"remove {look.name(ordinal)}")
 
     if state.placement is None:
-        timeout_seconds = look.times.patience
+        timeout_seconds = look.times.stuck_timeout
     elif any(
         shard.resyncs and len(shard.replicas) > 1 and state.placement.good_copies(shard) == {node}
         for shard in state.placement.shards

@@ -10,7 +10,7 @@ from ..aliases import Object
 from ..cluster import views
 from ..cluster.model import Observation, Reason
 from ..cluster.surroundings import learned
-from ..errors import attempt
+from ..errors import call_or_describe_error
 from ..k8s.client import Kube
 from . import policies
 from .drain import Surroundings
@@ -18,7 +18,7 @@ from .drain import Surroundings
 
 def listed_nodes(kube: Kube) -> tuple[Object, ...] | None:
     """All of them; None where they may not be listed, or are too many: a check less, and no failure."""
-    found = learned(attempt(Reason, kube.find, "Node"))
+    found = learned(call_or_describe_error(Reason, kube.find, "Node"))
     return tuple(found.items) if found else None
 
 
@@ -38,13 +38,15 @@ def at_a_glance(kube: Kube, live: Object) -> Surroundings:
     nodes = listed_nodes(kube)
     if nodes is None:
         own = {pod["spec"].get("nodeName") for pod in pods.values()} - {None}
-        nodes = tuple(filter(None, (learned(attempt(Reason, kube.get, "Node", name)) for name in own)))
+        nodes = tuple(
+            filter(None, (learned(call_or_describe_error(Reason, kube.get, "Node", name)) for name in own))
+        )
     return Surroundings(_by_name(nodes), pods, {})
 
 
 def unenforced(kube: Kube, nodes: t.Iterable[Object]) -> list[Reason]:
     """The concern about network policies; none where DaemonSets may not be listed."""
-    found = learned(attempt(Reason, kube.find, "DaemonSet"))
+    found = learned(call_or_describe_error(Reason, kube.find, "DaemonSet"))
     concern = policies.unenforced(found.items, nodes) if found else None
     return [concern] if concern else []
 

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 
 from ..cluster.content import MARGIN
 from ..cluster.model import Pod
-from ..untrusted import fits
+from ..untrusted import has_typed_keys
 
 # From a pod's place on a node until its volumes and network are there, where a profile's own figure was
 # measured.
@@ -100,7 +100,7 @@ def limits(first: int, receipts: t.Sequence[t.Mapping[str, t.Any]] = ()) -> Away
     told = []
     for receipt in receipts[:RECENT]:
         for step in _steps(receipt):
-            if not step.get("holds") and fits(step, {"away_ms": int}):
+            if not step.get("holds") and has_typed_keys(step, {"away_ms": int}):
                 told.append(step["away_ms"])
 
     expected = max(first, statistics.median_high(told or [0]))

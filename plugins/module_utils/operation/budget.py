@@ -13,12 +13,12 @@ import contextlib
 import json
 import typing as t
 
-from ..aliases import Object, Say
+from ..aliases import Log, Object
 from ..cluster.names import CLOSED
 from ..cluster.views import is_closed
 from ..errors import PcError
 from ..k8s.client import Kube
-from ..untrusted import parse_object
+from ..untrusted import parse_json_object
 
 KIND = "PodDisruptionBudget"
 FIELDS = ("maxUnavailable", "minAvailable")  # of which a budget has one
@@ -27,7 +27,7 @@ USUAL = {"maxUnavailable": 1}  # what a deployment gives it
 
 @contextlib.contextmanager
 def closed(
-    kube: Kube, namespace: str, name: str, say: Say, ours: t.Callable[[], bool] = lambda: True
+    kube: Kube, namespace: str, name: str, say: Log, ours: t.Callable[[], bool] = lambda: True
 ) -> t.Iterator[None]:
     """Nobody else evicts a member meanwhile; where it cannot be written that is told, and holds up nobody.
 
@@ -73,7 +73,7 @@ def reopen(kube: Kube, namespace: str, name: str) -> None:
 def _allowed(note: str) -> Object:
     """What it allowed before; what is usual where somebody has written over the note."""
     try:
-        said = parse_object(note)
+        said = parse_json_object(note)
     except ValueError:
         return USUAL
     found = {field: said[field] for field in FIELDS if type(said.get(field)) in (int, str)}

@@ -20,7 +20,7 @@ from ..k8s.transport import ConnectionLost
 from ..server import protocol
 from ..server.profiles import Profile
 from ..server.protocol import HEADERS, MalformedReply
-from ..untrusted import natural
+from ..untrusted import parse_non_negative_int
 from .canary_log import Journal, merged, overlap
 
 KEY = "placement-center-canary"
@@ -279,8 +279,8 @@ class CanaryWriter:
         """Was it the way to the cluster that failed, and not the member?"""
         if isinstance(exc, (Forbidden, Unauthorized)):
             return True
-        if "status" in exc.partial:  # the API server's own words; all but these are about itself
-            return "error trying to reach service" not in str(exc) and exc.partial["status"] != 404
+        if "status" in exc.partial_result:  # the API server's own words; all but these are about itself
+            return "error trying to reach service" not in str(exc) and exc.partial_result["status"] != 404
         refused = isinstance(exc.__cause__, ConnectionLost) and exc.__cause__.refused
         return refused or not self._kube.answers()
 
@@ -307,7 +307,7 @@ class CanaryWriter:
             if written.acknowledged:
                 key = protocol.key_message(self._key(page))
                 value = protocol.value(*self._call(self._leader, "Get", key))
-                found[page] = natural(value) or 0
+                found[page] = parse_non_negative_int(value) or 0
         return found
 
     def _remove(self, pages: t.Iterable[int]) -> None:

@@ -10,7 +10,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster.names import PREFIX, RESTORE
 from ..k8s.ways_in import api_sources, ways_in
-from ..untrusted import parse
+from ..untrusted import parse_json
 
 BEFORE = f"{PREFIX}ingress"  # annotation of a narrowed network policy: as it was
 
@@ -46,7 +46,7 @@ def widened(policy: Object, original: Object) -> Object:
         written over.
     """
     try:
-        ingress = parse(policy["metadata"]["annotations"].get(BEFORE))
+        ingress = parse_json(policy["metadata"]["annotations"].get(BEFORE))
     except ValueError:
         ingress = (original.get("spec") or {}).get("ingress")
     return {

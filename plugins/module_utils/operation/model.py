@@ -19,7 +19,7 @@ from ..cluster.content import Pace, measure_pace
 from ..cluster.model import Member, Observation, Reason, Verdict
 from ..cluster.raft import heads
 from ..cluster.verdict import stuck
-from ..reasons import rule_of
+from ..reasons import get_rule
 
 ROUNDS = 2  # how often a plan may begin, the first time included
 WRITES = 50  # without a gain; a step needs a handful
@@ -189,7 +189,7 @@ def gained(before: Stability, now: Stability, facts: t.Iterable[Fact], wrote: bo
 
 def _well(seen: Observation, verdict: Verdict) -> frozenset[int]:
     """Ordinals against which nothing is said; what is said of no member in particular is said of all."""
-    against = {r.member for r in verdict.reasons if not rule_of(r.code).consequence}
+    against = {r.member for r in verdict.reasons if not get_rule(r.code).is_side_effect}
     if None in against:
         return frozenset()
     return frozenset(m.ordinal for m in seen.members if m.pod and m.ordinal not in against)

@@ -8,7 +8,7 @@ import json
 import typing as t
 
 from ..errors import Refused
-from ..untrusted import parse_object
+from ..untrusted import parse_json_object
 
 NOBODY = -1  # in place of an ordinal
 MOST = 1000  # that an ordinal, or a number of members, is believed to be
@@ -64,7 +64,7 @@ def read(kind: type[N], annotations: t.Mapping[str, str], key: str) -> N | None:
         return None
 
     try:
-        said = parse_object(annotations[key])
+        said = parse_json_object(annotations[key])
     except ValueError:
         said = {}
 

@@ -9,7 +9,7 @@ from ..cluster.verdict import behind
 from ..reasons import RULES
 from .model import Stability
 
-STUCK = {code for code, rule in RULES.items() if rule.stuck}  # a pod's trouble is its state
+STUCK = {code for code, rule in RULES.items() if rule.is_stuck}  # a pod's trouble is its state
 AWAY = {"gone", "stopping", "starting", "silent", *STUCK}  # a member in one of these has a clock of its own
 
 

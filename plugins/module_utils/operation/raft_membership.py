@@ -17,7 +17,7 @@ from ..cluster.content import differences, doubts, whole
 from ..cluster.model import Member, Observation, Reason, Verdict
 from ..cluster.raft import Limits, caught_up, empty, follows, heads, lag, majorities
 from ..cluster.verdict import without_reasons
-from ..reasons import rule_of
+from ..reasons import get_rule
 from ..server.metrics import GroupView
 from . import notes
 
@@ -85,7 +85,7 @@ def others_aside(seen: Observation, verdict: Verdict) -> list[Reason]:
     """The same of members whose claim is set aside, as where two of five are lost, or that are fenced."""
     aside = {m.ordinal for m in seen.members if m.pod is None and m.claim and m.claim.terminating}
     aside |= {m.ordinal for m in seen.members if fenced(m, seen)}
-    return [r for r in verdict.reasons if aside and (r.member in aside or rule_of(r.code).consequence)]
+    return [r for r in verdict.reasons if aside and (r.member in aside or get_rule(r.code).is_side_effect)]
 
 
 def leader(verdict: Verdict) -> int | None:

@@ -214,8 +214,8 @@ def build(receipt: Receipt) -> dict[str, t.Any]:
         "seconds": None if receipt.ended is None else round(receipt.ended - receipt.started, 3),
     }
 
-    redactor = Redactor(kept=(receipt.namespace, receipt.name, receipt.operation))
-    return t.cast(dict[str, t.Any], redactor.everywhere(redactor.tree(whole)))
+    redactor = Redactor(public_values=(receipt.namespace, receipt.name, receipt.operation))
+    return t.cast(dict[str, t.Any], redactor.redact_known_secrets(redactor.redact_object(whole)))
 
 
 def key(receipt: Receipt) -> str:

@@ -14,9 +14,9 @@ import time
 import typing as t
 from dataclasses import dataclass
 
-from ..errors import Conflict, PcError, Refused, Unauthorized, Unreachable, Unserved
+from ..errors import ApiServerFailing, Conflict, PcError, Refused, Unauthorized, Unreachable
 from ..timing import Timing
-from ..wait import away_line, observe_or_wait
+from ..wait import format_api_outage, observe_or_wait
 from .lease import LeaseHolder
 from .lease_rules import not_allowed_to_act
 from .model import Hold, Wait
@@ -163,7 +163,7 @@ class Loop(t.Generic[S]):
 
         try:
             wrote = self._acted(action, state)
-        except (Unauthorized, Unserved):  # who may not write, or cannot, turns nothing back
+        except (Unauthorized, ApiServerFailing):  # who may not write, or cannot, turns nothing back
             raise
         except PcError as failure:
             turned = self._turned_back(state, failure)
@@ -229,7 +229,7 @@ class Loop(t.Generic[S]):
             return False
         except Unreachable as away:
             # Half of it is done, and only the next run knows how to go on; or it has failed for long enough.
-            if away.partial.get("changed") or self._waited_in_vain(away):
+            if away.partial_result.get("changed") or self._waited_in_vain(away):
                 raise
             return False
         self._unserved = None
@@ -239,8 +239,8 @@ class Loop(t.Generic[S]):
         now = time.monotonic()
         if self._unserved is None:
             self._unserved = now
-            self.say(away_line(away))
-        return now - self._unserved > away.worth
+            self.say(format_api_outage(away))
+        return now - self._unserved > away.max_retry_seconds
 
     def _turned_back(self, state: S, failure: PcError) -> S:
         turned = self.operation.turn_back(state, failure)

@@ -10,15 +10,15 @@ import secrets
 import socket
 import time
 
-from .. import files
+from .. import local_files
 from ..aliases import Object
 from ..cluster.model import Reason
 from ..cluster.names import labels
-from ..errors import BadInput, PcError, retry_conflicts
+from ..errors import BadInput, PcError, retry_on_conflict
 from ..k8s.client import Kube
 from ..k8s.rest import FIELD_MANAGER
 from ..redact import Redactor
-from ..untrusted import parse_object
+from ..untrusted import parse_json_object
 from . import receipt as operation_receipt
 from .receipt import Receipt
 
@@ -59,7 +59,7 @@ def store(kube: Kube, receipt: Receipt) -> str:
         version = {"resourceVersion": live["metadata"]["resourceVersion"]}
         kube.merge("ConfigMap", receipt.namespace, name, {"metadata": version, "data": change})
 
-    retry_conflicts(write)
+    retry_on_conflict(write)
     return new
 
 
@@ -69,7 +69,7 @@ def stored(kube: Kube, namespace: str, name: str) -> list[Object]:
     found = []
     for _key, text in sorted((live.get("data") or {}).items(), reverse=True):
         try:
-            found.append(parse_object(text))
+            found.append(parse_json_object(text))
         except ValueError:
             continue  # somebody edited it
     return found
@@ -85,11 +85,15 @@ def keep(receipt: Receipt, dest: str | None) -> str:
     if dest == "":
         return ""
 
-    folder = os.path.join(files.place("receipt_dest", dest, "receipts"), receipt.namespace, receipt.name)
+    folder = os.path.join(
+        local_files.resolve_output_directory("receipt_dest", dest, "receipts"),
+        receipt.namespace,
+        receipt.name,
+    )
     path = os.path.join(folder, operation_receipt.key(receipt))
 
     try:
-        files.put(path, operation_receipt.text(receipt) + "\n")
+        local_files.write_atomically(path, operation_receipt.text(receipt) + "\n")
         old = operation_receipt.surplus(os.listdir(folder), os.path.basename(path))
     except OSError as exc:
         raise BadInput(
@@ -116,7 +120,7 @@ def tell(kube: Kube, set_object: Object, kind: str, code: str, message: str) -> 
     try:
         kube.create(event(set_object, kind, code, message, time.time()))
     except PcError as exc:
-        return Reason("event_not_written", exc.words)
+        return Reason("event_not_written", exc.full_message)
     return None
 
 
@@ -140,7 +144,7 @@ def event(set_object: Object, kind: str, code: str, message: str, now: float) ->
         "involvedObject": about,
         "type": kind,
         "reason": camel(code),
-        "message": Redactor().line(message).encode()[:LONGEST].decode("utf-8", "ignore"),
+        "message": Redactor().redact_text(message).encode()[:LONGEST].decode("utf-8", "ignore"),
         "firstTimestamp": stamp,
         "lastTimestamp": stamp,
         "count": 1,

@@ -8,14 +8,14 @@ import contextlib
 import typing as t
 from functools import cached_property
 
-from ..aliases import Say
+from ..aliases import Log
 from ..cluster import members
 from ..cluster.observe import Observer
 from ..cluster.raft import LAG_SPEC
 from ..context import ModuleContext
 from ..errors import Refused, raise_first
 from ..k8s.client import Kube
-from ..timing import PATIENCE_SPEC, STABLE_SPEC, STEP_TIMEOUT_SPEC
+from ..timing import STABLE_SECONDS_SPEC, STEP_TIMEOUT_SPEC, STUCK_TIMEOUT_SPEC
 from ..wait import Waiter
 from . import budget
 from .lease import WAIT_SECONDS, Lease, unfinished_restore
@@ -23,9 +23,9 @@ from .lease_rules import not_allowed_to_act
 
 # The options of every operation that waits for members and leaves a receipt.
 WAIT_SPEC: dict[str, t.Any] = {
-    **STABLE_SPEC,
+    **STABLE_SECONDS_SPEC,
     **STEP_TIMEOUT_SPEC,
-    **PATIENCE_SPEC,
+    **STUCK_TIMEOUT_SPEC,
     **LAG_SPEC,
     "receipt_dest": {"type": "path"},
     "progress_file": {"type": "path"},
@@ -56,7 +56,7 @@ class RunContext(contextlib.ExitStack):
         super().__init__()
         self.module = job
         self.operation = operation
-        self.log: Say = job.progress.say
+        self.log: Log = job.progress.log
         self._blocks_evictions = blocks_evictions
         self._lease_scope = lease_scope or job.name
         self._lease_wait_seconds = lease_wait_seconds

@@ -15,7 +15,7 @@ from __future__ import annotations
 import abc
 import typing as t
 
-from ..aliases import Map, Object
+from ..aliases import Object, ReadOnlyDict
 from ..cluster.model import Reason
 from ..errors import PcError, Refused
 from . import records
@@ -29,7 +29,7 @@ class Plan(t.NamedTuple):
     """What the first observation shows."""
 
     has_changes: bool
-    result: Map  # extra return values for a run that ends with the plan, such as its summary
+    result: ReadOnlyDict  # extra return values for a run that ends with the plan, such as its summary
     evictions_blocked: bool = False  # a killed run left the PodDisruptionBudget at 0
 
 
@@ -135,11 +135,15 @@ def run_procedure(procedure: Procedure[S]) -> Object:
             loop = Loop(procedure.start(), run, run.module.progress, procedure.watchers)
             ended = _run_loop(procedure, loop)
         except PcError as error:
-            procedure.changed |= bool(error.partial.get("changed"))
+            procedure.changed |= bool(error.partial_result.get("changed"))
             if loop or procedure.changed:
                 ending = Ending("failed", str(error), error.reason)
                 _record(procedure, ending, started_at, run.kube.now())
-                error.partial = {**procedure.result, **error.partial, "changed": procedure.changed}
+                error.partial_result = {
+                    **procedure.result,
+                    **error.partial_result,
+                    "changed": procedure.changed,
+                }
             raise
         return _finish(procedure, ended, started_at)
 
@@ -178,7 +182,7 @@ def _finish(procedure: Procedure[S], ended: Ended[S], started_at: float) -> Obje
             raise ending.error
         procedure.follow_up(ended)
     except PcError as error:
-        error.partial = {**procedure.result, **error.partial, **status}
+        error.partial_result = {**procedure.result, **error.partial_result, **status}
         raise
     return {"summary": ending.summary, **procedure.result, **status}
 
@@ -212,4 +216,4 @@ def build_stop_error(title: str, reasons: t.Sequence[Reason]) -> Refused:
     """Return the error for an operation that stopped. The first reason gives its code and message."""
     first = reasons[0]
     text = f"{title} holds: {first.code}: {first.message}"
-    return Refused(first.code, text, partial={"reasons": [reason.row() for reason in reasons]})
+    return Refused(first.code, text, partial_result={"reasons": [reason.row() for reason in reasons]})

@@ -19,11 +19,11 @@ from ..k8s import rest
 from ..k8s.client import Kube, live_set
 from ..k8s.sets import patch_beside_pods
 from ..k8s.volumes import patch_volume
-from ..reasons import rule_of
+from ..reasons import get_rule
 from ..server import calls
 from ..server.profiles import Profile
 from ..timing import read_timing
-from ..wait import attempts
+from ..wait import poll_until_timeout
 from . import model, pods, steps
 from .model import Hold, Stability, Wait
 from .receipt import Receipt
@@ -109,8 +109,8 @@ class Stepper(Operation[Look]):
     def first_look(self) -> Look:
         """The look that a plan stands on: an election is waited for, and writers are measured."""
         look = self._look(Stability())
-        for _attempt in attempts(self.goal.patience, self.pause):
-            if not any(rule_of(r.code).passes or r.code in STARTING for r in look.verdict.reasons):
+        for _attempt in poll_until_timeout(self.goal.stuck_timeout, self.pause):
+            if not any(get_rule(r.code).is_transient or r.code in STARTING for r in look.verdict.reasons):
                 break
             look = self._look(look.roll)
 
@@ -181,7 +181,7 @@ class Stepper(Operation[Look]):
         if not isinstance(action, Ask):
             self.write(action, state)
         elif words := self._refused(action, state):
-            self.progress.tell([f"{state.name(action.leader)} does not do it: {words}"])
+            self.progress.log_changes([f"{state.name(action.leader)} does not do it: {words}"])
             return False
         self.written.append(action)
         return True
@@ -242,7 +242,7 @@ class _StepperProcedure(Procedure[Look]):
     def check(self) -> None:
         """Check the account's permissions, then show the plan."""
         raise_first(list(self._find_missing_rights()))
-        self.run.module.progress.tell([f"plan: {line}" for line in self.result["plan"]])
+        self.run.module.progress.log_changes([f"plan: {line}" for line in self.result["plan"]])
 
     def _find_missing_rights(self) -> t.Iterator[Refused]:
         job = self.run.module

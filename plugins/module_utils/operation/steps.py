@@ -17,7 +17,7 @@ from ..cluster.names import going, let_go, with_own_ordinals
 from ..cluster.raft import Limits
 from ..cluster.verdict import behind
 from ..k8s.objects import owners
-from ..reasons import rule_of
+from ..reasons import get_rule
 from ..server.profiles import PROFILES, Profile
 from ..server.protocol import Call
 from ..timing import Timing
@@ -171,15 +171,15 @@ def patch_set(look: Look, line: str, annotations: t.Mapping[str, str | None], **
 
 def patiently(look: Look, *reasons: Reason) -> Wait | Hold:
     """Wait, but less long for what seldom mends by itself."""
-    lasting = [r for r in reasons if rule_of(r.code).stuck or rule_of(r.code).lasting]
-    if lasting and look.roll.gain.waited >= look.times.patience:
+    lasting = [r for r in reasons if get_rule(r.code).is_stuck or get_rule(r.code).needs_intervention]
+    if lasting and look.roll.gain.waited >= look.times.stuck_timeout:
         return Hold(tuple(dict.fromkeys([*lasting, *reasons])))
     return model.patiently(look.roll.gain, look.times.step_timeout, reasons)
 
 
 def ill(look: Look, but: t.Container[int | None] = ()) -> list[Reason]:
     """What speaks against health, but for these ordinals and what follows from their absence."""
-    return [r for r in look.verdict.reasons if r.member not in but and not rule_of(r.code).consequence]
+    return [r for r in look.verdict.reasons if r.member not in but and not get_rule(r.code).is_side_effect]
 
 
 def unproven(look: Look, but: t.Container[int | None] = ()) -> Wait | Hold | None:

@@ -24,7 +24,7 @@ from ..context import ModuleContext
 from ..copies.seed_options import parse_discard_messages
 from ..deploy import remains, settings
 from ..deploy.in_use import has_shard_failover
-from ..errors import Refused, after, raise_first
+from ..errors import Refused, raise_first, report_changed_on_error
 from ..expand import decide
 from ..k8s import asked
 from ..k8s.quantities import quantity
@@ -69,13 +69,13 @@ def recovered(job: ModuleContext) -> Object:
 
     if looking.check_mode and done["plan"]:
         summary = f"nothing was changed; to do it, type pc_confirm={job.name}"
-        job.progress.say(summary)
+        job.progress.log(summary)
         done |= {"changed": job.check_mode, "state": "planned", "summary": summary, "then": []}
     return {**NOTHING_FOLLOWS, **done}
 
 
 def _handed_on(job: ModuleContext, plan: list[str], *then: str, **facts: t.Any) -> Object:
-    job.progress.tell([f"plan: {line}" for line in plan])
+    job.progress.log_changes([f"plan: {line}" for line in plan])
     return {"changed": False, "state": "done", "summary": plan[0], "plan": plan, "then": list(then), **facts}
 
 
@@ -172,7 +172,7 @@ class Recovery(Stepper):
         done = self.run(look, "every member has its volume, and serves")
         if self.job.check_mode:
             return done
-        with after(changed=done["changed"]):
+        with report_changed_on_error(changed=done["changed"]):
             rest = self._replaced() if found.majority else Recovery(self.job).result(may_copy)
         concerns = [*done["concerns"], *rest.get("concerns", ())]
         return {**done, **rest, "concerns": concerns, "changed": done["changed"] or bool(rest)}

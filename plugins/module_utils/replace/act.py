@@ -22,7 +22,7 @@ from ..copies.file_clone import FileCopier, bytes_to_copy
 from ..copies.pod_blocker import Holder
 from ..copies.snapshot_clone import Seed, VolumeCopier
 from ..deploy.in_use import has_shard_failover
-from ..errors import Conflict, PcError, Refused, Unreachable, attempt, raise_first
+from ..errors import Conflict, PcError, Refused, Unreachable, call_or_describe_error, raise_first
 from ..k8s.client import Kube, live_set
 from ..k8s.volume_specs import reclaim
 from ..k8s.volumes import ClaimRef, is_for, patch_volume
@@ -152,7 +152,7 @@ class Replacement(Operation[State]):
 
     def _volume(self, name: str) -> Volume | Reason | None:
         """A PersistentVolume; None where there is none."""
-        found = attempt(Reason, self.kube.get, "PersistentVolume", name) if name else None
+        found = call_or_describe_error(Reason, self.kube.get, "PersistentVolume", name) if name else None
         return volume_view(found) if isinstance(found, dict) else found
 
     def decide(self, state: State) -> Action:

@@ -15,7 +15,7 @@ from ..cluster.names import HELD, HOLD, LEFT, RELEASED, SEEDED, ReplacementNote
 from ..errors import Refused
 from ..k8s.volume_commands import removal
 from ..operation import raft_membership
-from ..reasons import rule_of
+from ..reasons import get_rule
 from ..volumes.model import Volume
 from . import decide, pause, seed
 from .model import Goal, State
@@ -59,7 +59,7 @@ def _against(look: State, goal: Goal, live: Object | None) -> list[Reason]:
         against = raft_membership.blockers(
             case.membership, look.seen, look.verdict, goal.limits, keeps_vote=note.by_copy
         )
-        found = [r for r in against if not rule_of(r.code).passes]  # an election is waited for
+        found = [r for r in against if not get_rule(r.code).is_transient]  # an election is waited for
         if note.by_copy:
             found += seed.source_blockers(look, goal)
         if note.by_copy and note.phase == HELD and goal.file_bytes is not None:

@@ -18,7 +18,7 @@ from ..cluster.verdict import behind
 from ..operation import model, raft_membership
 from ..operation.model import Hold, Wait, timed_out
 from ..operation.raft_membership import OUTSIDE, WAITING, Membership, membership_of
-from ..reasons import rule_of
+from ..reasons import get_rule
 from ..volumes.model import Volume
 from . import messages, pause, seed
 from .model import (
@@ -175,7 +175,7 @@ def needless(membership: Membership, verdict: Verdict, goal: Goal) -> list[Reaso
     if goal.discard:
         return []
     if not membership.serves:
-        return [r for r in verdict.reasons if r.member == m.ordinal and rule_of(r.code).volume_unharmed]
+        return [r for r in verdict.reasons if r.member == m.ordinal and get_rule(r.code).volume_intact]
 
     data = "its volume is not lost"
     if claim is None or claim.phase == "Lost" or claim.terminating:
@@ -221,7 +221,7 @@ def _paused(look: State, goal: Goal, membership: Membership, note: ReplacementNo
 
     held = pause.lasts(look, source)
     # Where the source stays away, the member on the copy is what brings a majority back.
-    lost = source.raft is None and look.gain.waited >= goal.patience
+    lost = source.raft is None and look.gain.waited >= goal.stuck_timeout
     stopped = not members.runs(look.seen, goal.ordinal)  # no note is reason enough to stop it
     if note.phase == SEEDED and stopped and (held or lost):
         return seed.hand_over(look, goal, membership.member, note)
@@ -293,7 +293,7 @@ def _coming(look: State, goal: Goal, membership: Membership, note: ReplacementNo
         return anew(m, look, goal, note, why)
     if content.whole(m, look.seen) is False and not is_behind:
         return _incomplete(m, look, goal, note)
-    if raft_membership.held_up(m, look.verdict) and look.gain.waited >= goal.patience:
+    if raft_membership.held_up(m, look.verdict) and look.gain.waited >= goal.stuck_timeout:
         return anew(m, look, goal, note, "has come back, and its leader does not end to fill it")
     if first := _half_way(look, goal, membership, note):
         return first
@@ -330,7 +330,7 @@ def _incomplete(m: Member, look: State, goal: Goal, note: ReplacementNote) -> Ac
 def _half_way(look: State, goal: Goal, membership: Membership, note: ReplacementNote) -> Action | None:
     """For a member whose join has stopped; one that joins by itself is given time for it."""
     half = look.memory.half
-    patient = look.memory.half_for < goal.patience
+    patient = look.memory.half_for < goal.stuck_timeout
     if not half or raft_membership.blockers(membership, look.seen, look.verdict, goal.limits):
         return None
     if patient and (half == OUTSIDE or not goal.taken_in):

@@ -14,7 +14,7 @@ from ..cluster.names import DONE, LEFT, RELEASED, SEEDED
 from ..operation import progress
 from ..operation.model import Hold, Wait
 from ..operation.raft_membership import Membership
-from ..reasons import rule_of
+from ..reasons import get_rule
 from . import decide
 from .model import (
     Action,
@@ -150,7 +150,7 @@ def _whole(action: Action, told: bool) -> str:
     first = action.reasons[0]
     if isinstance(action, Hold):
         return f"holds: {first.code}: {first.message}"
-    quiet = told or "replace" in rule_of(first.code).quiet
+    quiet = told or "replace" in get_rule(first.code).silent_in_operations
     return "" if quiet else f"waits: {first.code}: {first.message}"
 
 

@@ -18,11 +18,7 @@ from ..cluster.shard_loss import Loss
 from ..context import ModuleContext
 from ..copies.seed_options import copier_of, parse_discard_messages
 from ..deploy import destroy
-from ..errors import (
-    Refused,
-    after,
-    raise_first,
-)
+from ..errors import Refused, raise_first, report_changed_on_error
 from ..operation import raft_membership
 from ..operation.reconcile import Ended
 from ..operation.run_context import RunContext
@@ -43,7 +39,7 @@ def goal_of(job: ModuleContext, ordinal: int, discard: bool, source: int | None 
         discard,
         stable_seconds=times.stable_seconds,
         step_timeout=times.step_timeout,
-        patience=times.patience,
+        stuck_timeout=times.stuck_timeout,
         taken_in=bool(profile.learner_path),
         namespace=job.namespace,
         limits=times.limits,
@@ -220,7 +216,7 @@ def from_dead_node(job: ModuleContext, goal: Goal, fill: str) -> dict[str, t.Any
     if not needs_volume:
         return left
 
-    with after(changed=left["changed"]):
+    with report_changed_on_error(changed=left["changed"]):
         done = replace_member(job, goal, fill)
     both = {name: [*left[name], *done[name]] for name in ("plan", "concerns")}
     return {**done, **both, "changed": left["changed"] or done["changed"]}

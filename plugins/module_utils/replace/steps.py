@@ -14,7 +14,7 @@ from ..cluster.model import Claim, Member, Pod, Reason, SetView
 from ..cluster.names import DONE, HELD, HOLD, ReplacementNote
 from ..operation import model
 from ..operation.model import Hold
-from ..reasons import rule_of
+from ..reasons import get_rule
 from ..volumes.model import Volume
 from .model import Action, AddFinalizer, DeleteClaim, DiscardCopy, Goal, Keep, State, Stop, WriteNote
 
@@ -82,7 +82,7 @@ def stop(pod: Pod, look: State, goal: Goal) -> Action:
 
 def patiently(look: State, goal: Goal, *reasons: Reason) -> Action:
     """Wait, but less long for what only another operation or somebody's decision puts right."""
-    lasting_first = sorted(reasons, key=lambda r: not rule_of(r.code).lasting)
-    if look.gain.waited >= goal.patience and rule_of(lasting_first[0].code).lasting:
+    lasting_first = sorted(reasons, key=lambda r: not get_rule(r.code).needs_intervention)
+    if look.gain.waited >= goal.stuck_timeout and get_rule(lasting_first[0].code).needs_intervention:
         return Hold(tuple(lasting_first))
     return model.patiently(look.gain, goal.step_timeout, reasons)

@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field
 
-from ..aliases import Map
+from ..aliases import ReadOnlyDict
 from ..server.versions import tag
 from .parse import (
     Led,
@@ -179,7 +179,7 @@ def operation(said: t.Any) -> Operation | None:
     )
 
 
-def _members(receipt: Map, steps: t.Sequence[Step], led: t.Sequence[Led]) -> tuple[int, ...]:
+def _members(receipt: ReadOnlyDict, steps: t.Sequence[Step], led: t.Sequence[Led]) -> tuple[int, ...]:
     """All of them where the receipt tells them, else those of which it tells something."""
     named = {whole(ordinal) for ordinal in items(receipt.get("members"))}
     named |= {step.ordinal for step in steps}
@@ -188,7 +188,7 @@ def _members(receipt: Map, steps: t.Sequence[Step], led: t.Sequence[Led]) -> tup
     return tuple(sorted(ordinals))
 
 
-def _stops(writer: Map, first: float) -> tuple[tuple[float, float], ...]:
+def _stops(writer: ReadOnlyDict, first: float) -> tuple[tuple[float, float], ...]:
     """When writes stopped and for how long, in seconds; the writer begins with the ``first`` step."""
     found = []
     for stop in rows(writer.get("stops")):
@@ -199,7 +199,7 @@ def _stops(writer: Map, first: float) -> tuple[tuple[float, float], ...]:
     return tuple(found)
 
 
-def _step(said: Map, started: float, seconds: float | None) -> Step:
+def _step(said: ReadOnlyDict, started: float, seconds: float | None) -> Step:
     """:param started: of the operation, in Unix time. :param seconds: how long that took."""
     begun = moment(said.get("begun")) or started
     start = max(0.0, begun - started)
@@ -229,7 +229,7 @@ def _step(said: Map, started: float, seconds: float | None) -> Step:
     )
 
 
-def _lag(said: Map, start: float) -> tuple[tuple[float, int | None], ...]:
+def _lag(said: ReadOnlyDict, start: float) -> tuple[tuple[float, int | None], ...]:
     """How far the member was behind, by seconds since the operation began."""
     found = []
     for point in items(said.get("lag")):
@@ -243,13 +243,13 @@ def _lag(said: Map, start: float) -> tuple[tuple[float, int | None], ...]:
     return tuple(found)
 
 
-def _held(hold: Map) -> Held:
+def _held(hold: ReadOnlyDict) -> Held:
     code = text(hold.get("code"))
     message = text(hold.get("message"))
     return Held(code, message, whole(hold.get("member")))
 
 
-def _claims(facts: Map) -> tuple[Claim, ...]:
+def _claims(facts: ReadOnlyDict) -> tuple[Claim, ...]:
     before = {text(planned.get("claim")): text(planned.get("from")) for planned in rows(facts.get("plan"))}
     found = []
     for claim in rows(facts.get("claims")):

@@ -7,12 +7,12 @@ from __future__ import annotations
 import os
 import typing as t
 
-from .. import files
+from .. import local_files
 from ..errors import BadInput, Refused
 from ..k8s.client import Kube
 from ..operation import records
 from ..operation.receipt import named
-from ..untrusted import parse
+from ..untrusted import parse_json
 from .facts import Operation, operation
 from .page import Content, page
 from .poster import poster
@@ -59,7 +59,7 @@ def read(path: str) -> Operation:
     try:
         with open(os.path.expanduser(path), encoding="utf-8") as file:
             said = file.read(LARGEST + 1)
-        found = operation(parse(said)) if len(said) <= LARGEST else None
+        found = operation(parse_json(said)) if len(said) <= LARGEST else None
     except OSError as exc:
         raise BadInput(
             "files", path, f"cannot be read: {exc.strerror}", "name a receipt that this user may read"
@@ -101,7 +101,7 @@ def put(path: str, text: str, check: bool) -> bool:
 
     if not check:
         try:
-            files.put(path, text)
+            local_files.write_atomically(path, text)
         except OSError as exc:
             raise BadInput(
                 "dest",

@@ -139,7 +139,9 @@ def page(content: Content) -> str:
         import jinja2
         import markupsafe
     except ImportError as exc:
-        raise compat.missing("a report is put together by the Python package jinja2", exc) from exc
+        raise compat.build_missing_library_error(
+            "a report is put together by the Python package jinja2", exc
+        ) from exc
 
     trusted = markupsafe.Markup
     environment: t.Any = jinja2.Environment(

@@ -8,10 +8,10 @@ import itertools
 import typing as t
 from datetime import datetime
 
-from ..aliases import Map
+from ..aliases import ReadOnlyDict
 from ..compat import UTC
 from ..operation.receipt import PHASES
-from ..redact import readable
+from ..redact import sanitize_line
 
 MOST = 60  # of anything
 LONGEST = 600  # characters of a text
@@ -22,7 +22,7 @@ def text(value: t.Any) -> str:
     """One line of a string; nothing of anything else."""
     if not isinstance(value, str):
         return ""
-    return readable(" ".join(value[: 4 * LONGEST].split()), LONGEST)
+    return sanitize_line(" ".join(value[: 4 * LONGEST].split()), LONGEST)
 
 
 def number(value: t.Any) -> float | None:
@@ -37,7 +37,7 @@ def whole(value: t.Any) -> int | None:
     return value if isinstance(value, int) and number(value) is not None else None
 
 
-def table(value: t.Any) -> Map:
+def table(value: t.Any) -> ReadOnlyDict:
     """A table, by text."""
     if not isinstance(value, dict):
         return {}
@@ -50,7 +50,7 @@ def items(value: t.Any) -> list[t.Any]:
     return list(value[:MOST]) if isinstance(value, (list, tuple)) else []
 
 
-def rows(value: t.Any) -> list[Map]:
+def rows(value: t.Any) -> list[ReadOnlyDict]:
     """A list's tables."""
     return [table(row) for row in items(value) if isinstance(row, dict)]
 
@@ -105,14 +105,14 @@ class Change(t.NamedTuple):
     term: int | None
 
 
-def reached(step: Map) -> dict[str, float]:
+def reached(step: ReadOnlyDict) -> dict[str, float]:
     """Seconds into the step at which phases ended; an older receipt says how long each took."""
     told = numbers(step.get("reached"))
     found = {phase: told[phase] for phase in PHASES if phase in told and told[phase] >= 0}
     return found or _added_up(step)
 
 
-def _added_up(step: Map) -> dict[str, float]:
+def _added_up(step: ReadOnlyDict) -> dict[str, float]:
     took = numbers(step.get("durations"))
     away = number(step.get("away_ms"))
 
@@ -155,7 +155,7 @@ def phases(start: float, end: float, ends: t.Mapping[str, float]) -> tuple[Phase
     return tuple(found)
 
 
-def changes(step: Map, start: float, end: float) -> list[Change]:
+def changes(step: ReadOnlyDict, start: float, end: float) -> list[Change]:
     """Who leads from when on; a receipt that is older than that tells it of the step's begin and end."""
     told = rows(step.get("leaders"))
     if not told:
@@ -171,7 +171,7 @@ def changes(step: Map, start: float, end: float) -> list[Change]:
     return found
 
 
-def _leaders(step: Map, side: str, at: float) -> t.Iterator[Change]:
+def _leaders(step: ReadOnlyDict, side: str, at: float) -> t.Iterator[Change]:
     """Of one side of an older receipt's step, which names them by raft id."""
     groups = table(step.get(side)).get("groups")
     for group, said in table(groups).items():

@@ -8,7 +8,7 @@ import os
 import time
 import typing as t
 
-from .. import files as files_
+from .. import local_files as files_
 from ..context import ModuleContext
 from ..errors import BadInput
 from . import files
@@ -28,7 +28,9 @@ def write_report(job: ModuleContext) -> dict[str, t.Any]:
     hour = time.time() // 3600 * 3600
     content = Content(f"{job.name} in {job.namespace}", ops, known, text(want["backups_unknown"]), hour)
     page, picture = files.made(content)
-    base = os.path.join(files_.place("dest", want["dest"], "reports"), f"{job.namespace}-{job.name}")
+    base = os.path.join(
+        files_.resolve_output_directory("dest", want["dest"], "reports"), f"{job.namespace}-{job.name}"
+    )
     changed = [
         files.put(path, said, job.check_mode)
         for path, said in ((f"{base}.html", page), (f"{base}.svg", picture))

@@ -18,7 +18,9 @@ def library() -> t.Any:
     try:
         import drawsvg
     except ImportError as exc:
-        raise compat.missing("a report is drawn by the Python package drawsvg", exc) from exc
+        raise compat.build_missing_library_error(
+            "a report is drawn by the Python package drawsvg", exc
+        ) from exc
     return drawsvg
 
 

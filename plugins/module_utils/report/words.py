@@ -8,7 +8,7 @@ import typing as t
 from datetime import datetime
 
 from ..compat import UTC
-from ..reasons import rule_of
+from ..reasons import get_rule
 from .facts import Backup, Operation, Step
 from .parse import Led
 
@@ -137,7 +137,7 @@ def _of_one(op: Operation) -> str:
 
 def advice(code: str) -> str:
     """What to do about a reason code; nothing where no more is known than the code says."""
-    return rule_of(code).next.replace("``", "")
+    return get_rule(code).next.replace("``", "")
 
 
 def figures(op: Operation) -> list[tuple[str, str]]:

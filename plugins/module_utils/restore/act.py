@@ -20,7 +20,7 @@ from ..nodes.observe import listed_nodes
 from ..operation import client_access
 from ..operation.model import Gain
 from ..operation.reconcile import Operation, Pass
-from ..reasons import rule_of
+from ..reasons import get_rule
 from ..volumes import claims
 from . import belongings, clients, model, objects, plan
 from .decide import decide
@@ -321,7 +321,7 @@ class Restoration(Operation[State]):
         if journal is None or journal.opened or journal.back or self.goal.back:
             return None
 
-        if rule_of(failure.reason).not_ours:
+        if get_rule(failure.reason).control_lost:
             return None
         if not (self.undo or (failure.reason in ("data_damaged", "quorum_lives") and not journal.stopped)):
             return None

@@ -23,7 +23,7 @@ from ..copies.copy import asking
 from ..copies.runner import Runner
 from ..deploy import admin_secret
 from ..deploy.settings import Cluster
-from ..errors import BadInput, Forbidden, PcError, Refused, retry_conflicts
+from ..errors import BadInput, Forbidden, PcError, Refused, retry_on_conflict
 from ..k8s.client import Kube
 from ..k8s.objects import ordinals_of
 from ..k8s.volume_specs import reserve
@@ -150,7 +150,7 @@ class Driller:
     def _reserve_volume(self, ordinal: int, volume: str) -> None:
         filled = ClaimRef(self.journal.namespace, self.journal.copy(ordinal))
         patch = {"spec": reserve("", self.scratch, self.journal.claim(ordinal))["spec"]}
-        retry_conflicts(lambda: patch_volume(self.kube, volume, patch, is_for(filled)))
+        retry_on_conflict(lambda: patch_volume(self.kube, volume, patch, is_for(filled)))
 
     def _delete_fill_pvc(self, ordinal: int) -> None:
         """Call this once the other PVC exists: a user who may not list volumes finds them by their PVCs."""

@@ -47,7 +47,7 @@ def run_drill(job: ModuleContext) -> dict[str, t.Any]:
     if known:  # without one no backup is found
         store.prove(stored, manifest.proof(stored.id, proven, known[0]))
     facts["summary"] = f"backup {stored.id} is proven: a cluster was restored from it, and is gone again"
-    progress.say(facts["summary"])
+    progress.log(facts["summary"])
     return {
         "changed": True,
         "state": "done",

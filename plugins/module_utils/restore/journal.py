@@ -22,7 +22,7 @@ from ..backup import manifest
 from ..backup.manifest import BackupRef
 from ..cluster.names import JOURNAL, PREFIX, RESTORE, claim_name, restore_note
 from ..errors import Refused
-from ..untrusted import fits, parse_object
+from ..untrusted import has_typed_keys, parse_json_object
 
 KEPT = f"{PREFIX}kept"  # annotation of a volume that was kept: since when, and whose it was
 SIGNATURE = "journal.hmac"  # beside the journal's text
@@ -236,11 +236,11 @@ def read(found: Object) -> Journal:
     :raises ValueError: it is none.
     """
     try:
-        said = parse_object(found["data"][JOURNAL])
+        said = parse_json_object(found["data"][JOURNAL])
         _check(said)
         old = {}
         for ordinal, (claim, volume) in said.pop("old").items():
-            if not fits(claim, _CLAIM):
+            if not has_typed_keys(claim, _CLAIM):
                 raise ValueError(f"old {ordinal} is no claim")
             old[int(ordinal)] = Old(claim, str(volume))
         new = {int(ordinal): str(volume) for ordinal, volume in said.pop("new").items()}
@@ -251,8 +251,8 @@ def read(found: Object) -> Journal:
 
 def _check(said: Object) -> None:
     """:raises ValueError: a part is missing, of another type, or out of bounds."""
-    if not fits(said, _PARTS):
-        wrong = [part for part, kind in _PARTS.items() if not fits(said, {part: kind})]
+    if not has_typed_keys(said, _PARTS):
+        wrong = [part for part, kind in _PARTS.items() if not has_typed_keys(said, {part: kind})]
         raise ValueError(f"wrong or missing: {', '.join(wrong)}")
 
     numbers = [said["first"], said["replicas"]]
@@ -262,5 +262,5 @@ def _check(said: Object) -> None:
         raise ValueError(f"a number of members is not between 0 and {manifest.MOST}")
     if not all(isinstance(index, int) for index in said["newest"].values()):
         raise ValueError("newest has more than numbers")
-    if not fits(said["like"], _LIKE):
+    if not has_typed_keys(said["like"], _LIKE):
         raise ValueError("like is no claim")

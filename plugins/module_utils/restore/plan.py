@@ -16,10 +16,10 @@ from ..errors import Refused
 from ..k8s.limits import claims_need, exceeded_quotas
 from ..k8s.volume_commands import removal
 from ..operation.model import Hold, Wait
-from ..reasons import rule_of
+from ..reasons import get_rule
 from ..server import versions
 from ..server.profiles import PROFILES, Profile
-from ..untrusted import fits
+from ..untrusted import has_typed_keys
 from ..volumes.model import EBS
 from . import belongings, model, objects, verify
 from .journal import Journal
@@ -66,7 +66,7 @@ def profile(paper: t.Mapping[str, t.Any], asked: str) -> Profile:
     know is refused as another than that which it takes for it.
     """
     cluster = paper.get("cluster")
-    own = str(cluster["profile"]) if fits(cluster, {"profile": str}) else ""
+    own = str(cluster["profile"]) if has_typed_keys(cluster, {"profile": str}) else ""
     named = own if asked == AUTO else asked
     found = PROFILES.get(named, PROFILES[FIRST])
     try:
@@ -332,7 +332,7 @@ def news(told: str, look: State, action: model.Action) -> tuple[str, str]:
     quiet = False
     word = "holds"
     if isinstance(action, Wait):
-        quiet = "restore" in rule_of(first.code).quiet
+        quiet = "restore" in get_rule(first.code).silent_in_operations
         word = "waits"
     saying = f"{word} {first.code}"
     if quiet or told == saying:

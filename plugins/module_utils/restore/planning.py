@@ -128,7 +128,7 @@ def make_plan(job: ModuleContext, keys: Keys | None, progress: Progress) -> Rest
         paper = admin_secret.completed(job.kube, where, own, facts.sts, want["admin_secret"])
     plan = _filled(job, stored, paper, journal, known, seal)
     for line in plan.lines:
-        progress.say(line)
+        progress.log(line)
     raise_first(refused)
 
     concerns = plan.concerns
@@ -226,7 +226,7 @@ def make_rollback_plan(job: ModuleContext, keys: Keys | None, progress: Progress
 
     lines = restore_plan.rollback(_looked(build_observer(job, {}, seal), back=True), known)
     for line in lines:
-        progress.say(line)
+        progress.log(line)
     return RestorePlan({}, known, seal, tuple(lines), confirmed=_confirmed(job, known.backup))
 
 

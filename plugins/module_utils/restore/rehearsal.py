@@ -11,7 +11,7 @@ from ..copies import copy, jobs
 from ..copies.jobs import Mover
 from ..deploy import admin_secret
 from ..deploy.settings import Cluster
-from ..errors import Conflict, Forbidden, Invalid, Refused
+from ..errors import Conflict, Forbidden, InvalidObject, Refused
 from ..k8s.client import Kube
 from ..k8s.limits import is_quota_error
 from ..server.profiles import Profile
@@ -40,7 +40,7 @@ def rehearse(
     for each in [*wanted(paper, profile, journal, sts), *secrets, *pods(journal, mover, sts)]:
         try:
             kube.create(placed(each, journal), dry_run=True)
-        except Invalid as exc:
+        except InvalidObject as exc:
             if journal.prepared or not is_quota_error(exc):  # a new namespace has none of these
                 raise
         except Conflict:

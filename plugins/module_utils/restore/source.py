@@ -31,7 +31,7 @@ from ..k8s.client import Kube
 from ..k8s.volume_specs import reclaim
 from ..k8s.volumes import ClaimRef, patch_volume
 from ..progress import Progress
-from ..reasons import rule_of
+from ..reasons import get_rule
 from ..server.profiles import Profile
 from ..wait import Waiter
 from . import belongings, objects, verify
@@ -73,7 +73,7 @@ def find(
             return backup, wrong
         if not exact:
             why = wrong or "snapshot_gone"
-            progress.say(f"backup {backup.id} is newer and does not count: {why}")
+            progress.log(f"backup {backup.id} is newer and does not count: {why}")
 
     told = {True: "snapshot_gone", False: "good"}
     states = [f"{backup.id} ({catalog.reason(backup, keys) or told[backup.lost]})" for backup in known]
@@ -90,7 +90,7 @@ def _mention_complete_backup(backups: t.Iterable[Stored], keys: Keys | None, pro
             and not backup.lost
             and manifest.restores_every_member(backup.paper)
         ):
-            progress.say(
+            progress.log(
                 f"backup {backup.id} is older, but has every member's messages: pc_backup_id={backup.id}"
             )
             return
@@ -98,13 +98,13 @@ def _mention_complete_backup(backups: t.Iterable[Stored], keys: Keys | None, pro
 
 def _unbelieved(backup: Stored, keys: Keys | None) -> bool:
     """Is its manifest no more as it was written? There may be another in the repository."""
-    return rule_of(catalog.reason(backup, keys)).unbelieved
+    return get_rule(catalog.reason(backup, keys)).manifest_untrusted
 
 
 def _reader(job: ModuleContext, progress: Progress, paper: Object | None = None) -> Runner:
     """Runs the Jobs that only read; the next backup removes what a killed one leaves."""
     mover = mover_for(job, manifest.labels(job.name, "info"), paper)
-    return Runner(job.kube, mover, progress.say, Waiter(job.params["step_timeout"]))
+    return Runner(job.kube, mover, progress.log, Waiter(job.params["step_timeout"]))
 
 
 def mover_for(job: ModuleContext, labels: t.Mapping[str, str], paper: Object | None) -> Mover:

@@ -19,7 +19,7 @@ from ..cluster.raft import heads
 from ..copies.jobs import map_key
 from ..server.content import Lists, count_digested, digest, lost_records, short_of
 from ..server.metrics import GroupView
-from ..untrusted import parse
+from ..untrusted import parse_json
 
 ORIGINAL = "original."  # before the key of a file that is kept as the backup has it
 
@@ -51,7 +51,7 @@ def rewritten(text: str, source: Who, target: Who) -> str | None:
     change.
     """
     try:
-        said = parse(text)
+        said = parse_json(text)
     except ValueError:
         return _lines(text, source, target)
     if not isinstance(said, dict) or said.get("node_id") != source.id:

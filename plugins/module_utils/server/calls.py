@@ -17,7 +17,7 @@ from ..errors import Forbidden, PcError, Refused, Unreachable
 from ..k8s.client import Kube
 from ..k8s.connections import POOL
 from ..k8s.rest import Reply
-from ..wait import attempts
+from ..wait import poll_until_timeout
 from . import metrics, protocol, records
 from .content import (
     APPLIED,
@@ -89,9 +89,9 @@ def _ask(call: t.Callable[[], Reply]) -> Reply | NoAnswer:
     try:
         return call()
     except Forbidden as exc:
-        return NoAnswer(Answer(False, "forbidden", exc.words))
+        return NoAnswer(Answer(False, "forbidden", exc.full_message))
     except Unreachable as exc:
-        return NoAnswer(Answer(False, _code(str(exc), exc.partial.get("status")), str(exc)))
+        return NoAnswer(Answer(False, _code(str(exc), exc.partial_result.get("status")), str(exc)))
 
 
 def _code(words: str, status: int | None) -> str:
@@ -128,7 +128,7 @@ class KeyValueClient:
         :raises Refused: nobody acknowledges it.
         """
         words = "no member"
-        for _attempt in attempts(self.patience, PAUSE):
+        for _attempt in poll_until_timeout(self.patience, PAUSE):
             for pod in pods:
                 try:
                     said = protocol.written(*self._call(pod, "Set", protocol.set_message(key, value)))
@@ -307,7 +307,7 @@ class Comparer:
     def _wait_until_applied(self, pod: str, head: Head) -> None:
         """Of every group. :raises MalformedReply: it has not applied as much after some seconds."""
         began = time.monotonic()
-        for _attempt in attempts(CATCH_UP, CATCH_UP_PAUSE):
+        for _attempt in poll_until_timeout(CATCH_UP, CATCH_UP_PAUSE):
             now = self._applied(pod)
             behind = [group for group, index in head.applied.items() if now.get(group, -1) < index]
             if not behind:

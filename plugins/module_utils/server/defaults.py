@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..untrusted import natural
+from ..untrusted import parse_non_negative_int
 from .profiles import Profile, Version
 
 Settings = dict[str, int]  # "table.key" -> value
@@ -77,7 +77,7 @@ def effective(
             found[REPLICAS] = 2
 
     for path, value in explicit(profile, config).items():
-        override = natural((env or {}).get(profile.build_variable_name(path), ""))
+        override = parse_non_negative_int((env or {}).get(profile.build_variable_name(path), ""))
         found[path] = value if override is None else override
     return found
 

@@ -9,8 +9,8 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
-from ..redact import quoted
-from ..untrusted import natural, parse, parse_object
+from ..redact import format_safe_excerpt
+from ..untrusted import parse_json, parse_json_object, parse_non_negative_int
 from .profiles import Profile
 from .protocol import MalformedReply, excerpt, first_string, message
 
@@ -61,7 +61,7 @@ def alive(status: int, body: bytes) -> Answer:
 
 def _judged(status: int, body: bytes, good: str, bad_status: int, reasons: set[str]) -> Answer:
     try:
-        said = parse(body)
+        said = parse_json(body)
     except ValueError:
         return Answer(False, "garbled", f"HTTP {status}, not JSON: {excerpt(body)}")
 
@@ -87,10 +87,10 @@ def groups(profile: Profile, status: int, headers: t.Mapping[str, str], body: by
     code = lowered.get("grpc-status", "0")
     words = lowered.get("grpc-message", "")
     if code != "0":
-        raise MalformedReply(f"grpc-status {code}: {quoted(words)}")
+        raise MalformedReply(f"grpc-status {code}: {format_safe_excerpt(words)}")
 
     try:
-        said = parse_object(first_string(message(body)))
+        said = parse_json_object(first_string(message(body)))
     except ValueError as exc:
         raise MalformedReply(f"no JSON object inside the reply: {exc}") from exc
 
@@ -106,7 +106,7 @@ def view(metrics: t.Mapping[str, t.Any]) -> GroupView:
     config = _dict(metrics.get("membership_config"))
     membership = _dict(config.get("membership"))
     listed = _dict(membership.get("nodes"))
-    nodes = {natural(number): _dict(node) for number, node in listed.items()}
+    nodes = {parse_non_negative_int(number): _dict(node) for number, node in listed.items()}
 
     voters = membership.get("configs")
     if not isinstance(voters, list):

@@ -12,8 +12,8 @@ import re
 import typing as t
 from urllib.parse import unquote
 
-from ..redact import quoted
-from ..untrusted import natural
+from ..redact import format_safe_excerpt
+from ..untrusted import parse_non_negative_int
 from .profiles import Profile
 
 HEADERS = {"Content-Type": "application/grpc-web+proto", "X-Grpc-Web": "1"}
@@ -75,8 +75,8 @@ def grpc_status(headers: t.Mapping[str, str], body: bytes) -> Status:
                 name, _colon, value = line.partition(":")
                 said[name.strip().lower()] = value.strip()
 
-    words = quoted(unquote(said.get("grpc-message", "")))
-    return Status(natural(said.get("grpc-status", "")), words)
+    words = format_safe_excerpt(unquote(said.get("grpc-message", "")))
+    return Status(parse_non_negative_int(said.get("grpc-status", "")), words)
 
 
 def message(body: bytes) -> bytes:
@@ -117,7 +117,7 @@ def first_string(found: bytes) -> str:
 
 def excerpt(body: bytes) -> str:
     """The beginning of an answer, for a message."""
-    return repr(quoted(body[:80].decode("utf-8", "replace"))) if body else "an empty body"
+    return repr(format_safe_excerpt(body[:80].decode("utf-8", "replace"))) if body else "an empty body"
 
 
 def _frames(body: bytes) -> t.Iterator[tuple[int, bytes]]:
@@ -173,7 +173,7 @@ def written(status: int, headers: t.Mapping[str, str], body: bytes) -> WriteResu
     named = _FORWARD.search(ended.words)
     return WriteResult(
         acknowledged=ended.code == 0,
-        leader=natural(named[1]) if named else None,
+        leader=parse_non_negative_int(named[1]) if named else None,
         words=f"grpc-status {ended.code}: {ended.words}",
     )
 

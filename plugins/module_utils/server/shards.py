@@ -14,7 +14,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..redact import readable
+from ..redact import sanitize_line
 from . import protocol
 from .profiles import Profile
 from .protocol import MalformedReply
@@ -62,7 +62,7 @@ def stores_messages(profile: Profile) -> bool:
 def format_topics(topics: t.Iterable[str], limit: int = MAX_TOPICS_SHOWN) -> str:
     """Return the distinct topic names as one printable line, such as ``a, b and 3 more``."""
     names = sorted(set(topics))
-    shown = ", ".join(readable(name, MAX_TOPIC_LENGTH) for name in names[:limit])
+    shown = ", ".join(sanitize_line(name, MAX_TOPIC_LENGTH) for name in names[:limit])
     return f"{shown} and {len(names) - limit} more" if len(names) > limit else shown
 
 

@@ -20,9 +20,9 @@ from ..context import ModuleContext
 from ..deploy import node_address
 from ..deploy.in_use import read_broker_access, read_template_config
 from ..errors import BadInput, Refused
-from ..redact import readable
+from ..redact import sanitize_line
 from ..server.profiles import PROFILES
-from ..wait import Clock, Patience, Waited, until_stable
+from ..wait import Clock, StuckDetector, WaitResult, wait_until_stable
 
 Look = tuple[Observation, Verdict]
 MAX_SHARDS_MEASURED = 64  # one request each; enough for the system topics
@@ -36,10 +36,10 @@ def check_health(job: ModuleContext) -> dict[str, t.Any]:
     given = want["min_free_percent"]
     least = LEAST_FREE if given is None else given
     observer = job.new_observer(
-        job.profile_of(None),
+        job.profile_for_statefulset(None),
         measure=least > 0,
         content=want["content"],
-        profile_of=job.profile_of,
+        profile_of=job.profile_for_statefulset,
     )
     progress, version = job.progress, ""
 
@@ -56,26 +56,26 @@ def check_health(job: ModuleContext) -> dict[str, t.Any]:
         if ends := job.kube.login_ends():
             verdict = cluster_verdict.with_concern(verdict, Reason("login_ends", ends))
         if want["wait_timeout"]:
-            progress.tell(report.lines(seen, verdict))
+            progress.log_changes(report.lines(seen, verdict))
         elif want["measure_timeout"] and cluster_verdict.unmeasured(seen, verdict):
-            progress.tell([f"waits: {r.code}: {r.message}" for r in verdict.reasons])
+            progress.log_changes([f"waits: {r.code}: {r.message}" for r in verdict.reasons])
         return seen, verdict
 
     def measured(last: Look, _passed: float) -> bool:
         return not cluster_verdict.unmeasured(*last)
 
-    stuck = Patience[Look](want["wait_patience"], lambda pair: cluster_verdict.stuck(pair[1]))
-    waited = until_stable(
+    stuck = StuckDetector[Look](want["wait_patience"], lambda pair: cluster_verdict.stuck(pair[1]))
+    waited = wait_until_stable(
         look,
-        good=lambda pair: pair[1].healthy,
-        give_up=stuck if want["wait_timeout"] else measured,
-        stable=want["stable_seconds"],
-        timeout=want["wait_timeout"] or want["measure_timeout"],
+        is_good=lambda pair: pair[1].healthy,
+        should_give_up=stuck if want["wait_timeout"] else measured,
+        stable_seconds=want["stable_seconds"],
+        timeout_seconds=want["wait_timeout"] or want["measure_timeout"],
         clock=Clock(pause=lambda seconds: job.kube.wait_for_change("Pod", job.namespace, version, seconds)),
     )
-    seen, verdict = waited.last
+    seen, verdict = waited.last_observation
     live = job.kube.get("StatefulSet", job.name, job.namespace) if seen.set else None
-    observer = replace(observer, profile=job.profile_of(live))
+    observer = replace(observer, profile=job.profile_for_statefulset(live))
     single_copies, warnings = (None, []) if want["wait_timeout"] else _find_single_copies(observer, seen)
     broker = None
     if live:
@@ -123,31 +123,31 @@ def _refuse(want: dict[str, t.Any]) -> None:
 
 
 def _told(
-    waited: Waited[Look],
+    waited: WaitResult[Look],
     verdict: Verdict,
     single_copies: list[dict[str, t.Any]] | None,
     broker: dict[str, t.Any] | None,
     want: dict[str, t.Any],
 ) -> dict[str, t.Any]:
     """The result, or the refusal that carries it."""
-    seen, _verdict = waited.last
-    broker_line = [{"text": readable(broker["summary"]), "state": "note"}] if broker else []
+    seen, _verdict = waited.last_observation
+    broker_line = [{"text": sanitize_line(broker["summary"]), "state": "note"}] if broker else []
     facts = {
         "broker": broker,
         "single_copy_topics": single_copies,
         "changed": False,
         "summary": report.summary(seen, verdict),
         "screen": [*report.screen(seen, verdict), *broker_line],
-        "waited_seconds": round(waited.seconds, 1),
+        "waited_seconds": round(waited.elapsed_seconds, 1),
         **report.result(seen, verdict),
     }
-    if want["must_pass"] and not waited.held:
+    if want["must_pass"] and not waited.is_stable:
         reasons = verdict.reasons or (Reason("not_stable", "it was not healthy for long enough"),)
         first = next((r for r in reasons if r.code == cluster_verdict.stuck(verdict)), reasons[0])
-        late = f" after {waited.seconds:.0f} s" if want["wait_timeout"] else ""
+        late = f" after {waited.elapsed_seconds:.0f} s" if want["wait_timeout"] else ""
         raise Refused(
             first.code,
             f"the cluster is not healthy{late}: {first.code}: {first.message}",
-            partial=facts,
+            partial_result=facts,
         )
     return facts

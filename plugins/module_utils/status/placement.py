@@ -14,7 +14,7 @@ from ..context import ModuleContext
 from ..k8s.client import live_set
 from ..nodes import observe, outage
 from ..operation.costs import read_costs
-from ..redact import readable
+from ..redact import sanitize_line
 
 
 def check_placement(job: ModuleContext) -> dict[str, t.Any]:
@@ -37,13 +37,13 @@ def check_placement(job: ModuleContext) -> dict[str, t.Any]:
             {**each._asdict(), "moves": [move._asdict() for move in each.moves], "election_ms": election_ms}
             for each in outages
         ],
-        "screen": [{"text": readable(text), "state": state} for text, state in screen],
+        "screen": [{"text": sanitize_line(text), "state": state} for text, state in screen],
     }
 
 
 def _outages(job: ModuleContext, live: Object) -> tuple[list[outage.Outage], int]:
     """Those that were asked about, and the milliseconds of an election."""
-    profile = job.profile_of(live)
+    profile = job.profile_for_statefulset(live)
     observer = job.new_observer(profile)
     seen = observer.look()
     verdict = judge(seen, job.health_limits(profile))

@@ -23,6 +23,10 @@ def list_revisions(job: ModuleContext) -> dict[str, t.Any]:
     return {
         "changed": False,
         **history.result(
-            live, pods.result().items, revisions.result().items, job.profile_of(live), job.kube.now()
+            live,
+            pods.result().items,
+            revisions.result().items,
+            job.profile_for_statefulset(live),
+            job.kube.now(),
         ),
     }

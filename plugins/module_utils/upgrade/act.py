@@ -291,7 +291,7 @@ class Update(Operation[State]):
 
 def _due(memory: Stability, goal: Goal) -> float:
     """Seconds until a decision may be due though nothing happens: patience ends, or the step's time."""
-    patience = goal.patience - memory.stuck_for if memory.stuck_code else FULL_SECONDS
+    patience = goal.stuck_timeout - memory.stuck_for if memory.stuck_code else FULL_SECONDS
     left = min(patience, goal.step_timeout - memory.gain.waited)
     return min(FULL_SECONDS, max(UNTAKEN_SECONDS, left))
 

@@ -11,7 +11,7 @@ from ..cluster.members import on_delete, outdated, released, returning, serves, 
 from ..cluster.model import Member, Observation, SetView, Verdict
 from ..cluster.raft import follows, heads, majorities
 from ..operation.model import Stability
-from ..reasons import rule_of
+from ..reasons import get_rule
 
 
 def uneventful(before: Observation, seen: Observation, ordinal: int) -> bool:
@@ -89,10 +89,10 @@ def following(
 
 def only_it_is_broken(verdict: Verdict, m: Member) -> bool:
     """All that speaks against health is its own and curable by a new pod, or follows from its absence."""
-    causes = [reason for reason in verdict.reasons if not rule_of(reason.code).consequence]
+    causes = [reason for reason in verdict.reasons if not get_rule(reason.code).is_side_effect]
     for cause in causes:
         mounts = cause.code == "claim_resizing" and m.claim is not None and awaits_node(m.claim)
-        if cause.member != m.ordinal or not (mounts or rule_of(cause.code).curable):
+        if cause.member != m.ordinal or not (mounts or get_rule(cause.code).fixable_by_new_pod):
             return False
     return bool(causes)
 
@@ -109,7 +109,7 @@ def broken_member(seen: Observation, verdict: Verdict, sts: SetView) -> Member |
         return None
     if any(_comes(other, sts) for other in seen.members):
         return None
-    if not all(rule_of(r.code).curable for r in verdict.reasons if r.member == m.ordinal):
+    if not all(get_rule(r.code).fixable_by_new_pod for r in verdict.reasons if r.member == m.ordinal):
         return None
     if m.pod.started and not _spare(m, seen, verdict):
         return None

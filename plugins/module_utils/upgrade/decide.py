@@ -20,7 +20,7 @@ from ..cluster.verdict import behind
 from ..operation import model
 from ..operation.away import UNASKED, Away
 from ..operation.model import Hold, Stability, Wait
-from ..reasons import rule_of
+from ..reasons import get_rule
 from ..timing import Timing
 from . import candidates
 from .standstill import Companion, next_back, window_kept
@@ -161,7 +161,7 @@ def _stray(state: State, goal: Goal, sts: SetView, moving: list[Member]) -> Reas
         return None
 
     of_others = [r for r in state.verdict.reasons if r.member != m.ordinal]
-    against = [r for r in of_others if not rule_of(r.code).consequence]
+    against = [r for r in of_others if not get_rule(r.code).is_side_effect]
     away = [other for other in moving if other.ordinal != m.ordinal]
     if not against and not away:
         return None
@@ -332,9 +332,9 @@ def _patiently(state: State, goal: Goal, *reasons: Reason) -> Wait | Hold:
 
     stuck_for = min(memory.stuck_for, memory.gain.waited)
     for stuck in state.verdict.reasons:
-        if not rule_of(stuck.code).stuck or stuck.member in ours:
+        if not get_rule(stuck.code).is_stuck or stuck.member in ours:
             continue
-        if stuck_for >= goal.patience:
+        if stuck_for >= goal.stuck_timeout:
             others = [reason for reason in reasons if reason != stuck]
             return Hold.of(stuck, *others)
     return model.patiently(memory.gain, goal.step_timeout, reasons)

@@ -8,7 +8,7 @@ import typing as t
 
 from ..cluster.names import PREFIX, note
 from ..context import ModuleContext
-from ..errors import retry_conflicts
+from ..errors import retry_on_conflict
 from ..k8s.client import live_set
 from ..k8s.sets import patch_beside_pods
 
@@ -17,7 +17,7 @@ def set_paused(job: ModuleContext) -> dict[str, t.Any]:
     """Note it, on the version that was read: a set's status moves while its pods do, and each move is a new
     version.
     """
-    return retry_conflicts(lambda: _noted(job))
+    return retry_on_conflict(lambda: _noted(job))
 
 
 def _noted(job: ModuleContext) -> dict[str, t.Any]:

@@ -13,7 +13,7 @@ from ..cluster.verdict import behind
 from ..operation.model import Hold, Stability, Wait
 from ..operation.progress import AWAY, elapsed, state_of
 from ..operation.receipt import Lead, Side, StepReceipt, append, groups
-from ..reasons import rule_of
+from ..reasons import get_rule
 from ..server.versions import tag
 from .decide import Action, Done, ReachedTarget, ReplacePod, RestoreStrategy
 
@@ -75,7 +75,7 @@ def _waiting(action: Action) -> str:
     first = action.reasons[0]
     if isinstance(action, Hold):
         return f"holds: {first.code}: {first.message}"
-    if first.member is not None or "upgrade" in rule_of(first.code).quiet:
+    if first.member is not None or "upgrade" in get_rule(first.code).silent_in_operations:
         return ""
     return f"waits: {first.code}: {first.message}"
 

@@ -9,9 +9,9 @@ from __future__ import annotations
 import contextlib
 import typing as t
 
-from ..aliases import Object, Say
+from ..aliases import Log, Object
 from ..cluster.views import pod_view
-from ..errors import Forbidden, Invalid, PcError, Refused, Unreachable
+from ..errors import Forbidden, InvalidObject, PcError, Refused, Unreachable
 from ..k8s.client import Kube
 from ..server.profiles import Profile, container
 from ..wait import Clock
@@ -29,7 +29,7 @@ def bring_image(
     image: str,
     nodes: t.Iterable[str],
     timeout: float,
-    tell: Say,
+    tell: Log,
     there: t.Container[str] = (),
 ) -> dict[str, float]:
     """Have it on all these nodes; those that have it already are not asked, unless they ask the registry for
@@ -60,7 +60,7 @@ def bring_image(
 
 
 def bring_back(
-    kube: Kube, profile: Profile, set_object: Object, image: str, pods: t.Iterable[Object], tell: Say
+    kube: Kube, profile: Profile, set_object: Object, image: str, pods: t.Iterable[Object], tell: Log
 ) -> None:
     """A member that serves goes only where its node can have the image of before, which registries and nodes
     forget with time. What else keeps a pod from trying that is no reason to stay.
@@ -77,7 +77,7 @@ def bring_back(
 
 
 def _wait(
-    kube: Kube, namespace: str, name: str, image: str, pods: dict[str, Object], timeout: float, tell: Say
+    kube: Kube, namespace: str, name: str, image: str, pods: dict[str, Object], timeout: float, tell: Log
 ) -> dict[str, float]:
     version = ""
     clock = Clock(pause=lambda seconds: kube.wait_for_change("Pod", namespace, version, seconds))
@@ -131,7 +131,7 @@ def _always_pulled(kube: Kube, pods: t.Iterable[Object]) -> bool:
     for pod in pods:
         try:
             would_be = kube.create(pod, dry_run=True)
-        except (Forbidden, Invalid):  # which is told where one has to be made
+        except (Forbidden, InvalidObject):  # which is told where one has to be made
             return False
         return bool(container(would_be["spec"], images.PULL).get("imagePullPolicy") == "Always")
     return False
@@ -140,7 +140,7 @@ def _always_pulled(kube: Kube, pods: t.Iterable[Object]) -> bool:
 def _create(kube: Kube, pod: Object, node: str) -> Object:
     try:
         return kube.create(pod)
-    except Invalid as exc:
+    except InvalidObject as exc:
         hint = (
             "a quota or an admission policy refuses the pod that brings the image: allow it, or let members"
             " fetch it themselves, ``bring_image: false`` (``pc_bring_image=false``); nothing was changed"

@@ -9,7 +9,7 @@ import typing as t
 from dataclasses import replace
 
 from ..cluster.model import Observation, Reason, Verdict
-from ..errors import attempt
+from ..errors import call_or_describe_error
 from ..operation import receipt, records
 from ..operation.canary import CanaryWriter
 from ..operation.costs import read_costs
@@ -113,7 +113,7 @@ class UpgradeRecorder:
         """
         if ended.writes:
             wrote = of_members(ended.state.seen)
-            said = attempt(Reason, note_data, self._job.kube, self._job.namespace, wrote)
+            said = call_or_describe_error(Reason, note_data, self._job.kube, self._job.namespace, wrote)
             self._concerns += [said] if isinstance(said, Reason) else []
 
     def close(self, state: str, code: str, ended_at: float) -> Receipt:

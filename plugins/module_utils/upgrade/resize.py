@@ -109,6 +109,6 @@ def _asked(look: Look, pod: Object, wanted: Object) -> Action:
 
     words = "; ".join(f"{each['reason']}: {each.get('message', '')}" for each in said if each.get("reason"))
     reason = Reason("not_resized", f"{name}: {words or 'its kubelet is at it'}")
-    if words and has and look.roll.gain.waited >= look.times.patience:
+    if words and has and look.roll.gain.waited >= look.times.stuck_timeout:
         return TakeBack(f"{name}  keeps the resources that it has", pod, has, Hold.of(reason))
     return steps.patiently(look, reason)

@@ -11,7 +11,7 @@ from ..aliases import Object
 from ..cluster import history, members, report, views
 from ..cluster.model import Observation, Reason, Verdict
 from ..context import ModuleContext
-from ..errors import BadInput, Refused, after, raise_first
+from ..errors import BadInput, Refused, raise_first, report_changed_on_error
 from ..k8s.client import live_set
 from ..nodes import drain
 from ..nodes.observe import surroundings
@@ -61,7 +61,7 @@ def _restart(job: ModuleContext, before: Before, progress: Progress) -> dict[str
     raise_first([*checks.nowhere_to_go(seen, chosen.left(seen)), *_refusals(job, before, chosen)])
     if chosen.begun:
         whom = ", ".join(map(str, done)) or "nobody"
-        progress.say(f"goes on with the restart that was begun; restarted within the last hour: {whom}")
+        progress.log(f"goes on with the restart that was begun; restarted within the last hour: {whom}")
     return _go(job, before, chosen, "restart", progress)
 
 
@@ -80,10 +80,10 @@ def _drain(job: ModuleContext, before: Before, progress: Progress) -> dict[str, 
     if not moves and not chosen.begun:
         return _nobody_there(before, names, cordoned)
     if chosen.begun:
-        progress.say("goes on with the drain that was begun")
+        progress.log("goes on with the drain that was begun")
     for line in drain.lines(job.name, moves):
-        progress.say(line)
-    with after(changed=cordoned):
+        progress.log(line)
+    with report_changed_on_error(changed=cordoned):
         done = _go(job, before, chosen, "drain", progress)
     done = {**done, "changed": cordoned or done["changed"], "moves": [move._asdict() for move in moves]}
     return done if job.check_mode else {**done, "free": _free(job, before.live, names, done, progress)}
@@ -113,7 +113,7 @@ def _go(
     going = chosen.left(seen)
     plan = forecast.plan(seen, before.verdict, image, "leader_last", costs, job.profile.clients_feel, going)
     for line in forecast.lines(plan):
-        progress.say(line)
+        progress.log(line)
 
     # what an update has left to do is done; else the strategy is not a restart's to change
     rest = job.params["rest_partition"]
@@ -162,8 +162,10 @@ def _free(job: ModuleContext, live: Object, names: list[str], done: Object, prog
     taken = {pod["spec"].get("nodeName") for pod in pods}
     free = [name for name in names if name not in taken]
     if free:
-        progress.say(f"free of members: {', '.join(free)}")
+        progress.log(f"free of members: {', '.join(free)}")
     if done["state"] == "done" and free != names:
         again = ", ".join(name for name in names if name in taken)
-        raise Refused("node_open", f"a member has come back to {again}: somebody has opened it", partial=done)
+        raise Refused(
+            "node_open", f"a member has come back to {again}: somebody has opened it", partial_result=done
+        )
     return free

@@ -70,7 +70,7 @@ def roll_back(job: ModuleContext) -> dict[str, t.Any]:
             **facts,
         }
     if staged.changed:
-        say = job.progress.say
+        say = job.progress.log
         with leased(job, "rollback"):
             bring_back(kube, job.profile, staged.would_be, wanted, pods, say)
             change.open_engine_port(dry_run=False)

@@ -15,7 +15,7 @@ from ..cluster.model import Observation, Reason
 from ..cluster.names import STAGED
 from ..context import ModuleContext
 from ..deploy.in_use import close_unused_engine_ports
-from ..errors import BadInput, Refused, attempt, raise_first
+from ..errors import BadInput, Refused, call_or_describe_error, raise_first
 from ..k8s.client import live_set
 from ..operation import away, model, records
 from ..operation.model import Hold, Stability
@@ -73,7 +73,7 @@ def _for_this(job: ModuleContext, seen: Observation, aim: Goal) -> Goal:
     if not matters(job.profile.snapshots):
         return aim
     expected = away.restart(job.profile.away_ms, [m.pod for m in seen.members])
-    receipts = attempt(Refused, records.stored, job.kube, job.namespace, job.name)
+    receipts = call_or_describe_error(Refused, records.stored, job.kube, job.namespace, job.name)
     known = [] if isinstance(receipts, Refused) else receipts
     return replace(aim, away=away.limits(expected, known))
 

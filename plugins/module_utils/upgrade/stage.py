@@ -27,7 +27,7 @@ from ..k8s.pod_references import references
 from ..server import versions
 from ..server.profiles import Profile
 from ..volumes.record import passing
-from ..wait import Clock, until_stable
+from ..wait import Clock, wait_until_stable
 from . import checks
 from . import template as upgrade_template
 
@@ -149,13 +149,13 @@ def look(job: ModuleContext, records_installs: bool) -> tuple[Observation, Verdi
         seen = observer.look()
         return seen, cluster_verdict.judge(seen, limits)
 
-    return until_stable(
-        look=judged,
-        good=lambda last: last[1].healthy or not passing(last[1].reasons),
-        stable=0,
-        timeout=PATIENCE,
+    return wait_until_stable(
+        observe=judged,
+        is_good=lambda last: last[1].healthy or not passing(last[1].reasons),
+        stable_seconds=0,
+        timeout_seconds=PATIENCE,
         clock=Clock(),
-    ).last
+    ).last_observation
 
 
 def copy_again(kube: Kube, where: Cluster, template: Object) -> list[Object]:

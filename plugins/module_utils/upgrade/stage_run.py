@@ -65,7 +65,7 @@ def stage_template(job: ModuleContext) -> dict[str, t.Any]:
         )
         warnings = change.open_engine_port(dry_run=True)
         for line in lines(made):
-            progress.say(line)
+            progress.log(line)
         if not job.check_mode:
             _write(job, seen, staged, configs, change, progress)
     elif again or (seen.set and members.outdated(seen, seen.set)):  # a canary may have waited for days
@@ -119,7 +119,7 @@ def _write(
                 image,
                 {pod.node for pod in pods},
                 job.params["image_timeout"],
-                progress.say,
+                progress.log,
                 {pod.node for pod in pods if pod.image == image},
             )
         change.open_engine_port(dry_run=False)

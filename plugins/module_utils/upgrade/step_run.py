@@ -8,7 +8,7 @@ import typing as t
 
 from ..cluster.model import Observation
 from ..context import ModuleContext
-from ..errors import BadInput, after
+from ..errors import BadInput, report_changed_on_error
 from ..k8s.client import live_set
 from .resize_run import resized
 from .run import check_times, goal_of, roll
@@ -27,7 +27,7 @@ def step_partition(job: ModuleContext) -> dict[str, t.Any]:
 
     check_times(job)
     first = resized(job, live) if job.params["in_place"] and job.params["to"] == "all" else {}
-    with after(changed=bool(first.get("changed"))):
+    with report_changed_on_error(changed=bool(first.get("changed"))):
         done = roll(job, goal, "rolling", "update")
     return {**done, **{name: first[name] for name in ("changed", "receipt_path") if first and not done[name]}}
 

@@ -36,5 +36,5 @@ def check_pvcs(job: ModuleContext) -> dict[str, t.Any]:
     if job.params["must_pass"] and found.reasons:
         first = found.reasons[0]
         text = f"the claims are not as they should be: {first.code}: {first.message}"
-        raise Refused(first.code, text, partial=facts)
+        raise Refused(first.code, text, partial_result=facts)
     return facts

@@ -11,10 +11,10 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import names
-from ..errors import Conflict, Refused, retry_conflicts
+from ..errors import Conflict, Refused, retry_on_conflict
 from ..k8s.client import Kube
 from ..k8s.objects import owners
-from ..wait import attempts
+from ..wait import poll_until_timeout
 from . import data_note
 from .data_note import DataNote
 
@@ -41,7 +41,7 @@ def note_data(
                 written.add(name)
 
     if wanted:
-        retry_conflicts(write, ATTEMPTS)
+        retry_on_conflict(write, ATTEMPTS)
     return sorted(written)
 
 
@@ -80,7 +80,7 @@ def retain(kube: Kube, set_object: Object, pods: t.AbstractSet[str], seconds: fl
     generation = written["metadata"]["generation"]
     ours = pods | {meta["uid"]}
 
-    for _attempt in attempts(seconds, PAUSE):
+    for _attempt in poll_until_timeout(seconds, PAUSE):
         # Once the controller has seen the policy it gives no claim an owner any more. It takes the owner away
         # only where the member has a pod.
         live = kube.get("StatefulSet", meta["name"], meta["namespace"]) or {}

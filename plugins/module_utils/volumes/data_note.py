@@ -19,7 +19,7 @@ from ..k8s.objects import ordinals_of
 from ..operation.notes import MOST
 from ..server import versions
 from ..server.profiles import Profile, container
-from ..untrusted import fits, parse_object
+from ..untrusted import has_typed_keys, parse_json_object
 
 DATA = f"{PREFIX}data"
 _IMAGE = re.compile(r"[0-9A-Za-z][0-9A-Za-z._:/@-]{0,300}")
@@ -37,10 +37,10 @@ class DataNote(t.NamedTuple):
 def read(claim: Object) -> DataNote | None:
     """What a claim says of its data; None where it says nothing, or nothing that was written here."""
     try:
-        said = parse_object((claim["metadata"].get("annotations") or {}).get(DATA, ""))
+        said = parse_json_object((claim["metadata"].get("annotations") or {}).get(DATA, ""))
     except ValueError:
         return None
-    known = fits(said, {"image": str, "members": int}) and _IMAGE.fullmatch(said["image"])
+    known = has_typed_keys(said, {"image": str, "members": int}) and _IMAGE.fullmatch(said["image"])
     return DataNote(said["image"], said["members"]) if known and said["members"] >= 0 else None
 
 

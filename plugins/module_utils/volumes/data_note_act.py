@@ -10,7 +10,7 @@ from ..cluster.model import Reason
 from ..cluster.observe import AUTO, Observer
 from ..cluster.raft import Limits
 from ..cluster.verdict import judge
-from ..errors import Refused, attempt
+from ..errors import Refused, call_or_describe_error
 from . import data_note
 from .claims import KIND, note_data
 
@@ -39,7 +39,7 @@ def note_members(observer: Observer, dry_run: bool) -> tuple[list[str], list[str
         return [], silent
 
     notes = data_note.of_members(seen)
-    said = attempt(Refused, note_data, kube, namespace, notes, dry_run)
+    said = call_or_describe_error(Refused, note_data, kube, namespace, notes, dry_run)
     wrote = [] if isinstance(said, Refused) else said  # the members serve all the same
     return wrote, [name for name in silent if name not in wrote]
 
@@ -48,5 +48,5 @@ def note_new(observer: Observer) -> list[Reason]:
     """Note it after an operation that has made claims, whose success an error does not undo. Members that do
     not prove themselves at this look are noted by the next deployment.
     """
-    said = attempt(Reason, note_members, observer, False)
+    said = call_or_describe_error(Reason, note_members, observer, False)
     return [said] if isinstance(said, Reason) else []

@@ -23,7 +23,7 @@ from ..cluster.views import (
     usage,
     usages,
 )
-from ..errors import attempt
+from ..errors import call_or_describe_error
 from ..k8s.client import Kube
 from ..k8s.connections import POOL
 from ..k8s.events import event_time, event_words, newest_event
@@ -56,8 +56,10 @@ class Storage:
 
     def _look(self, pool: ThreadPoolExecutor) -> Facts:
         asked_set = pool.submit(self.kube.get, "StatefulSet", self.name, self.namespace)
-        asked_pods = pool.submit(attempt, Reason, lambda: self.kube.find("Pod", self.namespace).items)
-        asked_snapshots = pool.submit(attempt, Reason, self._snapshots)
+        asked_pods = pool.submit(
+            call_or_describe_error, Reason, lambda: self.kube.find("Pod", self.namespace).items
+        )
+        asked_snapshots = pool.submit(call_or_describe_error, Reason, self._snapshots)
         claims = self.kube.find("PersistentVolumeClaim", self.namespace).items
 
         sts = asked_set.result()
@@ -85,17 +87,19 @@ class Storage:
             kind: str, names: t.Iterable[str | None], view: t.Callable[[Object], T]
         ) -> dict[str, Future[T | Reason | None]]:
             return {
-                name: pool.submit(attempt, Reason, self._one, kind, name, view) for name in set(names) if name
+                name: pool.submit(call_or_describe_error, Reason, self._one, kind, name, view)
+                for name in set(names)
+                if name
             }
 
         volumes = each("PersistentVolume", [c.volume for c in claims], volume_view)
         class_names = [c.storage_class for c in claims] + [wanted.storage_class for wanted in templates]
         classes = each("StorageClass", class_names, class_view)
         nodes = {m.node for c in claims for m in c.mounts if m.node}
-        usages_of = {node: pool.submit(attempt, Reason, self._usages, node) for node in nodes}
+        usages_of = {node: pool.submit(call_or_describe_error, Reason, self._usages, node) for node in nodes}
 
         unknown = seen.unknown
-        events = attempt(Reason, self._events) if any(_restless(c) for c in claims) else []
+        events = call_or_describe_error(Reason, self._events) if any(_restless(c) for c in claims) else []
         if isinstance(events, Reason):
             unknown = (*unknown, events)
             events = []

@@ -13,7 +13,7 @@ import typing as t
 from ..cluster import claim_findings, content, names
 from ..cluster.claim_findings import BoundClaim
 from ..cluster.model import Claim, Observation, Reason, Verdict
-from ..reasons import rule_of
+from ..reasons import get_rule
 
 UNKNOWN = "claim_unknown"
 
@@ -45,8 +45,8 @@ def replaced(claims: t.Iterable[Claim], annotations: t.Mapping[str, str]) -> boo
 
 def passing(against: t.Iterable[Reason]) -> bool:
     """May time alone take all of this away?"""
-    rules = [rule_of(reason.code) for reason in against]
-    return not any(rule.stuck or rule.lasting for rule in rules)
+    rules = [get_rule(reason.code) for reason in against]
+    return not any(rule.is_stuck or rule.needs_intervention for rule in rules)
 
 
 def against(seen: Observation, verdict: Verdict, namespace: str) -> tuple[Reason, ...]:

@@ -10,7 +10,7 @@ from ..cluster import claim_findings, names, verdict
 from ..cluster.model import Reason
 from ..cluster.observe import Observer
 from ..cluster.raft import Limits
-from ..errors import Conflict, attempt
+from ..errors import Conflict, call_or_describe_error
 from ..server.profiles import PROFILES
 from . import record
 from .observe import claim_views, owner_view
@@ -68,7 +68,7 @@ def _attempt(observer: Observer, check_mode: bool) -> tuple[Recorded, bool]:
 
 def _write(observer: Observer, check_mode: bool) -> tuple[Reason, ...]:
     """Compare the members and write, under the version that was looked at; or why not."""
-    seen = attempt(Reason, observer.look)
+    seen = call_or_describe_error(Reason, observer.look)
     if isinstance(seen, Reason):
         return (seen,)
     if seen.set is None:
@@ -83,5 +83,5 @@ def _write(observer: Observer, check_mode: bool) -> tuple[Reason, ...]:
     note = claim_findings.claims_note(seen.set.annotations, own)
     patch = {"metadata": {"resourceVersion": seen.set.version, "annotations": note}}
     kube, namespace, name = observer.kube, observer.namespace, observer.name
-    wrote = attempt(Reason, kube.merge, "StatefulSet", namespace, name, patch, check_mode)
+    wrote = call_or_describe_error(Reason, kube.merge, "StatefulSet", namespace, name, patch, check_mode)
     return (wrote,) if isinstance(wrote, Reason) else ()

@@ -35,7 +35,7 @@ def check(cluster: Cluster, **options: t.Any) -> Object:
             ModuleContext({**DEFAULTS, **mine, "namespace": cluster.namespace, **options}, False)
         )
     except PcError as exc:
-        return {"reason": exc.reason, **exc.partial}
+        return {"reason": exc.reason, **exc.partial_result}
 
 
 def codes(findings: list[Object]) -> set[tuple[str, int | None]]:

@@ -65,7 +65,7 @@ def test_a_library_is_missing(
     without(name, monkeypatch)
     with pytest.raises(MissingLibrary) as caught:
         act()
-    assert caught.value.hint.startswith(typed.replace("PYTHON", sys.executable)), caught.value.words
+    assert caught.value.hint.startswith(typed.replace("PYTHON", sys.executable)), caught.value.full_message
 
 
 def test_what_the_client_brings_along_is_not_asked_for_by_name(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -100,19 +100,19 @@ def test_a_distributions_own_python_takes_nothing_and_is_not_asked_to(
     (tmp_path / "EXTERNALLY-MANAGED").touch()
     monkeypatch.setattr(sysconfig, "get_path", lambda _name: str(tmp_path))
     monkeypatch.setattr(sys, "prefix", sys.base_prefix)
-    hint = compat.missing("no", ImportError("x", name="kubernetes")).hint
+    hint = compat.build_missing_library_error("no", ImportError("x", name="kubernetes")).hint
     assert hint.startswith(f"{sys.executable} -m venv ") and "ansible_python_interpreter=" in hint
 
 
 def test_a_python_without_pip_gets_one_first(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(importlib.util, "find_spec", lambda _name: None)
-    hint = compat.missing("no", ImportError("x", name="kubernetes")).hint
+    hint = compat.build_missing_library_error("no", ImportError("x", name="kubernetes")).hint
     assert hint.startswith(f"{sys.executable} -m ensurepip && {sys.executable} -m pip install kubernetes")
 
 
 def test_a_path_with_a_space_can_be_typed(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sys, "executable", "/opt/my python/bin/python3")
-    assert compat.missing("no", ImportError("x", name="kubernetes")).hint.startswith(
+    assert compat.build_missing_library_error("no", ImportError("x", name="kubernetes")).hint.startswith(
         "'/opt/my python/bin/python3' -m pip"
     )
 
@@ -121,7 +121,7 @@ COUNTING = """
 import sys
 sys.path.insert(0, sys.argv[1])
 from library import compat
-compat.compile_once()
+compat.avoid_double_compilation()
 sys.addaudithook(lambda event, given: event == "compile" and print(given[1]))
 from library.part import file
 print(file.__file__)

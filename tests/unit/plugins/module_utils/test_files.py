@@ -9,7 +9,7 @@ import pathlib
 import stat
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils import files
+from ansible_collections.robustmq.placement_center.plugins.module_utils import local_files
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 
 PLACES = [
@@ -31,20 +31,20 @@ def test_a_folder_is_the_one_named_or_the_users_own(
     monkeypatch.delenv("XDG_STATE_HOME", raising=False)
     for name, value in env.items():
         monkeypatch.setenv(name, value)
-    assert files.place("dest", given, "evidence") == place
+    assert local_files.resolve_output_directory("dest", given, "evidence") == place
 
 
 def test_a_user_without_a_home_must_name_a_folder(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("XDG_STATE_HOME", raising=False)
     monkeypatch.setattr(os.path, "expanduser", lambda path: path)
     with pytest.raises(BadInput, match=r"^dest: '' "):
-        files.place("dest", None, "evidence")
+        local_files.resolve_output_directory("dest", None, "evidence")
 
 
 def test_a_file_takes_the_place_of_the_one_before(tmp_path: pathlib.Path) -> None:
     path = tmp_path / "a" / "b" / "it.json"
     for text in ("one", "two"):
-        files.put(str(path), text)
+        local_files.write_atomically(str(path), text)
     assert path.read_text() == "two" and stat.S_IMODE(path.stat().st_mode) == 0o600
     assert list(path.parent.iterdir()) == [path]
     assert [stat.S_IMODE(p.stat().st_mode) for p in (tmp_path / "a", tmp_path / "a/b")] == [0o700, 0o700]
@@ -53,5 +53,5 @@ def test_a_file_takes_the_place_of_the_one_before(tmp_path: pathlib.Path) -> Non
 def test_nothing_is_left_of_a_file_that_could_not_be_put(tmp_path: pathlib.Path) -> None:
     (tmp_path / "it").mkdir()
     with pytest.raises(OSError, match="it"):
-        files.put(str(tmp_path / "it"), "text")
+        local_files.write_atomically(str(tmp_path / "it"), "text")
     assert [p.name for p in tmp_path.iterdir()] == ["it"]

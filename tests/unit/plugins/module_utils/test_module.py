@@ -10,7 +10,11 @@ import typing as t
 import pytest
 from ansible.module_utils.basic import AnsibleModule
 from ansible.module_utils.testing import patch_module_args
-from ansible_collections.robustmq.placement_center.plugins.module_utils import context, module, typed
+from ansible_collections.robustmq.placement_center.plugins.module_utils import (
+    context,
+    kubectl_commands,
+    module,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
 
 Object = dict[str, t.Any]
@@ -100,15 +104,18 @@ def test_backticks_are_removed_from_messages_and_kept_in_data(capsys: pytest.Cap
 
 def test_a_command_names_a_file_that_a_shell_finds(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("HOME", "/home/me")
-    assert typed.kubectl({"kubeconfig": "~/kc"}, {}) == "kubectl --kubeconfig=/home/me/kc"
-    assert typed.kubectl({"kubeconfig": "~/.kube/config"}, {}) == "kubectl"
+    assert (
+        kubectl_commands.build_kubectl_prefix({"kubeconfig": "~/kc"}, {})
+        == "kubectl --kubeconfig=/home/me/kc"
+    )
+    assert kubectl_commands.build_kubectl_prefix({"kubeconfig": "~/.kube/config"}, {}) == "kubectl"
 
 
 def test_a_result_has_no_control_characters(capsys: pytest.CaptureFixture[str]) -> None:
     hostile = "held by h\x1b[2K\x1b]52;c;ZXZpbA==\x07\u202e"
 
     def refuse(_ctx: context.ModuleContext) -> Object:
-        raise Refused("bad_input", f"{hostile}\nok: all well", partial={"who": hostile})
+        raise Refused("bad_input", f"{hostile}\nok: all well", partial_result={"who": hostile})
 
     for result in (
         run_module(capsys, refuse),

@@ -73,7 +73,11 @@ QUIET = {
 
 
 def test_the_worst_come_first() -> None:
-    lowest = {code: rule.rank for code, rule in reasons.RULES.items() if rule.rank < reasons.Rule().rank}
+    lowest = {
+        code: rule.sort_rank
+        for code, rule in reasons.RULES.items()
+        if rule.sort_rank < reasons.Rule().sort_rank
+    }
     assert sorted(lowest, key=lowest.__getitem__) == RANKED
     assert len(set(lowest.values())) == len(lowest), "two of one rank"
 
@@ -85,19 +89,19 @@ def test_a_property_holds_for_these_codes_and_no_others(name: str) -> None:
 
 @pytest.mark.parametrize("operation", QUIET)
 def test_an_operation_is_quiet_about_these_codes_and_no_others(operation: str) -> None:
-    quiet = {code for code, rule in reasons.RULES.items() if operation in rule.quiet}
+    quiet = {code for code, rule in reasons.RULES.items() if operation in rule.silent_in_operations}
     assert quiet == set(QUIET[operation].split())
 
 
 def test_every_property_has_a_row_here() -> None:
     assert set(reasons.Rule._fields) == {"next", "rank", "quiet", *CODES}
-    assert {o for rule in reasons.RULES.values() for o in rule.quiet} == QUIET.keys()
+    assert {o for rule in reasons.RULES.values() for o in rule.silent_in_operations} == QUIET.keys()
 
 
 def test_a_refusal_looks_its_next_step_up() -> None:
     assert Refused("no_leader", "words").hint == reasons.RULES["no_leader"].next
-    assert Refused("of_no_row", "words").hint == reasons.PAGE
-    assert Refused("claim_size", "words").hint == reasons.PAGE  # its row has properties alone
+    assert Refused("of_no_row", "words").hint == reasons.DEFAULT_HINT
+    assert Refused("claim_size", "words").hint == reasons.DEFAULT_HINT  # its row has properties alone
     unreadable = BadInput("files", "x", "is no receipt", reason="receipt_unreadable")
     assert unreadable.hint == reasons.RULES["receipt_unreadable"].next
 

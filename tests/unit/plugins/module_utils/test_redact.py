@@ -8,7 +8,11 @@ import json
 import time
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import MARK, Redactor, secret
+from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import (
+    REDACTED,
+    Redactor,
+    is_secret_name,
+)
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -50,12 +54,12 @@ PLAIN = [
 
 @pytest.mark.parametrize("name", NAMES)
 def test_a_secrets_name(name: str) -> None:
-    assert secret(name)
+    assert is_secret_name(name)
 
 
 @pytest.mark.parametrize("name", PLAIN)
 def test_a_plain_name(name: str) -> None:
-    assert not secret(name)
+    assert not is_secret_name(name)
 
 
 LINES = [
@@ -104,43 +108,59 @@ LINES = [
 
 @pytest.mark.parametrize("text, told", LINES)
 def test_free_text(text: str, told: str) -> None:
-    assert Redactor().line(text) == told
+    assert Redactor().redact_text(text) == told
 
 
 CONFIGS = [
     (
         "toml",
         'cluster_name = "a"\npassword = "x y" # old\nport = 1',
-        f'cluster_name = "a"\npassword = {MARK}\nport = 1',
+        f'cluster_name = "a"\npassword = {REDACTED}\nport = 1',
     ),
     (
         "a section",
         '[credentials]\nuser = "a"\n\n[network]\nport = 1',
-        f"[credentials]\nuser = {MARK}\n\n[network]\nport = 1",
+        f"[credentials]\nuser = {REDACTED}\n\n[network]\nport = 1",
     ),
-    ("many lines", 'token = """\nab\ncd"""\nport = 1', f"token = {MARK}\n{MARK}\n{MARK}\nport = 1"),
-    ("a list", 'api_keys = [\n  "ab",\n]\nport = 1', f"api_keys = {MARK}\n{MARK}\n{MARK}\nport = 1"),
-    ("an inline table", 'db = { user = "a", password = "b" }', f'db = {{ user = "a", password = "{MARK}" }}'),
-    ("yaml", "a: 1\nsecret:\n  id: x\n\n  pin: y\nb: 2", f"a: 1\nsecret: {MARK}\n{MARK}\n\n{MARK}\nb: 2"),
-    ("a yaml block", "key: |\n  ab\nb: 2", f"key: {MARK}\n{MARK}\nb: 2"),
+    (
+        "many lines",
+        'token = """\nab\ncd"""\nport = 1',
+        f"token = {REDACTED}\n{REDACTED}\n{REDACTED}\nport = 1",
+    ),
+    (
+        "a list",
+        'api_keys = [\n  "ab",\n]\nport = 1',
+        f"api_keys = {REDACTED}\n{REDACTED}\n{REDACTED}\nport = 1",
+    ),
+    (
+        "an inline table",
+        'db = { user = "a", password = "b" }',
+        f'db = {{ user = "a", password = "{REDACTED}" }}',
+    ),
+    (
+        "yaml",
+        "a: 1\nsecret:\n  id: x\n\n  pin: y\nb: 2",
+        f"a: 1\nsecret: {REDACTED}\n{REDACTED}\n\n{REDACTED}\nb: 2",
+    ),
+    ("a yaml block", "key: |\n  ab\nb: 2", f"key: {REDACTED}\n{REDACTED}\nb: 2"),
     (
         "variables in yaml",
         "- name: MQ_TOKEN\n  value: ab\n- name: LOG\n  value: cd",
-        f"- name: MQ_TOKEN\n  value: {MARK}\n- name: LOG\n  value: cd",
+        f"- name: MQ_TOKEN\n  value: {REDACTED}\n- name: LOG\n  value: cd",
     ),
-    ("json", '{"a": 1, "db": {"password": "x"}}', f'{{"a": 1, "db": {{"password": "{MARK}"}}}}'),
+    ("json", '{"a": 1, "db": {"password": "x"}}', f'{{"a": 1, "db": {{"password": "{REDACTED}"}}}}'),
     (
         "settings without a sign",
         "port 6379\nrequirepass hunter2\nuser default\npassword a1",
-        f"port 6379\nrequirepass {MARK}\nuser default\npassword {MARK}",
+        f"port 6379\nrequirepass {REDACTED}\nuser default\npassword {REDACTED}",
     ),
-    ("properties", "db.password=a b c\nport=1", f"db.password= {MARK}\nport=1"),
+    ("properties", "db.password=a b c\nport=1", f"db.password= {REDACTED}\nport=1"),
 ]
 
 
 @pytest.mark.parametrize("text, told", [c[1:] for c in CONFIGS], ids=[c[0] for c in CONFIGS])
 def test_configuration(text: str, told: str) -> None:
-    assert Redactor().config(text) == told
+    assert Redactor().redact_config(text) == told
 
 
 def test_an_object_keeps_what_is_kubernetes_own() -> None:
@@ -155,22 +175,22 @@ def test_an_object_keeps_what_is_kubernetes_own() -> None:
         "automountServiceAccountToken": False,
         "imagePullSecrets": [{"name": "pull"}],
     }
-    found = Redactor().tree({"kind": "Pod", "spec": spec})["spec"]
+    found = Redactor().redact_object({"kind": "Pod", "spec": spec})["spec"]
     assert found == {
         **spec,
         "containers": [
             {
                 "name": "pc",
-                "env": [{"name": "MQ_PASSWORD", "value": MARK}, env[1]],
-                "args": ["--token", MARK, "--port", "1"],
+                "env": [{"name": "MQ_PASSWORD", "value": REDACTED}, env[1]],
+                "args": ["--token", REDACTED, "--port", "1"],
             }
         ],
     }
 
 
 def test_a_tuple_is_searched_like_a_list() -> None:
-    assert Redactor().tree({"reasons": ("password=swordfish", {"why": ("token: abcdefg",)})}) == {
-        "reasons": [f"password={MARK}", {"why": [f"token: {MARK}"]}],
+    assert Redactor().redact_object({"reasons": ("password=swordfish", {"why": ("token: abcdefg",)})}) == {
+        "reasons": [f"password={REDACTED}", {"why": [f"token: {REDACTED}"]}],
     }
 
 
@@ -187,7 +207,7 @@ def test_what_somebody_named_is_searched_by_name() -> None:
         "data": {"server.toml": 'password = "swordfish"\nport = 1', "API_KEY": "swordfish"},
         "binaryData": {"keystore": "c3dvcmRmaXNo"},
     }
-    found = Redactor().tree(seen)
+    found = Redactor().redact_object(seen)
     assert "swordfish" not in str(found) and "c3dv" not in str(found)
     assert json.loads(found["metadata"]["annotations"]["last-applied"])["spec"]["tolerations"] == [
         {"key": "a"}
@@ -208,18 +228,20 @@ def test_a_revisions_data_is_an_object() -> None:
             }
         }
     }
-    assert Redactor().tree(revision)["data"]["spec"]["template"]["spec"] == {
+    assert Redactor().redact_object(revision)["data"]["spec"]["template"]["spec"] == {
         "tolerations": [{"key": "a"}],
-        "env": [{"name": "PASSWORD", "value": MARK}],
+        "env": [{"name": "PASSWORD", "value": REDACTED}],
     }
 
 
 def test_a_value_found_once_is_hidden_everywhere() -> None:
-    redactor = Redactor(known=["the-connections-token"], kept=["robustmq"])
-    redactor.tree({"name": "MQ_PASSWORD", "value": 'sword"fish'})
-    redactor.tree({"parameters": {"secret-namespace": "shared", "secret-key": "robustmq"}})
+    redactor = Redactor(known_secrets=["the-connections-token"], public_values=["robustmq"])
+    redactor.redact_object({"name": "MQ_PASSWORD", "value": 'sword"fish'})
+    redactor.redact_object({"parameters": {"secret-namespace": "shared", "secret-key": "robustmq"}})
     text = json.dumps({"log": 'said sword"fish to robustmq, shared the-connections-token'})
-    assert json.loads(redactor.everywhere(text)) == {"log": f"said {MARK} to robustmq, shared {MARK}"}
+    assert json.loads(redactor.redact_known_secrets(text)) == {
+        "log": f"said {REDACTED} to robustmq, shared {REDACTED}"
+    }
 
 
 def test_a_long_line_takes_no_long_time() -> None:
@@ -235,8 +257,8 @@ def test_a_long_line_takes_no_long_time() -> None:
         "[" * 100_000,
         "[a" + " " * 100_000,
     ):
-        Redactor().line(text)
-        Redactor().config(text)
+        Redactor().redact_text(text)
+        Redactor().redact_config(text)
     assert time.process_time() - start < 10
 
 
@@ -269,9 +291,9 @@ def test_no_secret_of_an_object_is_left_anywhere(name: str, value: str) -> None:
             }
         },
     }
-    found = redactor.everywhere(json.dumps(redactor.tree(seen), ensure_ascii=False))
+    found = redactor.redact_known_secrets(json.dumps(redactor.redact_object(seen), ensure_ascii=False))
     assert value not in found and json.dumps(value)[1:-1] not in found
-    assert value not in redactor.everywhere(redactor.line(f"now {value} and {name}={value}"))
+    assert value not in redactor.redact_known_secrets(redactor.redact_text(f"now {value} and {name}={value}"))
 
 
 @given(
@@ -282,22 +304,22 @@ def test_no_secret_of_an_object_is_left_anywhere(name: str, value: str) -> None:
 )
 def test_anything_can_be_redacted_and_stays_json(value: object) -> None:
     redactor = Redactor()
-    found = redactor.tree({"spec": value, "data": value})
+    found = redactor.redact_object({"spec": value, "data": value})
     assert json.loads(json.dumps(found)) == found
 
 
 @given(st.text())
 def test_a_password_is_hidden_whatever_text_follows_it(text: str) -> None:
     redactor = Redactor()
-    assert redactor.line(f"password=swordfish {text}").startswith(f"password={MARK} ")
-    assert redactor.config(f"password = swordfish\n{text}").startswith(f"password = {MARK}\n")
-    assert "swordfish" not in redactor.everywhere(f"{text} swordfish")
+    assert redactor.redact_text(f"password=swordfish {text}").startswith(f"password={REDACTED} ")
+    assert redactor.redact_config(f"password = swordfish\n{text}").startswith(f"password = {REDACTED}\n")
+    assert "swordfish" not in redactor.redact_known_secrets(f"{text} swordfish")
 
 
 @given(st.text())
 def test_text_changes_only_where_a_secret_is_hidden(text: str) -> None:
     redactor = Redactor()
-    assert MARK in (line := redactor.everywhere(redactor.line(text))) or line == text
+    assert REDACTED in (line := redactor.redact_known_secrets(redactor.redact_text(text))) or line == text
     # A JSON document is written again, so only its value is the same.
-    config = redactor.config(text)
-    assert MARK in config or config == text or repr(json.loads(config)) == repr(json.loads(text))
+    config = redactor.redact_config(text)
+    assert REDACTED in config or config == text or repr(json.loads(config)) == repr(json.loads(text))

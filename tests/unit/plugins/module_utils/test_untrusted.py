@@ -31,11 +31,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import metrics, protocol, toml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.untrusted import (
-    DEEPEST,
-    fits,
-    natural,
-    parse,
-    parse_object,
+    MAX_NESTING_DEPTH,
+    has_typed_keys,
+    parse_json,
+    parse_json_object,
+    parse_non_negative_int,
 )
 from hypothesis import given
 from hypothesis import strategies as st
@@ -52,7 +52,7 @@ HOSTILE = {
     "no UTF-8": b'"\xff"',
     "deep": "[" * 100_000,
     "deep and whole": "[" * 50_000 + "]" * 50_000,
-    "deeper than anybody needs": "[" * (DEEPEST + 1) + "]" * (DEEPEST + 1),
+    "deeper than anybody needs": "[" * (MAX_NESTING_DEPTH + 1) + "]" * (MAX_NESTING_DEPTH + 1),
     "a number of 5000 digits": "1" * 5000,
     "no number": "NaN",
     "without end": "-Infinity",
@@ -66,14 +66,14 @@ HOSTILE = {
 @pytest.mark.parametrize("text", HOSTILE.values(), ids=HOSTILE)
 def test_what_nobody_could_use_is_no_json(text: t.Any) -> None:
     with pytest.raises(ValueError):
-        parse(text)
+        parse_json(text)
 
 
 def test_what_an_object_of_kubernetes_has_is_read() -> None:
     said = {"a": [1, -2.5, 2**64, None, True, "é 😀"], "b": {"c": {}}}
-    assert parse(json.dumps(said)) == parse(json.dumps(said, ensure_ascii=False).encode()) == said
+    assert parse_json(json.dumps(said)) == parse_json(json.dumps(said, ensure_ascii=False).encode()) == said
     with pytest.raises(ValueError):
-        parse_object("[]")
+        parse_json_object("[]")
 
 
 @pytest.mark.parametrize(
@@ -81,12 +81,16 @@ def test_what_an_object_of_kubernetes_has_is_read() -> None:
     [("7", 7), (7, 7), ("007", 7), ("²", None), ("٣", None), ("-1", None), ("9" * 5000, None), (None, None)],
 )
 def test_a_whole_number_in_a_text(text: object, number: int | None) -> None:
-    assert natural(text) == number
+    assert parse_non_negative_int(text) == number
 
 
 def test_a_truth_value_is_no_number() -> None:
-    assert fits({"a": 1, "b": True}, {"a": int, "b": bool})
-    assert not fits({"a": True}, {"a": int}) and not fits([], {}) and not fits({}, {"a": str})
+    assert has_typed_keys({"a": 1, "b": True}, {"a": int, "b": bool})
+    assert (
+        not has_typed_keys({"a": True}, {"a": int})
+        and not has_typed_keys([], {})
+        and not has_typed_keys({}, {"a": str})
+    )
 
 
 def test_a_quantity_has_a_size_that_can_be_counted() -> None:
@@ -245,11 +249,11 @@ READERS = {
         text(lambda said: notes.read(notes.Asleep, {"": said}, "")), "asleep", (Refused,)
     ),
     "an identity": Reader(text(lambda said: verify.rewritten(said, Who(1, "a"), Who(2, "b"))), "who"),
-    "a receipt": Reader(lambda said: facts.operation(parse(said)), "journal", (ValueError,)),
+    "a receipt": Reader(lambda said: facts.operation(parse_json(said)), "journal", (ValueError,)),
     "a token": Reader(text(expiry.token_until), "who"),
     "a certificate": Reader(expiry.valid_until, "who"),
     "TOML": Reader(text(toml.parse), "status", (ValueError,)),
-    "settings to show": Reader(text(lambda said: Redactor().config(said)), "refusal"),
+    "settings to show": Reader(text(lambda said: Redactor().redact_config(said)), "refusal"),
     "last words": Reader(text(output.last_words), "status"),
     "pace": Reader(text(output.pace), "status"),
     "files": Reader(text(output.files), "snapshots"),

@@ -12,10 +12,10 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Unreachable
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import (
     Clock,
-    Patience,
+    StuckDetector,
     Waiter,
-    attempts,
-    until_stable,
+    poll_until_timeout,
+    wait_until_stable,
 )
 
 
@@ -37,15 +37,15 @@ def wait(
 ) -> tuple[bool, bool, float]:
     """``story`` says at each moment: good, bad or stuck."""
     false = False_()
-    ended = until_stable(
-        look=lambda: story(false.time),
-        good=lambda seen: seen == "good",
-        give_up=Patience[str](patience, lambda seen: "stuck" if seen == "stuck" else ""),
-        stable=stable,
-        timeout=timeout,
+    ended = wait_until_stable(
+        observe=lambda: story(false.time),
+        is_good=lambda seen: seen == "good",
+        should_give_up=StuckDetector[str](patience, lambda seen: "stuck" if seen == "stuck" else ""),
+        stable_seconds=stable,
+        timeout_seconds=timeout,
         clock=false.clock(),
     )
-    return ended.held, ended.gave_up, ended.seconds
+    return ended.is_stable, ended.gave_up, ended.elapsed_seconds
 
 
 CASES: list[tuple[str, t.Callable[[float], str], float, float, tuple[bool, bool, float]]] = [
@@ -88,8 +88,8 @@ def test_a_server_that_was_there_is_waited_for_and_what_nobody_watched_proves_no
             raise Unreachable("away")
         return "good"
 
-    ended = until_stable(look, lambda seen: seen == "good", 4, 20, false.clock())
-    assert ended.held and ended.seconds == pytest.approx(9)
+    ended = wait_until_stable(look, lambda seen: seen == "good", 4, 20, false.clock())
+    assert ended.is_stable and ended.elapsed_seconds == pytest.approx(9)
 
 
 @pytest.mark.parametrize("said, seconds", [([], 0), (["bad"], 3)], ids=["never there", "not back"])
@@ -102,7 +102,7 @@ def test_a_server_that_does_not_answer_is_told_in_the_end(said: list[str], secon
         return answers.pop()
 
     with pytest.raises(Unreachable):
-        until_stable(look, lambda seen: seen == "good", 0, 3, false.clock())
+        wait_until_stable(look, lambda seen: seen == "good", 0, 3, false.clock())
     assert false.time == pytest.approx(seconds)
 
 
@@ -111,7 +111,7 @@ def test_a_loop_has_turns_until_its_time_has_passed_and_one_after_it(
     seconds: float, times: list[float]
 ) -> None:
     false = False_()
-    assert [false.time for _attempt in attempts(seconds, 1.0, clock=false.clock())] == times
+    assert [false.time for _attempt in poll_until_timeout(seconds, 1.0, clock=false.clock())] == times
 
 
 def test_a_loop_goes_on_only_while_it_may() -> None:
@@ -119,7 +119,7 @@ def test_a_loop_goes_on_only_while_it_may() -> None:
         raise InterruptedError("the Lease is another's")
 
     with pytest.raises(InterruptedError):
-        next(iter(attempts(5.0, 0.0, check)))
+        next(iter(poll_until_timeout(5.0, 0.0, check)))
 
 
 @pytest.mark.parametrize("seconds, checks", [(0.0, 0), (-3.0, 0), (2.5, 3)])

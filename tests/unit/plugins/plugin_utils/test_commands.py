@@ -8,14 +8,16 @@ import pathlib
 import shlex
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils import typed
+from ansible_collections.robustmq.placement_center.plugins.module_utils import kubectl_commands
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands
 
 TARGET = commands.Target({"pc_namespace": "ns"}, rerun_arguments=["-e", "@vars.yml"])
 
 
 def derive(hint, target=TARGET):
-    found = commands.derive_commands(typed.strip_markup(hint), typed.list_literals(hint), target, "upgrade")
+    found = commands.derive_commands(
+        kubectl_commands.strip_markup(hint), kubectl_commands.list_literals(hint), target, "upgrade"
+    )
     return [command.removeprefix("ansible-playbook robustmq.placement_center.") for command in found]
 
 

@@ -21,7 +21,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PROFILE, STAGED
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.output import File
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
-from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import PAGE, RULES
+from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import DEFAULT_HINT, RULES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import (
     Class,
     Facts,
@@ -148,7 +148,7 @@ def look(**changed: t.Any) -> Observation:
 def codes(want: plan.BackupOptions, claims: Facts | None = None, **changed: t.Any) -> list[str]:
     seen = look(**changed)
     found = plan.refusals(seen, verdict.judge(seen, LIMITS), claims or facts(), LIMITS, want)
-    assert all(r.hint and (r.hint != PAGE) for r in found), found
+    assert all(r.hint and (r.hint != DEFAULT_HINT) for r in found), found
     return [r.reason for r in found]
 
 

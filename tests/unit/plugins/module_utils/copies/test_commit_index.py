@@ -79,7 +79,7 @@ BARS = {
 @pytest.mark.parametrize("name", [c[0] for c in BROKEN])
 def test_what_bars_a_copy_of_a_broken_cluster(name: str) -> None:
     found = {r.code for r in commit_index.blockers(cluster_verdict.judge(recorded(name), LIMITS))}
-    barring = {code for code, rule in RULES.items() if rule.bars_backup}
+    barring = {code for code, rule in RULES.items() if rule.blocks_backup}
     assert BARS[name] <= found <= barring and bool(found) == bool(BARS[name]), found
 
 

@@ -324,7 +324,7 @@ def test_only_what_another_pod_would_find_otherwise_is_repeated() -> None:
 
 def test_every_code_of_a_failure_has_a_way_out() -> None:
     codes = {*output.CODES.values(), *(code for code, _mark in output.MEANINGS), "mover_failed"}
-    assert {code for code in codes if not reasons.rule_of(code).next} == set()
+    assert {code for code in codes if not reasons.get_rule(code).next} == set()
 
 
 @given(st.text(max_size=400), st.one_of(st.none(), st.integers(0, 255)))

@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs, runner
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found, Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import next_step
+from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import get_hint
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 from .test_jobs import MOVER
@@ -141,7 +141,7 @@ SECRETS = [
     (
         Keeping(RESTIC_PASSWORD="a", AWS_SECRET_ACCESS_KEY="k"),
         "repository_forbidden",
-        next_step("repository_forbidden"),
+        get_hint("repository_forbidden"),
     ),
     (Keeping(), "repository_forbidden", "pc-backup"),
 ]
@@ -153,5 +153,5 @@ def test_a_line_end_in_the_secret_is_told_where_the_storage_refuses_it(
 ) -> None:
     runs = runner.Runner(t.cast(Kube, cluster), MOVER, lambda _line: None, Waiter(900))
     refused = runs.refusal("repository_forbidden", "Access Denied.")
-    assert refused.reason == code and words in refused.words and "Access Denied." in str(refused)
+    assert refused.reason == code and words in refused.full_message and "Access Denied." in str(refused)
     assert runs.refusal("repository_full", "no space left").reason == "repository_full"

@@ -185,7 +185,7 @@ def test_what_cannot_be_a_login_is_refused_by_its_key_and_never_by_its_value(
         admin.read(secret(**given))
     assert told.value.reason == reason and key in str(told.value) and told.value.hint
     told_values = [v for v in given.values() if isinstance(v, str) and len(v) > 5]
-    assert not any(value in told.value.words for value in told_values)
+    assert not any(value in told.value.full_message for value in told_values)
 
 
 @given(password=TEXTS)
@@ -300,7 +300,7 @@ def test_no_configuration_and_no_environment_of_the_operator_has_a_login(key: st
     ):
         with pytest.raises(BadInput) as told:
             refused()
-        assert told.value.reason == "admin_secret_in_config" and "hunter22" not in told.value.words
+        assert told.value.reason == "admin_secret_in_config" and "hunter22" not in told.value.full_message
     deploy_config.config_data(cluster("v0_4"), {"admin": {"token_ttl_hours": 1}}, "", None)
 
 

@@ -12,7 +12,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.p
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import (
     Conflict,
     Forbidden,
-    Invalid,
+    InvalidObject,
     PcError,
     Refused,
 )
@@ -84,29 +84,29 @@ def test_everything_is_rehearsed_once_the_namespace_is_there() -> None:
 
 @pytest.mark.parametrize("what", ["apply_StatefulSet", "create_Pod", CLAIM])
 def test_a_namespace_goes_again_where_something_in_it_is_refused(what: str) -> None:
-    api = Api(**{what: Invalid("a label owner is wanted")})
-    with pytest.raises(Invalid, match="owner"):
+    api = Api(**{what: InvalidObject("a label owner is wanted")})
+    with pytest.raises(InvalidObject, match="owner"):
         opened(api)
     assert api.done[0] == "CREATE_NAMESPACE" and api.done[-1] == "DELETE_NAMESPACE"
 
 
 def test_one_that_somebody_else_has_made_meanwhile_stays() -> None:
-    api = Api(create_Namespace=Conflict("it exists"), apply_StatefulSet=Invalid("no"))
-    with pytest.raises(Invalid):
+    api = Api(create_Namespace=Conflict("it exists"), apply_StatefulSet=InvalidObject("no"))
+    with pytest.raises(InvalidObject):
         opened(api)
     assert "DELETE_NAMESPACE" not in api.done
 
 
 def test_one_that_another_cluster_was_deployed_into_meanwhile_stays() -> None:
-    api = Api(apply_StatefulSet=Invalid("no"), used_ConfigMap=Conflict(""))
-    with pytest.raises(Invalid, check=lambda error: mentions(error, "no", "n")):
+    api = Api(apply_StatefulSet=InvalidObject("no"), used_ConfigMap=Conflict(""))
+    with pytest.raises(InvalidObject, check=lambda error: mentions(error, "no", "n")):
         opened(api)
     assert "DELETE_NAMESPACE" not in api.done
 
 
 def test_who_may_not_remove_it_is_told_so() -> None:
-    api = Api(apply_StatefulSet=Invalid("no"), delete_Namespace=Forbidden("you may not"))
-    with pytest.raises(Invalid, check=lambda error: mentions(error, "no", "n", "you may not")):
+    api = Api(apply_StatefulSet=InvalidObject("no"), delete_Namespace=Forbidden("you may not"))
+    with pytest.raises(InvalidObject, check=lambda error: mentions(error, "no", "n", "you may not")):
         opened(api)
 
 
@@ -118,11 +118,11 @@ def test_a_namespace_that_is_there_is_left_alone() -> None:
 @pytest.mark.parametrize(
     "error, refused",
     [
-        (Invalid("spec.x: Invalid value: 2: must be less"), True),
-        (Invalid("spec.x: Forbidden: not here"), True),
-        (Invalid('admission webhook "w" denied the request: not in default'), False),
-        (Invalid("ValidatingAdmissionPolicy 'p' with binding 'b' denied request: no"), False),
-        (Invalid('pods "x" is forbidden: exceeded quota'), False),
+        (InvalidObject("spec.x: Invalid value: 2: must be less"), True),
+        (InvalidObject("spec.x: Forbidden: not here"), True),
+        (InvalidObject('admission webhook "w" denied the request: not in default'), False),
+        (InvalidObject("ValidatingAdmissionPolicy 'p' with binding 'b' denied request: no"), False),
+        (InvalidObject('pods "x" is forbidden: exceeded quota'), False),
         (Forbidden("not in default"), False),
     ],
 )
@@ -131,7 +131,7 @@ def test_what_is_wrong_with_an_object_is_learned_in_another_namespace_and_its_ru
 ) -> None:
     api = Api(apply_StatefulSet=error)
     if refused:
-        with pytest.raises(Invalid):
+        with pytest.raises(InvalidObject):
             fresh.outside(t.cast(t.Any, api), SET)
     else:
         assert fresh.outside(t.cast(t.Any, api), SET).action == "create"
@@ -142,7 +142,7 @@ def test_a_right_that_is_missing_is_told_by_name() -> None:
         fresh.outside(t.cast(t.Any, Api(may_patch_statefulsets=Forbidden("no"))), SET)
 
 
-@pytest.mark.parametrize("error", [Invalid("the webhook does not support dry run"), Forbidden("no")])
+@pytest.mark.parametrize("error", [InvalidObject("the webhook does not support dry run"), Forbidden("no")])
 def test_a_pod_that_cannot_be_rehearsed_is_none_that_is_refused(error: PcError) -> None:
     fresh.members(t.cast(t.Any, Api(create_Pod=error)), [STEPS[2]])
 
@@ -150,10 +150,10 @@ def test_a_pod_that_cannot_be_rehearsed_is_none_that_is_refused(error: PcError) 
 @pytest.mark.parametrize(
     "error, told",
     [
-        (Invalid('violates PodSecurity "restricted:latest"'), True),
-        (Invalid('error looking up service account n/x: serviceaccount "x" not found'), True),
-        (Invalid("exceeded quota: q, requested: pods=1, used: pods=3, limited: pods=3"), False),
-        (Invalid("the webhook does not support dry run"), False),
+        (InvalidObject('violates PodSecurity "restricted:latest"'), True),
+        (InvalidObject('error looking up service account n/x: serviceaccount "x" not found'), True),
+        (InvalidObject("exceeded quota: q, requested: pods=1, used: pods=3, limited: pods=3"), False),
+        (InvalidObject("the webhook does not support dry run"), False),
         (Forbidden("no"), False),
     ],
 )
@@ -165,7 +165,9 @@ def test_a_member_goes_only_where_it_would_be_let_in_again(error: PcError, told:
 def test_the_account_of_a_new_namespace_is_waited_for(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(fresh, "ACCOUNT_SECONDS", 0.05)
     api = Api(
-        create_Pod=Invalid('error looking up service account n/default: serviceaccount "default" not found')
+        create_Pod=InvalidObject(
+            'error looking up service account n/default: serviceaccount "default" not found'
+        )
     )
     fresh.members(t.cast(t.Any, api), [STEPS[2]])
     assert len(api.done) > 1
@@ -185,7 +187,7 @@ def test_a_claim_is_rehearsed_as_the_controller_makes_it() -> None:
 
 
 def test_what_is_met_again_is_not_counted_twice() -> None:
-    full = Api(create_Pod=Invalid("pods is forbidden: exceeded quota: q, requested: pods=1"))
+    full = Api(create_Pod=InvalidObject("pods is forbidden: exceeded quota: q, requested: pods=1"))
     fresh.members(t.cast(t.Any, full), [STEPS[2]], counted=True)
-    with pytest.raises(Invalid, match="exceeded"):
+    with pytest.raises(InvalidObject, match="exceeded"):
         fresh.members(t.cast(t.Any, full), [STEPS[2]])

@@ -9,7 +9,7 @@ import json
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import shown
-from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import MARK
+from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import REDACTED
 
 from ..contract import CONTRACT_SET
 
@@ -34,12 +34,12 @@ def test_of_a_variable_is_told_whether_its_value_stays() -> None:
     live["metadata"].setdefault("annotations", {})[shown.APPLIED] = json.dumps(live)
 
     before, after = shown.pair(live, wanted)
-    assert variables(before) == dict.fromkeys(("KEPT", "CHANGED", "API_TOKEN"), MARK)
+    assert variables(before) == dict.fromkeys(("KEPT", "CHANGED", "API_TOKEN"), REDACTED)
     assert variables(after) == {
-        "KEPT": MARK,
+        "KEPT": REDACTED,
         "CHANGED": shown.ANOTHER,
         "API_TOKEN": shown.ANOTHER,
-        "NEW": MARK,
+        "NEW": REDACTED,
     }
     assert "swordfish" not in str(before) and "marlin" not in str(after)
 
@@ -49,4 +49,4 @@ def test_of_settings_the_secrets_are_hidden() -> None:
     made = {"kind": "ConfigMap", "metadata": {"name": "a"}, "data": {"server.toml": text}}
     before, after = shown.pair(None, made)
     assert before == {}
-    assert after["data"]["server.toml"] == f'port = 1\npassword = {MARK}\nurl = "redis://me:{MARK}@h"'
+    assert after["data"]["server.toml"] == f'port = 1\npassword = {REDACTED}\nurl = "redis://me:{REDACTED}@h"'

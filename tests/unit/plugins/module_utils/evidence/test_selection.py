@@ -10,7 +10,7 @@ import json
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence import selection
-from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import MARK, Redactor
+from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import REDACTED, Redactor
 
 from ..contract import CONTRACT_SET, LABELS, Object
 
@@ -125,8 +125,8 @@ def test_a_secret_of_an_object_is_in_no_entry() -> None:
     }
     files = selection.files(found, Redactor())
     assert list(files) == sorted(found) and not any(b"swordfish" in content for content in files.values())
-    assert files["logs/a/pc.log"].decode() == f"said {MARK} at the start"
-    assert json.loads(files["health.json"]) == {"events": [{"message": MARK}]}
+    assert files["logs/a/pc.log"].decode() == f"said {REDACTED} at the start"
+    assert json.loads(files["health.json"]) == {"events": [{"message": REDACTED}]}
 
 
 def test_receipts_are_those_of_this_cluster() -> None:

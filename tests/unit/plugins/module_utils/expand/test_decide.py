@@ -53,7 +53,7 @@ from tests.messages import mentions
 from ..volumes.test_findings import DATA, NOW, OWNER, claim, facts, without
 
 GIB = 1 << 30
-GOAL = Goal("2Gi", stable_seconds=3, step_timeout=60, patience=5)
+GOAL = Goal("2Gi", stable_seconds=3, step_timeout=60, stuck_timeout=5)
 SET = SetView("pc", "set", 3, 0, True, 0, "r1", "r1", "image")
 SEEN = Observation(0.0, 1, 1, SET, ())
 WELL = Verdict(True, (), (), ())

@@ -18,7 +18,7 @@ import typing as t
 import kubernetes
 import pytest
 import yaml
-from ansible_collections.robustmq.placement_center.plugins.module_utils import typed
+from ansible_collections.robustmq.placement_center.plugins.module_utils import kubectl_commands
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, PcError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import (
     auth,
@@ -153,7 +153,7 @@ def bare(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
 def told(options: Map) -> PcError:
     with pytest.raises(PcError) as caught:
         client.Kube(options, 2).version()
-    assert SECRET not in caught.value.words and "\n" not in caught.value.words
+    assert SECRET not in caught.value.full_message and "\n" not in caught.value.full_message
     return caught.value
 
 
@@ -172,7 +172,7 @@ def test_a_kubeconfig_that_cannot_be_used(
         ]
         for facts in (problem, hint)
     )
-    assert mentions(error, *in_message) and mentions(error.hint, *in_hint), error.words
+    assert mentions(error, *in_message) and mentions(error.hint, *in_hint), error.full_message
 
 
 def test_every_fault_of_a_kubeconfig_has_its_own_message(tmp_path: pathlib.Path) -> None:
@@ -249,7 +249,7 @@ CALLS: list[tuple[Map, dict[str, str], str]] = [
 def test_how_a_person_calls_kubectl_for_the_same_cluster(
     options: Map, env: dict[str, str], words: str
 ) -> None:
-    assert typed.kubectl(options, env) == f"kubectl{words}"
+    assert kubectl_commands.build_kubectl_prefix(options, env) == f"kubectl{words}"
 
 
 def test_a_server_that_is_not_there() -> None:
@@ -333,11 +333,11 @@ def test_an_expired_token_is_told_by_its_end() -> None:
     with answering(fails(401, "Unauthorized")) as kube:
         error = told({"host": kube.host, "api_key": token})
     assert mentions(error.hint, "token", f"{end:%Y-%m-%d}", f"{end:%H:%M} UTC", "api_key")
-    assert token not in error.words
+    assert token not in error.full_message
 
 
 def test_a_host_and_nothing_to_log_in_with(tmp_path: pathlib.Path) -> None:
-    assert mentions(told({"host": "https://127.0.0.1:1"}).words, "host", "K8S_AUTH_API_KEY")
+    assert mentions(told({"host": "https://127.0.0.1:1"}).full_message, "host", "K8S_AUTH_API_KEY")
     (tmp_path / ".kube").mkdir()
     (tmp_path / ".kube/config").write_text(but())
     assert auth.problem({"host": "https://127.0.0.1:1"}, os.environ) is None

@@ -35,6 +35,6 @@ def test_what_has_no_text_is_refused_by_name_and_not_shown() -> None:
     for value in (None, ["s3cret"], {"a": "s3cret"}):
         with pytest.raises(BadInput, match=r"^statefulset\.env\.TOKEN: ") as told:
             texts("statefulset.env", {"A": "b", "TOKEN": value})
-        assert "s3cret" not in told.value.words and told.value.hint
+        assert "s3cret" not in told.value.full_message and told.value.hint
         errors.append(told.value)
     assert are_distinct(*errors), "each message names the type that was given"

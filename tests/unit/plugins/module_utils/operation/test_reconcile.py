@@ -11,11 +11,11 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils import wait
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Reason
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import (
+    ApiServerFailing,
     Conflict,
     Forbidden,
     PcError,
     Unreachable,
-    Unserved,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import reconcile
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
@@ -197,7 +197,7 @@ def test_what_was_observed_before_a_long_wait_for_the_lease_is_not_acted_on(
 def test_a_silence_is_waited_for_and_keeps_what_was_seen() -> None:
     script = Script([Write()], silent=3)
     ended, lines = run(script)
-    assert ended.state == Seen(2, 1) and lines.count(wait.AWAY) == 3
+    assert ended.state == Seen(2, 1) and lines.count(wait.API_UNREACHABLE_MESSAGE) == 3
 
 
 def test_what_has_taken_hours_is_not_lost_for_a_silence_after_it(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -252,7 +252,7 @@ def test_a_watcher_sees_every_pass_before_its_write() -> None:
 
 def test_an_outage_after_something_was_written_is_no_outage_to_wait_for() -> None:
     half_done = Unreachable("away")
-    half_done.partial["changed"] = True
+    half_done.partial_result["changed"] = True
     with pytest.raises(Unreachable):
         run(Script([Write(half_done), Write()]))
 
@@ -273,9 +273,9 @@ def test_what_fails_behind_an_api_server_that_answers_is_told_in_its_words_and_s
     monkeypatch.setattr(reconcile.time, "monotonic", lambda: Falling.now)
     words = 'failed calling webhook "w": connection refused'
     hearer = Hearer()
-    with pytest.raises(Unserved, match="webhook"):
-        run(Falling([Write(Unserved(words))] * 900, undo=True), hearer=hearer)
-    assert Unserved.worth <= Falling.now <= Unserved.worth + 5
+    with pytest.raises(ApiServerFailing, match="webhook"):
+        run(Falling([Write(ApiServerFailing(words))] * 900, undo=True), hearer=hearer)
+    assert ApiServerFailing.max_retry_seconds <= Falling.now <= ApiServerFailing.max_retry_seconds + 5
     (line,) = [line for line in hearer.lines if words in line]
     assert mentions(line, "api_failing")
 

@@ -11,7 +11,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import (
     Conflict,
     Forbidden,
-    Invalid,
+    InvalidObject,
     PcError,
     Refused,
     Unreachable,
@@ -157,7 +157,7 @@ def test_check_mode_and_an_empty_plan_write_nothing(actions, check_mode, changed
 def test_a_failed_precondition_writes_nothing(check_mode):
     kube = FakeKube()
     error = run_to_failure(Scripted(kube, [WRITE], check_mode, Refused("lagging", "It lags.")))
-    assert (error.reason, error.partial, kube.created) == ("lagging", {}, {})
+    assert (error.reason, error.partial_result, kube.created) == ("lagging", {}, {})
 
 
 def test_an_empty_plan_takes_the_lease_if_a_killed_run_left_evictions_blocked():
@@ -170,36 +170,44 @@ def test_an_empty_plan_takes_the_lease_if_a_killed_run_left_evictions_blocked():
     "actions, state, code",
     [
         ([WRITE, STOP], "held", "lagging"),
-        ([WRITE, Invalid("Cannot log in with password=hunter2")], "failed", "invalid_object"),
-        ([Unreachable("Half of the step is done.", partial={"changed": True})], "failed", "unreachable"),
+        ([WRITE, InvalidObject("Cannot log in with password=hunter2")], "failed", "invalid_object"),
+        (
+            [Unreachable("Half of the step is done.", partial_result={"changed": True})],
+            "failed",
+            "unreachable",
+        ),
     ],
 )
 def test_a_failure_after_a_write_leaves_a_receipt_and_an_event_without_secrets(actions, state, code):
     kube = FakeKube()
     procedure = Scripted(kube, actions)
     error = run_to_failure(procedure)
-    assert (error.reason, error.partial["changed"], error.partial["plan"]) == (code, True, ["one step"])
+    assert (error.reason, error.partial_result["changed"], error.partial_result["plan"]) == (
+        code,
+        True,
+        ["one step"],
+    )
     assert (kube.read_receipt()["state"], kube.read_receipt()["reason"]) == (state, code)
     assert kube.created["Event"]["type"] == "Warning" and "hunter2" not in str(kube.created)
     assert procedure.cleaned_up and kube.lease_released
 
 
-@pytest.mark.parametrize("actions", [[STOP], [Invalid("No.")], [Conflict("Changed."), STOP]])
+@pytest.mark.parametrize("actions", [[STOP], [InvalidObject("No.")], [Conflict("Changed."), STOP]])
 def test_a_failure_before_the_first_write_leaves_no_receipt(actions):
     kube = FakeKube()
-    assert not run_to_failure(Scripted(kube, actions)).partial["changed"]
+    assert not run_to_failure(Scripted(kube, actions)).partial_result["changed"]
     assert kube.created.keys() == {"Lease"}
 
 
 def test_a_receipt_that_cannot_be_stored_is_a_warning_and_hides_no_failure():
-    error = run_to_failure(Scripted(FakeKube(["ConfigMap", "Event"]), [WRITE, Invalid("No.")]))
-    assert (error.reason, len(error.partial["concerns"])) == ("invalid_object", 2)
+    error = run_to_failure(Scripted(FakeKube(["ConfigMap", "Event"]), [WRITE, InvalidObject("No.")]))
+    assert (error.reason, len(error.partial_result["concerns"])) == ("invalid_object", 2)
 
 
 def test_a_stop_returns_all_its_reasons():
     error = run_to_failure(Scripted(FakeKube(), [STOP]))
-    assert error.partial["state"] == "held" and "It lags." in str(error)
-    assert error.partial["reasons"] == [
+    assert error.partial_result["state"] == "held" and "It lags." in str(error)
+    assert error.partial_result["reasons"] == [
         {"code": "lagging", "member": 1, "group": "g0", "message": "It lags."},
         {"code": "no_leader", "member": None, "group": None, "message": "There is no leader."},
     ]

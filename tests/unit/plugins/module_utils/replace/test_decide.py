@@ -87,7 +87,7 @@ from ..cluster.test_verdict import pod as running
 OK = Answer(True)
 WHOLE, TWO = frozenset({1, 2, 3}), frozenset({1, 3})
 LIVE = {"spec": {"volumeClaimTemplates": [{"metadata": {"name": "data"}}]}}
-GOAL = Goal(1, stable_seconds=3, step_timeout=60, patience=5, limits=LIMITS)
+GOAL = Goal(1, stable_seconds=3, step_timeout=60, stuck_timeout=5, limits=LIMITS)
 OLD = replace(bound(1), uid="old", version="7", finalizers=("kubernetes.io/pvc-protection",))
 FENCED = replace(OLD, finalizers=(*OLD.finalizers, HOLD))
 GOING = replace(FENCED, terminating=True)

@@ -147,7 +147,7 @@ def test_one_that_comes_back_to_such_a_snapshot_is_given_another_copy() -> None:
     stands = dict.fromkeys(("last_log", "applied", "snapshot", "purged"), 4200)
     state = judged(said(replace(made.look(), snapshots=KEEPS), TARGET - 1, **stands))
     assert isinstance(decide(state, SEEDS), Wait), "a small one ends in a moment"
-    late = Memory(Stability(gain=Gain(waited=SEEDS.patience)))
+    late = Memory(Stability(gain=Gain(waited=SEEDS.stuck_timeout)))
     action = decide(replace(state, memory=late), SEEDS)
     assert (
         isinstance(action, WriteNote) and action.note and (action.note.phase, action.note.rounds) == (HELD, 2)

@@ -61,7 +61,7 @@ from ..cluster.test_verdict import pod as running
 from .test_decide import LIMITS, LIVE, OK, SILENT, observation
 
 IDS = (1, 2, 3)
-TARGET, GOAL = 2, Goal(1, stable_seconds=2, step_timeout=40, patience=3, limits=LIMITS)
+TARGET, GOAL = 2, Goal(1, stable_seconds=2, step_timeout=40, stuck_timeout=3, limits=LIMITS)
 TAKEN_IN = replace(GOAL, taken_in=True)
 
 

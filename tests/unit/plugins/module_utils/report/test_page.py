@@ -247,8 +247,8 @@ def test_a_library_that_is_missing_is_told_in_a_line(
         call()
     assert (
         told.value.reason == "missing_library"
-        and f"pip install {name}" in told.value.words
-        and "\n" not in told.value.words
+        and f"pip install {name}" in told.value.full_message
+        and "\n" not in told.value.full_message
     )
 
 

@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import (
     Conflict,
     Forbidden,
-    Invalid,
+    InvalidObject,
     Refused,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
@@ -92,8 +92,8 @@ def test_in_a_prepared_namespace_each_is_tried_where_it_will_be() -> None:
         "Job",
         "Pod",
     }
-    with pytest.raises(Invalid):
-        tried(Server("Service", Invalid("exceeded quota: q, requested: services=1")), journal)
+    with pytest.raises(InvalidObject):
+        tried(Server("Service", InvalidObject("exceeded quota: q, requested: services=1")), journal)
     with pytest.raises(Refused) as refused:
         tried(Server("ConfigMap", Conflict("it exists")), journal)
     assert refused.value.reason == "namespace_in_use" and "ConfigMap pc-config" in str(refused.value)
@@ -101,12 +101,12 @@ def test_in_a_prepared_namespace_each_is_tried_where_it_will_be() -> None:
 
 @pytest.mark.parametrize("kind", ["Namespace", "StatefulSet", "Pod", "Job"])
 def test_a_policy_refuses_at_once(kind: str) -> None:
-    with pytest.raises(Invalid, match="a label owner"):
-        tried(Server(kind, Invalid("denied request: a label owner")))
+    with pytest.raises(InvalidObject, match="a label owner"):
+        tried(Server(kind, InvalidObject("denied request: a label owner")))
 
 
 def test_what_only_concerns_the_place_of_the_trial_is_no_refusal() -> None:
-    tried(Server("Service", Invalid("exceeded quota: q, requested: services=1")))
+    tried(Server("Service", InvalidObject("exceeded quota: q, requested: services=1")))
     tried(Server("Pod", Forbidden('User "u" cannot create resource "pods"')))
     with pytest.raises(Forbidden):
         tried(Server("StatefulSet", Forbidden('User "u" cannot create resource "statefulsets"')))

@@ -40,7 +40,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 
 from ..cluster.test_verdict import LIMITS, SILENT, claim, observation, pod, view
 
-GOAL = Goal(stable_seconds=10, step_timeout=900, patience=15)
+GOAL = Goal(stable_seconds=10, step_timeout=900, stuck_timeout=15)
 
 
 def one(ordinal: int, revision: str, **change: t.Any) -> Member:
@@ -243,7 +243,7 @@ STEPS: list[tuple[str, Observation, tuple[t.Any, ...]]] = [
 def test_the_next_action_of_a_run_that_has_watched_for_a_while(
     seen: Observation, wanted: tuple[t.Any, ...]
 ) -> None:
-    assert told(after(seen, goal=dataclasses.replace(GOAL, patience=1000))) == wanted
+    assert told(after(seen, goal=dataclasses.replace(GOAL, stuck_timeout=1000))) == wanted
 
 
 WRITES = [c for c in STEPS if c[2][0] in ("move", "rest", "done")]
@@ -358,7 +358,7 @@ def test_a_broken_one_waits_until_the_one_before_it_is_proven() -> None:
 
 def test_the_way_back_replaces_two_that_are_down_the_lower_first_for_it_holds_up_the_other() -> None:
     spec = {"update_revision": "a"}
-    goal = dataclasses.replace(GOAL, back=True, patience=1000)
+    goal = dataclasses.replace(GOAL, back=True, stuck_timeout=1000)
     both = look("abb", 3, spec=spec, m1=DEAD, m2=DEAD)
     assert told(after(both, goal=goal)) == ("move", 1, "uid-1")
     assert told(after(both, goal=dataclasses.replace(goal, back=False))) == ("wait", "pod_crashing")

@@ -36,7 +36,7 @@ from ..cluster.test_verdict import LIMITS
 from ..simulation import SIZE, World
 
 WINDOW = 300  # entries
-GOAL = Goal(stable_seconds=2, step_timeout=60, patience=5, away=away.limits(4000))
+GOAL = Goal(stable_seconds=2, step_timeout=60, stuck_timeout=5, away=away.limits(4000))
 
 
 class Forgetful(World):

@@ -8,7 +8,7 @@ import copy
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Invalid, Refused
+from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import InvalidObject, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.pull import bring_image
@@ -34,7 +34,7 @@ class Cluster:
 
     def create(self, pod: Object, dry_run: bool = False) -> Object:
         if self.refuses:
-            raise Invalid("exceeded quota")
+            raise InvalidObject("exceeded quota")
         made = copy.deepcopy(pod)
         (container,) = made["spec"]["containers"]
         container["imagePullPolicy"] = self.admission or container["imagePullPolicy"]

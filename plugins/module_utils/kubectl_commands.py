@@ -10,11 +10,11 @@ import re
 import shlex
 import typing as t
 
-from .aliases import Map
+from .aliases import ReadOnlyDict
 
 T = t.TypeVar("T")
-VERBS = "annotate|config|cordon|create|delete|describe|exec|patch|rollout|scale|taint|uncordon"
-COMMAND = re.compile(rf"(?<![\w/-])kubectl(?= (?:{VERBS}) )")
+KUBECTL_VERBS = "annotate|config|cordon|create|delete|describe|exec|patch|rollout|scale|taint|uncordon"
+KUBECTL_COMMAND_PATTERN = re.compile(rf"(?<![\w/-])kubectl(?= (?:{KUBECTL_VERBS}) )")
 LITERAL = re.compile(r"``([^`]+)``")
 
 
@@ -35,7 +35,7 @@ def strip_markup(value: T) -> T:
     return t.cast(T, stripped)
 
 
-def kubectl(options: Map, env: Map) -> str:
+def build_kubectl_prefix(options: ReadOnlyDict, env: ReadOnlyDict) -> str:
     """The program as it has to be called to reach the cluster that kubernetes.core's options and environment
     mean. A content, as of a file that ansible-vault has encrypted, cannot be named: its server can.
     """
@@ -46,7 +46,7 @@ def kubectl(options: Map, env: Map) -> str:
     config, context, host = said("kubeconfig"), said("context"), said("host")
     words = ["kubectl"]
     if isinstance(config, t.Mapping):
-        host, context = host or _server(config, context), ""
+        host, context = host or _find_server_url(config, context), ""
     elif config:
         own = env.get("KUBECONFIG") or "~/.kube/config"
         config = os.path.expanduser(config)  # behind ``=`` no shell does it
@@ -59,13 +59,13 @@ def kubectl(options: Map, env: Map) -> str:
     return shlex.join(words)
 
 
-def new_values(secret: str, namespace: str, keys: t.Iterable[str]) -> str:
+def format_secret_patch_command(secret: str, namespace: str, keys: t.Iterable[str]) -> str:
     """The command by which a person gives a Secret other values; all else in it stays."""
     patch = {"stringData": dict.fromkeys(keys, "VALUE")}
     return f"kubectl patch secret {secret} -n {namespace} -p '{json.dumps(patch, separators=(',', ':'))}'"
 
 
-def _server(config: Map, context: str | None) -> str:
+def _find_server_url(config: ReadOnlyDict, context: str | None) -> str:
     """Of a kubeconfig's context; empty where it is none."""
     try:
         wanted = context or config["current-context"]
@@ -76,13 +76,13 @@ def _server(config: Map, context: str | None) -> str:
         return ""
 
 
-def reaching(value: T, program: str) -> T:
+def add_kubectl_flags(value: T, program: str) -> T:
     """A result whose commands reach the cluster that it speaks of. :param program: as it has to be called."""
     found: t.Any = value
     if isinstance(value, dict):
-        found = {key: reaching(inner, program) for key, inner in value.items()}
+        found = {key: add_kubectl_flags(inner, program) for key, inner in value.items()}
     elif isinstance(value, (list, tuple)):
-        found = [reaching(inner, program) for inner in value]
+        found = [add_kubectl_flags(inner, program) for inner in value]
     elif isinstance(value, str) and "kubectl" in value:
-        found = COMMAND.sub(lambda _found: program, value)
+        found = KUBECTL_COMMAND_PATTERN.sub(lambda _found: program, value)
     return t.cast(T, found)

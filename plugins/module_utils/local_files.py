@@ -12,10 +12,10 @@ import tempfile
 
 from .errors import BadInput
 
-OURS = "robustmq-placement-center"
+STATE_DIRECTORY_NAME = "robustmq-placement-center"
 
 
-def place(option: str, given: str | None, kind: str) -> str:
+def resolve_output_directory(option: str, given: str | None, kind: str) -> str:
     """The folder that was named, else ours of this kind in the user's state directory (XDG).
 
     The current directory would be no good place: Ansible runs a module in the playbook's, which for ours is
@@ -30,16 +30,16 @@ def place(option: str, given: str | None, kind: str) -> str:
         state = os.path.expanduser("~/.local/state")
     if not os.path.isabs(state):
         raise BadInput(option, "", "cannot be found: this user has no home", "name a folder")
-    return os.path.join(state, OURS, kind)
+    return os.path.join(state, STATE_DIRECTORY_NAME, kind)
 
 
-def put(path: str, text: str) -> None:
+def write_atomically(path: str, text: str) -> None:
     """Write a file in place of what stood there; folders that are missing are made for this user alone.
 
     :raises OSError: the disk refuses.
     """
     folder = os.path.dirname(path)
-    _make(folder)
+    _create_private_directories(folder)
     descriptor, unfinished = tempfile.mkstemp(dir=folder, prefix=f".{os.path.basename(path)}-")  # mode 0600
 
     try:
@@ -52,7 +52,7 @@ def put(path: str, text: str) -> None:
         raise
 
 
-def _make(folder: str) -> None:
+def _create_private_directories(folder: str) -> None:
     missing = []
     while not os.path.isdir(folder):
         missing.append(folder)
