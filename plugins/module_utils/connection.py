@@ -54,5 +54,5 @@ def connect(params: Options, read_only: bool) -> Kube:
             raise_first(controller_refusals(obj))
 
     if not read_only:
-        kube.check_read = reject_controlled
+        kube.on_object_read = reject_controlled
     return kube

@@ -59,7 +59,7 @@ class ModuleContext:
         """Return a client with its own connections, for a thread that must not wait for other requests."""
         kube = connect(self.params, self.read_only)
         if LABELS_SPEC.keys() <= self.params.keys():
-            kube.dress = self._inject_defaults
+            kube.inject_defaults = self._inject_defaults
         return kube
 
     def _inject_defaults(self, obj: Object) -> Object:

@@ -119,7 +119,7 @@ def run(
     kubeconfig = Kubeconfig("raw")
     options = {**AUTH_SPEC, **CLUSTER_SPEC, **spec, "kubeconfig": {"type": kubeconfig}}
     module = Module(argument_spec=options, supports_check_mode=True)
-    module.no_log_values.update(auth.secrets_of(kubeconfig.content))
+    module.no_log_values.update(auth.find_kubeconfig_secrets(kubeconfig.content))
     invocation = {"invocation": {"module_args": redact_options(module.params)}}
     contents = {} if kubeconfig.content is None else {"kubeconfig": kubeconfig.content}
     kubectl = kubectl_commands.build_kubectl_prefix({**module.params, **contents}, os.environ)

@@ -8,8 +8,10 @@ import base64
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.runner import line_ends
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import exit_code
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.security import security_like
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import get_exit_code
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.security import (
+    inherit_security_context,
+)
 
 
 def test_a_line_end_in_a_key_is_found_before_the_storage_says_invalid_header() -> None:
@@ -24,7 +26,7 @@ def test_a_copy_has_ended_though_the_proxy_beside_it_runs_on() -> None:
     proxy = {"name": "istio-proxy", "state": {"running": {}}}
     program = {"name": "restic", "state": {"terminated": {"exitCode": 0}}}
     pod = {"status": {"phase": "Running", "containerStatuses": [proxy, program]}}
-    assert exit_code(pod, "restic") == 0
+    assert get_exit_code(pod, "restic") == 0
 
 
 def test_a_volume_that_is_read_beside_its_server_keeps_its_label_of_selinux() -> None:
@@ -48,5 +50,7 @@ def test_no_autoscaler_takes_a_copy_away_from_its_node() -> None:
 
 def test_a_restore_writes_as_the_user_that_the_servers_container_names() -> None:
     """https://github.com/pando85/kaniop/issues/1005: the volume is of user 389, the restore's pod of none."""
-    found = security_like({"securityContext": {"fsGroup": 389}}, {"securityContext": {"runAsUser": 389}})
+    found = inherit_security_context(
+        {"securityContext": {"fsGroup": 389}}, {"securityContext": {"runAsUser": 389}}
+    )
     assert (found["runAsUser"], found["fsGroup"]) == (389, 389)

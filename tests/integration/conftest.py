@@ -15,7 +15,7 @@ import uuid
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Right
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from tests.integration.support import shared_cluster
@@ -55,7 +55,7 @@ def operator(cluster: Cluster, tmp_path: pathlib.Path) -> t.Iterator[t.Callable[
     """Makes an account with the rights of some files in docs/permissions; its Roles go with the test."""
     made: list[Operator] = []
 
-    def make(*files: str, without: Right | None = None) -> Operator:
+    def make(*files: str, without: Permission | None = None) -> Operator:
         made.append(Operator(cluster, tmp_path, *files, without=without))
         return made[-1]
 

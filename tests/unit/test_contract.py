@@ -23,12 +23,12 @@ from ansible_collections.robustmq.placement_center.plugins.doc_fragments import 
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils import connection, context, reasons
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import output
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import pod_trouble
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import pod_diagnosis
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import (
-    EVIDENCE,
-    HEALTH,
-    HISTORY,
-    Right,
+    EVIDENCE_PERMISSIONS,
+    HEALTH_PERMISSIONS,
+    HISTORY_PERMISSIONS,
+    Permission,
 )
 
 from tools.interface import merge_options
@@ -173,7 +173,7 @@ def codes_in_source() -> set[str]:
     of an error, a coded Answer.
     """
     found = (
-        set(pod_trouble.WAITING.values())
+        set(pod_diagnosis.CODE_BY_WAITING_REASON.values())
         | {code for code, rule in reasons.RULES.items() if rule.is_stuck}
         | set(output.CODES.values())
         | {code for code, _mark in output.MEANINGS}
@@ -251,14 +251,14 @@ def test_every_reason_code_is_explained_and_every_explained_code_exists() -> Non
     assert codes_on_page() - codes_in_source() == set(), "on the page, but nothing says it"
 
 
-def granted(file: str) -> set[Right]:
-    found: set[Right] = set()
+def granted(file: str) -> set[Permission]:
+    found: set[Permission] = set()
     said = load(ROOT / f"docs/permissions/{file}.yml")
     for role in said.get("items", [said]):
         for rule in role["rules"]:
             everywhere = role["kind"] == "ClusterRole"
             found |= {
-                Right(v, r, g, everywhere)
+                Permission(v, r, g, everywhere)
                 for g in rule["apiGroups"]
                 for r in rule["resources"]
                 for v in rule["verbs"]
@@ -268,10 +268,10 @@ def granted(file: str) -> set[Right]:
 
 def test_the_documented_roles_grant_what_looking_needs_and_nothing_else() -> None:
     for_claims = {
-        Right("get", "persistentvolumes", "", True),
-        Right("get", "storageclasses", "storage.k8s.io", True),
-        Right("list", "volumesnapshotclasses", "snapshot.storage.k8s.io", True),
+        Permission("get", "persistentvolumes", "", True),
+        Permission("get", "storageclasses", "storage.k8s.io", True),
+        Permission("list", "volumesnapshotclasses", "snapshot.storage.k8s.io", True),
     }
-    for_brokers = Right("get", "networkpolicies", "networking.k8s.io")
-    assert granted("observe") == {*HEALTH, *HISTORY, for_brokers} | for_claims
-    assert granted("evidence") == set(EVIDENCE)
+    for_brokers = Permission("get", "networkpolicies", "networking.k8s.io")
+    assert granted("observe") == {*HEALTH_PERMISSIONS, *HISTORY_PERMISSIONS, for_brokers} | for_claims
+    assert granted("evidence") == set(EVIDENCE_PERMISSIONS)

@@ -16,7 +16,7 @@ from ..aliases import Object
 from ..cluster.model import Member
 from ..copies import commit_index
 from ..errors import PcError, Refused
-from ..k8s.limits import is_quota_error
+from ..k8s.namespace_limits import is_quota_error
 from ..reasons import get_rule
 from ..server.shard_calls import read_shards
 from ..server.shards import Shard, stores_messages
@@ -76,7 +76,7 @@ def capture_volumes(run: BackupRun, previous_bytes: t.Mapping[int, int]) -> Capt
         if not problem:
             return captured
         run.say(f"snapshot {run.ref.named(f's{attempt}')}: thrown away: {problem}")
-        run.snapshots.remove_all(run.store.leftovers(run.keys, run.id))
+        run.snapshots.delete_with_storage(run.store.leftovers(run.keys, run.id))
     raise Refused("bracket_broken", f"raft has changed in each of {ATTEMPTS} attempts; last: {problem}")
 
 

@@ -14,9 +14,9 @@ from ..aliases import Object
 from ..cluster.content import Pace, log_ends, matters, measure_pace, too_fast
 from ..copies.commit_index import Marks
 from ..errors import Conflict, Refused, TimedOut, Unreachable
-from ..k8s.client import Kube, live_set
-from ..k8s.objects import ordinals_of
-from ..k8s.sets import patch_beside_pods
+from ..k8s.client import Kube, require_statefulset
+from ..k8s.objects import get_desired_ordinals
+from ..k8s.statefulset_patch import patch_without_restart
 from ..operation import away
 from ..server.profiles import Snapshots
 from ..untrusted import parse_non_negative_int
@@ -119,9 +119,9 @@ class Cold:
         version = live["metadata"]["resourceVersion"]
         notes = {"resourceVersion": version, "annotations": {COLD: str(replicas)}}
         patch = {"metadata": notes, "spec": {"replicas": replicas - 1}}
-        patch_beside_pods(self.kube, live, patch)
+        patch_without_restart(self.kube, live, patch)
 
-        pod = f"{self.name}-{ordinals_of(live)[-1]}"
+        pod = f"{self.name}-{get_desired_ordinals(live)[-1]}"
         self.say(f"{pod}: stops for a cold copy; the others keep the quorum")
         self._gone(pod)
 
@@ -141,7 +141,9 @@ class Cold:
         """As many members as before, if nobody has chosen another number meanwhile; True if one was away."""
         end = time.monotonic() + self.waiter.timeout_seconds
         while True:
-            live = self.waiter.without_check().retry(lambda: live_set(self.kube, self.namespace, self.name))
+            live = self.waiter.without_check().retry(
+                lambda: require_statefulset(self.kube, self.namespace, self.name)
+            )
             meta = live["metadata"]
             note = meta.get("annotations", {}).get(COLD)
             if note is None:
@@ -155,7 +157,7 @@ class Cold:
             if ours:
                 patch["spec"] = {"replicas": replicas}
             try:
-                self.kube.merge("StatefulSet", self.namespace, self.name, patch)
+                self.kube.merge_patch("StatefulSet", self.namespace, self.name, patch)
             except (Conflict, Unreachable):  # no reason to leave a member away
                 if time.monotonic() > end:
                     raise

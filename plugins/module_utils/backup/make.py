@@ -21,11 +21,11 @@ from ..copies.output import File
 from ..copies.runner import Runner
 from ..errors import PcError, Refused
 from ..k8s.client import Kube
-from ..k8s.objects import container_status
-from ..k8s.pod_references import references
-from ..k8s.quantities import quantity
-from ..k8s.snapshots import Snapshots
-from ..k8s.volume_specs import Taken, volume_claim
+from ..k8s.objects import get_container_status
+from ..k8s.pod_references import find_config_references
+from ..k8s.quantities import parse_quantity
+from ..k8s.snapshots import VolumeSnapshotClient
+from ..k8s.volume_specs import ReadySnapshot, build_pvc
 from ..server.calls import KeyValueClient, contents
 from ..server.content import Lists, count
 from ..server.metrics import GroupView
@@ -54,7 +54,7 @@ class Copy:
     fence: dict[str, int]
     before: Look
     after: Look
-    taken: Taken | None = None
+    taken: ReadySnapshot | None = None
     is_caught_up: bool = True  # False: the member was lagging or down, so its log may end before the fence
     was_read_live: bool = False  # its files are from different moments
 
@@ -74,7 +74,7 @@ class BackupRun:
     witness: Witness
     wish: BackupOptions
     runner: Runner
-    snapshots: Snapshots
+    snapshots: VolumeSnapshotClient
     cold: Cold
     marker: KeyValueClient
     say: t.Callable[[str], None]
@@ -110,7 +110,7 @@ class BackupRun:
             refused = self.absence.refusals(found.ordinal)
         if source == "snapshot" and claim and not refused:
             driver = model.driver(claim, claims) or ""
-            self.snapshot_class = self.snapshots.class_for(driver, self.snapshot_class)
+            self.snapshot_class = self.snapshots.choose_snapshot_class(driver, self.snapshot_class)
         return refused, found
 
     # Making
@@ -180,8 +180,8 @@ class BackupRun:
     def claim(self, part: str, like: Object, snapshot: str = "", least: int = 0) -> str:
         """Make one for a moment. :param least: bytes that the snapshot needs."""
         name = self.ref.named(part)
-        wanted = {**like, "size": max(like["size"], str(least), key=quantity)}
-        pvc = volume_claim(self.ref.namespace, name, self.ref.labels, wanted, snapshot)
+        wanted = {**like, "size": max(like["size"], str(least), key=parse_quantity)}
+        pvc = build_pvc(self.ref.namespace, name, self.ref.labels, wanted, snapshot)
         copy.create_within_quota(self.kube, pvc, QUOTA_SECONDS, self.waiter)
         return name
 
@@ -189,7 +189,7 @@ class BackupRun:
         """Remove one that was made for a moment, with its volume."""
         live = self.kube.get("PersistentVolumeClaim", claim, self.ref.namespace)
         if live is not None:
-            self.snapshots.remove_all([{**live, "kind": "PersistentVolumeClaim"}])
+            self.snapshots.delete_with_storage([{**live, "kind": "PersistentVolumeClaim"}])
 
     def opened(self, claim: str, copied: Copy, live: Object) -> Object | None:
         """What the server finds in the copy; None where it could not be run.
@@ -250,7 +250,7 @@ class BackupRun:
     def clean(self) -> None:
         """Remove what was made, but for what the backup is."""
         with contextlib.suppress(PcError):
-            self.snapshots.remove_all(self.store.leftovers(self.keys, self.id))
+            self.snapshots.delete_with_storage(self.store.leftovers(self.keys, self.id))
 
 
 VERSION = "0.1.0"
@@ -302,7 +302,7 @@ def _cluster(maker: BackupRun, live: Object, copied: Copy) -> Object:
     seen, _verdict = copied.before
     sts = seen.set
     return {
-        "kubernetes": kube.version().get("gitVersion", ""),
+        "kubernetes": kube.read_server_version().get("gitVersion", ""),
         "uid": uid,
         "namespace": namespace,
         "namespace_uid": namespace_uid,
@@ -311,7 +311,7 @@ def _cluster(maker: BackupRun, live: Object, copied: Copy) -> Object:
         "set_uid": live["metadata"]["uid"],
         "revision": sts.update_revision if sts else "",
         "image": sts.image if sts else "",
-        "image_id": container_status(pod or {}, member).get("imageID", ""),
+        "image_id": get_container_status(pod or {}, member).get("imageID", ""),
         "replicas": live["spec"]["replicas"],
     }
 
@@ -324,7 +324,7 @@ def _uid(kube: Kube, namespace: str) -> str:
 def _belongings(maker: BackupRun, live: Object) -> list[Object]:
     """What a namespace that is empty lacks before a restored volume is of any use."""
     name = maker.store.name
-    mounted = references(live["spec"]["template"])
+    mounted = find_config_references(live["spec"]["template"])
     maps = [each for kind, each in mounted if kind == "ConfigMap"]
     maps.append(f"{name}-config")
     services = [live["spec"]["serviceName"], name]

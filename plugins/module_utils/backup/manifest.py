@@ -20,7 +20,7 @@ from datetime import datetime
 from ..aliases import Object
 from ..cluster.names import PREFIX
 from ..copies.output import File
-from ..k8s.volume_specs import Taken
+from ..k8s.volume_specs import ReadySnapshot
 from ..server.content import Digest
 from ..server.profiles import OWN_RECORDS, PROFILES
 from ..server.shards import stores_messages
@@ -132,7 +132,7 @@ class Content(t.NamedTuple):
     files: tuple[File, ...]  # none where they may change meanwhile
     host: str  # the member's own claim
     node: str = ""  # where it has to be read; empty: anywhere
-    taken: Taken | None = None  # what the claim was made of
+    taken: ReadySnapshot | None = None  # what the claim was made of
 
 
 def canonical(paper: t.Mapping[str, t.Any]) -> str:

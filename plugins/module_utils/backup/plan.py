@@ -16,7 +16,7 @@ from ..cluster.raft import Limits
 from ..copies import commit_index
 from ..copies.output import File
 from ..errors import Refused
-from ..k8s.ways_in import API_SERVERS
+from ..k8s.api_server_peers import API_SERVERS_ANNOTATION
 from ..server.profiles import Profile
 from ..volumes import model
 from ..volumes.model import Facts
@@ -147,7 +147,10 @@ def suspicious(files: t.Sequence[File], before: int | None, want: BackupOptions)
 
 _KEPT = ("name", "namespace", "labels", "annotations")
 _OWN = (PREFIX, "kubectl.kubernetes.io/")
-_DESCRIBING = (PROFILE, API_SERVERS)  # our own that are no operation's notes: a deployment writes them
+_DESCRIBING = (
+    PROFILE,
+    API_SERVERS_ANNOTATION,
+)  # our own that are no operation's notes: a deployment writes them
 
 
 def without_server_fields(live: Object, kind: str, version: str) -> Object:

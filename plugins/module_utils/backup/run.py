@@ -16,9 +16,9 @@ from ..copies.jobs import checked_repository
 from ..copies.options import mover_of
 from ..copies.runner import Runner
 from ..errors import BadInput, PcError, raise_first
-from ..k8s.client import live_set
-from ..k8s.objects import ordinals_of
-from ..k8s.snapshots import Snapshots
+from ..k8s.client import require_statefulset
+from ..k8s.objects import get_desired_ordinals
+from ..k8s.snapshots import VolumeSnapshotClient
 from ..operation.run_context import RunContext
 from ..server.calls import KeyValueClient
 from ..server.shard_calls import read_shards
@@ -69,14 +69,14 @@ def make(maker: BackupRun, key: bytes, previous: Object | None) -> Object:
     """Copy, verify and sign, and return the manifest. :param previous: that of the newest verified backup."""
     store = maker.store
     method = maker.method
-    live = live_set(maker.kube, store.namespace, store.name)
-    pods = [f"{store.name}-{ordinal}" for ordinal in ordinals_of(live)]
+    live = require_statefulset(maker.kube, store.namespace, store.name)
+    pods = [f"{store.name}-{ordinal}" for ordinal in get_desired_ordinals(live)]
     maker.marker.put(pods, plan.CANARY, maker.id)  # before the fence: whatever has all of the fence has this
     if maker.verify:
         maker.witness.before()
     method.prepare(maker.runner, maker.ref)
 
-    sizes = _sizes_by_ordinal(previous, ordinals_of(live)) if previous else {}
+    sizes = _sizes_by_ordinal(previous, get_desired_ordinals(live)) if previous else {}
     captured = capture_volumes(maker, sizes)
     verify_volumes(maker, captured, live)
     if maker.wish.source == "cold":
@@ -109,9 +109,9 @@ def maker_of(
 ) -> BackupRun:
     """All parts of one backup. :param settling: seconds between the fence and the snapshot."""
     job, want = run.module, run.module.params
-    clock_offset = job.kube.clock_offset()
+    clock_offset = job.kube.clock_offset_seconds()
     backup = new_id(time.time() + clock_offset)
-    template = live_set(job.kube, job.namespace, job.name)["spec"]["template"]["spec"]
+    template = require_statefulset(job.kube, job.namespace, job.name)["spec"]["template"]["spec"]
     mover = mover_of(job, manifest.labels(job.name, backup), template)
     observer = job.new_observer(records_installs=not job.check_mode)
     raft = Fencing(observer, job.health_limits(), wish, run.log, run.waiter)
@@ -126,7 +126,7 @@ def maker_of(
         witness=Witness(raft),
         wish=wish,
         runner=Runner(job.kube, mover, run.log, run.waiter),
-        snapshots=Snapshots(job.kube, job.namespace, run.waiter),
+        snapshots=VolumeSnapshotClient(job.kube, job.namespace, run.waiter),
         cold=Cold(job.kube, job.namespace, job.name, run.log, run.waiter),
         marker=KeyValueClient(job.kube, job.namespace, job.profile),
         say=run.log,
@@ -225,7 +225,7 @@ def back_up(job: ModuleContext) -> dict[str, t.Any]:
         if (left or maker.cold.away()) and not job.check_mode:
             run.take()
             left = store.leftovers(known)  # anew: what another run was still making may be a backup by now
-            maker.snapshots.remove_all(left)
+            maker.snapshots.delete_with_storage(left)
             if maker.cold.bring():
                 maker.raft.settle()
 

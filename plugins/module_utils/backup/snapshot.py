@@ -10,8 +10,8 @@ from ..aliases import Object, Options
 from ..copies.runner import Runner
 from ..errors import Refused
 from ..k8s.client import Kube
-from ..k8s.snapshots import Snapshots, handle_of
-from ..k8s.volume_specs import Taken
+from ..k8s.snapshots import VolumeSnapshotClient, get_snapshot_handle
+from ..k8s.volume_specs import ReadySnapshot
 from ..untrusted import has_typed_keys
 from . import manifest
 from .manifest import BACKUP, BESIDE, SET, BackupRef, Content, Signature, Stored
@@ -30,13 +30,13 @@ def prepare(runner: Runner, ref: BackupRef) -> None:
 
 def store(runner: Runner, ref: BackupRef, content: Content) -> Object:
     """The snapshot of which the files were read is kept as it is."""
-    taken = t.cast(Taken, content.taken)
+    taken = t.cast(ReadySnapshot, content.taken)
     return {
         "name": taken.name,
-        "content": taken.content,
+        "content": taken.content_name,
         "handle": taken.handle,
         "driver": taken.driver,
-        "size": taken.size,
+        "size": taken.restore_size_bytes,
     }
 
 
@@ -47,14 +47,14 @@ def keep_manifest(runner: Runner, ref: BackupRef, paper: Object, seal: Signature
     """
     snapshots = _snapshots(runner)
     for where in _locations(paper):
-        snapshots.demand(where["name"])
+        snapshots.require_snapshot(where["name"])
 
     text = manifest.packed(manifest.data(paper, seal))
     if len(text) > manifest.LARGEST_BESIDE:
         why = f"the manifest has {len(text)} bytes packed: it lists {manifest.count_files(paper)} files"
         raise Refused("manifest_too_large", why)
     for where in _locations(paper):
-        snapshots.write_beside(where["content"], where["name"], {BESIDE: text})
+        snapshots.annotate_content(where["content"], where["name"], {BESIDE: text})
 
 
 def _locations(paper: Object) -> list[Object]:
@@ -64,7 +64,9 @@ def _locations(paper: Object) -> list[Object]:
 def manifests(kube: Kube, ref: BackupRef, runner: Runner | None) -> list[Stored]:
     """Those beside the snapshots of this namespace, whether that still exists or not."""
     told = []
-    for content in kube.find("VolumeSnapshotContent", selector=f"{SET}={ref.name},{BACKUP}").items:
+    for content in kube.list_objects(
+        "VolumeSnapshotContent", label_selector=f"{SET}={ref.name},{BACKUP}"
+    ).items:
         meta = content["metadata"]
         text = meta.get("annotations", {}).get(BESIDE)
         if not text:
@@ -91,15 +93,15 @@ def holds(where: Object, obj: Object) -> bool:
         return False
     return bool(
         name == where.get("content")
-        or handle_of(obj) == where.get("handle")
+        or get_snapshot_handle(obj) == where.get("handle")
         or obj["spec"]["volumeSnapshotRef"].get("name") == where.get("name")
     )
 
 
 def lost(kube: Kube, kept: t.Mapping[str, Object]) -> t.Iterable[str]:
     """Those of whose snapshot nothing here stands for the storage's any more."""
-    contents = kube.find("VolumeSnapshotContent").items if kept else []
-    there = {str(handle_of(each)) for each in contents}
+    contents = kube.list_objects("VolumeSnapshotContent").items if kept else []
+    there = {str(get_snapshot_handle(each)) for each in contents}
     # whoever may write a paper puts anything there
     return [backup for backup, where in kept.items() if str(where.get("handle")) not in there]
 
@@ -122,8 +124,12 @@ def unusable(runner: Runner, ref: BackupRef, where: Object, clone: bool) -> str:
 
 def _owners(kube: Kube, handle: str) -> set[str]:
     """The namespaces that have this snapshot of the storage."""
-    found = kube.find("VolumeSnapshotContent").items
-    return {each["spec"]["volumeSnapshotRef"]["namespace"] for each in found if handle_of(each) == handle}
+    found = kube.list_objects("VolumeSnapshotContent").items
+    return {
+        each["spec"]["volumeSnapshotRef"]["namespace"]
+        for each in found
+        if get_snapshot_handle(each) == handle
+    }
 
 
 def _theirs(handle: str, owners: t.Iterable[str]) -> str:
@@ -143,7 +149,7 @@ def data_source(runner: Runner, ref: BackupRef, where: Object) -> str:
     if owners - {ref.namespace}:
         raise Refused("volume_foreign", f"the manifest's {_theirs(where['handle'], owners)}")
     runner.say(f"snapshot {name}: bound to namespace {ref.namespace}")
-    bound = _snapshots(runner).bind(name, where["handle"], where["driver"], ref.labels)
+    bound = _snapshots(runner).import_snapshot(name, where["handle"], where["driver"], ref.labels)
     return bound.name
 
 
@@ -158,10 +164,10 @@ def forget(runner: Runner, ref: BackupRef, now: str, old: t.Sequence[Object]) ->
         for where in _locations(paper):
             found = runner.kube.get("VolumeSnapshot", where["name"], ref.namespace)
             if found is not None:
-                snapshots.remove(found)
-            snapshots.remove_content(where["content"], where["name"])
+                snapshots.delete_snapshot(found)
+            snapshots.delete_content(where["content"], where["name"])
         yield paper
 
 
-def _snapshots(runner: Runner) -> Snapshots:
-    return Snapshots(runner.kube, runner.mover.namespace, runner.waiter)
+def _snapshots(runner: Runner) -> VolumeSnapshotClient:
+    return VolumeSnapshotClient(runner.kube, runner.mover.namespace, runner.waiter)

@@ -124,7 +124,7 @@ class Store:
         """Those that have a ConfigMap. Its name tells of which backup, and whether that was finished: a label
         can be changed by whoever may edit ConfigMaps, and a name by nobody.
         """
-        found = self.kube.find("ConfigMap", self.namespace, f"{SET}={self.name},{BACKUP}").items
+        found = self.kube.list_objects("ConfigMap", self.namespace, f"{SET}={self.name},{BACKUP}").items
         told = []
         for each in found:
             name = each["metadata"]["name"]
@@ -162,7 +162,7 @@ class Store:
         """Note beside a paper that a cluster was restored from it."""
         name = manifest.object_name(self.name, backup.id)
         if self.kube.get("ConfigMap", name, self.namespace) is not None:
-            self.kube.merge("ConfigMap", self.namespace, name, {"data": {PROOF: proof}})
+            self.kube.merge_patch("ConfigMap", self.namespace, name, {"data": {PROOF: proof}})
 
     # What was left behind
 
@@ -187,7 +187,7 @@ class Store:
         if backup:
             selector += f"={backup}"
         made = []
-        for each in self.kube.find(kind, self.namespace, selector).items:
+        for each in self.kube.list_objects(kind, self.namespace, selector).items:
             snapshot = each.get("spec", {}).get("volumeSnapshotRef")
             # A Job's pods go with it, a little later.
             going = "deletionTimestamp" in each["metadata"] or _of_a_job(each)

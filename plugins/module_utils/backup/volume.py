@@ -12,7 +12,7 @@ from ..cluster.model import Claim, Member
 from ..copies import copy
 from ..copies.output import File
 from ..errors import Refused, raise_first
-from ..k8s.client import live_set
+from ..k8s.client import require_statefulset
 from ..operation import budget
 from ..volumes.observe import Storage
 from . import manifest, plan
@@ -93,7 +93,7 @@ class VolumeCopy:
         settling = run.settling if is_running else 0
         with copy.on_disk(run.runner, run.ref.named(f"sync{attempt}"), self.member, settling):
             self._requested_at = time.monotonic()
-            run.snapshots.cut(self._snapshot, pvc, run.snapshot_class, run.ref.labels)
+            run.snapshots.create_and_wait_until_taken(self._snapshot, pvc, run.snapshot_class, run.ref.labels)
 
     def _store_snapshot(self) -> None:
         run = self.run
@@ -104,8 +104,8 @@ class VolumeCopy:
 
         pvc = self._find_pvc()
         self.pvc = plan.source(self.member, pvc, taken.driver, taken.handle)
-        clone = run.claim("source", self.pvc, taken.name, taken.size)
-        with run.needing(lambda: run.snapshots.demand(taken.name)):
+        clone = run.claim("source", self.pvc, taken.name, taken.restore_size_bytes)
+        with run.needing(lambda: run.snapshots.require_snapshot(taken.name)):
             self.files = run.listed(clone, self.previous_bytes)
             self.data = run.keep(Content(clone, self.files, pvc.name, taken=taken))
 
@@ -120,7 +120,7 @@ class VolumeCopy:
         # The PodDisruptionBudget of a scaled-in StatefulSet would allow one more eviction.
         with budget.closed(*cluster, run.say):
             try:
-                run.cold.send(live_set(*cluster))
+                run.cold.send(require_statefulset(*cluster))
                 with run.needing(run.absence.check):
                     self.files = run.listed(pvc.name, self.previous_bytes)
                     self.data = run.keep(Content(pvc.name, self.files, pvc.name))

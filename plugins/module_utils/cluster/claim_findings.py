@@ -194,9 +194,11 @@ def _small(claim: Claim) -> bool:
     """Has it less than it asks for, or nobody knows how much?"""
     if claim.phase != "Bound" or claim.capacity == claim.size:
         return False
-    from ..k8s.quantities import quantity  # here, not above: exact numbers load slowly, and few need them
+    from ..k8s.quantities import (
+        parse_quantity,  # here, not above: exact numbers load slowly, and few need them
+    )
 
-    return not claim.capacity or quantity(claim.capacity) < quantity(claim.size)
+    return not claim.capacity or parse_quantity(claim.capacity) < parse_quantity(claim.size)
 
 
 def space(claim: Claim, at: float, least: int) -> t.Iterator[Reason]:

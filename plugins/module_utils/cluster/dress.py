@@ -12,9 +12,9 @@ from dataclasses import dataclass, field
 
 from ..aliases import Object, Options
 from ..errors import BadInput
-from ..k8s.asked import texts
-from ..k8s.limits import fitted
-from ..k8s.quantities import quantity
+from ..k8s.namespace_limits import fit_to_limit_ranges
+from ..k8s.option_validation import stringify_values
+from ..k8s.quantities import parse_quantity
 from ..server.profiles import PROFILES, container
 from .names import PREFIX
 
@@ -83,14 +83,14 @@ def told(params: Options) -> Dress:
     """
     marks = {}
     for option in ("labels", "annotations"):
-        marks[option] = texts(option, params.get(option) or {})
+        marks[option] = stringify_values(option, params.get(option) or {})
         for name in marks[option]:
             if name.startswith(PREFIX):
                 raise BadInput(f"{option}.{name}", "...", "is a note of this collection", "leave it out")
 
     wishes = {
         "imagePullSecrets": [{"name": name} for name in params.get("pull_secrets") or ()],
-        "nodeSelector": texts("node_selector", params.get("node_selector") or {}),
+        "nodeSelector": stringify_values("node_selector", params.get("node_selector") or {}),
         "tolerations": tolerations("tolerations", params.get("tolerations") or ()),
         "priorityClassName": params.get("priority_class") or "",
     }
@@ -106,7 +106,7 @@ def tolerations(option: str, given: t.Iterable[Object]) -> list[Object]:
     found = []
     for each in given:
         own = {"value": each["value"]} if each.get("value") is not None else {}
-        found.append({**each, **texts(option, own)})
+        found.append({**each, **stringify_values(option, own)})
     return found
 
 
@@ -165,15 +165,15 @@ def _room(spec: Object) -> Object:
     resources = container(spec, MEMBER).get("resources") or {}
     own = resources.get("limits") or {}
     limits = {name: value for name, value in own.items() if name in REQUESTS}
-    limits["memory"] = max(limits.get("memory", MEMORY), MEMORY, key=quantity)
+    limits["memory"] = max(limits.get("memory", MEMORY), MEMORY, key=parse_quantity)
 
     requests = {}
     if DISK in own or DISK in (resources.get("requests") or {}):
-        limits[DISK] = max(own.get(DISK, CACHE), CACHE, key=quantity)
+        limits[DISK] = max(own.get(DISK, CACHE), CACHE, key=parse_quantity)
         requests[DISK] = "1Mi"
     for name, value in REQUESTS.items():
         limit = limits.get(name, value)
-        requests[name] = min(value, limit, key=quantity)
+        requests[name] = min(value, limit, key=parse_quantity)
     return {"requests": requests, "limits": limits}
 
 
@@ -243,7 +243,7 @@ def _pod(pod: Object, dress: Dress, ranges: t.Sequence[Object]) -> Object:
             spec["affinity"] = {"podAntiAffinity": repels}
 
     spec["containers"] = [
-        {**each, "resources": fitted(_given(each.get("resources"), dress.resources), ranges)}
+        {**each, "resources": fit_to_limit_ranges(_given(each.get("resources"), dress.resources), ranges)}
         for each in spec["containers"]
     ]
     return {**pod, "metadata": {**meta, "labels": labels}, "spec": spec}

@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ..k8s.events import ONLY_A_STATE
+from ..k8s.event_messages import GENERIC_KUBELET_ERROR_PREFIX
 from ..server.profiles import PROFILES, Profile
 from ..server.versions import tag
 from . import claim_findings, names
@@ -244,7 +244,9 @@ def _said(about: str, since: str, events: t.Iterable[Event], reasons: t.Containe
     told = [
         e
         for e in events
-        if e.object == about and e.reason in reasons and not e.message.startswith(ONLY_A_STATE)
+        if e.object == about
+        and e.reason in reasons
+        and not e.message.startswith(GENERIC_KUBELET_ERROR_PREFIX)
     ]
     said = [e.message for e in told if e.at >= since]
     return said[-1] if said else ""

@@ -8,7 +8,7 @@ import typing as t
 
 from ..aliases import Object
 from ..errors import BadInput, Refused
-from ..k8s.objects import owners
+from ..k8s.objects import get_owner_uids
 from ..server.profiles import Profile, container
 from ..server.versions import tag
 from . import report, views
@@ -36,7 +36,7 @@ def partition(set_object: Object) -> int:
 def owned(revisions: t.Iterable[Object], set_object: Object) -> list[Object]:
     """The set's own ControllerRevisions, known by its UID, the newest first."""
     uid = set_object["metadata"]["uid"]
-    mine = [revision for revision in revisions if uid in owners(revision)]
+    mine = [revision for revision in revisions if uid in get_owner_uids(revision)]
     return sorted(mine, key=lambda r: int(r.get("revision", 0)), reverse=True)
 
 

@@ -50,7 +50,7 @@ class DefaultsInjector:
     def _limit_ranges(self) -> list[Object]:
         """Empty for an account that may not list them. It then learns of them when a pod is rejected."""
         with contextlib.suppress(Forbidden):
-            return self._kube.find("LimitRange", self._namespace).items
+            return self._kube.list_objects("LimitRange", self._namespace).items
         return []
 
     def _read_service_selectors(self) -> list[Object]:

@@ -11,12 +11,12 @@ from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
 from ..errors import call_or_describe_error
-from ..k8s.client import Found, Kube
-from ..k8s.connections import POOL
-from ..k8s.events import create_failure
-from ..k8s.facts import events_about
-from ..k8s.pod_references import references
-from ..k8s.rest import Reply
+from ..k8s.client import Kube, ObjectList
+from ..k8s.connections import MAX_POOL_CONNECTIONS
+from ..k8s.event_messages import find_pod_creation_error
+from ..k8s.lookups import list_object_events
+from ..k8s.pod_references import find_config_references
+from ..k8s.rest import HttpResponse
 from ..server import calls, metrics
 from ..server.calls import Comparer
 from ..server.content import Comparison
@@ -39,8 +39,8 @@ NOT_STARTED = Answer(False, "not_started", "its container does not run")
 class PendingAnswers(t.NamedTuple):
     """The questions to one member, under way."""
 
-    ready: Future[Reply | calls.NoAnswer | None]
-    alive: Future[Reply | calls.NoAnswer | None]
+    ready: Future[HttpResponse | calls.NoAnswer | None]
+    alive: Future[HttpResponse | calls.NoAnswer | None]
     raft: Future[tuple[dict[str, GroupView] | None, Answer]]
 
 
@@ -93,14 +93,14 @@ class Observer:
     def look(self) -> Observation:
         """One pass."""
         start = time.monotonic()
-        before = self.kube.requests
-        with ThreadPoolExecutor(max_workers=POOL) as pool:
+        before = self.kube.request_count
+        with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
             seen = self._look(pool)
         if self.records_installs:
             seen = self._record_installs(seen)
 
         took_ms = round((time.monotonic() - start) * 1000)
-        return replace(seen, took_ms=took_ms, requests=self.kube.requests - before)
+        return replace(seen, took_ms=took_ms, requests=self.kube.request_count - before)
 
     def _record_installs(self, seen: Observation) -> Observation:
         """Return the observation with the annotated StatefulSet. The next pass retries a failed write."""
@@ -109,7 +109,7 @@ class Observer:
             return seen
         meta = {"resourceVersion": seen.set.version, "annotations": {content.SNAPSHOT_INSTALLS: value}}
         sts = call_or_describe_error(
-            Reason, self.kube.merge, "StatefulSet", self.namespace, self.name, {"metadata": meta}
+            Reason, self.kube.merge_patch, "StatefulSet", self.namespace, self.name, {"metadata": meta}
         )
         if isinstance(sts, Reason):
             return seen
@@ -121,9 +121,9 @@ class Observer:
         """The set and its pods anew, and the raft of all where it is asked; all else as it was ``before``:
         enough to tell of, never to act on.
         """
-        with ThreadPoolExecutor(max_workers=POOL) as pool:
+        with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
             found = pool.submit(self.kube.get, "StatefulSet", self.name, self.namespace)
-            pods = self.kube.find("Pod", self.namespace)
+            pods = self.kube.list_objects("Pod", self.namespace)
             sts = found.result()
             owned = cluster_views.owned(pods.items, sts)
             views = self._pod_views(owned, [m.ordinal for m in before.members])
@@ -139,7 +139,9 @@ class Observer:
                 members.append(_again(m, views[m.ordinal], raft))
 
         view = self._set_view(sts)
-        return replace(before, at=self.kube.now(), set=view, members=tuple(members), version=pods.version)
+        return replace(
+            before, at=self.kube.now(), set=view, members=tuple(members), version=pods.resource_version
+        )
 
     def _set_view(self, sts: Object | None) -> SetView | None:
         if sts is None:
@@ -158,7 +160,7 @@ class Observer:
     def _look(self, pool: ThreadPoolExecutor) -> Observation:
         found = pool.submit(self.kube.get, "StatefulSet", self.name, self.namespace)
         around = KubernetesFacts(pool, self.kube, self.namespace)
-        pods = self.kube.find("Pod", self.namespace)
+        pods = self.kube.list_objects("Pod", self.namespace)
         sts = found.result()
 
         observer = self
@@ -167,7 +169,7 @@ class Observer:
         return observer._observation(pool, around, pods, sts)
 
     def _observation(
-        self, pool: ThreadPoolExecutor, around: KubernetesFacts, pods: Found, sts: Object | None
+        self, pool: ThreadPoolExecutor, around: KubernetesFacts, pods: ObjectList, sts: Object | None
     ) -> Observation:
         view = self._set_view(sts)
         owned = cluster_views.owned(pods.items, sts)
@@ -200,7 +202,7 @@ class Observer:
             requests=0,
             set=view,
             members=members,
-            version=pods.version,
+            version=pods.resource_version,
             foreign_pods=tuple(foreign_pods),
             missing=tuple(name for name, found in mounted.items() if found.result() is None),
             intruders=tuple(_intruders(claim_names, mounts)),
@@ -221,7 +223,7 @@ class Observer:
     ) -> dict[int, str]:
         """Members that no node would take again; others are asked only where their own would not."""
         closed = nodes.closed(pods)
-        every = learned(call_or_describe_error(Reason, self.kube.find, "Node")) if closed else None
+        every = learned(call_or_describe_error(Reason, self.kube.list_objects, "Node")) if closed else None
         if every is None:  # few may list them: the scheduler has the last word
             return {}
 
@@ -258,7 +260,7 @@ class Observer:
         self, pool: ThreadPoolExecutor, sts: Object | None
     ) -> dict[str, Future[Object | Reason | None]]:
         """Those that no pod starts without; one that may not be read is taken for there."""
-        named = references(sts["spec"]["template"]) if sts else {}
+        named = find_config_references(sts["spec"]["template"]) if sts else {}
         return {
             name: pool.submit(call_or_describe_error, Reason, self.kube.get, kind, name, self.namespace)
             for (kind, name), needed in named.items()
@@ -326,7 +328,7 @@ class Observer:
         return found if nothing else None
 
     def _create_failure(self, sts: SetView) -> str:
-        return create_failure(events_about(self.kube, self.namespace, sts.uid))
+        return find_pod_creation_error(list_object_events(self.kube, self.namespace, sts.uid))
 
     def _ask_all(
         self, pool: ThreadPoolExecutor, pods: t.Mapping[int, Pod | None], sts: SetView | None
@@ -361,7 +363,7 @@ class Observer:
         raft, raft_error = asked.raft.result()
         return Member(ordinal, member_id, pod, claim, ready, alive, raft, raft_error)
 
-    def _ask(self, pod: str, path: str | None, seconds: float | None) -> Reply | calls.NoAnswer | None:
+    def _ask(self, pod: str, path: str | None, seconds: float | None) -> HttpResponse | calls.NoAnswer | None:
         if path is None or self.profile.http_port is None:
             return None
         return calls.http(self.kube, self.namespace, pod, self.profile.http_port, path, seconds)
@@ -413,7 +415,7 @@ def _process(pod: Pod) -> tuple[str, int, bool]:
     return pod.uid, pod.restarts, pod.started
 
 
-def _read(said: Reply | calls.NoAnswer | None, parse: t.Callable[[int, bytes], Answer]) -> Answer:
+def _read(said: HttpResponse | calls.NoAnswer | None, parse: t.Callable[[int, bytes], Answer]) -> Answer:
     if said is None:
         return NOT_ASKED
     return said.why if isinstance(said, calls.NoAnswer) else parse(said.status, said.body)

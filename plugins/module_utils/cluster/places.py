@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..k8s.selectors import selects
+from ..k8s.selectors import matches_selector
 
 CORDON = {"key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule"}  # a cordoned node counts as so
 HOST, ZONE = "kubernetes.io/hostname", "topology.kubernetes.io/zone"
@@ -48,7 +48,7 @@ def open_to(
     """The nodes that would take this pod with its volume. :param taken: the node of each other member."""
     wanted = {"matchLabels": pod["spec"].get("nodeSelector") or {}}
     required = ((pod["spec"].get("affinity") or {}).get("nodeAffinity") or {}).get(REQUIRED) or {}
-    eligible = [node for node in nodes if selects(wanted, _labels(node)) and _among(node, required)]
+    eligible = [node for node in nodes if matches_selector(wanted, _labels(node)) and _among(node, required)]
     return [
         node["metadata"]["name"]
         for node in eligible
@@ -76,7 +76,7 @@ def _apart(node: Object, pod: Object, nodes: t.Iterable[Object], taken: t.Sequen
         *(each for each in spreads if each["whenUnsatisfiable"] == "DoNotSchedule"),
     ]
     for rule in rules:
-        if not selects(rule.get("labelSelector"), _labels(pod)):  # it is about others
+        if not matches_selector(rule.get("labelSelector"), _labels(pod)):  # it is about others
             continue
         places = {each["metadata"]["name"]: _labels(each).get(rule["topologyKey"]) for each in nodes}
         others = [places.get(name) for name in taken]
@@ -100,4 +100,4 @@ def _among(node: Object, required: Object) -> bool:
 
 def _matches(term: Object, labels: t.Mapping[str, str]) -> bool:
     rules = [rule for rule in term.get("matchExpressions") or () if rule["operator"] in OPERATORS]
-    return selects({"matchExpressions": rules}, labels)
+    return matches_selector({"matchExpressions": rules}, labels)

@@ -9,7 +9,7 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from ..errors import Forbidden, Unreachable
-from ..k8s.connections import POOL
+from ..k8s.connections import MAX_POOL_CONNECTIONS
 from ..server.protocol import MalformedReply
 from ..server.shard_calls import read_offsets, read_shards
 from ..server.shards import Offsets, Shard, stores_messages
@@ -87,5 +87,5 @@ def _read_copies(observer: Observer, pods: t.Mapping[int, str], copies: list[_Co
             failed.add(node)
             return None
 
-    with ThreadPoolExecutor(max_workers=POOL) as pool:
+    with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
         return {copy: offsets for copy, offsets in zip(copies, pool.map(read, copies)) if offsets}

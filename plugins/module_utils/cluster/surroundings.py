@@ -12,9 +12,9 @@ from dataclasses import replace
 from ..aliases import Object
 from ..errors import PcError, call_or_describe_error
 from ..k8s.client import Kube
-from ..k8s.events import event_time
-from ..k8s.facts import events_about
-from ..k8s.pod_trouble import CRASHING
+from ..k8s.event_messages import get_event_timestamp
+from ..k8s.lookups import list_object_events
+from ..k8s.pod_diagnosis import CRASH_LOOP_BACKOFF
 from ..redact import MAX_EXCERPT_LENGTH, MAX_LINE_LENGTH, format_safe_excerpt
 from . import places
 from . import views as cluster_views
@@ -38,13 +38,13 @@ def with_room(kube: Kube, namespace: str, pod: Pod) -> Pod:
     """A pod for which there is no room, with an autoscaler's words: while it gets a node it is not stuck."""
     if pod.trouble != "pod_unschedulable":
         return pod
-    told = [each for each in events_about(kube, namespace, pod.uid) if each.get("reason") in SCALING]
+    told = [each for each in list_object_events(kube, namespace, pod.uid) if each.get("reason") in SCALING]
     if not told:
         return pod
 
-    newest = max(told, key=event_time)
+    newest = max(told, key=get_event_timestamp)
     message = f"{pod.message}; {newest.get('message')}"
-    at = seconds(event_time(newest))
+    at = seconds(get_event_timestamp(newest))
     fresh = at is None or kube.now() - at < NODE_SECONDS
     coming = SCALING[newest["reason"]] and fresh
     return replace(pod, trouble="" if coming else pod.trouble, message=message)
@@ -65,13 +65,17 @@ def with_last_words(kube: Kube, namespace: str, pod: Pod, found: Object, said: S
     status = found["status"]
     every = [*(status.get("initContainerStatuses") or []), *(status.get("containerStatuses") or [])]
     ended = next(
-        each for each in every if (each.get("state", {}).get("waiting") or {}).get("reason") == CRASHING
+        each
+        for each in every
+        if (each.get("state", {}).get("waiting") or {}).get("reason") == CRASH_LOOP_BACKOFF
     )
     end = pod.uid, ended["name"], ended.get("restartCount")
     if end not in said:
         said[end] = ""
         with contextlib.suppress(PcError):
-            log = kube.log(namespace, pod.name, ended["name"], LAST_LINES, before=True, seconds=LOG_SECONDS)
+            log = kube.read_pod_log(
+                namespace, pod.name, ended["name"], LAST_LINES, previous=True, timeout_seconds=LOG_SECONDS
+            )
             said[end] = format_safe_excerpt(log, MAX_LINE_LENGTH)[-MAX_EXCERPT_LENGTH:]
     words = said[end]
     return replace(pod, message=f"{pod.message}; its last words: {words}") if words else pod
@@ -85,14 +89,14 @@ class KubernetesFacts:
     def __init__(self, pool: ThreadPoolExecutor, kube: Kube, namespace: str) -> None:
         def ask(kind: str, **more: str) -> Future[list[Object] | Reason]:
             return pool.submit(
-                call_or_describe_error, Reason, lambda: kube.find(kind, namespace, **more).items
+                call_or_describe_error, Reason, lambda: kube.list_objects(kind, namespace, **more).items
             )
 
         self._now = kube.now
         self.claims = ask("PersistentVolumeClaim")
         self.budgets = ask("PodDisruptionBudget")
         self.slices = ask("EndpointSlice")
-        self.events = ask("Event", fields="type=Warning")
+        self.events = ask("Event", field_selector="type=Warning")
 
     def facts(self, names: t.Collection[str], sts: Object | None) -> dict[str, t.Any]:
         """The fields of an Observation that stand on it; ``names`` are those of the set, its pods and its
@@ -124,7 +128,7 @@ class Nodes:
         self, pool: ThreadPoolExecutor, kube: Kube, namespace: str, names: t.Collection[str], measure: bool
     ) -> None:
         def measured(node: str) -> dict[str, Usage]:
-            return cluster_views.usages(kube.stats(node), namespace)
+            return cluster_views.usages(kube.read_kubelet_stats(node), namespace)
 
         measuring = names if measure else ()
         self._nodes = {

@@ -14,10 +14,10 @@ from datetime import datetime
 
 from ..aliases import Object
 from ..compat import UTC
-from ..k8s import pod_trouble
-from ..k8s.events import event_time
-from ..k8s.objects import container_status, owners, true_conditions
-from ..k8s.selectors import selects
+from ..k8s import pod_diagnosis
+from ..k8s.event_messages import get_event_timestamp
+from ..k8s.objects import get_container_status, get_owner_uids, get_true_conditions
+from ..k8s.selectors import matches_selector
 from ..server.profiles import Profile, container
 from .model import Budget, Claim, Event, Mount, Node, Pod, Reason, SetView, Usage
 from .names import CLOSED, FINISHED, STAGED, claims_deleted_when, data_template
@@ -74,7 +74,7 @@ def owned(pods: list[Object], sts: Object | None) -> dict[int, Object]:
     found = {}
     for pod in pods:
         match = member_name.fullmatch(pod["metadata"]["name"])
-        if match and meta["uid"] in owners(pod):
+        if match and meta["uid"] in get_owner_uids(pod):
             found[int(match[1])] = pod
     return found
 
@@ -151,9 +151,9 @@ def pod_view(pod: Object, name: str) -> Pod:
     meta, spec, status = pod["metadata"], pod["spec"], pod.get("status", {})
     conditions = {c["type"]: c for c in status.get("conditions", [])}
     described = container(spec, name)
-    mine = container_status(pod, described["name"])
-    ready = "Ready" in true_conditions(pod)
-    trouble, message = pod_trouble.trouble(pod, mine, ready)
+    mine = get_container_status(pod, described["name"])
+    ready = "Ready" in get_true_conditions(pod)
+    trouble, message = pod_diagnosis.diagnose_pod(pod, mine, ready)
     return Pod(
         name=meta["name"],
         uid=meta["uid"],
@@ -170,7 +170,7 @@ def pod_view(pod: Object, name: str) -> Pod:
         trouble=trouble,
         message=message,
         started_at=mine.get("state", {}).get("running", {}).get("startedAt", ""),
-        last_exit=pod_trouble.ended(mine.get("lastState", {}).get("terminated")),
+        last_exit=pod_diagnosis.format_termination(mine.get("lastState", {}).get("terminated")),
         grace=_grace(described, mine),
         prepared=_between(conditions, "PodScheduled", "PodReadyToStartContainers"),
         ready_after=_ready_after(described, mine, conditions.get("Ready", {})),
@@ -315,13 +315,13 @@ def node_view(name: str, node: Object | None) -> Node:
     if node is None:
         return Node(name, False)
 
-    true = true_conditions(node)
+    true = get_true_conditions(node)
     return Node(name, "Ready" in true, tuple(pressure for pressure in PRESSURES if pressure in true))
 
 
 def budgets(objects: list[Object], labels: t.Mapping[str, str]) -> tuple[Budget, ...]:
     """The budgets whose selector takes in pods with these labels."""
-    covering = [b for b in objects if selects(b["spec"].get("selector"), labels)]
+    covering = [b for b in objects if matches_selector(b["spec"].get("selector"), labels)]
     return tuple(
         Budget(
             b["metadata"]["name"],
@@ -359,7 +359,7 @@ def events(objects: list[Object], names: t.Collection[str], now: float) -> tuple
     """Warnings of the last minutes about these names, the oldest first."""
     found = []
     for e in objects:
-        about, at = e["involvedObject"], seconds(event_time(e))
+        about, at = e["involvedObject"], seconds(get_event_timestamp(e))
         if about.get("name") in names and (at is None or now - at <= RECENT_SECONDS):
             count = int(e.get("count") or (e.get("series") or {}).get("count") or 1)
             found.append(
@@ -368,7 +368,7 @@ def events(objects: list[Object], names: t.Collection[str], now: float) -> tuple
                     str(e.get("reason", "")),
                     str(e.get("message", "")),
                     count,
-                    event_time(e),
+                    get_event_timestamp(e),
                 )
             )
     return tuple(sorted(found, key=lambda e: e.at))

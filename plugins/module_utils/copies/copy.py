@@ -16,13 +16,13 @@ from ..cluster.model import Member
 from ..cluster.names import COPY_OF, INDEX, data_template
 from ..cluster.observe import Observer
 from ..errors import Forbidden, InvalidObject, PcError, Refused
-from ..k8s.client import Kube, missing_names
-from ..k8s.facts import events_about, known_servers
-from ..k8s.limits import is_quota_error
-from ..k8s.objects import NOWHERE, exit_code
-from ..k8s.pod_references import references
-from ..k8s.pod_trouble import taken_away
-from ..k8s.ways_in import api_sources
+from ..k8s.api_server_peers import find_api_server_peers
+from ..k8s.client import Kube, check_references_exist
+from ..k8s.lookups import list_api_server_cidrs_if_allowed, list_object_events
+from ..k8s.namespace_limits import is_quota_error
+from ..k8s.objects import DISABLED_DNS_SETTINGS, get_exit_code
+from ..k8s.pod_diagnosis import describe_abnormal_termination
+from ..k8s.pod_references import find_config_references
 from ..nodes import spread
 from ..redact import MAX_EXCERPT_LENGTH, MAX_LINE_LENGTH, format_safe_excerpt
 from ..server.metrics import GroupView
@@ -111,7 +111,7 @@ def pod(sts: Object, ordinal: int, claim: str, name: str, labels: t.Mapping[str,
         "hostname": f"{sts['metadata']['name']}-{ordinal}",
         "restartPolicy": "Never",
         "terminationGracePeriodSeconds": 1,
-        **copy.deepcopy(NOWHERE),
+        **copy.deepcopy(DISABLED_DNS_SETTINGS),
     }
 
     for each in spec["containers"]:
@@ -155,7 +155,7 @@ def create_within_quota(kube: Kube, obj: Object, seconds: float, waiter: Waiter)
 def asking(kube: Kube, namespace: str, name: str) -> list[Object]:
     """Where the API server comes from when it asks the members, as their network policy says."""
     own = kube.get("NetworkPolicy", name, namespace)
-    return api_sources(own, known_servers(kube) or ()) if own else []
+    return find_api_server_peers(own, list_api_server_cidrs_if_allowed(kube) or ()) if own else []
 
 
 @dataclass(frozen=True)
@@ -185,7 +185,7 @@ class Opener:
         """
         kube = self.observer.kube
         wanted = pod(sts, ordinal, claim, name, self.labels)
-        waited = missing_names(kube, self.observer.namespace, references(wanted))
+        waited = check_references_exist(kube, self.observer.namespace, find_config_references(wanted))
         if waited:
             return str(waited[0])
         doubt = isolation.reachable(groups)
@@ -233,11 +233,11 @@ class Opener:
                     return said
                 why = failed.detail or failed.reason
             member = views.container(found["spec"], self.observer.profile.container)["name"]
-            if taken := taken_away(found, member):  # that says nothing of the copy
+            if taken := describe_abnormal_termination(found, member):  # that says nothing of the copy
                 return f"its pod was ended by Kubernetes: {taken}"
-            if view.phase in ("Failed", "Succeeded") or exit_code(found, member) is not None:
+            if view.phase in ("Failed", "Succeeded") or get_exit_code(found, member) is not None:
                 words = (
-                    format_safe_excerpt(kube.log(namespace, name, member, 5), MAX_LINE_LENGTH)
+                    format_safe_excerpt(kube.read_pod_log(namespace, name, member, 5), MAX_LINE_LENGTH)
                     or "it said nothing"
                 )
                 text = f"the server ended on the copy: {words[-MAX_EXCERPT_LENGTH:]}"
@@ -256,7 +256,7 @@ class Opener:
 
     def _words(self, pod: Object, member: str) -> str:
         """Why it does not start."""
-        events = events_about(self.observer.kube, self.observer.namespace, pod["metadata"]["uid"])
+        events = list_object_events(self.observer.kube, self.observer.namespace, pod["metadata"]["uid"])
         return kept(pod, member, events) or "it has not started"
 
     def _gone(self, name: str) -> None:

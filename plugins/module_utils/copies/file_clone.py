@@ -16,8 +16,8 @@ from ..cluster.content import log_ends
 from ..cluster.model import Claim, EvaluatedState, Member
 from ..cluster.names import ReplacementNote
 from ..errors import PcError, Refused
-from ..k8s.client import live_set
-from ..k8s.quantities import quantity
+from ..k8s.client import require_statefulset
+from ..k8s.quantities import parse_quantity
 from . import jobs
 from .snapshot_clone import Seed, VolumeCopier
 
@@ -32,11 +32,11 @@ def bytes_to_copy(copier: VolumeCopier, source: Member) -> int | None:
 
     usage = None
     with contextlib.suppress(PcError):
-        stats = copier.kube.stats(source.pod.node) if source.pod else {}
+        stats = copier.kube.read_kubelet_stats(source.pod.node) if source.pod else {}
         usage = views.usages(stats, copier.observer.namespace).get(claim.name)
     if usage is None:
-        return int(quantity(claim.capacity or claim.size))
-    return min(usage.capacity - usage.free, int(quantity(claim.capacity or claim.size)))
+        return int(parse_quantity(claim.capacity or claim.size))
+    return min(usage.capacity - usage.free, int(parse_quantity(claim.capacity or claim.size)))
 
 
 def _lacks_class(copier: VolumeCopier, claim: Claim) -> bool:
@@ -104,7 +104,9 @@ class FileCopier:
             return
 
         taken = [other.pod.node for other in look.seen.members if other.pod and other.ordinal != m.ordinal]
-        if not places.open_to(self._set()["spec"]["template"], volume, kube.find("Node").items, taken):
+        if not places.open_to(
+            self._set()["spec"]["template"], volume, kube.list_objects("Node").items, taken
+        ):
             text = f"a copy of {origin.name} is made where that volume is, and member {m.ordinal} may not run"
             raise Refused(
                 "nowhere_to_go", f"{text} there", "install a VolumeSnapshotClass, or add a node there"
@@ -112,4 +114,4 @@ class FileCopier:
 
     def _set(self) -> Object:
         observer = self.copier.observer
-        return live_set(observer.kube, observer.namespace, observer.name)
+        return require_statefulset(observer.kube, observer.namespace, observer.name)

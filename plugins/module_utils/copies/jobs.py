@@ -16,7 +16,7 @@ from dataclasses import dataclass, field
 from ..aliases import Object
 from ..cluster.names import PREFIX
 from ..errors import BadInput
-from ..k8s.security import CONTAINER_SECURITY
+from ..k8s.security import CONTAINER_SECURITY_CONTEXT
 
 DATA = "/data"  # where a volume is mounted
 SOURCE = "/source"  # and another, of which that one gets the files
@@ -221,7 +221,7 @@ def _container(mover: Mover, task: Task) -> Object:
         "args": list(task.args),
         "env": [{"name": name, "value": value} for name, value in sorted(env.items())],
         "resources": dict(mover.resources),
-        "securityContext": {**CONTAINER_SECURITY, "readOnlyRootFilesystem": True},
+        "securityContext": {**CONTAINER_SECURITY_CONTEXT, "readOnlyRootFilesystem": True},
         "volumeMounts": _mounts(mover, task),
         **more,
     }

@@ -14,8 +14,8 @@ from ..cluster import names, views
 from ..cluster.raft import LAG_SPEC
 from ..context import ModuleContext
 from ..errors import BadInput, PcError
-from ..k8s.asked import pinned, resources
-from ..k8s.security import USER, project_user, security_like
+from ..k8s.option_validation import validate_pinned_image, validate_resources
+from ..k8s.security import DEFAULT_RUN_AS_USER, get_openshift_project_uid, inherit_security_context
 from ..timing import STEP_TIMEOUT_SPEC
 from .jobs import Mover, checked_ca, checked_repository
 
@@ -49,13 +49,13 @@ def rclone_mover(job: ModuleContext, labels: t.Mapping[str, str], template: Obje
     member = views.container(template, names.MEMBER) if template else {}
     user = None
     with contextlib.suppress(PcError):
-        user = project_user(job.kube.get("Namespace", job.namespace))
+        user = get_openshift_project_uid(job.kube.get("Namespace", job.namespace))
     return Mover(
         namespace=job.namespace,
         labels=labels,
-        security=security_like(template, member, USER if user is None else user),
-        images={"rclone": pinned("rclone_image", want["rclone_image"], RCLONE)},
-        resources=resources("mover_resources", want["mover_resources"]),
+        security=inherit_security_context(template, member, DEFAULT_RUN_AS_USER if user is None else user),
+        images={"rclone": validate_pinned_image("rclone_image", want["rclone_image"], RCLONE)},
+        resources=validate_resources("mover_resources", want["mover_resources"]),
     )
 
 
@@ -65,7 +65,10 @@ def mover_of(job: ModuleContext, labels: t.Mapping[str, str], template: Object) 
     mover = rclone_mover(job, labels, template)
     return replace(
         mover,
-        images={"restic": pinned("restic_image", want["restic_image"], RESTIC), **mover.images},
+        images={
+            "restic": validate_pinned_image("restic_image", want["restic_image"], RESTIC),
+            **mover.images,
+        },
         repository=checked_repository(want["repository"] or ""),
         secret=want["secret"] or f"{job.name}-backup",
         ca=_certificate(want["ca"] or ""),

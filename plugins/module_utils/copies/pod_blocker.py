@@ -14,8 +14,8 @@ from ..cluster import names, views
 from ..cluster.model import Member, Pod
 from ..cluster.observe import Observer
 from ..errors import Conflict, Refused, TimedOut, Unreachable
-from ..k8s.client import Kube, live_set
-from ..k8s.facts import events_about
+from ..k8s.client import Kube, require_statefulset
+from ..k8s.lookups import list_object_events
 from ..operation import pods
 from ..operation.stepper import next_pod
 from ..wait import poll_until_timeout
@@ -128,7 +128,7 @@ class Holder:
         if live := self._pod(names.fence_pod(name)):
             self.kube.delete(live)
         patch = {"metadata": {"annotations": {names.FENCED: None}}}
-        self.kube.merge("StatefulSet", self.observer.namespace, name, patch)
+        self.kube.merge_patch("StatefulSet", self.observer.namespace, name, patch)
 
     def make_claim(self) -> None:
         """That of the member which is replaced. :raises Conflict: the controller was first."""
@@ -145,7 +145,7 @@ class Holder:
             if views.pod_view(hold, pods.HOLD).trouble == "pod_config":
                 return
 
-        events = events_about(self.kube, self.observer.namespace, hold["metadata"]["uid"])
+        events = list_object_events(self.kube, self.observer.namespace, hold["metadata"]["uid"])
         why = kept(hold, pods.HOLD, events) or views.pod_view(hold, pods.HOLD).message or "nobody says why"
         raise Refused("pause_impossible", f"its node does not take pod {name}, so nobody is held: {why}")
 
@@ -173,7 +173,7 @@ class Holder:
             raise Refused("pause_impossible", text) from taken
 
     def _set(self) -> Object:
-        return live_set(self.kube, self.observer.namespace, self.observer.name)
+        return require_statefulset(self.kube, self.observer.namespace, self.observer.name)
 
     def _pod(self, name: str) -> Object | None:
         return self.kube.get("Pod", name, self.observer.namespace)

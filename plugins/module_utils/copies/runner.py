@@ -13,11 +13,11 @@ from dataclasses import dataclass
 from ..aliases import Object
 from ..cluster import names
 from ..errors import Conflict, Forbidden, PcError, Refused, TimedOut, Unauthorized, Unreachable
-from ..k8s.client import Found, Kube
-from ..k8s.events import create_failure, event_words
-from ..k8s.facts import events_about
-from ..k8s.objects import exit_code, true_conditions
-from ..k8s.pod_trouble import NEVER_RAN, NO_MEMORY, taken_away
+from ..k8s.client import Kube, ObjectList
+from ..k8s.event_messages import find_pod_creation_error, format_relevant_event
+from ..k8s.lookups import list_object_events
+from ..k8s.objects import get_exit_code, get_true_conditions
+from ..k8s.pod_diagnosis import OOM_KILLED, START_FAILURE_REASONS, describe_abnormal_termination
 from ..kubectl_commands import format_secret_patch_command
 from ..reasons import get_hint, get_rule
 from ..wait import Waiter
@@ -82,7 +82,7 @@ class Runner:
             last = self._followed(
                 task, told, min(patience or self.waiter.timeout_seconds, self.waiter.timeout_seconds)
             )
-            if last.taken.startswith(NEVER_RAN):
+            if last.taken.startswith(START_FAILURE_REASONS):
                 raise _stuck(task, last.taken)
             log = self.waiter.retry(lambda: self._log(last.pod, task.program))
         finally:
@@ -168,15 +168,15 @@ class Runner:
             pods = self._pods(name)
             if not pods.items and self.kube.get("Job", name, self.mover.namespace) is None:
                 return
-            self.kube.wait_for_change("Pod", self.mover.namespace, pods.version, LOOK_SECONDS)
+            self.kube.wait_for_change("Pod", self.mover.namespace, pods.resource_version, LOOK_SECONDS)
         raise TimedOut(f"pods of Job {name} do not go", "look after their node; then run again")
 
-    def _pods(self, job: str, uid: str = "") -> Found:
+    def _pods(self, job: str, uid: str = "") -> ObjectList:
         """The pods that a Job has made, that of this UID or any of its name: its label can be on any pod."""
         labelled = f"batch.kubernetes.io/job-name={job}"
-        found = self.kube.find("Pod", self.mover.namespace, labelled)
+        found = self.kube.list_objects("Pod", self.mover.namespace, labelled)
         made = [pod for pod in found.items if _is_owned(pod, job, uid)]
-        return Found(made, found.version)
+        return ObjectList(made, found.resource_version)
 
     def _followed(self, task: Task, told: t.Callable[[str], str], patience: float) -> Seen:
         """The last look at the run that counted. :param patience: for a pod that runs; one that does not yet
@@ -236,30 +236,30 @@ class Runner:
         name = newest.get("metadata", {}).get("name", "")
         phase = newest.get("status", {}).get("phase")
         words = self._log(name, task.program, TAIL) if phase in ("Running", "Failed") else ""
-        code = exit_code(newest, task.program)
-        taken = taken_away(newest, task.program)
+        code = get_exit_code(newest, task.program)
+        taken = describe_abnormal_termination(newest, task.program)
         if code == 1 and names.going(newest):  # restic may exit with 1 on SIGTERM, and its log may be gone
             taken = taken or "its pod was deleted"
 
-        ended = true_conditions(job)
+        ended = get_true_conditions(job)
         succeeded = phase == "Succeeded" or code == 0  # a second or two before the Job says so
         if "Complete" in ended or succeeded:
-            return Seen(name, pods.version, True, 0)
+            return Seen(name, pods.resource_version, True, 0)
 
         over = phase == "Failed" or code is not None
         why = output.failure(task.program, code, words)
-        is_evicted = jobs.DISRUPTED in true_conditions(newest)
+        is_evicted = jobs.DISRUPTED in get_true_conditions(newest)
         has_failed_for_good = (code in jobs.FINAL or output.final(why)) and not is_evicted
-        final = over and (has_failed_for_good or taken.startswith((NO_MEMORY, *NEVER_RAN)))
+        final = over and (has_failed_for_good or taken.startswith((OOM_KILLED, *START_FAILURE_REASONS)))
         if "Failed" in ended or final:
-            return Seen(name, pods.version, True, code, taken=taken)
+            return Seen(name, pods.resource_version, True, code, taken=taken)
 
         stuck = self._kept(newest, task.program) if newest else self._not_made(job)
         running = phase == "Running" and not over
         held = None
         if over and phase == "Running" and not names.going(newest):
             held = newest
-        return Seen(name, pods.version, False, code, running, words, stuck, held, taken)
+        return Seen(name, pods.resource_version, False, code, running, words, stuck, held, taken)
 
     def _late(self, task: Task, seen: Seen, stood: float) -> PcError:
         keeping = () if seen.running else (seen.stuck or seen.taken, self._unbound(task.claim))
@@ -282,14 +282,16 @@ class Runner:
         """Why a Job has no pod, in the controller's words where it has said any."""
         if job["spec"].get("suspend"):
             return "its Job is suspended, as Kueue does with one that names no queue"
-        if said := create_failure(events_about(self.kube, self.mover.namespace, job["metadata"]["uid"])):
+        if said := find_pod_creation_error(
+            list_object_events(self.kube, self.mover.namespace, job["metadata"]["uid"])
+        ):
             return f"{NOT_MADE}: {said}"
         return "it does not exist"
 
     def _kept(self, pod: Object, program: str) -> str:
         """What keeps its pod from running; empty while nothing does."""
         waits = pod.get("status", {}).get("phase") == "Pending"
-        events = events_about(self.kube, self.mover.namespace, pod["metadata"]["uid"]) if waits else []
+        events = list_object_events(self.kube, self.mover.namespace, pod["metadata"]["uid"]) if waits else []
         return kept(pod, program, events)
 
     def _unbound(self, claim: str) -> str:
@@ -303,15 +305,15 @@ class Runner:
             live = self.kube.get("PersistentVolumeClaim", claim, self.mover.namespace)
             if live is not None and live.get("status", {}).get("phase") != "Bound":
                 uid = live["metadata"]["uid"]
-                events = events_about(self.kube, self.mover.namespace, uid)
-                return f"claim {claim} has no volume: {event_words(events, uid)}"
+                events = list_object_events(self.kube, self.mover.namespace, uid)
+                return f"claim {claim} has no volume: {format_relevant_event(events, uid)}"
         return ""
 
     def _log(self, pod: str, program: str, lines: int = 0) -> str:
         if not pod:
             return ""
         try:
-            return self.kube.log(self.mover.namespace, pod, program, lines)
+            return self.kube.read_pod_log(self.mover.namespace, pod, program, lines)
         except (Unauthorized, Unreachable):
             raise
         except PcError:

@@ -18,14 +18,19 @@ from ..cluster.names import SEED, SEED_KINDS, ReplacementNote, data_template, ho
 from ..cluster.observe import Observer
 from ..cluster.places import out_of_service
 from ..errors import PcError, Refused, TimedOut, Unreachable
-from ..k8s.client import Kube, live_set
-from ..k8s.events import event_words
-from ..k8s.facts import events_about
-from ..k8s.objects import true_conditions
-from ..k8s.quantities import quantity
-from ..k8s.snapshots import Snapshots
-from ..k8s.volume_specs import Taken, discard, reclaim, reserve
-from ..k8s.volumes import ClaimRef, claim_ref, let_go_with, patch_volume
+from ..k8s.client import Kube, require_statefulset
+from ..k8s.event_messages import format_relevant_event
+from ..k8s.lookups import list_object_events
+from ..k8s.objects import get_true_conditions
+from ..k8s.quantities import parse_quantity
+from ..k8s.snapshots import VolumeSnapshotClient
+from ..k8s.volume_specs import (
+    ReadySnapshot,
+    build_delete_with_pvc_patch,
+    build_reclaim_policy_patch,
+    build_reserve_for_pvc_patch,
+)
+from ..k8s.volumes import ClaimRef, get_claim_ref, patch_owned_pv, set_pv_to_delete_with_pvc
 from ..server.metrics import GroupView
 from ..wait import Waiter
 from . import commit_index, copy, isolation
@@ -66,9 +71,9 @@ class VolumeCopier:
         return Runner(self.kube, self.mover, self.say, self.waiter)
 
     @property
-    def snapshots(self) -> Snapshots:
+    def snapshots(self) -> VolumeSnapshotClient:
         """Those of its namespace."""
-        return Snapshots(self.kube, self.observer.namespace, self.waiter)
+        return VolumeSnapshotClient(self.kube, self.observer.namespace, self.waiter)
 
     @property
     def labels(self) -> dict[str, str]:
@@ -126,7 +131,7 @@ class VolumeCopier:
         :raises Refused: nobody can tell.
         """
         live = self.kube.get("Node", node) if node else None
-        if live is None or "Ready" in true_conditions(live):
+        if live is None or "Ready" in get_true_conditions(live):
             return
         if not out_of_service(live):
             text = f"node {node} is not Ready: nobody knows whether the member's process there has ended"
@@ -139,9 +144,11 @@ class VolumeCopier:
         began = time.monotonic()
         wanted = log_ends(look.seen, look.verdict)
 
-        sts = live_set(self.kube, self.observer.namespace, self.observer.name)
+        sts = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
         origin = t.cast(Claim, source.claim)
-        taken = self.snapshots.take(name, origin.name, self.class_of(origin), self.labels)
+        taken = self.snapshots.create_and_wait_until_ready(
+            name, origin.name, self.class_of(origin), self.labels
+        )
 
         twin = f"{name}-twin"
         self.kube.create(self.claim(twin, sts, origin, taken))
@@ -181,7 +188,7 @@ class VolumeCopier:
 
     def rehearse(self, look: EvaluatedState, m: Member) -> list[Refused]:
         """Why no copy could be made once the member has stopped: what is made for one is tried now."""
-        sts = live_set(self.kube, self.observer.namespace, self.observer.name)
+        sts = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
         origins = [o.claim for o in look.seen.members if o.claim and o.ordinal != m.ordinal]
         name = f"{self.observer.name}-seed-{m.ordinal}"
         doubt = isolation.reachable(commit_index.group_facts(look.seen, look.verdict))
@@ -194,10 +201,10 @@ class VolumeCopier:
             self._opener.isolate(dry_run=True)
             origin = origins[0]
             snapshot_class = self.class_of(origin)
-            snapshot = self.snapshots.wanted(name, origin.name, snapshot_class, self.labels)
+            snapshot = self.snapshots.build_snapshot_object(name, origin.name, snapshot_class, self.labels)
             self.kube.create(snapshot, True)
 
-            taken = Taken(name, "", "", "", "", 0)
+            taken = ReadySnapshot(name, "", "", "", "", 0)
             claim = self.claim(name, sts, origin, taken)
             self.kube.create(claim, True)
 
@@ -214,7 +221,7 @@ class VolumeCopier:
         found = self.kube.get("PersistentVolume", origin.volume) or {"spec": {}}
         csi = found["spec"].get("csi", {})
         driver = csi.get("driver", "")
-        return self.snapshots.class_for(str(driver), self.snapshot_class)
+        return self.snapshots.choose_snapshot_class(str(driver), self.snapshot_class)
 
     def _reached(self, source: Member, wanted: Marks) -> None:
         """Wait until a member's log has all that its leaders had. :raises TimedOut: it does not get there."""
@@ -231,7 +238,7 @@ class VolumeCopier:
         where that node is gone.
         """
         live = self.kube.get("Node", node) if node else None
-        if live is None or "Ready" not in true_conditions(live) or live["spec"].get("unschedulable"):
+        if live is None or "Ready" not in get_true_conditions(live) or live["spec"].get("unschedulable"):
             return {}
         return {NODE: node}
 
@@ -246,7 +253,7 @@ class VolumeCopier:
         name: str,
         sts: Object,
         origin: Claim,
-        taken: Taken | None = None,
+        taken: ReadySnapshot | None = None,
         annotations: t.Mapping[str, str] | None = None,
     ) -> Object:
         """A claim, empty or of a snapshot, that is what the set's template asks for: only then its volume
@@ -256,8 +263,12 @@ class VolumeCopier:
         templates = {each["metadata"]["name"]: each["spec"] for each in sts["spec"]["volumeClaimTemplates"]}
         spec = deepcopy(templates[template])
         requests = spec["resources"]["requests"]
-        sizes = [requests["storage"], origin.capacity or origin.size, str(taken.size if taken else 0)]
-        requests["storage"] = max(sizes, key=quantity)
+        sizes = [
+            requests["storage"],
+            origin.capacity or origin.size,
+            str(taken.restore_size_bytes if taken else 0),
+        ]
+        requests["storage"] = max(sizes, key=parse_quantity)
         spec.setdefault("storageClassName", origin.storage_class)
         if taken:
             spec["dataSource"] = {"apiGroup": SNAPSHOT_GROUP, "kind": "VolumeSnapshot", "name": taken.name}
@@ -298,16 +309,16 @@ class VolumeCopier:
         """Remove what was made on the way, with its volumes. :param keep: a claim that stays."""
         selector = f"{SEED}={self.observer.name}"
         for kind in SEED_KINDS:
-            for each in self.kube.find(kind, self.observer.namespace, selector).items:
+            for each in self.kube.list_objects(kind, self.observer.namespace, selector).items:
                 if kind == "VolumeSnapshot":
-                    self.snapshots.remove(each)
+                    self.snapshots.delete_snapshot(each)
                 elif each["metadata"]["name"] not in (keep, hold_pod(self.observer.name)):
                     self._remove({**each, "kind": kind})
 
     def _remove(self, each: Object) -> None:
         """Delete a pod, or a claim with its volume, whatever its class says."""
         if each["kind"] == "PersistentVolumeClaim":
-            let_go_with(self.kube, each)
+            set_pv_to_delete_with_pvc(self.kube, each)
         self.kube.delete(each)
 
     # Handing it over
@@ -316,14 +327,18 @@ class VolumeCopier:
         """Have the volume wait for a claim that does not exist yet; may be repeated after any part of it."""
         live = self._copy(volume, claim)
         if live["spec"]["persistentVolumeReclaimPolicy"] != "Retain":
-            self._patch(volume, claim, reclaim("Retain", live["metadata"]["resourceVersion"]))
+            self._patch(
+                volume, claim, build_reclaim_policy_patch("Retain", live["metadata"]["resourceVersion"])
+            )
 
         first = str(live["spec"]["claimRef"]["name"])
         if first == claim:
             return
         self._delete_claim(first)
         live = self._copy(volume, claim)
-        patch = reserve(live["metadata"]["resourceVersion"], self.observer.namespace, claim)
+        patch = build_reserve_for_pvc_patch(
+            live["metadata"]["resourceVersion"], self.observer.namespace, claim
+        )
         self._patch(volume, claim, patch)
         with contextlib.suppress(PcError):  # what a run before this one could not remove
             self.clean()
@@ -334,7 +349,9 @@ class VolumeCopier:
             return
         live = self._copy(volume, claim)
         reference = live["spec"]["claimRef"]
-        patch = discard(live["metadata"]["resourceVersion"], str(reference.get("uid", "")))
+        patch = build_delete_with_pvc_patch(
+            live["metadata"]["resourceVersion"], str(reference.get("uid", ""))
+        )
         self._patch(volume, claim, patch)
         self._delete_claim(str(reference["name"]))
 
@@ -347,7 +364,7 @@ class VolumeCopier:
         if live is None:
             raise Refused("claim_missing", f"volume {volume}, the copy, was deleted by somebody")
 
-        if not self._is_copy(claim_ref(live), claim):
+        if not self._is_copy(get_claim_ref(live), claim):
             text = f"the note of a replacement names volume {volume}, which is no copy that one has made"
             raise Refused("replacement_unfinished", text)
         return live
@@ -369,8 +386,8 @@ class VolumeCopier:
     def _said_of(self, claim: Object) -> str:
         """The newest warning about a claim, in the provisioner's or controller's words."""
         uid = claim["metadata"]["uid"]
-        events = events_about(self.kube, self.observer.namespace, uid)
-        return event_words(events, uid) or "nobody says why"
+        events = list_object_events(self.kube, self.observer.namespace, uid)
+        return format_relevant_event(events, uid) or "nobody says why"
 
     def _says_why(self, claim: str) -> str:
         return f"``kubectl describe pvc {claim} -n {self.observer.namespace}`` says more"
@@ -382,4 +399,4 @@ class VolumeCopier:
         return ours and ref.namespace == self.observer.namespace
 
     def _patch(self, volume: str, claim: str, patch: Object) -> None:
-        patch_volume(self.kube, volume, patch, lambda ref: self._is_copy(ref, claim))
+        patch_owned_pv(self.kube, volume, patch, lambda ref: self._is_copy(ref, claim))

@@ -11,7 +11,7 @@ import re
 
 from ..aliases import Object
 from ..cluster import views
-from ..k8s.events import event_words
+from ..k8s.event_messages import format_relevant_event
 
 # a Secret, a key of it, or a claim that is not there: rarely does anybody bring it meanwhile
 MISTAKE = re.compile(r'CreateContainerConfigError|persistentvolumeclaim "[^"]*" not found')
@@ -53,7 +53,7 @@ def kept(pod: Object, program: str, events: list[Object]) -> str:
     view = views.pod_view(pod, program)
     if view.phase != "Pending":
         return ""
-    said = event_words(events, view.uid)
+    said = format_relevant_event(events, view.uid)
     if view.trouble and not (BACK_OFF in view.message and said):
         return f"{view.trouble}: {view.message}"
     return f"{view.trouble}: {said}" if view.trouble else said

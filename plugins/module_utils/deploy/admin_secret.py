@@ -58,7 +58,7 @@ def completed(kube: Kube, where: Cluster, paper: Object, live: Object | None, gi
     """
     described = live or next((o for o in paper["objects"] if o["kind"] == "StatefulSet"), None)
     wanted = admin.named(where.profile, described["spec"]["template"]) if described else ""
-    if not wanted or kube.exists("Secret", wanted, where.namespace, surely=True):
+    if not wanted or kube.exists("Secret", wanted, where.namespace, strict=True):
         return paper
 
     there = source(kube, where, given)

@@ -14,10 +14,10 @@ from ..cluster import members as cluster_members
 from ..cluster.views import is_closed
 from ..errors import Forbidden, Refused, raise_first
 from ..k8s.client import Kube
-from ..k8s.connections import POOL
-from ..k8s.facts import api_servers, cluster_domain
-from ..k8s.objects import ordinals_of
-from ..k8s.permissions import ADMIN, GUARD, HEALTH, Right
+from ..k8s.connections import MAX_POOL_CONNECTIONS
+from ..k8s.lookups import list_api_server_cidrs, read_cluster_domain
+from ..k8s.objects import get_desired_ordinals
+from ..k8s.permissions import ADMIN_SECRET_PERMISSIONS, HEALTH_PERMISSIONS, PVC_GUARD_PERMISSION, Permission
 from ..nodes import spread
 from ..nodes.observe import listed_nodes
 from ..volumes.model import EBS
@@ -44,7 +44,7 @@ from .settings import Cluster
 
 def gather(kube: Kube, where: Cluster, params: Options) -> Facts:
     """Everything that the plan stands on, read at once."""
-    kube.version()  # first and alone: an API server that is not there is said once, not a dozen times
+    kube.read_server_version()  # first and alone: an API server that is not there is said once, not a dozen times
     storage = params["storage"]
     members = params["statefulset"]
     inside = members or params["config"]
@@ -56,7 +56,7 @@ def gather(kube: Kube, where: Cluster, params: Options) -> Facts:
     # The health proof after a deployment needs these, and no rehearsed write would show it.
     rights = _needed(where, members) if members else ()
 
-    with ThreadPoolExecutor(max_workers=POOL) as pool:
+    with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
 
         def ask(needed: object, read: t.Callable[..., t.Any], *what: t.Any) -> Future[t.Any] | None:
             return pool.submit(read, *what) if needed else None
@@ -69,15 +69,19 @@ def gather(kube: Kube, where: Cluster, params: Options) -> Facts:
         restore = ask(members, kube.get, "ConfigMap", names.restore_note(where.name), space)
         admin = ask(members, lambda: admin_secret.source(kube, where, members["admin_secret"]))
         storage_class = ask(class_name, kube.get, "StorageClass", class_name)
-        drivers = ask(storage, kube.find, "CSIDriver")
-        claim_list = ask(inside, kube.find, "PersistentVolumeClaim", space)
-        quotas = ask(members, kube.find, "ResourceQuota", space)
+        drivers = ask(storage, kube.list_objects, "CSIDriver")
+        claim_list = ask(inside, kube.list_objects, "PersistentVolumeClaim", space)
+        quotas = ask(members, kube.list_objects, "ResourceQuota", space)
         nodes = ask(members, listed_nodes, kube)
         servers = ask(members, _api_servers, kube, members)
         policies = ask(members and members["network_policy"], _policies, kube, space)
         asked = {
             right: pool.submit(
-                kube.allowed, right.verb, right.group, right.resource, "" if right.everywhere else space
+                kube.is_allowed,
+                right.verb,
+                right.group,
+                right.resource,
+                "" if right.is_cluster_scoped else space,
             )
             for right in rights
         }
@@ -103,7 +107,7 @@ def gather(kube: Kube, where: Cluster, params: Options) -> Facts:
             orphans=orphans,
             left=left,
             revisions=revisions,
-            domain=cluster_domain(kube, _result(nodes) or ()) if first else "",
+            domain=read_cluster_domain(kube, _result(nodes) or ()) if first else "",
             storage_class=live_class,
             config_map=_result(config_map),
             recreating=_result(recreate) is not None,
@@ -196,7 +200,7 @@ def rehearse(kube: Kube, where: Cluster, objects: list[Object], facts: Facts, fo
 
     :raises Refused: each alone is let in, and all of them are not.
     """
-    with ThreadPoolExecutor(max_workers=POOL) as pool:
+    with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
         asked = [pool.submit(_rehearse_one, kube, where, obj, facts, force) for obj in objects]
     steps = [a.result() for a in asked]
     raise_first(plan.crowded(steps, facts.quotas))
@@ -264,7 +268,7 @@ def guards(kube: Kube, where: Cluster, on: bool, facts: Facts) -> list[Step]:
         would_be = live
         if patch is not None:
             named |= patch["metadata"]
-            would_be = kube.merge(kind, meta["namespace"], meta["name"], patch, dry_run=True)
+            would_be = kube.merge_patch(kind, meta["namespace"], meta["name"], patch, dry_run=True)
         found.append(Step({"kind": kind, "metadata": named}, live, would_be))
     return found
 
@@ -274,7 +278,7 @@ def guard(kube: Kube, steps: list[Step]) -> None:
     for step in steps:
         if step.action != "unchanged":
             meta = step.desired["metadata"]
-            kube.merge(step.desired["kind"], meta["namespace"], meta["name"], {"metadata": meta})
+            kube.merge_patch(step.desired["kind"], meta["namespace"], meta["name"], {"metadata": meta})
 
 
 def claims_to_come(where: Cluster, facts: Facts) -> list[str]:
@@ -282,11 +286,11 @@ def claims_to_come(where: Cluster, facts: Facts) -> list[str]:
     return [name for name in where.claims if name not in facts.claims]
 
 
-def _needed(where: Cluster, members: Options) -> tuple[Right, ...]:
+def _needed(where: Cluster, members: Options) -> tuple[Permission, ...]:
     return (
-        *HEALTH,
-        *([GUARD] if members["guard_claims"] else []),
-        *(ADMIN if where.profile.admin_env else ()),
+        *HEALTH_PERMISSIONS,
+        *([PVC_GUARD_PERMISSION] if members["guard_claims"] else []),
+        *(ADMIN_SECRET_PERMISSIONS if where.profile.admin_env else ()),
     )
 
 
@@ -326,9 +330,11 @@ def _rehearse_secret(kube: Kube, wanted: Object) -> Step:
 
 def _has_never_run(kube: Kube, where: Cluster, live: Object, claims: t.Mapping[str, Object]) -> bool:
     """Check the PVCs that the StatefulSet uses now, and those that it would use with the desired profile."""
-    used = {names.claim_name(where.name, ordinal) for ordinal in ordinals_of(live)} | set(where.claims)
+    used = {names.claim_name(where.name, ordinal) for ordinal in get_desired_ordinals(live)} | set(
+        where.claims
+    )
     try:
-        pods = kube.find("Pod", where.namespace).items
+        pods = kube.list_objects("Pod", where.namespace).items
     except Forbidden:
         return False
     return not plan.foreign(live) and unused_volumes.has_never_run(
@@ -338,7 +344,7 @@ def _has_never_run(kube: Kube, where: Cluster, live: Object, claims: t.Mapping[s
 
 def _storage_classes(kube: Kube) -> tuple[Object, ...] | None:
     try:
-        return tuple(kube.find("StorageClass").items)
+        return tuple(kube.list_objects("StorageClass").items)
     except Forbidden:
         return None
 
@@ -353,8 +359,10 @@ def _read_in_use(kube: Kube, where: Cluster, live: Object | None, orphans: t.Map
 def _left(kube: Kube, where: Cluster) -> tuple[dict[int, Object], tuple[Object, ...]]:
     """The pods that a deleted set has left behind, and the revisions that may be theirs."""
     try:
-        orphans = cluster_members.orphans(kube.find("Pod", where.namespace).items, where.name)
-        return orphans, tuple(kube.find("ControllerRevision", where.namespace).items) if orphans else ()
+        orphans = cluster_members.orphans(kube.list_objects("Pod", where.namespace).items, where.name)
+        return orphans, tuple(
+            kube.list_objects("ControllerRevision", where.namespace).items
+        ) if orphans else ()
     except Forbidden:
         return {}, ()  # the right to list pods is asked for anyway, and its absence refused
 
@@ -369,14 +377,14 @@ def _volumes_left(kube: Kube, where: Cluster, claims: t.Mapping[str, Object]) ->
     if claims.keys() >= set(where.claims):
         return {}
     try:
-        return remains.left(where, claims, kube.find("PersistentVolume").items)
+        return remains.left(where, claims, kube.list_objects("PersistentVolume").items)
     except Forbidden:
         return {}
 
 
 def _policies(kube: Kube, namespace: str) -> tuple[Object, ...]:
     try:
-        return tuple(kube.find("NetworkPolicy", namespace).items)
+        return tuple(kube.list_objects("NetworkPolicy", namespace).items)
     except Forbidden:
         return ()  # the members will say whether they find each other
 
@@ -389,13 +397,13 @@ def _api_servers(kube: Kube, members: Options) -> tuple[str, ...]:
     if named is not None or not members["network_policy"]:
         return tuple(named or ())
 
-    return api_servers(kube)
+    return list_api_server_cidrs(kube)
 
 
-def _named(right: Right, namespace: str) -> str:
+def _named(right: Permission, namespace: str) -> str:
     return (
         f"{right.verb} {right.resource}"
-        f" {'at the cluster scope' if right.everywhere else f'in namespace {namespace}'}"
+        f" {'at the cluster scope' if right.is_cluster_scoped else f'in namespace {namespace}'}"
     )
 
 

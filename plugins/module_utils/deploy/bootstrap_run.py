@@ -66,7 +66,7 @@ def _write_guard(kube: Kube, profile: Profile, namespace: str, cluster: str, nam
             patch["immutable"] = True
         if patch:
             version = {"resourceVersion": live["metadata"]["resourceVersion"]}
-            kube.merge("ConfigMap", namespace, name, {"metadata": version, **patch})
+            kube.merge_patch("ConfigMap", namespace, name, {"metadata": version, **patch})
 
     retry_on_conflict(write)
 
@@ -184,7 +184,7 @@ class Bootstrap:
             "metadata": {"resourceVersion": statefulset.version, "annotations": annotations},
             "spec": spec,
         }
-        self._job.kube.merge("StatefulSet", self._job.namespace, self._job.name, patch)
+        self._job.kube.merge_patch("StatefulSet", self._job.namespace, self._job.name, patch)
         self.wrote = True
 
 

@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..k8s.ways_in import api_sources
+from ..k8s.api_server_peers import find_api_server_peers
 from ..server.defaults import ENGINE_PORT
 from ..server.profiles import Profile
 from . import bootstrap, kept_settings
@@ -47,7 +47,7 @@ def _client_labels(policy: Object | None, profile: Profile) -> dict[str, str] | 
     """Return pod labels that get a broker through the policy; None if labels alone do not."""
     if policy is None:
         return {}
-    not_clients = [{"podSelector": policy["spec"].get("podSelector")}, *api_sources(policy, ())]
+    not_clients = [{"podSelector": policy["spec"].get("podSelector")}, *find_api_server_peers(policy, ())]
     found = []
     for rule in policy["spec"].get("ingress") or ():
         ports = [each.get("port") for each in rule.get("ports") or ()]

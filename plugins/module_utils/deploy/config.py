@@ -10,7 +10,7 @@ import typing as t
 from ..aliases import Object, Options
 from ..cluster.names import is_copy
 from ..errors import BadInput
-from ..k8s.pod_references import Named, references
+from ..k8s.pod_references import KindAndName, find_config_references
 from ..server import defaults, toml
 from ..server import keys as server_keys
 from ..server.defaults import Settings
@@ -368,14 +368,14 @@ def near(word: str, known: t.Iterable[str]) -> str:
 
 
 def unnamed_copies(
-    there: t.Iterable[Object], cluster: str, templates: t.Iterable[Object], current: t.Container[Named]
+    there: t.Iterable[Object], cluster: str, templates: t.Iterable[Object], current: t.Container[KindAndName]
 ) -> list[Object]:
     """The immutable copies of configuration and login that go: no template names them, and they are not of
     what holds now.
 
     :param templates: of every revision, of the set, and of what is about to be staged.
     """
-    kept = {each for template in templates for each in references(template)}
+    kept = {each for template in templates for each in find_config_references(template)}
     return [
         each
         for each in there

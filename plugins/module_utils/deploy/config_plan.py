@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from ..aliases import Object, Options
 from ..errors import Refused
-from ..k8s.asked import texts
+from ..k8s.option_validation import stringify_values
 from ..server import defaults
 from ..server.defaults import Settings
 from ..server.profiles import PROFILES, Profile
@@ -89,7 +89,7 @@ def _desired_config(params: Options, facts: Facts, files: t.Mapping[str, str]) -
     """Describe a member that starts with these files, and with the image and variables that it is to have."""
     members = params["statefulset"]
     if members:
-        env = texts("statefulset.env", members["env"])
+        env = stringify_values("statefulset.env", members["env"])
         return MemberConfig("", files, members["image"], env, not members["config_versioned"])
     return next(iter(facts.in_use.configs), MemberConfig("", {}, ""))._replace(files=files)
 

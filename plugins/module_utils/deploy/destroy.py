@@ -28,11 +28,11 @@ from ..errors import (
     retry_on_conflict,
 )
 from ..k8s.client import Kube
-from ..k8s.objects import owners
-from ..k8s.selectors import selects_others
-from ..k8s.snapshots import Snapshots
-from ..k8s.volume_commands import keeping
-from ..k8s.volumes import ClaimRef, claim_ref, is_for, patch_volume
+from ..k8s.objects import get_owner_uids
+from ..k8s.selectors import selects_other_pods
+from ..k8s.snapshots import VolumeSnapshotClient
+from ..k8s.volume_commands import format_retain_pv_command
+from ..k8s.volumes import ClaimRef, get_claim_ref, make_claim_ref_matcher, patch_owned_pv
 from ..server.profiles import PROFILES, container, running
 from ..volumes import data_note, protection
 from ..volumes.claims import delete_claim, note_data, retain
@@ -69,17 +69,17 @@ def find(kube: Kube, namespace: str, name: str) -> Found:
     if restore and not names.unfinished_restore(restore):  # else it alone knows the volumes of before
         objects.append({**restore, "kind": "ConfigMap"})
 
-    every = kube.find("Pod", namespace).items
+    every = kube.list_objects("Pod", namespace).items
     live = next((each for each in objects if each["kind"] == "StatefulSet"), None)
     if live:
         uid = live["metadata"]["uid"]
-        pods = [pod for pod in every if uid in owners(pod)]
+        pods = [pod for pod in every if uid in get_owner_uids(pod)]
     else:  # somebody has deleted the set without its pods
         pods = list(members.orphans(every, name).values())
         objects += [{**pod, "kind": "Pod"} for pod in pods]
     uids = frozenset(pod["metadata"]["uid"] for pod in pods)
 
-    all_claims = kube.find("PersistentVolumeClaim", namespace).items
+    all_claims = kube.list_objects("PersistentVolumeClaim", namespace).items
     claims = names.claims_of(all_claims, name, live, every)
     templates = {TEMPLATE}
     for claim in claims:
@@ -96,7 +96,7 @@ def find(kube: Kube, namespace: str, name: str) -> Found:
     described = (live["spec"].get("template") if live else next(iter(pods), None)) or {}
     labels = (described.get("metadata") or {}).get("labels") or {"app": "robustmq", "component": name}
     labels = {**labels, names.COPY_OF: name}  # as the pods have that open a copy
-    others = [each for each in objects if selects_others(each, labels)]
+    others = [each for each in objects if selects_other_pods(each, labels)]
     objects = [each for each in objects if each not in others]
     told = tuple(f"{each['kind']} {each['metadata']['name']} (it selects other pods)" for each in others)
     return Found(objects, claims, uids, frozenset(templates), stay, wrote, left, told)
@@ -123,7 +123,7 @@ def _named(kube: Kube, namespace: str, name: str) -> list[Object]:
 def _config_maps(kube: Kube, namespace: str, name: str) -> list[Object]:
     """Its configuration, the copies of that, and the note of a set that was to be made again."""
     ours = re.compile(re.escape(name) + r"-(config(-[0-9a-f]{10})?|recreate)")
-    found = kube.find("ConfigMap", namespace, f"app=robustmq,component={name}").items
+    found = kube.list_objects("ConfigMap", namespace, f"app=robustmq,component={name}").items
     return [each for each in found if ours.fullmatch(each["metadata"]["name"])]
 
 
@@ -132,7 +132,7 @@ def _copies(kube: Kube, namespace: str, name: str) -> t.Iterator[Object]:
     be listed.
     """
     for kind in names.SEED_KINDS:
-        found = call_or_describe_error(Refused, kube.find, kind, namespace, f"{names.SEED}={name}")
+        found = call_or_describe_error(Refused, kube.list_objects, kind, namespace, f"{names.SEED}={name}")
         if isinstance(found, Refused):
             continue
         for each in found.items:
@@ -145,7 +145,7 @@ def _logins(kube: Kube, namespace: str, name: str) -> list[Object]:
     copies.
     """
     try:
-        return kube.find("Secret", namespace, f"app=robustmq,component={name}").items
+        return kube.list_objects("Secret", namespace, f"app=robustmq,component={name}").items
     except Forbidden:  # of a server without an administrator there are none
         return []
 
@@ -156,7 +156,7 @@ def left_behind(kube: Kube, namespace: str, name: str, templates: t.Container[st
 
     :param templates: by which the cluster's claims are named.
     """
-    found = call_or_describe_error(Refused, lambda: kube.find("PersistentVolume").items)
+    found = call_or_describe_error(Refused, lambda: kube.list_objects("PersistentVolume").items)
     if isinstance(found, Refused):
         return {}
     return released(found, namespace, lambda claim: names.claim_parts(claim, name)[0] in templates)
@@ -213,7 +213,7 @@ def endangered(found: Found) -> Object | None:
     if live is None or "deleted" in names.claims_deleted_when(live):
         return live
     ours = found.pods | {live["metadata"]["uid"]}
-    owned = any(owners(claim) & ours for claim in found.claims)
+    owned = any(get_owner_uids(claim) & ours for claim in found.claims)
     return live if owned else None
 
 
@@ -230,7 +230,7 @@ def doomed(kube: Kube, claims: t.Iterable[Object]) -> t.Iterator[Refused]:
         if live is None or _stays(live):
             continue
         text = f"{meta['name']} is being deleted, and goes with its pod; volume {volume} is not seen to stay"
-        hint = f"have it stay: ``{keeping(volume)}``; or say ``pc_destroy_claims: true`` to give it up"
+        hint = f"have it stay: ``{format_retain_pv_command(volume)}``; or say ``pc_destroy_claims: true`` to give it up"
         yield Refused("claim_terminating", text, hint)
 
 
@@ -245,7 +245,7 @@ def kept_by_others(kube: Kube, namespace: str, name: str, pods: t.Container[str]
     """Whose finalizers keep the set, and with it its pods, or one of these; empty where nobody's do."""
     live = kube.get("StatefulSet", name, namespace)
     there = [live] if live else []
-    there += [pod for pod in kube.find("Pod", namespace).items if pod["metadata"]["uid"] in pods]
+    there += [pod for pod in kube.list_objects("Pod", namespace).items if pod["metadata"]["uid"] in pods]
     found = []
     for each in there:
         meta = each["metadata"]
@@ -263,9 +263,9 @@ def pods_left(kube: Kube, namespace: str, found: Found, seconds: float) -> list[
 
     def left() -> list[str]:
         nonlocal version
-        listed = kube.find("Pod", namespace)
-        version = listed.version
-        ours = [p for p in listed.items if p["metadata"]["uid"] in found.pods or owners(p) & sets]
+        listed = kube.list_objects("Pod", namespace)
+        version = listed.resource_version
+        ours = [p for p in listed.items if p["metadata"]["uid"] in found.pods or get_owner_uids(p) & sets]
         return _named_as("pod", ours)
 
     return _empty(left, seconds, lambda s: kube.wait_for_change("Pod", namespace, version, s))
@@ -276,7 +276,7 @@ def claims_left(kube: Kube, namespace: str, deleted: t.Iterable[Object], seconds
     uids = {claim["metadata"]["uid"] for claim in deleted}
 
     def left() -> list[str]:
-        listed = kube.find("PersistentVolumeClaim", namespace).items if uids else []
+        listed = kube.list_objects("PersistentVolumeClaim", namespace).items if uids else []
         return _named_as("claim", [each for each in listed if each["metadata"]["uid"] in uids])
 
     return _empty(left, seconds, lambda s: time.sleep(min(s, PAUSE)))  # who may list them may not watch them
@@ -299,16 +299,16 @@ def give_up(kube: Kube, namespace: str, volumes: t.Mapping[str, str], dry_run: b
     """
     marked = []
     for volume, claim in volumes.items():
-        ours = is_for(ClaimRef(namespace, claim))
+        ours = make_claim_ref_matcher(ClaimRef(namespace, claim))
         with contextlib.suppress(PcError):
             live = kube.get("PersistentVolume", volume)
             if live is None:
                 continue
-            uid = claim_ref(live).uid  # it may be bound again one day
+            uid = get_claim_ref(live).uid  # it may be bound again one day
             if (live["metadata"].get("annotations") or {}).get(names.GIVEN_UP) == uid:
                 continue
             patch = {"metadata": {"annotations": {names.GIVEN_UP: uid}}}
-            retry_on_conflict(functools.partial(patch_volume, kube, volume, patch, ours, dry_run))
+            retry_on_conflict(functools.partial(patch_owned_pv, kube, volume, patch, ours, dry_run))
             marked.append(volume)
     return marked
 
@@ -394,9 +394,9 @@ def _record_settings(job: ModuleContext, found: Found) -> None:
     (config,) = in_use.read_configs(job.kube, profile, job.namespace, pods[:1])
     settings = kept_settings.settings_of(profile, config)
     ours = {each["metadata"]["uid"] for each in found.claims}
-    for pvc in job.kube.find("PersistentVolumeClaim", job.namespace).items:
+    for pvc in job.kube.list_objects("PersistentVolumeClaim", job.namespace).items:
         if pvc["metadata"]["uid"] in ours and (patch := kept_settings.record_patch(pvc, settings)):
-            job.kube.merge("PersistentVolumeClaim", job.namespace, pvc["metadata"]["name"], patch)
+            job.kube.merge_patch("PersistentVolumeClaim", job.namespace, pvc["metadata"]["name"], patch)
 
 
 def _delete(job: ModuleContext, found: Found, claims: list[Object]) -> list[str]:
@@ -416,11 +416,11 @@ def _delete(job: ModuleContext, found: Found, claims: list[Object]) -> list[str]
 
 def _not_removed(job: ModuleContext, copies: t.Sequence[Object]) -> list[str]:
     """Remove temporary copies with their volumes; returns kind and name of those that stay."""
-    snapshots = Snapshots(job.kube, job.namespace, Waiter(job.params["wait_timeout"]))
+    snapshots = VolumeSnapshotClient(job.kube, job.namespace, Waiter(job.params["wait_timeout"]))
     left = []
     for each in copies:
         try:
-            snapshots.remove_all([each])
+            snapshots.delete_with_storage([each])
         except (Conflict, Forbidden):
             left.append(f"{each['kind']} {each['metadata']['name']}")
     return left

@@ -11,9 +11,9 @@ from ..aliases import Object
 from ..cluster import history
 from ..cluster.names import TEMPLATE
 from ..errors import Refused
-from ..k8s.objects import ordinals_of
-from ..k8s.quantities import quantity
-from ..k8s.security import project_user
+from ..k8s.objects import get_desired_ordinals
+from ..k8s.quantities import parse_quantity
+from ..k8s.security import get_openshift_project_uid
 from ..server.profiles import Profile, container
 from ..volumes import data_note
 
@@ -35,7 +35,7 @@ def refusals(live: Object, wanted: Object, claims: t.Iterable[Object]) -> t.Iter
 
 def ordinal_refusals(live: Object, wanted: Object) -> t.Iterator[Refused]:
     """Reject another first ordinal: Kubernetes would replace members by pods with other raft ids."""
-    has, needs = (ordinals_of(each).start for each in (live, wanted))
+    has, needs = (get_desired_ordinals(each).start for each in (live, wanted))
     if has != needs:
         text = f"Cannot deploy: the StatefulSet starts at ordinal {has}, but raft id 1 is ordinal {needs}"
         hint = "if you moved ordinals.start, move it back; otherwise use every playbook except ``deploy``"
@@ -77,10 +77,10 @@ def _claim_template(live: Object, claim: Object, claims: t.Iterable[Object]) -> 
 
     old = have["resources"]["requests"]["storage"]
     new = claim["resources"]["requests"]["storage"]
-    if quantity(old) == quantity(new):
+    if parse_quantity(old) == parse_quantity(new):
         return
     hint = "claims never shrink"
-    if quantity(new) > quantity(old):
+    if parse_quantity(new) > parse_quantity(old):
         hint = "claims grow with the playbook ``expand``"
     hint = f"name the size that they have, ``pc_storage_size={old}``; {hint}"
     yield Refused("claim_template_changed", f"the claims are of {old}, wanted is {new}", hint)
@@ -127,7 +127,7 @@ def settle_user(
 
     :param live: a set whose members have written, which go on as who they are.
     """
-    own = project_user(namespace)
+    own = get_openshift_project_uid(namespace)
     if not members or members["user"] is not None or own is None:
         return
     pod = live["spec"]["template"]["spec"] if live else {}

@@ -21,7 +21,7 @@ from ..cluster.names import AUTO, FIRST, TEMPLATE, claim_name, claim_ordinal, go
 from ..context import ModuleContext
 from ..errors import Conflict, Refused, TimedOut
 from ..k8s.client import Kube
-from ..k8s.objects import true_conditions
+from ..k8s.objects import get_true_conditions
 from ..operation.run_context import leased
 from ..server import versions
 from ..server.profiles import PROFILES, Profile, container
@@ -76,7 +76,9 @@ def desired_profile(live: Object | None, asked: str, image: str) -> Profile:
 def _members(job: ModuleContext, live: Object | None) -> int | None:
     if target := names.bootstrap_target(live or {}):
         return target
-    return data_note.members_of(job.name, live, job.kube.find("PersistentVolumeClaim", job.namespace).items)
+    return data_note.members_of(
+        job.name, live, job.kube.list_objects("PersistentVolumeClaim", job.namespace).items
+    )
 
 
 def stale(pod: Object | None, revision: str) -> bool:
@@ -84,7 +86,7 @@ def stale(pod: Object | None, revision: str) -> bool:
     if pod is None or "deletionTimestamp" in pod["metadata"]:
         return False
     own = pod["metadata"].get("labels", {}).get("controller-revision-hash")
-    return "Ready" not in true_conditions(pod) and own != revision
+    return "Ready" not in get_true_conditions(pod) and own != revision
 
 
 def renew(kube: Kube, where: Cluster, facts: Facts, changed: bool, check_mode: bool) -> list[Object]:
@@ -94,7 +96,7 @@ def renew(kube: Kube, where: Cluster, facts: Facts, changed: bool, check_mode: b
     :raises TimedOut: the controller takes no notice of the set.
     """
     revision = "" if check_mode and changed else _revision(kube, where, check_mode)
-    pods = views.owned(kube.find("Pod", where.namespace).items, facts.stateful_set)
+    pods = views.owned(kube.list_objects("Pod", where.namespace).items, facts.stateful_set)
     old = {ordinal: pod for ordinal, pod in pods.items() if stale(pod, revision)}
     for ordinal, pod in () if check_mode else old.items():
         kube.delete({**pod, "kind": "Pod"})
@@ -106,15 +108,15 @@ def renew(kube: Kube, where: Cluster, facts: Facts, changed: bool, check_mode: b
 def _record_first_pod(kube: Kube, where: Cluster, deleted_pod: Object) -> None:
     """Record on the PVC that no server ran before the next pod; a later correction relies on that."""
     for _attempt in poll_until_timeout(OBSERVED_SECONDS, 0.2):
-        pvcs = kube.find("PersistentVolumeClaim", where.namespace).items
+        pvcs = kube.list_objects("PersistentVolumeClaim", where.namespace).items
         pvc = next((each for each in pvcs if each["metadata"]["name"] == where.claims[0]), None)
-        pod = unused_volumes.pod_of(pvc, kube.find("Pod", where.namespace).items) if pvc else None
+        pod = unused_volumes.pod_of(pvc, kube.list_objects("Pod", where.namespace).items) if pvc else None
         if pvc is None:
             return
         if pod and pod["metadata"]["uid"] != deleted_pod["metadata"]["uid"]:
             with contextlib.suppress(Conflict):
                 patch = unused_volumes.first_pod_patch(pvc, pod)
-                kube.merge("PersistentVolumeClaim", where.namespace, where.claims[0], patch)
+                kube.merge_patch("PersistentVolumeClaim", where.namespace, where.claims[0], patch)
                 return
 
 
@@ -257,5 +259,7 @@ def bring_back(job: ModuleContext, where: Cluster) -> list[Object]:
     """
     if not job.check_mode:
         with leased(job, "deploy"):
-            job.kube.merge("StatefulSet", where.namespace, where.name, {"spec": {"replicas": where.replicas}})
+            job.kube.merge_patch(
+                "StatefulSet", where.namespace, where.name, {"spec": {"replicas": where.replicas}}
+            )
     return [{"action": "scale", "kind": "StatefulSet", "name": where.name}]

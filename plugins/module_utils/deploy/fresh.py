@@ -39,9 +39,9 @@ def outside(kube: Kube, obj: Object) -> Step:
     """
     kind = obj["kind"]
     space = obj["metadata"]["namespace"]
-    group, plural = rest.resource(kind)
+    group, plural = rest.get_group_and_plural(kind)
     for verb in ("create",) if kind == "Secret" else ("create", "patch"):
-        if not kube.allowed(verb, group, plural, space):
+        if not kube.is_allowed(verb, group, plural, space):
             raise plan.denied(f"{verb} {plural} in namespace {space}")
 
     if kind != "Secret":  # what is in it goes nowhere else
@@ -84,7 +84,7 @@ def _removed(kube: Kube, made: Object, why: PcError) -> None:
     name = made["metadata"]["name"]
     stays = f"{why}; namespace {name}, which was made for it, stays"
     try:
-        if any(kube.find(kind, name, selector).items for kind, selector in USED.items()):
+        if any(kube.list_objects(kind, name, selector).items for kind, selector in USED.items()):
             why.args = (f"{stays}: somebody else is in it by now",)
         else:
             kube.delete({**made, "kind": "Namespace"})
@@ -103,7 +103,7 @@ def shut_out(kube: Kube, set_object: Object) -> str:
     has come since, an account or a priority that somebody has deleted. Empty where nothing is known.
     """
     made = first_pod(set_object)
-    if not kube.allowed("create", "", "pods", made["metadata"]["namespace"]):
+    if not kube.is_allowed("create", "", "pods", made["metadata"]["namespace"]):
         return ""
     try:
         kube.create(made, dry_run=True)
@@ -156,8 +156,8 @@ def members(kube: Kube, steps: t.Iterable[Step], counted: bool = False) -> None:
     if wanted is None:
         return
     for made in (first_pod(wanted), *first_claims(wanted)):
-        group, plural = rest.resource(made["kind"])
-        if kube.allowed("create", group, plural, made["metadata"]["namespace"]):
+        group, plural = rest.get_group_and_plural(made["kind"])
+        if kube.is_allowed("create", group, plural, made["metadata"]["namespace"]):
             _tried(kube, made, counted)
 
 

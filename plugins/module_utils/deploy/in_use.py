@@ -43,7 +43,7 @@ def read_in_use(kube: Kube, profile: Profile, statefulset: Object) -> InUse:
     namespace, spec = statefulset["metadata"]["namespace"], statefulset["spec"]
     pods: list[Object] = []
     with contextlib.suppress(Forbidden):
-        pods = list(views.owned(kube.find("Pod", namespace).items, statefulset).values())
+        pods = list(views.owned(kube.list_objects("Pod", namespace).items, statefulset).values())
     configs = read_configs(kube, profile, namespace, [spec["template"], *pods])
     return InUse(configs, len(pods) >= spec.get("replicas", 1))
 
@@ -142,7 +142,7 @@ def _update_policy(
         if policy is None or desired == set(open_now):
             return False
         patch = network.engine_ports_patch(policy, profile, sorted(desired))
-        kube.merge("NetworkPolicy", namespace, name, patch, dry_run)
+        kube.merge_patch("NetworkPolicy", namespace, name, patch, dry_run)
         return True
 
     return retry_on_conflict(functools.partial(write, meta["namespace"], meta["name"]))

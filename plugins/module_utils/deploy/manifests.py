@@ -14,8 +14,8 @@ from .. import errors
 from ..aliases import Object, Options
 from ..cluster import dress
 from ..cluster.names import FIRST_ORDINAL, PROFILE, TEMPLATE
-from ..k8s.asked import resources, size, texts
-from ..k8s.security import CONTAINER_SECURITY, USER, pod_security
+from ..k8s.option_validation import stringify_values, validate_resources, validate_size
+from ..k8s.security import CONTAINER_SECURITY_CONTEXT, DEFAULT_RUN_AS_USER, build_pod_security_context
 from ..nodes import spread
 from ..server import keys, versions
 from ..server.profiles import PROFILES, Profile, Version
@@ -162,13 +162,13 @@ def stateful_set(
     """
     profile = where.profile
     login = deploy_admin.env(profile, admin)
-    annotations = texts("statefulset.annotations", options["annotations"])
+    annotations = stringify_values("statefulset.annotations", options["annotations"])
     template = {
         "metadata": {"labels": where.labels, **_some(annotations=annotations)},
         "spec": _pod_spec(where, options, config_map, data, generation, login),
     }
 
-    capacity = size("statefulset.storage_size", options["storage_size"])
+    capacity = validate_size("statefulset.storage_size", options["storage_size"])
     claim = {
         "accessModes": ["ReadWriteOnce"],
         "storageClassName": options["storage_class"],
@@ -214,7 +214,7 @@ def _pod_spec(
         "imagePullPolicy": "IfNotPresent",
         "command": profile.command(),
         "ports": network.ports_of(profile),
-        "resources": resources("statefulset.resources", options["resources"] or RESOURCES),
+        "resources": validate_resources("statefulset.resources", options["resources"] or RESOURCES),
         "volumeMounts": [
             {"name": TEMPLATE, "mountPath": profile.data_dir},
             {"name": "config", "mountPath": profile.config_dir},
@@ -227,7 +227,9 @@ def _pod_spec(
     return {
         "containers": [container],
         "volumes": [{"name": "config", "configMap": {"name": config_map}}],
-        "securityContext": pod_security(USER if options["user"] is None else options["user"]),
+        "securityContext": build_pod_security_context(
+            DEFAULT_RUN_AS_USER if options["user"] is None else options["user"]
+        ),
         "terminationGracePeriodSeconds": (
             profile.grace_seconds if options["grace_period"] is None else options["grace_period"]
         ),
@@ -237,7 +239,7 @@ def _pod_spec(
         spread.RULES: spread.as_asked(spread.kept({}, where.labels), options["spread"]),
         **_some(
             imagePullSecrets=[{"name": n} for n in options["pull_secrets"]],
-            nodeSelector=texts("statefulset.node_selector", options["node_selector"]),
+            nodeSelector=stringify_values("statefulset.node_selector", options["node_selector"]),
             tolerations=dress.tolerations("statefulset.tolerations", options["tolerations"]),
             priorityClassName=options["priority_class"],
         ),
@@ -251,7 +253,7 @@ def container_security(profile: Profile, data: t.Mapping[str, str], generation: 
     closed = (
         generation > FIRST and profile.logger_file in data and deploy_config.logs_on_volume(profile, data)
     )
-    return {**CONTAINER_SECURITY, **({"readOnlyRootFilesystem": True} if closed else {})}
+    return {**CONTAINER_SECURITY_CONTEXT, **({"readOnlyRootFilesystem": True} if closed else {})}
 
 
 def lifecycle(profile: Profile, own: Options | None) -> Object:
@@ -335,7 +337,7 @@ def _readiness_path(profile: Profile, version: Version | None, generation: int) 
 
 
 def _env(profile: Profile, own: Options, generation: int) -> list[Object]:
-    values = texts("statefulset.env", own)
+    values = stringify_values("statefulset.env", own)
     if generation == FIRST:  # it wrote a truth value as Python does
         values = {name: str(value) for name, value in own.items()}
     found: list[Object] = [{"name": name, "value": value} for name, value in values.items()]

@@ -8,9 +8,9 @@ import copy
 import typing as t
 
 from ..aliases import Object
+from ..k8s.api_server_peers import API_SERVERS_ANNOTATION, build_api_server_peers
 from ..k8s.rest import FIELD_MANAGER
-from ..k8s.selectors import selects
-from ..k8s.ways_in import API_SERVERS, ways_in
+from ..k8s.selectors import matches_selector
 from ..server.profiles import Profile
 from .settings import Cluster
 
@@ -51,7 +51,7 @@ def shut_in(policies: t.Iterable[Object], where: Cluster) -> bool:
     for each in policies:
         spec = each["spec"]
         outward = "Egress" in (spec.get("policyTypes") or ())
-        theirs = selects(spec.get("podSelector") or {}, where.labels)
+        theirs = matches_selector(spec.get("podSelector") or {}, where.labels)
         if outward and theirs and each["metadata"]["name"] != where.name:
             return True
     return False
@@ -77,7 +77,7 @@ def policy(
     :param engine_ports: on which the members' storage engines listen; two while the port is being changed.
     """
     peers = [{"podSelector": {"matchLabels": where.labels}}]
-    asking = ways_in(api_servers)
+    asking = build_api_server_peers(api_servers)
     sources = {"grpc": [*peers, *clients, *asking], "http": [*http_clients, *asking]}
 
     rules = [
@@ -90,7 +90,7 @@ def policy(
 
     meta: Object = {"name": where.name, "namespace": where.namespace, "labels": where.labels}
     if api_servers:
-        meta["annotations"] = {API_SERVERS: ",".join(api_servers)}
+        meta["annotations"] = {API_SERVERS_ANNOTATION: ",".join(api_servers)}
 
     spec: Object = {
         "podSelector": {"matchLabels": where.labels},

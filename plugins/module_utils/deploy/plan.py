@@ -14,9 +14,9 @@ from ..cluster.members import unsettled
 from ..cluster.names import CLAIMS, bootstrap_target, claim_name, profile_refusals
 from ..errors import Refused
 from ..k8s import rest
-from ..k8s.limits import claims_need, exceeded_quotas
-from ..k8s.objects import ordinals_of
-from ..k8s.quantities import quantity
+from ..k8s.namespace_limits import compute_pvc_quota_demand, find_exceeded_quotas
+from ..k8s.objects import get_desired_ordinals
+from ..k8s.quantities import parse_quantity
 from ..nodes import spread
 from ..server import versions
 from ..server.profiles import container
@@ -135,11 +135,11 @@ def refusals(where: Cluster, facts: Facts, wanted: t.Sequence[Object], require_d
 
 def crowded(steps: t.Iterable[Step], quotas: t.Iterable[Object]) -> list[Refused]:
     """Quotas on numbers of objects that have room for each new one, and not for all."""
-    made = Counter(rest.resource(step.desired["kind"]) for step in steps if step.live is None)
+    made = Counter(rest.get_group_and_plural(step.desired["kind"]) for step in steps if step.live is None)
     need = {".".join(filter(None, (plural, group))): Fraction(n) for (group, plural), n in made.items()}
     return [
         Refused("quota_exceeded", f"{short}, a deployment makes more", "raise the quota")
-        for short, _more in exceeded_quotas(quotas, need)
+        for short, _more in find_exceeded_quotas(quotas, need)
     ]
 
 
@@ -198,7 +198,7 @@ def needs_bootstrap(where: Cluster, facts: Facts, deploys_members: bool) -> bool
 
 def leftover_warnings(where: Cluster, facts: Facts) -> list[str]:
     """Name the PVCs that a corrected first deployment no longer uses, because its first ordinal changes."""
-    before = ordinals_of(facts.stateful_set) if facts.stateful_set and facts.never_ran else ()
+    before = get_desired_ordinals(facts.stateful_set) if facts.stateful_set and facts.never_ran else ()
     unused = [claim_name(where.name, ordinal) for ordinal in before if ordinal not in where.ordinals]
     return [
         f"PVC {name} is no longer used, because the members of profile {where.profile.name} start at ordinal"
@@ -310,19 +310,19 @@ def _quota(where: Cluster, wanted: Object, facts: Facts) -> t.Iterator[Refused]:
     claim = wanted["spec"]["volumeClaimTemplates"][0]["spec"]
     size = claim["resources"]["requests"]["storage"]
     missing = sum(name not in facts.claims for name in where.claims)
-    need = {"pods": quantity(where.replicas)}
-    need |= claims_need(claim["storageClassName"], size, missing)
+    need = {"pods": parse_quantity(where.replicas)}
+    need |= compute_pvc_quota_demand(claim["storageClassName"], size, missing)
 
     pod = wanted["spec"]["template"]["spec"]
     resources = pod["containers"][0]["resources"]
     for kind in ("requests", "limits"):
         for name, value in resources.get(kind, {}).items():
-            of_all = quantity(value) * where.replicas
+            of_all = parse_quantity(value) * where.replicas
             need[f"{kind}.{name}"] = of_all
             if kind == "requests":
                 need[name] = of_all
 
-    for short, _more in exceeded_quotas(facts.quotas, need, pod):
+    for short, _more in find_exceeded_quotas(facts.quotas, need, pod):
         text = f"{short}, {where.replicas} members need more"
         yield Refused("quota_exceeded", text, "raise the quota, or ask for less")
 
@@ -347,8 +347,8 @@ def too_large(requests: t.Mapping[str, t.Any], every: t.Iterable[Object]) -> t.I
     if not nodes:
         return
     for resource, value in requests.items():
-        most = max((node["status"]["allocatable"].get(resource, "0") for node in nodes), key=quantity)
-        if quantity(most) < quantity(value):
+        most = max((node["status"]["allocatable"].get(resource, "0") for node in nodes), key=parse_quantity)
+        if parse_quantity(most) < parse_quantity(value):
             text = (
                 f"a member requests {resource} {value}; the largest of {len(nodes)} nodes has {most}"
                 " allocatable"

@@ -13,13 +13,15 @@ from ..cluster import history, names
 from ..context import ModuleContext
 from ..errors import Conflict, Forbidden, Refused
 from ..k8s.client import Kube
-from ..k8s.pod_references import Named
+from ..k8s.pod_references import KindAndName
 from ..operation.run_context import leased
 from . import config
 from .settings import Cluster
 
 
-def spare(kube: Kube, where: Cluster, coming: Object | None, current: t.Container[Named]) -> list[Object]:
+def spare(
+    kube: Kube, where: Cluster, coming: Object | None, current: t.Container[KindAndName]
+) -> list[Object]:
     """Copies that no revision names. Whoever may not look for them leaves them where they are.
 
     :param coming: a template that is about to be staged. :param current: kind and name of those that hold
@@ -32,10 +34,10 @@ def spare(kube: Kube, where: Cluster, coming: Object | None, current: t.Containe
     selector = ",".join(f"{key}={value}" for key, value in where.labels.items())
     kinds = config.COPIED if where.profile.admin_env else ("ConfigMap",)
     try:
-        there = [each for kind in kinds for each in kube.find(kind, where.namespace, selector).items]
+        there = [each for kind in kinds for each in kube.list_objects(kind, where.namespace, selector).items]
         if not any(_is_old(each, where, current) for each in there):
             return []
-        revisions = history.owned(kube.find("ControllerRevision", where.namespace).items, live)
+        revisions = history.owned(kube.list_objects("ControllerRevision", where.namespace).items, live)
     except Forbidden:
         return []
 
@@ -45,14 +47,14 @@ def spare(kube: Kube, where: Cluster, coming: Object | None, current: t.Containe
     return config.unnamed_copies(there, where.name, templates, current)
 
 
-def _is_old(obj: Object, where: Cluster, current: t.Container[Named]) -> bool:
+def _is_old(obj: Object, where: Cluster, current: t.Container[KindAndName]) -> bool:
     """Is it a copy, and not of what holds now?"""
     named = (obj["kind"], obj["metadata"]["name"])
     return names.is_copy(obj, where.name) and named not in current
 
 
 def prune(
-    job: ModuleContext, where: Cluster, coming: Object | None, current: t.Container[Named]
+    job: ModuleContext, where: Cluster, coming: Object | None, current: t.Container[KindAndName]
 ) -> list[Object]:
     """Delete them; returns those that went. A staging writes its copies before its template, so it must not
     be at work meanwhile.

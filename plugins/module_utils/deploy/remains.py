@@ -12,8 +12,8 @@ import typing as t
 from ..aliases import Object
 from ..cluster import names
 from ..errors import Refused
-from ..k8s.quantities import quantity
-from ..k8s.volume_commands import freeing
+from ..k8s.quantities import parse_quantity
+from ..k8s.volume_commands import format_unbind_pv_command
 from ..volumes import data_note
 from ..volumes.model import volume_view
 from .settings import Cluster
@@ -96,7 +96,7 @@ def _lost(claims: t.Iterable[Object]) -> t.Iterator[Refused]:
 def _released(volumes: t.Mapping[str, str]) -> Refused:
     told = ", ".join(f"{claim} had {volume}" for claim, volume in volumes.items())
     text = f"claims of a cluster of this name are gone, and their volumes are kept: {told}"
-    back = f"to go on with them: ``{freeing(volumes.values())}``, and name their image (``pc_image``)"
+    back = f"to go on with them: ``{format_unbind_pv_command(volumes.values())}``, and name their image (``pc_image``)"
     return Refused(
         "volumes_left",
         f"{text}; members would start empty beside them",
@@ -139,11 +139,11 @@ def differing(where: Cluster, wanted: Object, claims: t.Mapping[str, Object]) ->
     storage_class = wanted["storageClassName"]
     there = {name: claims[name]["spec"] for name in where.claims if name in claims}
     sizes = {name: spec["resources"]["requests"]["storage"] for name, spec in there.items()}
-    least = min(sizes.values(), key=quantity, default=size)
+    least = min(sizes.values(), key=parse_quantity, default=size)
 
     for name, spec in there.items():
         has_class = spec.get("storageClassName")
-        another_size = quantity(least) != quantity(size) != quantity(sizes[name])
+        another_size = parse_quantity(least) != parse_quantity(size) != parse_quantity(sizes[name])
         if another_size or has_class != storage_class:
             text = f"claim {name} exists with {sizes[name]} of class {has_class}"
             hint = (

@@ -13,7 +13,7 @@ from ..cluster.observe import PURGED
 from ..cluster.views import is_closed
 from ..context import ModuleContext
 from ..errors import Forbidden, PcError, raise_first, report_changed_on_error
-from ..k8s.facts import but_for_new_nodes
+from ..k8s.lookups import ignore_node_size_if_autoscaled
 from ..k8s.tested_versions import version_warnings
 from ..nodes.observe import unenforced
 from ..operation.run_context import leased
@@ -130,7 +130,7 @@ def _write(job: ModuleContext, planned: Planned) -> None:
         with contextlib.suppress(PcError), leased(job, "deploy"):
             pass
     if moved and moved.live and (patch := dress.remarked(moved.live, moved.would_be)):
-        job.kube.merge("StatefulSet", job.namespace, job.name, patch)  # the rest of it is staged
+        job.kube.merge_patch("StatefulSet", job.namespace, job.name, patch)  # the rest of it is staged
 
 
 def _members_brought(job: ModuleContext, planned: Planned) -> list[dict[str, str]]:
@@ -192,7 +192,7 @@ def _finished(job: ModuleContext, planned: Planned, brought: list[dict[str, str]
 def _server_version(job: ModuleContext) -> str:
     """Return the API server's version; empty if this account may not read it."""
     try:
-        return str(job.kube.version().get("gitVersion", ""))
+        return str(job.kube.read_server_version().get("gitVersion", ""))
     except Forbidden:
         return ""
 
@@ -262,7 +262,7 @@ def _rehearsed(
         *plan.refusals(where, facts, objects, require_driver),
         *config_plan.settings_refusals(where, want, facts),
     ]
-    raise_first(but_for_new_nodes(job.kube, against))
+    raise_first(ignore_node_size_if_autoscaled(job.kube, against))
     if live is None or not plan.is_adopted(where, facts):
         steps = apply.rehearse(job.kube, where, objects, facts, want["force"])
         if facts.namespace is not None:

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from ..aliases import Options
 from ..cluster.names import claim_name, labels
 from ..errors import BadInput
-from ..k8s.asked import pinned
+from ..k8s.option_validation import validate_pinned_image
 from ..server.profiles import Profile
 
 _LABEL = re.compile(r"[a-z0-9]([-a-z0-9]*[a-z0-9])?")
@@ -146,7 +146,7 @@ def odd(replicas: int) -> int:
 
 def image(value: str) -> str:
     """The server's image, checked."""
-    return pinned("image", value, IMAGE)
+    return validate_pinned_image("image", value, IMAGE)
 
 
 def is_default_image(value: str) -> bool:

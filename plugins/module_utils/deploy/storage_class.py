@@ -8,7 +8,7 @@ import typing as t
 
 from ..aliases import Object, Options
 from ..errors import BadInput, Refused
-from ..k8s.asked import texts
+from ..k8s.option_validation import stringify_values
 from ..untrusted import parse_non_negative_int
 from ..volumes.model import EBS
 from .config import near
@@ -40,7 +40,7 @@ def parameters(provisioner: str, given: Options | None) -> dict[str, str]:
     Kubernetes.
     """
     ebs = provisioner in EBS
-    found = texts("storage.parameters", EBS_PARAMETERS if given is None and ebs else given or {})
+    found = stringify_values("storage.parameters", EBS_PARAMETERS if given is None and ebs else given or {})
     if not ebs:
         return found
     for key in found:

@@ -9,8 +9,8 @@ import typing as t
 from ..aliases import Object
 from ..cluster import names
 from ..cluster.views import seconds
-from ..k8s import pod_trouble
-from ..k8s.objects import container_status
+from ..k8s import pod_diagnosis
+from ..k8s.objects import get_container_status
 from ..server.profiles import container
 from ..volumes import data_note
 
@@ -65,14 +65,14 @@ def never_started(pod: Object) -> bool:
     """Check that the pod has no node, or that the kubelet reports that it could not start the server."""
     if not pod["spec"].get("nodeName"):
         return True
-    status = container_status(pod, container(pod["spec"], names.MEMBER)["name"])
+    status = get_container_status(pod, container(pod["spec"], names.MEMBER)["name"])
     state = status.get("state") or {}
     endings = [each["terminated"] for each in (state, status.get("lastState") or {}) if "terminated" in each]
     if "running" in state:
         return False
     if endings:
-        return all(each.get("reason") in pod_trouble.NEVER_RAN for each in endings)
-    cannot_start = pod_trouble.WAITING.get(state.get("waiting", {}).get("reason")) in (
+        return all(each.get("reason") in pod_diagnosis.START_FAILURE_REASONS for each in endings)
+    cannot_start = pod_diagnosis.CODE_BY_WAITING_REASON.get(state.get("waiting", {}).get("reason")) in (
         "pod_image",
         "pod_config",
     )

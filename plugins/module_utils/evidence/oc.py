@@ -105,15 +105,19 @@ def access(options: ReadOnlyDict, env: ReadOnlyDict) -> t.Iterator[ConnectionFla
 
     :raises BadInput: they say what no file can.
     """
-    names = [*auth.OPTIONS, *UNTOLD, "impersonate_user", "impersonate_groups"]
+    names = [*auth.AUTH_OPTION_ALIASES, *UNTOLD, "impersonate_user", "impersonate_groups"]
     given = {name: value for name in names if (value := _given(options, env, name))}
     plain = {
         key: value for key, value in env.items() if not key.lower().endswith("_proxy") and not _foreign(key)
     }
-    settings = auth.plain({name: options.get(name) for name in auth.OPTIONS}, plain)
+    settings = auth.read_simple_settings(
+        {name: options.get(name) for name in auth.AUTH_OPTION_ALIASES}, plain
+    )
 
     for name in given:
-        unread = settings is None and name in auth.OPTIONS and name not in ("kubeconfig", "context")
+        unread = (
+            settings is None and name in auth.AUTH_OPTION_ALIASES and name not in ("kubeconfig", "context")
+        )
         if unread or name in UNTOLD:
             raise BadInput(
                 name, "(set)", "cannot be handed to the program that collects", "say it in a kubeconfig"
@@ -143,11 +147,11 @@ def _impersonation(given: ReadOnlyDict) -> list[str]:
     return [*found, *(f"--as-group={group}" for group in groups)]
 
 
-def kubeconfig(found: auth.Settings) -> Object:
+def kubeconfig(found: auth.ConnectionSettings) -> Object:
     """A plain connection as a kubeconfig."""
     cluster: Object = {"server": found.host}
-    if found.server_name:
-        cluster["tls-server-name"] = found.server_name
+    if found.tls_server_name:
+        cluster["tls-server-name"] = found.tls_server_name
     cluster |= _pem("certificate-authority", found.ca) if found.verify else {"insecure-skip-tls-verify": True}
 
     user: Object = {"token": found.token} if found.token else {}
@@ -174,14 +178,16 @@ def _pem(name: str, value: str | bytes | None) -> Object:
 
 def secrets(options: ReadOnlyDict, env: ReadOnlyDict) -> set[str]:
     """The connection's own secrets."""
-    found = auth.secrets_of(options.get("kubeconfig"))
+    found = auth.find_kubeconfig_secrets(options.get("kubeconfig"))
     for name in ("api_key", "password"):
         value = _given(options, env, name)
         if value:
             found.add(str(value))
 
     direct = {name: value for name, value in env.items() if not name.lower().endswith("_proxy")}
-    settings = auth.plain({name: options.get(name) for name in auth.OPTIONS}, direct)
+    settings = auth.read_simple_settings(
+        {name: options.get(name) for name in auth.AUTH_OPTION_ALIASES}, direct
+    )
     if settings and settings.token:
         found.add(settings.token)
     return found
@@ -190,7 +196,7 @@ def secrets(options: ReadOnlyDict, env: ReadOnlyDict) -> set[str]:
 def _given(options: ReadOnlyDict, env: ReadOnlyDict, name: str) -> t.Any:
     if options.get(name) is not None:
         return options[name]
-    for each in (name, auth.OPTIONS.get(name, name)):
+    for each in (name, auth.AUTH_OPTION_ALIASES.get(name, name)):
         value = env.get(f"K8S_AUTH_{each.upper()}")
         if value:
             return value
@@ -201,5 +207,5 @@ def _foreign(key: str) -> bool:
     """An option in the environment that a plain connection knows nothing of; what it means is handed over by
     other means, or refused.
     """
-    known = {f"K8S_AUTH_{name.upper()}" for pair in auth.OPTIONS.items() for name in pair}
+    known = {f"K8S_AUTH_{name.upper()}" for pair in auth.AUTH_OPTION_ALIASES.items() for name in pair}
     return key.startswith("K8S_AUTH_") and key not in known

@@ -14,8 +14,8 @@ from dataclasses import dataclass
 from ..aliases import Object
 from ..cluster.names import labels as cluster_labels
 from ..k8s import rest
-from ..k8s.objects import owners
-from ..k8s.selectors import selects
+from ..k8s.objects import get_owner_uids
+from ..k8s.selectors import matches_selector
 from ..redact import Redactor
 from ..server.profiles import Profile
 
@@ -49,13 +49,13 @@ class Log(t.NamedTuple):
 
 def resource(kind: str) -> str:
     """A kind as ``oc`` and ``kubectl`` take it without doubt: with its group."""
-    group, plural = rest.resource(kind)
+    group, plural = rest.get_group_and_plural(kind)
     return f"{plural}.{group}" if group else plural
 
 
 def entry(kind: str) -> str:
     """Where a kind's objects are in the archive."""
-    return f"objects/{rest.resource(kind)[1]}.json"
+    return f"objects/{rest.get_group_and_plural(kind)[1]}.json"
 
 
 def about(name: str, sets: list[Object]) -> About:
@@ -72,20 +72,22 @@ def belongs(kind: str, obj: Object, cluster: About) -> bool:
     spec = obj.get("spec", {})
 
     if kind == "PodDisruptionBudget":
-        return selects(spec.get("selector"), cluster.labels)
+        return matches_selector(spec.get("selector"), cluster.labels)
     if kind == "NetworkPolicy":
-        return selects(spec.get("podSelector"), cluster.labels)
+        return matches_selector(spec.get("podSelector"), cluster.labels)
     if kind == "Service":
-        return bool(spec.get("selector")) and selects({"matchLabels": spec["selector"]}, cluster.labels)
+        return bool(spec.get("selector")) and matches_selector(
+            {"matchLabels": spec["selector"]}, cluster.labels
+        )
     if kind == "PersistentVolumeClaim":
         return re.fullmatch(rf".+-{re.escape(cluster.name)}-\d+", meta["name"]) is not None
 
     labels = meta.get("labels") or {}
-    owned = bool(cluster.uid) and cluster.uid in owners(obj)
+    owned = bool(cluster.uid) and cluster.uid in get_owner_uids(obj)
     if kind == "ControllerRevision":
         return owned
     if kind == "Pod":
-        return owned or selects({"matchLabels": cluster.labels}, labels)
+        return owned or matches_selector({"matchLabels": cluster.labels}, labels)
 
     named = meta["name"].startswith(f"{cluster.name}-")
     return named and labels.get("component", cluster.name) == cluster.name

@@ -14,7 +14,7 @@ from ..cluster import names, verdict
 from ..cluster.observe import Observer
 from ..cluster.raft import Limits
 from ..errors import Conflict, PcError, Refused, retry_on_conflict
-from ..k8s.client import Kube, live_set
+from ..k8s.client import Kube, require_statefulset
 from ..operation.reconcile import Operation, Pass
 from ..volumes.observe import Storage
 from ..wait import Waiter
@@ -84,7 +84,7 @@ class Expansion(Operation[State]):
                 "metadata": {"resourceVersion": action.claim.version},
                 "spec": {"resources": {"requests": {"storage": self.goal.size}}},
             }
-            self.kube.merge("PersistentVolumeClaim", self.observer.namespace, action.claim.name, patch)
+            self.kube.merge_patch("PersistentVolumeClaim", self.observer.namespace, action.claim.name, patch)
             self.asked[action.claim.name] = state.claims.at
         else:
             self._recreate(state)
@@ -92,7 +92,7 @@ class Expansion(Operation[State]):
 
     def _recreate(self, state: State) -> None:
         template = chosen(state.claims)
-        live = live_set(self.kube, self.observer.namespace, self.observer.name)
+        live = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
         if state.seen.set is None or live["metadata"]["resourceVersion"] != state.seen.set.version:
             raise Conflict("the StatefulSet was changed since it was looked at")
         try:
@@ -171,8 +171,8 @@ def repair(kube: Kube, namespace: str, name: str, say: Log, waiter: Waiter) -> b
 def _doubt(kube: Kube, wanted: Object) -> str:
     """Why this is not the set that the members have, or had."""
     namespace = wanted["metadata"]["namespace"]
-    revisions = kube.find("ControllerRevision", namespace).items
-    return plan.doubts(wanted, revisions, kube.find("Pod", namespace).items)
+    revisions = kube.list_objects("ControllerRevision", namespace).items
+    return plan.doubts(wanted, revisions, kube.list_objects("Pod", namespace).items)
 
 
 def _once_gone(kube: Kube, namespace: str, name: str, uid: str, waiter: Waiter) -> Object | None:
@@ -197,7 +197,7 @@ def _give_back(kube: Kube, namespace: str, name: str, managers: list[Object]) ->
     def write() -> None:
         live = kube.get("StatefulSet", name, namespace)
         if live is not None:
-            kube.merge("StatefulSet", namespace, name, plan.given_back(live, managers))
+            kube.merge_patch("StatefulSet", namespace, name, plan.given_back(live, managers))
 
     with contextlib.suppress(Conflict):
         retry_on_conflict(write, 10)  # the controller writes the status of a new set several times at first

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 
 from ..cluster.claim_findings import awaits_node, forgone, growth, unmeasurable
 from ..cluster.model import Claim, Observation, Reason, Usage, Verdict
-from ..k8s.quantities import quantity
+from ..k8s.quantities import parse_quantity
 from ..operation import model
 from ..operation.model import Hold, Wait
 from ..timing import Timing
@@ -101,7 +101,7 @@ def _next(look: State, goal: Goal) -> Action:
             return _under_way(claim, where, look, goal)
         if where == SMALL:
             todo.append(claim)
-    stale = quantity(template.size) != quantity(goal.size)
+    stale = parse_quantity(template.size) != parse_quantity(goal.size)
     if not (todo or stale or look.memory.wrote):
         return Done()
 
@@ -169,7 +169,7 @@ def blockers(look: State) -> tuple[Reason, ...]:
 
 def place(claim: Claim, look: State, goal: Goal) -> str:
     """How far a claim is."""
-    if quantity(claim.size) != quantity(goal.size):
+    if parse_quantity(claim.size) != parse_quantity(goal.size):
         return SMALL
     now = look.claims.at
     codes = {reason.code for reason in growth(claim)}
@@ -199,7 +199,7 @@ def _measured(claim: Claim, look: State) -> bool:
     before = look.memory.before.get(claim.name)
     if not isinstance(used, Usage):
         return False
-    size = quantity(claim.size)
+    size = parse_quantity(claim.size)
     if before is None:  # asked by a run before this one
         return used.capacity >= size * 85 / 100
     return used.capacity > before and used.capacity >= size * 85 / 100
@@ -280,7 +280,7 @@ def _facts(
     template = chosen(look.claims)
     done = (
         sum(where == GROWN for where in places.values()),
-        template is not None and quantity(template.size) == quantity(goal.size),
+        template is not None and parse_quantity(template.size) == parse_quantity(goal.size),
     )
     yield "grown", done
     if stable is not None:

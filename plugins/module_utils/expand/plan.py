@@ -20,9 +20,9 @@ from ..cluster.history import template_of, without
 from ..cluster.model import Claim, Usage
 from ..cluster.names import labels, recreate_note
 from ..errors import Refused
-from ..k8s.limits import Need, exceeded_quotas
-from ..k8s.objects import ordinals_of
-from ..k8s.quantities import quantity
+from ..k8s.namespace_limits import QuotaDemand, find_exceeded_quotas
+from ..k8s.objects import get_desired_ordinals
+from ..k8s.quantities import parse_quantity
 from ..k8s.rest import FIELD_MANAGER
 from ..operation.model import Hold, Wait
 from ..reasons import get_rule
@@ -81,17 +81,17 @@ def _shrink(seen: Facts, goal: Goal) -> t.Iterator[Refused]:
     hint = (
         f"claims never shrink: ask for more than they have, or restore a backup into a cluster of {goal.size}"
     )
-    want = quantity(goal.size)
+    want = parse_quantity(goal.size)
     template = chosen(seen)
-    if template is not None and quantity(template.size) > want:
+    if template is not None and parse_quantity(template.size) > want:
         yield Refused("claim_shrink", f"the claim template has {template.size}, {goal.size} is smaller", hint)
 
     for claim in ordered(seen):
         failed = any(f.code == "resize_failed" for f in growth(claim))
         has = claim.capacity if failed and claim.capacity else claim.size
-        asked_in_vain = failed and quantity(claim.size) > want
-        nothing_gained = asked_in_vain and quantity(has) == want
-        if quantity(has) > want or nothing_gained:
+        asked_in_vain = failed and parse_quantity(claim.size) > want
+        nothing_gained = asked_in_vain and parse_quantity(has) == want
+        if parse_quantity(has) > want or nothing_gained:
             yield Refused("claim_shrink", f"{claim.name} has {has}, {goal.size} is not more", hint)
 
 
@@ -121,16 +121,16 @@ def _classes(look: State, goal: Goal) -> t.Iterator[Refused]:
 
 
 def _quota(look: State, goal: Goal, quotas: t.Sequence[Object]) -> t.Iterator[Refused]:
-    need: Need = {}
+    need: QuotaDemand = {}
     for claim in _small(look, goal):
-        more = quantity(goal.size) - quantity(claim.size)
+        more = parse_quantity(goal.size) - parse_quantity(claim.size)
         if more <= 0:  # it was asked for before
             continue
         of_class = f"{claim.storage_class}.storageclass.storage.k8s.io/requests.storage"
         for resource in ("requests.storage", of_class):
             need[resource] = need.get(resource, Fraction(0)) + more
 
-    for short, more in exceeded_quotas(quotas, need):
+    for short, more in find_exceeded_quotas(quotas, need):
         text = f"{short}, the growth needs {_bytes(more)} more"
         yield Refused("quota_exceeded", text, "raise the quota, or ask for less")
 
@@ -344,7 +344,7 @@ def doubts(wanted: Object, revisions: t.Iterable[Object], pods: t.Iterable[Objec
         member = re.fullmatch(re.escape(name) + r"-([0-9]{1,9})", meta["name"])
         if member is None or "deletionTimestamp" in meta:
             continue
-        if int(member[1]) not in ordinals_of(wanted):
+        if int(member[1]) not in get_desired_ordinals(wanted):
             return f"{meta['name']} would be none of its members"
     return ""
 

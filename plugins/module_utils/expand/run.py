@@ -21,8 +21,8 @@ from ..errors import (
     raise_first,
     report_changed_on_error,
 )
-from ..k8s import asked
-from ..k8s.quantities import quantity
+from ..k8s import option_validation
+from ..k8s.quantities import parse_quantity
 from ..operation.reconcile import Ended
 from ..operation.run_context import RunContext
 from ..operation.runner import Ending, Plan, Procedure, run_procedure
@@ -44,7 +44,9 @@ def expand_volumes(job: ModuleContext) -> Object:
     A member whose file system does not grow while it is mounted is restarted, and the expansion continues.
     """
     params = job.params
-    goal = Goal(asked.size("size", params["size"]), params["measure"], **read_timing(params))
+    goal = Goal(
+        option_validation.validate_size("size", params["size"]), params["measure"], **read_timing(params)
+    )
     while True:
         with report_changed_on_error(changed=bool(goal.restarted)):
             try:
@@ -88,7 +90,7 @@ class _Expand(Procedure[State]):
         repaired = self._repair()
         for _attempt in poll_until_timeout(SETTLE_SECONDS if self.changed else 0.0, 1.0):
             state = self._expansion.look(Memory(), False)
-            quotas = self.run.kube.find("ResourceQuota", self._job.namespace).items
+            quotas = self.run.kube.list_objects("ResourceQuota", self._job.namespace).items
             self._refusals = plan.refusals(state, goal, quotas)
             if not self._refusals:
                 break
@@ -96,7 +98,7 @@ class _Expand(Procedure[State]):
         template = chosen(state.claims)
         steps = plan.plan(state, goal)
         self._template_name = template.name if template else ""
-        template_differs = template is None or quantity(template.size) != quantity(goal.size)
+        template_differs = template is None or parse_quantity(template.size) != parse_quantity(goal.size)
         self._needs_growth = template_differs or bool(steps) or not whole(state.claims)
         self.result |= {
             "plan": steps,

@@ -14,10 +14,10 @@ from ..errors import Unauthorized
 from ..redact import format_safe_excerpt
 
 T = t.TypeVar("T")
-LOGIN_SECONDS = 60.0  # for a program that logs in; one that asks the cloud takes a few
+CREDENTIAL_PLUGIN_TIMEOUT_SECONDS = 60.0  # for a program that logs in; one that asks the cloud takes a few
 
 
-def content(pem: str | bytes | None) -> bytes:
+def read_pem(pem: str | bytes | None) -> bytes:
     """What is in it: a path, or the text itself."""
     if not isinstance(pem, str):
         return pem or b""
@@ -26,7 +26,7 @@ def content(pem: str | bytes | None) -> bytes:
 
 
 @contextlib.contextmanager
-def as_file(pem: str | bytes) -> t.Iterator[str]:
+def pem_as_file(pem: str | bytes) -> t.Iterator[str]:
     """The path of it, for a moment where it is a text."""
     if not isinstance(pem, bytes):
         yield pem
@@ -37,30 +37,30 @@ def as_file(pem: str | bytes) -> t.Iterator[str]:
         yield file.name
 
 
-class Heard(logging.Handler):
+class CredentialErrorHandler(logging.Handler):
     """Why the program that is to log in has given nothing: the Kubernetes client goes on without a login, and
     only logs it.
     """
 
     def __init__(self) -> None:
         super().__init__(logging.ERROR)
-        self._words = ""
+        self._last_message = ""
 
     def emit(self, record: logging.LogRecord) -> None:
         """Keep the last."""
-        self._words = record.getMessage()
+        self._last_message = record.getMessage()
 
     @property
-    def told(self) -> str:
+    def error_message(self) -> str:
         """In a sentence; empty where nothing was said."""
-        words = format_safe_excerpt(self._words.removeprefix("exec: "))
+        words = format_safe_excerpt(self._last_message.removeprefix("exec: "))
         return f"the program that logs in has failed: {words}" if words else ""
 
 
 @contextlib.contextmanager
-def hearing() -> t.Iterator[Heard]:
+def capture_credential_errors() -> t.Iterator[CredentialErrorHandler]:
     """Listen to the client while this lasts."""
-    heard = Heard()
+    heard = CredentialErrorHandler()
     logging.getLogger().addHandler(heard)
     try:
         yield heard
@@ -68,7 +68,7 @@ def hearing() -> t.Iterator[Heard]:
         logging.getLogger().removeHandler(heard)
 
 
-def in_time(login: t.Callable[[], T], seconds: float) -> T:
+def authenticate_with_timeout(login: t.Callable[[], T], seconds: float) -> T:
     """What it returns. A program that logs in may wait for a person, who sees nothing of it here.
 
     :raises Unauthorized: it has not ended in time. It is left behind: nobody but the client knows it.

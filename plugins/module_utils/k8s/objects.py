@@ -7,7 +7,7 @@ from __future__ import annotations
 from ..aliases import Object
 
 
-def ordinals_of(set_object: Object) -> range:
+def get_desired_ordinals(set_object: Object) -> range:
     """The ordinals that a StatefulSet wants to have."""
     spec = set_object["spec"]
     first = spec.get("ordinals", {}).get("start", 0)
@@ -15,7 +15,7 @@ def ordinals_of(set_object: Object) -> range:
 
 
 # of a pod that resolves no name
-NOWHERE = {
+DISABLED_DNS_SETTINGS = {
     "dnsPolicy": "None",
     "dnsConfig": {
         "nameservers": ["127.0.0.1"],
@@ -25,30 +25,30 @@ NOWHERE = {
 
 
 # What a kubelet says of a container that was not there when its pod was ended: its program has not ended.
-NEVER_BEGAN = "ContainerStatusUnknown"
+CONTAINER_STATUS_UNKNOWN = "ContainerStatusUnknown"
 
 
-def owners(obj: Object) -> set[str]:
+def get_owner_uids(obj: Object) -> set[str]:
     """The UIDs of those that it goes with."""
     return {each.get("uid", "") for each in obj["metadata"].get("ownerReferences") or ()}
 
 
-def true_conditions(obj: Object) -> set[str]:
+def get_true_conditions(obj: Object) -> set[str]:
     """Those that are true of an object, as ``Ready`` of a pod."""
     every = obj.get("status", {}).get("conditions") or []
     return {each["type"] for each in every if each.get("status") == "True"}
 
 
-def container_status(pod: Object, name: str) -> Object:
+def get_container_status(pod: Object, name: str) -> Object:
     """What the kubelet says of one container. By its name: others may stand beside it, and before it."""
     every = pod.get("status", {}).get("containerStatuses") or []
     found: Object = next((each for each in every if each["name"] == name), {})
     return found
 
 
-def exit_code(pod: Object, name: str) -> int | None:
+def get_exit_code(pod: Object, name: str) -> int | None:
     """With which a container has ended; None where it has not, or was taken away."""
-    ended = container_status(pod, name).get("state", {}).get("terminated")
-    if not ended or ended.get("reason") == NEVER_BEGAN:
+    ended = get_container_status(pod, name).get("state", {}).get("terminated")
+    if not ended or ended.get("reason") == CONTAINER_STATUS_UNKNOWN:
         return None
     return int(ended["exitCode"])

@@ -9,46 +9,46 @@ from __future__ import annotations
 import typing as t
 
 
-class Right(t.NamedTuple):
+class Permission(t.NamedTuple):
     """One verb on one resource, in the cluster's namespace or (``everywhere``) at the cluster scope."""
 
     verb: str
     resource: str
     group: str = ""
-    everywhere: bool = False
+    is_cluster_scoped: bool = False
 
 
-HEALTH = (
-    Right("get", "statefulsets", "apps"),
-    Right("list", "pods"),
-    Right("watch", "pods"),
-    Right("get", "pods/proxy"),
-    Right("create", "pods/proxy"),
-    Right("get", "configmaps"),
-    Right("list", "persistentvolumeclaims"),
-    Right("list", "events"),
-    Right("list", "poddisruptionbudgets", "policy"),
-    Right("list", "endpointslices", "discovery.k8s.io"),
-    Right("get", "nodes", "", True),
+HEALTH_PERMISSIONS = (
+    Permission("get", "statefulsets", "apps"),
+    Permission("list", "pods"),
+    Permission("watch", "pods"),
+    Permission("get", "pods/proxy"),
+    Permission("create", "pods/proxy"),
+    Permission("get", "configmaps"),
+    Permission("list", "persistentvolumeclaims"),
+    Permission("list", "events"),
+    Permission("list", "poddisruptionbudgets", "policy"),
+    Permission("list", "endpointslices", "discovery.k8s.io"),
+    Permission("get", "nodes", "", True),
 )
 
 
-GUARD = Right("patch", "persistentvolumeclaims")  # of a deployment that guards claims
+PVC_GUARD_PERMISSION = Permission("patch", "persistentvolumeclaims")  # of a deployment that guards claims
 
 
 # Of a deployment whose server has an administrator.
-ADMIN = (Right("get", "secrets"), Right("create", "secrets"))
+ADMIN_SECRET_PERMISSIONS = (Permission("get", "secrets"), Permission("create", "secrets"))
 
 
-HISTORY = (Right("list", "controllerrevisions", "apps"),)
+HISTORY_PERMISSIONS = (Permission("list", "controllerrevisions", "apps"),)
 
 
 # Beside HEALTH and HISTORY. The program gets a pod before its log.
-EVIDENCE = (
-    Right("get", "pods"),
-    Right("get", "pods/log"),
-    Right("list", "services"),
-    Right("list", "configmaps"),
-    Right("list", "networkpolicies", "networking.k8s.io"),
-    Right("list", "leases", "coordination.k8s.io"),
+EVIDENCE_PERMISSIONS = (
+    Permission("get", "pods"),
+    Permission("get", "pods/log"),
+    Permission("list", "services"),
+    Permission("list", "configmaps"),
+    Permission("list", "networkpolicies", "networking.k8s.io"),
+    Permission("list", "leases", "coordination.k8s.io"),
 )

@@ -8,18 +8,18 @@ import typing as t
 
 from ..aliases import Object
 
-Named = tuple[str, str]  # kind, name
+KindAndName = tuple[str, str]  # kind, name
 
 
-def references(template: Object) -> dict[Named, bool]:
+def find_config_references(template: Object) -> dict[KindAndName, bool]:
     """ConfigMaps and Secrets that a pod of this template mounts or takes variables from; False for those that
     it can do without.
     """
     spec = template.get("spec", {})
-    found: dict[Named, bool] = {}
-    wanted = list(_volumes(spec.get("volumes") or []))
+    found: dict[KindAndName, bool] = {}
+    wanted = list(_iter_volume_references(spec.get("volumes") or []))
     for container in [*(spec.get("initContainers") or []), *(spec.get("containers") or [])]:
-        wanted += _variables(container)
+        wanted += _iter_env_references(container)
 
     for kind, name, optional in wanted:
         if name:
@@ -27,7 +27,7 @@ def references(template: Object) -> dict[Named, bool]:
     return found
 
 
-def _volumes(volumes: t.Iterable[Object]) -> t.Iterator[tuple[str, str, bool]]:
+def _iter_volume_references(volumes: t.Iterable[Object]) -> t.Iterator[tuple[str, str, bool]]:
     for volume in volumes:
         projected = (volume.get("projected") or {}).get("sources") or []
         for each in [volume, *projected]:
@@ -42,7 +42,7 @@ def _volumes(volumes: t.Iterable[Object]) -> t.Iterator[tuple[str, str, bool]]:
                 )
 
 
-def _variables(container: Object) -> t.Iterator[tuple[str, str, bool]]:
+def _iter_env_references(container: Object) -> t.Iterator[tuple[str, str, bool]]:
     sources = [each.get("valueFrom") or {} for each in container.get("env") or []]
     for each in [*sources, *(container.get("envFrom") or [])]:
         for kind, keys in (

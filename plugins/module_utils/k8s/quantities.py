@@ -7,7 +7,7 @@ from __future__ import annotations
 import re
 from fractions import Fraction
 
-_SUFFIXES = {
+_MULTIPLIER_BY_SUFFIX = {
     "": Fraction(1),
     "n": Fraction(1, 10**9),
     "u": Fraction(1, 10**6),
@@ -15,20 +15,20 @@ _SUFFIXES = {
     **{s: Fraction(1000**i) for i, s in enumerate(["k", "M", "G", "T", "P", "E"], 1)},
     **{s: Fraction(1024**i) for i, s in enumerate(["Ki", "Mi", "Gi", "Ti", "Pi", "Ei"], 1)},
 }
-LONGEST = 50  # characters of a quantity
-_QUANTITY = re.compile(r"([0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:[eE]([+-]?[0-9]{1,2}))?([numkMGTPE]i?|Ki)?")
+MAX_QUANTITY_LENGTH = 50  # characters of a quantity
+_QUANTITY_PATTERN = re.compile(r"([0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:[eE]([+-]?[0-9]{1,2}))?([numkMGTPE]i?|Ki)?")
 
 
-def quantity(text: object) -> Fraction:
+def parse_quantity(text: object) -> Fraction:
     """A Kubernetes quantity (``20Gi``, ``500m``, ``1e3``) as an exact number.
 
     :raises ValueError: it is none.
     """
     said = str(text).strip()
-    match = _QUANTITY.fullmatch(said) if len(said) <= LONGEST else None
+    match = _QUANTITY_PATTERN.fullmatch(said) if len(said) <= MAX_QUANTITY_LENGTH else None
     if match is not None:
         number, exponent, suffix = match.groups(default="")
-        if suffix in _SUFFIXES and not (exponent and suffix):
+        if suffix in _MULTIPLIER_BY_SUFFIX and not (exponent and suffix):
             power = Fraction(10) ** int(exponent or 0)
-            return Fraction(number) * power * _SUFFIXES[suffix]
-    raise ValueError(f"{said[:LONGEST]!r} is no Kubernetes quantity")
+            return Fraction(number) * power * _MULTIPLIER_BY_SUFFIX[suffix]
+    raise ValueError(f"{said[:MAX_QUANTITY_LENGTH]!r} is no Kubernetes quantity")

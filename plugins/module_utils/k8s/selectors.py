@@ -9,7 +9,7 @@ import typing as t
 from ..aliases import Object
 
 
-def selects(selector: Object | None, labels: t.Mapping[str, str]) -> bool:
+def matches_selector(selector: Object | None, labels: t.Mapping[str, str]) -> bool:
     """Does a label selector take in what has these labels? None takes in nothing, an empty one everything."""
     if selector is None:
         return False
@@ -31,15 +31,19 @@ def selects(selector: Object | None, labels: t.Mapping[str, str]) -> bool:
 
 
 # Where an object says which pods it is about.
-SELECTORS = {"Service": "selector", "PodDisruptionBudget": "selector", "NetworkPolicy": "podSelector"}
+SELECTOR_FIELD_BY_KIND = {
+    "Service": "selector",
+    "PodDisruptionBudget": "selector",
+    "NetworkPolicy": "podSelector",
+}
 
 
-def selects_others(obj: Object, labels: t.Mapping[str, str]) -> bool:
+def selects_other_pods(obj: Object, labels: t.Mapping[str, str]) -> bool:
     """Is it about other pods than these? Whoever moves to another cluster leads the clients' service there,
     and takes the one before down.
     """
     kind = obj["kind"]
-    selector = (obj.get("spec") or {}).get(SELECTORS.get(kind, ""))
+    selector = (obj.get("spec") or {}).get(SELECTOR_FIELD_BY_KIND.get(kind, ""))
     if kind == "Service":
         selector = selector and {"matchLabels": selector}
-    return bool(selector) and not selects(selector, labels)
+    return bool(selector) and not matches_selector(selector, labels)

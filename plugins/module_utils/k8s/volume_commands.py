@@ -8,23 +8,25 @@ import json
 import typing as t
 
 from ..aliases import Object
-from .volume_specs import reclaim
+from .volume_specs import build_reclaim_policy_patch
 
 
-def removal(name: str) -> str:
+def format_delete_pv_command(name: str) -> str:
     """The command by which a person lets a volume that was kept go, together with its data."""
-    return _patching(name, reclaim("Delete"))
+    return _format_patch_pv_command(name, build_reclaim_policy_patch("Delete"))
 
 
-def keeping(name: str) -> str:
+def format_retain_pv_command(name: str) -> str:
     """The command by which a person has a volume outlive its claim."""
-    return _patching(name, reclaim("Retain"))
+    return _format_patch_pv_command(name, build_reclaim_policy_patch("Retain"))
 
 
-def freeing(names: t.Iterable[str]) -> str:
+def format_unbind_pv_command(names: t.Iterable[str]) -> str:
     """The command by which a person has volumes wait for new claims of the names that they belonged to."""
-    return _patching(" ".join(names), {"spec": {"claimRef": {"uid": None, "resourceVersion": None}}})
+    return _format_patch_pv_command(
+        " ".join(names), {"spec": {"claimRef": {"uid": None, "resourceVersion": None}}}
+    )
 
 
-def _patching(names: str, patch: Object) -> str:
+def _format_patch_pv_command(names: str, patch: Object) -> str:
     return f"kubectl patch pv {names} -p '{json.dumps(patch, separators=(',', ':'))}'"

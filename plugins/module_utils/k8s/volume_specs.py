@@ -9,7 +9,7 @@ import typing as t
 from ..aliases import Object, ReadOnlyDict
 
 
-def reclaim(policy: str, version: str = "") -> Object:
+def build_reclaim_policy_patch(policy: str, version: str = "") -> Object:
     """The patch by which a volume outlives its claim (``Retain``) or goes with it (``Delete``).
 
     :param version: the precondition, where there is one.
@@ -18,7 +18,7 @@ def reclaim(policy: str, version: str = "") -> Object:
     return {"metadata": {"resourceVersion": version}, **patch} if version else patch
 
 
-def reserve(version: str, namespace: str, claim: str) -> Object:
+def build_reserve_for_pvc_patch(version: str, namespace: str, claim: str) -> Object:
     """The patch by which a volume waits for this claim and no other, whoever makes it."""
     reference = {
         "apiVersion": "v1",
@@ -31,17 +31,17 @@ def reserve(version: str, namespace: str, claim: str) -> Object:
     return {"metadata": {"resourceVersion": version}, "spec": {"claimRef": reference}}
 
 
-def discard(version: str, claim_uid: str) -> Object:
+def build_delete_with_pvc_patch(version: str, claim_uid: str) -> Object:
     """The patch by which a volume goes with its claim. One that only waits for a claim was never released: it
     gets a claim that is gone.
     """
-    patch = reclaim("Delete", version)
+    patch = build_reclaim_policy_patch("Delete", version)
     if not claim_uid:
         patch["spec"]["claimRef"] = {"uid": "discarded"}
     return patch
 
 
-def volume_claim(
+def build_pvc(
     namespace: str, name: str, labels: t.Mapping[str, str], like: ReadOnlyDict, snapshot: str = ""
 ) -> Object:
     """A PersistentVolumeClaim of this ``size``, ``class`` and ``mode``: empty, or of a VolumeSnapshot."""
@@ -58,12 +58,12 @@ def volume_claim(
     return {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": meta, "spec": spec}
 
 
-class Taken(t.NamedTuple):
+class ReadySnapshot(t.NamedTuple):
     """A VolumeSnapshot that can be used."""
 
     name: str
-    content: str
+    content_name: str
     handle: str
     driver: str
-    created: str  # RFC 3339, when the driver cut it
-    size: int  # bytes that a volume made of it needs at least; 0 is unknown
+    creation_time: str  # RFC 3339, when the driver cut it
+    restore_size_bytes: int  # bytes that a volume made of it needs at least; 0 is unknown

@@ -11,7 +11,7 @@ import typing as t
 from ..aliases import Object
 from ..errors import Conflict, Refused, retry_on_conflict
 from .client import Kube
-from .volume_specs import reclaim
+from .volume_specs import build_reclaim_policy_patch
 
 
 class ClaimRef(t.NamedTuple):
@@ -22,13 +22,13 @@ class ClaimRef(t.NamedTuple):
     uid: str = ""  # empty: whoever has the name
 
 
-def claim_ref(volume: Object) -> ClaimRef:
+def get_claim_ref(volume: Object) -> ClaimRef:
     """The claim that the volume itself names; empty words where it names none."""
     found = volume["spec"].get("claimRef") or {}
     return ClaimRef(*(str(found.get(part) or "") for part in ClaimRef._fields))
 
 
-def is_for(claim: ClaimRef) -> t.Callable[[ClaimRef], bool]:
+def make_claim_ref_matcher(claim: ClaimRef) -> t.Callable[[ClaimRef], bool]:
     """Does a volume belong to this claim, or wait for it?"""
 
     def names_it(ref: ClaimRef) -> bool:
@@ -40,7 +40,7 @@ def is_for(claim: ClaimRef) -> t.Callable[[ClaimRef], bool]:
     return names_it
 
 
-def patch_volume(
+def patch_owned_pv(
     kube: Kube, name: str, patch: Object, ours: t.Callable[[ClaimRef], bool], dry_run: bool = False
 ) -> None:
     """Patch a volume, if the claim that it names is ours.
@@ -51,21 +51,21 @@ def patch_volume(
     live = kube.get("PersistentVolume", name)
     if live is None:
         raise Conflict(f"volume {name} is gone")
-    ref = claim_ref(live)
+    ref = get_claim_ref(live)
     if not ours(ref):
         whose = f"claim {ref.namespace}/{ref.name}" if ref.name else "no claim"
         text = f"volume {name} belongs to {whose}, and is left as it is"
         raise Refused("volume_foreign", text)
-    _merge(kube, live, patch, dry_run)
+    _merge_patch_pv(kube, live, patch, dry_run)
 
 
-def _merge(kube: Kube, live: Object, patch: Object, dry_run: bool = False) -> None:
+def _merge_patch_pv(kube: Kube, live: Object, patch: Object, dry_run: bool = False) -> None:
     name = live["metadata"]["name"]
     meta = {"resourceVersion": live["metadata"]["resourceVersion"], **patch.get("metadata", {})}
-    kube.merge("PersistentVolume", "", name, {**patch, "metadata": meta}, dry_run)
+    kube.merge_patch("PersistentVolume", "", name, {**patch, "metadata": meta}, dry_run)
 
 
-def let_go_with(kube: Kube, claim: Object) -> None:
+def set_pv_to_delete_with_pvc(kube: Kube, claim: Object) -> None:
     """Have a claim's volume go with it, whatever its class says. A volume that the claim names without being
     bound to it stays as it is.
     """
@@ -77,7 +77,7 @@ def let_go_with(kube: Kube, claim: Object) -> None:
 
     def write() -> None:
         live = kube.get("PersistentVolume", volume)
-        if live is not None and claim_ref(live) == own:
-            _merge(kube, live, reclaim("Delete"))
+        if live is not None and get_claim_ref(live) == own:
+            _merge_patch_pv(kube, live, build_reclaim_policy_patch("Delete"))
 
     retry_on_conflict(write)

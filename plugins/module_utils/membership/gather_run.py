@@ -14,7 +14,7 @@ from ..context import ModuleContext
 from ..copies.seed_options import parse_discard_messages
 from ..deploy import fresh
 from ..errors import Refused, report_changed_on_error
-from ..k8s.client import live_set
+from ..k8s.client import require_statefulset
 from ..operation.costs import read_costs
 from ..operation.stepper import Stepper, confirmed
 from ..operation.steps import Action, Create, Look
@@ -75,7 +75,7 @@ class Gathering(Stepper):
 
 def gathered(job: ModuleContext, not_on: t.Sequence[int] = ()) -> Object:
     """The result of ``pc_gather``. :raises PcError: it is refused, or holds."""
-    live = live_set(job.kube, job.namespace, job.name)
+    live = require_statefulset(job.kube, job.namespace, job.name)
     begun = names.replacement_under_way(live["metadata"].get("annotations") or {})
     reseed = begun.ordinal if begun and begun.by_copy else None
     if reseed is not None and job.check_mode:

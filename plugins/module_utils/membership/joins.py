@@ -16,7 +16,7 @@ from ..cluster import content, members, names
 from ..cluster.model import Member, Reason
 from ..cluster.raft import heads
 from ..copies.commit_index import voter
-from ..k8s.volume_specs import reclaim
+from ..k8s.volume_specs import build_reclaim_policy_patch
 from ..operation import notes, pods, raft_membership, steps
 from ..operation.away import SEEDS
 from ..operation.model import Hold
@@ -275,4 +275,4 @@ def _mark(look: Look, ordinal: int) -> Patch | None:
     if seen.reclaim == "Retain" and marks.items() <= (volume["metadata"].get("annotations") or {}).items():
         return None
     line = f"{look.name(ordinal)}  its volume {volume['metadata']['name']} is kept, and marked"
-    return Patch(line, volume, {"metadata": {"annotations": marks}, **reclaim("Retain")})
+    return Patch(line, volume, {"metadata": {"annotations": marks}, **build_reclaim_policy_patch("Retain")})

@@ -19,11 +19,11 @@ from ..copies.snapshot_clone import VolumeCopier
 from ..deploy import fresh
 from ..deploy.settings import odd
 from ..errors import Conflict, raise_first, retry_on_conflict
-from ..k8s.client import live_set
-from ..k8s.limits import claims_need, exceeded_quotas
-from ..k8s.objects import ordinals_of
-from ..k8s.quantities import quantity
-from ..k8s.volume_commands import removal
+from ..k8s.client import require_statefulset
+from ..k8s.namespace_limits import compute_pvc_quota_demand, find_exceeded_quotas
+from ..k8s.objects import get_desired_ordinals
+from ..k8s.quantities import parse_quantity
+from ..k8s.volume_commands import format_delete_pv_command
 from ..operation import notes
 from ..operation.reconcile import Pass
 from ..operation.stepper import Stepper
@@ -65,7 +65,7 @@ class Scale(Stepper):
 
         patched = [each.live for each in self.written if isinstance(each, Patch)]
         kept = [each["metadata"]["name"] for each in patched if each["kind"] == VOLUME]
-        return {**done, "kept": [{"volume": name, "remove": removal(name)} for name in kept]}
+        return {**done, "kept": [{"volume": name, "remove": format_delete_pv_command(name)} for name in kept]}
 
     def _find_message_loss(self, look: Look) -> Loss:
         """Return which messages are lost by the members that have not yet begun to leave or to join."""
@@ -139,9 +139,12 @@ class Scale(Stepper):
 
         claim = live["spec"]["volumeClaimTemplates"][0]["spec"]
         size, twin = claim["resources"]["requests"]["storage"], self.wanted.by_copy
-        need = {"pods": quantity(more), **claims_need(claim.get("storageClassName", ""), size, more + twin)}
-        quotas = kube.find("ResourceQuota", self.job.namespace).items
-        for short, _more in exceeded_quotas(quotas, need, live["spec"]["template"]["spec"]):
+        need = {
+            "pods": parse_quantity(more),
+            **compute_pvc_quota_demand(claim.get("storageClassName", ""), size, more + twin),
+        }
+        quotas = kube.list_objects("ResourceQuota", self.job.namespace).items
+        for short, _more in find_exceeded_quotas(quotas, need, live["spec"]["template"]["spec"]):
             yield Reason("quota_exceeded", f"{short}, {more} more members need more")
 
     def plan(self, look: Look) -> list[str]:
@@ -168,7 +171,7 @@ class Scale(Stepper):
         """After something that has lasted the set has another version."""
         job = self.job
         self.context.waiter.check()
-        live = live_set(job.kube, job.namespace, job.name)
+        live = require_statefulset(job.kube, job.namespace, job.name)
         if notes.read(notes.Scaling, live["metadata"].get("annotations") or {}, names.SCALING) != note:
             raise Conflict("the note of this change was changed by somebody")
 
@@ -182,6 +185,6 @@ def scaled(job: ModuleContext) -> Object:
     if asked is not None:
         odd(asked)
 
-    there = ordinals_of(live_set(job.kube, job.namespace, job.name))
+    there = get_desired_ordinals(require_statefulset(job.kube, job.namespace, job.name))
     replicas = asked or odd(len(there))
     return after_gathering(job, there[replicas:], lambda: Scale(job, replicas).result())

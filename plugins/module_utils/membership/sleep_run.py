@@ -9,7 +9,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster.model import Reason
 from ..context import ModuleContext
-from ..k8s.facts import known_servers
+from ..k8s.lookups import list_api_server_cidrs_if_allowed
 from ..operation.stepper import Stepper
 from ..operation.steps import Action, Look
 from . import sleep
@@ -49,7 +49,7 @@ class Waking(Stepper):
 
     def __init__(self, job: ModuleContext) -> None:
         super().__init__(job)
-        self._servers = known_servers(job.kube) or ()
+        self._servers = list_api_server_cidrs_if_allowed(job.kube) or ()
 
     def result(self) -> Object:
         """That of ``pc_hibernate``."""

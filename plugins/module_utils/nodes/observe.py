@@ -18,7 +18,7 @@ from .drain import Surroundings
 
 def listed_nodes(kube: Kube) -> tuple[Object, ...] | None:
     """All of them; None where they may not be listed, or are too many: a check less, and no failure."""
-    found = learned(call_or_describe_error(Reason, kube.find, "Node"))
+    found = learned(call_or_describe_error(Reason, kube.list_objects, "Node"))
     return tuple(found.items) if found else None
 
 
@@ -29,7 +29,7 @@ def surroundings(kube: Kube, live: Object, seen: Observation) -> Surroundings:
     """
     claims = {m.ordinal: m.claim for m in seen.members if m.claim and m.claim.volume}
     volumes = {ordinal: kube.get("PersistentVolume", claim.volume) for ordinal, claim in claims.items()}
-    return Surroundings(_by_name(kube.find("Node").items), _pods(kube, live), volumes)
+    return Surroundings(_by_name(kube.list_objects("Node").items), _pods(kube, live), volumes)
 
 
 def at_a_glance(kube: Kube, live: Object) -> Surroundings:
@@ -46,13 +46,13 @@ def at_a_glance(kube: Kube, live: Object) -> Surroundings:
 
 def unenforced(kube: Kube, nodes: t.Iterable[Object]) -> list[Reason]:
     """The concern about network policies; none where DaemonSets may not be listed."""
-    found = learned(call_or_describe_error(Reason, kube.find, "DaemonSet"))
+    found = learned(call_or_describe_error(Reason, kube.list_objects, "DaemonSet"))
     concern = policies.unenforced(found.items, nodes) if found else None
     return [concern] if concern else []
 
 
 def _pods(kube: Kube, live: Object) -> t.Mapping[int, Object]:
-    return views.owned(kube.find("Pod", live["metadata"]["namespace"]).items, live)
+    return views.owned(kube.list_objects("Pod", live["metadata"]["namespace"]).items, live)
 
 
 def _by_name(nodes: t.Iterable[Object]) -> dict[str, Object]:

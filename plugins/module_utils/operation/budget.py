@@ -84,4 +84,4 @@ def _write(kube: Kube, live: Object, note: str | None, allows: Object) -> None:
     """No version is its precondition: the budget's own status changes it with every pod."""
     spec = {field: allows.get(field) for field in FIELDS}
     patch = {"metadata": {"annotations": {CLOSED: note}}, "spec": spec}
-    kube.merge(KIND, live["metadata"]["namespace"], live["metadata"]["name"], patch)
+    kube.merge_patch(KIND, live["metadata"]["namespace"], live["metadata"]["name"], patch)

@@ -85,7 +85,7 @@ class CanaryWriter:
     @property
     def requests(self) -> int:
         """How many it has sent."""
-        return self._kube.requests
+        return self._kube.request_count
 
     @property
     def acknowledged(self) -> int:
@@ -238,7 +238,7 @@ class CanaryWriter:
     def _attempt(self, pod: str) -> Outcome:
         """Its outcome, as far as it comes soon enough; a late one still counts when it comes."""
         if len(self._under_way) >= UNDER_WAY:
-            any_of(self._under_way, self._kube.deadline, FIRST_COMPLETED)
+            any_of(self._under_way, self._kube.request_timeout, FIRST_COMPLETED)
 
         with self._lock:
             number, page = self._journal.begin()
@@ -281,8 +281,8 @@ class CanaryWriter:
             return True
         if "status" in exc.partial_result:  # the API server's own words; all but these are about itself
             return "error trying to reach service" not in str(exc) and exc.partial_result["status"] != 404
-        refused = isinstance(exc.__cause__, ConnectionLost) and exc.__cause__.refused
-        return refused or not self._kube.answers()
+        refused = isinstance(exc.__cause__, ConnectionLost) and exc.__cause__.never_sent
+        return refused or not self._kube.is_reachable()
 
     def _pod_of(self, raft_id: int | None) -> str | None:
         if raft_id is None or not 0 < raft_id <= len(self._pods):
@@ -297,7 +297,7 @@ class CanaryWriter:
     def _call(self, pod: str, method: str, body: bytes) -> tuple[int, t.Mapping[str, str], bytes]:
         path = f"{self._profile.kv_service}/{method}"
         return self._kube.proxy(
-            self._namespace, pod, self._profile.grpc_port, path, body, HEADERS, repeat=False
+            self._namespace, pod, self._profile.grpc_port, path, body, HEADERS, retry=False
         )
 
     def _read_pages(self) -> dict[int, int]:

@@ -9,7 +9,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster.names import PREFIX, RESTORE
-from ..k8s.ways_in import api_sources, ways_in
+from ..k8s.api_server_peers import build_api_server_peers, find_api_server_peers
 from ..untrusted import parse_json
 
 BEFORE = f"{PREFIX}ingress"  # annotation of a narrowed network policy: as it was
@@ -21,8 +21,10 @@ def narrowed(policy: Object, backup: str, servers: t.Sequence[str] = ()) -> Obje
     :param servers: where that comes from, as far as it is known.
     """
     peers = {"podSelector": policy["spec"].get("podSelector", {})}
-    asking = api_sources(policy, servers)
-    unnamed = [each for each in ways_in(servers) if each not in asking]  # one that is new, or a clone's
+    asking = find_api_server_peers(policy, servers)
+    unnamed = [
+        each for each in build_api_server_peers(servers) if each not in asking
+    ]  # one that is new, or a clone's
     rules = []
     for rule in policy["spec"].get("ingress") or []:
         # A rule without a source lets everybody in; one that is left with none has to go.

@@ -227,7 +227,7 @@ class Lease:
 
     def _write(self, spec: Object) -> None:
         patch = {"metadata": {"resourceVersion": self._version}, "spec": spec}
-        made = self._kube.merge("Lease", self._namespace, self.name, patch)
+        made = self._kube.merge_patch("Lease", self._namespace, self.name, patch)
         self._version = made["metadata"]["resourceVersion"]
 
 

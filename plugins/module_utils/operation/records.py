@@ -57,7 +57,7 @@ def store(kube: Kube, receipt: Receipt) -> str:
 
         change = operation_receipt.kept(live.get("data") or {}, new, text)
         version = {"resourceVersion": live["metadata"]["resourceVersion"]}
-        kube.merge("ConfigMap", receipt.namespace, name, {"metadata": version, "data": change})
+        kube.merge_patch("ConfigMap", receipt.namespace, name, {"metadata": version, "data": change})
 
     retry_on_conflict(write)
     return new

@@ -102,7 +102,7 @@ class Procedure(abc.ABC, t.Generic[S]):
             ended_at,
             ending.state,
             ending.code,
-            requests=job.kube.requests,
+            requests=job.kube.request_count,
             facts={key: self.result[key] for key in self.receipt_keys if key in self.result},
         )
 

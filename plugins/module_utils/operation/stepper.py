@@ -16,9 +16,9 @@ from ..cluster.verdict import judge, without_reasons
 from ..context import ModuleContext
 from ..errors import BadInput, Refused, Unreachable, raise_first
 from ..k8s import rest
-from ..k8s.client import Kube, live_set
-from ..k8s.sets import patch_beside_pods
-from ..k8s.volumes import patch_volume
+from ..k8s.client import Kube, require_statefulset
+from ..k8s.statefulset_patch import patch_without_restart
+from ..k8s.volumes import patch_owned_pv
 from ..reasons import get_rule
 from ..server import calls
 from ..server.profiles import Profile
@@ -59,7 +59,7 @@ def next_pod(kube: Kube, live: Object, profile: Profile, ordinal: int) -> Object
         return pods.member_pod(live, live["spec"]["template"], wanted, ordinal)
 
     # Below a partition the controller too has nothing but a revision's word, whose form nobody checks.
-    revisions = kube.find("ControllerRevision", live["metadata"]["namespace"]).items
+    revisions = kube.list_objects("ControllerRevision", live["metadata"]["namespace"]).items
     named = {each["metadata"]["name"]: each for each in history.owned(revisions, live)}
     try:
         return pods.member_pod(live, history.template_of(named[wanted]), wanted, ordinal)
@@ -138,8 +138,10 @@ class Stepper(Operation[Look]):
     def _look(self, earlier: Stability, wrote: bool = False) -> Look:
         """Objects are read before the members are asked: their versions are never newer than the verdict."""
         kube, namespace = self.job.kube, self.job.namespace
-        live = live_set(kube, namespace, self.job.name)
-        listed = _by_name(each for kind in ("Pod", CLAIM) for each in kube.find(kind, namespace).items)
+        live = require_statefulset(kube, namespace, self.job.name)
+        listed = _by_name(
+            each for kind in ("Pod", CLAIM) for each in kube.list_objects(kind, namespace).items
+        )
         seen = self.observer.look()
         if seen.set is None or seen.set.terminating:
             raise Refused("set_missing", f"StatefulSet {self.job.name} is being deleted")
@@ -213,11 +215,11 @@ class Stepper(Operation[Look]):
             "metadata": {**change.get("metadata", {}), "resourceVersion": meta["resourceVersion"]},
         }
         if live["kind"] == VOLUME:
-            patch_volume(kube, meta["name"], patch, lambda ref: ref.namespace == namespace)
+            patch_owned_pv(kube, meta["name"], patch, lambda ref: ref.namespace == namespace)
         elif live["kind"] == "StatefulSet" and "template" not in patch["spec"] and live["spec"]["replicas"]:
-            patch_beside_pods(kube, live, patch)
+            patch_without_restart(kube, live, patch)
         else:
-            kube.merge(live["kind"], namespace, meta["name"], patch)
+            kube.merge_patch(live["kind"], namespace, meta["name"], patch)
 
 
 class _StepperProcedure(Procedure[Look]):
@@ -247,8 +249,8 @@ class _StepperProcedure(Procedure[Look]):
     def _find_missing_rights(self) -> t.Iterator[Refused]:
         job = self.run.module
         for verb, kind in self._stepper.rights:
-            group, plural = rest.resource(kind)
-            if not job.kube.allowed(verb, group, plural, "" if kind == VOLUME else job.namespace):
+            group, plural = rest.get_group_and_plural(kind)
+            if not job.kube.is_allowed(verb, group, plural, "" if kind == VOLUME else job.namespace):
                 hint = "grant ``docs/permissions/membership.yml``"
                 yield Refused("forbidden", f"this user may not {verb} {plural}", hint)
 

@@ -16,7 +16,7 @@ from ..cluster.model import Observation, Reason, SetView, Verdict
 from ..cluster.names import going, let_go, with_own_ordinals
 from ..cluster.raft import Limits
 from ..cluster.verdict import behind
-from ..k8s.objects import owners
+from ..k8s.objects import get_owner_uids
 from ..reasons import get_rule
 from ..server.profiles import PROFILES, Profile
 from ..server.protocol import Call
@@ -139,7 +139,7 @@ class Look:
     def pod(self, ordinal: int) -> Object | None:
         """The pod of an ordinal, also of one that the set does not have."""
         found = self.objects.get(("Pod", self.name(ordinal)))
-        return found if found and self.sts.uid in owners(found) else None
+        return found if found and self.sts.uid in get_owner_uids(found) else None
 
     def claim(self, ordinal: int) -> Object | None:
         """The same of its claim."""

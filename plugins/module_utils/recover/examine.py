@@ -20,7 +20,7 @@ from ..cluster.observe import NOT_STARTED
 from ..copies import commit_index, copy
 from ..copies.copy import Opener
 from ..errors import Refused, raise_first
-from ..k8s.volume_specs import Taken
+from ..k8s.volume_specs import ReadySnapshot
 from ..operation.steps import Look
 from ..server import versions
 from ..server.calls import contents
@@ -36,7 +36,7 @@ class Examined(t.NamedTuple):
 
     survivor: Survivor
     member: Member
-    taken: Taken
+    taken: ReadySnapshot
     like: Object  # its claim, as a manifest tells it
 
 
@@ -55,7 +55,7 @@ class Examiner:
             raise_first(list(versions.refusals(look.profile, [note.image], look.sts.image, False, False)))
         volume = look.volume(ordinal)
         driver = volume_view(volume).driver if volume else ""
-        return self.maker.snapshots.class_for(driver, self.maker.snapshot_class)
+        return self.maker.snapshots.choose_snapshot_class(driver, self.maker.snapshot_class)
 
     def examine(self, ordinal: int) -> Examined:
         """:raises Refused: it cannot be copied or opened, or is of another cluster."""
@@ -66,10 +66,14 @@ class Examiner:
         settling = look.profile.unwritten_seconds if members.runs(look.seen, ordinal) else 0
         with copy.on_disk(maker.runner, maker.ref.named(f"sync{ordinal}"), m, settling):
             name = maker.ref.named(f"s{ordinal}")
-            taken = maker.snapshots.take(name, claim.name, self.rehearse(ordinal), maker.ref.labels)
+            taken = maker.snapshots.create_and_wait_until_ready(
+                name, claim.name, self.rehearse(ordinal), maker.ref.labels
+            )
 
         like = plan.source(m, claim, taken.driver, taken.handle)
-        survivor = self._opened(ordinal, maker.claim(f"twin{ordinal}", like, taken.name, taken.size))
+        survivor = self._opened(
+            ordinal, maker.claim(f"twin{ordinal}", like, taken.name, taken.restore_size_bytes)
+        )
         if why := survivors.foreign(survivor, self.peers):
             raise Refused("survivor_foreign", f"the volume of member {ordinal} is not this cluster's: {why}")
 
@@ -109,7 +113,7 @@ class Examiner:
     def keep(self, examined: Examined, every: range) -> str:
         """Make a signed backup of it; returns its id. :param every: the cluster's ordinals."""
         maker, (survivor, m, taken, like) = self.maker, examined
-        untouched = maker.claim("source", like, taken.name, taken.size)
+        untouched = maker.claim("source", like, taken.name, taken.restore_size_bytes)
         files = maker.listed(untouched, None)
         data = maker.keep(Content(untouched, files, like["claim"], taken=taken))
 

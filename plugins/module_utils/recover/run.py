@@ -26,11 +26,11 @@ from ..deploy import remains, settings
 from ..deploy.in_use import has_shard_failover
 from ..errors import Refused, raise_first, report_changed_on_error
 from ..expand import decide
-from ..k8s import asked
-from ..k8s.quantities import quantity
-from ..k8s.volume_commands import freeing
-from ..k8s.volume_specs import reserve
-from ..k8s.volumes import ClaimRef, is_for, patch_volume
+from ..k8s import option_validation
+from ..k8s.quantities import parse_quantity
+from ..k8s.volume_commands import format_unbind_pv_command
+from ..k8s.volume_specs import build_reserve_for_pvc_patch
+from ..k8s.volumes import ClaimRef, make_claim_ref_matcher, patch_owned_pv
 from ..membership import peers
 from ..membership.gather_run import after_gathering
 from ..operation.lease import unfinished_restore
@@ -91,10 +91,10 @@ def _being_restored(job: ModuleContext) -> str:
 def _without_set(job: ModuleContext) -> Object:
     """Volumes whose claims are gone wait for new ones, and a deployment meets them."""
     kube = job.kube
-    claims = {each["metadata"]["name"]: each for each in kube.find(CLAIM, job.namespace).items}
+    claims = {each["metadata"]["name"]: each for each in kube.list_objects(CLAIM, job.namespace).items}
     count = job.params["replicas"] or data_note.members_of(job.name, None, claims.values())
     where = settings.Cluster(job.namespace, job.name, count or settings.REPLICAS, "", job.profile)
-    volumes = kube.find(VOLUME).items
+    volumes = kube.list_objects(VOLUME).items
     left = remains.left(where, claims, volumes)
     raise_first(list(_ambiguous(where, claims, volumes, counted=bool(count))))
 
@@ -113,8 +113,10 @@ def _without_set(job: ModuleContext) -> Object:
     if lost and stores_messages(job.profile):
         plan += shard_loss.format_plan_lines(shard_loss.Loss(tuple(lost), unknown=True), job.name)
     for claim, volume in freed.items():
-        patch = {"spec": reserve("", job.namespace, claim)["spec"]}
-        patch_volume(kube, volume, patch, is_for(ClaimRef(job.namespace, claim)), job.check_mode)
+        patch = {"spec": build_reserve_for_pvc_patch("", job.namespace, claim)["spec"]}
+        patch_owned_pv(
+            kube, volume, patch, make_claim_ref_matcher(ClaimRef(job.namespace, claim)), job.check_mode
+        )
     return _handed_on(job, plan, "deploy", changed=bool(freed))
 
 
@@ -134,7 +136,7 @@ def _ambiguous(
             )
         elif not newest[claim].waits:
             text = f"{claim} has had {older.volume}, and later {newest[claim].volume}"
-            hint = f"choose the one with its data, and run again: ``{freeing([newest[claim].volume])}``"
+            hint = f"choose the one with its data, and run again: ``{format_unbind_pv_command([newest[claim].volume])}``"
             yield Refused("volumes_left", text, hint)
 
 
@@ -202,7 +204,9 @@ class Recovery(Stepper):
         claims = Storage(job.kube, job.namespace, job.name).look()
         if (full := sorted(decide.full(claims))) and (template := decide.chosen(claims)):
             text = f"the volumes of members {full} are full"
-            if quantity(asked.size("size", job.params["size"] or template.size)) <= quantity(template.size):
+            if parse_quantity(
+                option_validation.validate_size("size", job.params["size"] or template.size)
+            ) <= parse_quantity(template.size):
                 raise Refused("volume_full", text, f"name more than {template.size}: ``pc_storage_size``")
             return _handed_on(job, [f"{text}: all grow to {job.params['size']}"], "expand")
 
@@ -245,7 +249,7 @@ class Recovery(Stepper):
             return _handed_on(job, [*plan, way, "without --check it opens copies, and tells what is lost"])
 
         self.context.take()
-        maker.snapshots.remove_all(store.leftovers(keys))
+        maker.snapshots.delete_with_storage(store.leftovers(keys))
         backup = next((b.paper for b in store.all(keys) if not catalog.reason(b, keys) and not b.lost), None)
         try:
             examined = {ordinal: examiner.examine(ordinal) for ordinal in left}

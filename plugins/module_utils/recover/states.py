@@ -13,7 +13,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster import claim_findings, members, names
 from ..cluster.model import Member, Reason
-from ..k8s.volume_specs import reclaim, reserve
+from ..k8s.volume_specs import build_reclaim_policy_patch, build_reserve_for_pvc_patch
 from ..membership import peers, sleep
 from ..operation import pods, steps
 from ..operation.model import Hold
@@ -267,7 +267,9 @@ def _keep(look: Look, ordinal: int) -> Patch | None:
     if volume is None or volume_view(volume).reclaim == "Retain":
         return None
     return Patch(
-        f"{look.name(ordinal)}  its volume {volume['metadata']['name']} is kept", volume, reclaim("Retain")
+        f"{look.name(ordinal)}  its volume {volume['metadata']['name']} is kept",
+        volume,
+        build_reclaim_policy_patch("Retain"),
     )
 
 
@@ -286,7 +288,9 @@ def _bind(look: Look, ordinal: int) -> Action | None:
         return None if _phase(there) == "Bound" else steps.patiently(look, waits)
 
     if volume_view(volume).claim_uid:
-        return Patch(f"{name} waits for {claim}", volume, reserve("", look.namespace, claim))
+        return Patch(
+            f"{name} waits for {claim}", volume, build_reserve_for_pvc_patch("", look.namespace, claim)
+        )
 
     made = _claim(look, ordinal)
     return Create(f"{claim} is made for {name}", {**made, "spec": {**made["spec"], "volumeName": name}})

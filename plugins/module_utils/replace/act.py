@@ -23,9 +23,9 @@ from ..copies.pod_blocker import Holder
 from ..copies.snapshot_clone import Seed, VolumeCopier
 from ..deploy.in_use import has_shard_failover
 from ..errors import Conflict, PcError, Refused, Unreachable, call_or_describe_error, raise_first
-from ..k8s.client import Kube, live_set
-from ..k8s.volume_specs import reclaim
-from ..k8s.volumes import ClaimRef, is_for, patch_volume
+from ..k8s.client import Kube, require_statefulset
+from ..k8s.volume_specs import build_reclaim_policy_patch
+from ..k8s.volumes import ClaimRef, make_claim_ref_matcher, patch_owned_pv
 from ..operation.model import Stability
 from ..operation.raft_membership import without_own
 from ..operation.reconcile import Operation, Pass
@@ -263,14 +263,14 @@ class Replacement(Operation[State]):
 
         :raises Conflict: the note is another by now.
         """
-        live = live_set(self.kube, self.observer.namespace, self.observer.name)
+        live = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
         meta = live["metadata"]
         now = names.read_replacement(meta.get("annotations") or {})
         if now != before:
             raise Conflict("the note of this replacement was changed by somebody")
 
         patch = names.replacement_patch(meta["resourceVersion"], said)
-        self.kube.merge("StatefulSet", self.observer.namespace, self.observer.name, patch)
+        self.kube.merge_patch("StatefulSet", self.observer.namespace, self.observer.name, patch)
 
     def _write(self, action: Action, look: State, dry_run: bool) -> None:
         """One write to Kubernetes, under the version or the UID that was looked at."""
@@ -280,16 +280,16 @@ class Replacement(Operation[State]):
 
         if isinstance(action, WriteNote) and sts is not None:
             patch = steps.note_patch(sts, action.note, look.seen.members)
-            kube.merge("StatefulSet", namespace, sts.name, patch, dry_run)
+            kube.merge_patch("StatefulSet", namespace, sts.name, patch, dry_run)
         elif isinstance(action, Keep):
             owner = t.cast(Claim, self._member(look).claim)
-            ours = is_for(ClaimRef(namespace, owner.name, owner.uid))
-            patch = reclaim("Retain", action.volume.version)
-            patch_volume(kube, action.name, patch, ours, dry_run)
+            ours = make_claim_ref_matcher(ClaimRef(namespace, owner.name, owner.uid))
+            patch = build_reclaim_policy_patch("Retain", action.volume.version)
+            patch_owned_pv(kube, action.name, patch, ours, dry_run)
         elif isinstance(action, (AddFinalizer, RemoveFinalizer)):
             hold = isinstance(action, AddFinalizer)
             patch = _finalizers(action.claim, hold)
-            kube.merge("PersistentVolumeClaim", namespace, action.claim.name, patch, dry_run)
+            kube.merge_patch("PersistentVolumeClaim", namespace, action.claim.name, patch, dry_run)
         elif isinstance(action, DeleteClaim):
             claim = _object("PersistentVolumeClaim", namespace, action.claim.name, action.claim.uid)
             kube.delete(claim, dry_run)

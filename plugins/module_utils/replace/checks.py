@@ -13,7 +13,7 @@ from ..cluster import names
 from ..cluster.model import Claim, Reason
 from ..cluster.names import HELD, HOLD, LEFT, RELEASED, SEEDED, ReplacementNote
 from ..errors import Refused
-from ..k8s.volume_commands import removal
+from ..k8s.volume_commands import format_delete_pv_command
 from ..operation import raft_membership
 from ..reasons import get_rule
 from ..volumes.model import Volume
@@ -145,4 +145,7 @@ def kept(note: ReplacementNote | None, before: t.Iterable[str] = ()) -> list[Obj
     :param before: what earlier replacements have left.
     """
     volumes = note.volumes if note else ()
-    return [{"volume": name, "remove": removal(name)} for name in dict.fromkeys([*before, *volumes])]
+    return [
+        {"volume": name, "remove": format_delete_pv_command(name)}
+        for name in dict.fromkeys([*before, *volumes])
+    ]

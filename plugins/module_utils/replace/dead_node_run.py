@@ -14,7 +14,7 @@ from ..cluster.places import OUT_OF_SERVICE, out_of_service
 from ..cluster.verdict import judge
 from ..context import ModuleContext
 from ..errors import Refused
-from ..k8s.client import live_set
+from ..k8s.client import require_statefulset
 from ..nodes.observe import surroundings
 from ..operation import model
 from ..operation.model import Stability, Wait
@@ -45,7 +45,7 @@ class Departure(Operation[State]):
     def observe(self, before: Pass[State] | None) -> State:
         """The members, and after them the nodes: the taint stands on their newest word."""
         job = self.job
-        live = live_set(job.kube, job.namespace, job.name)
+        live = require_statefulset(job.kube, job.namespace, job.name)
         seen = self._observer.look()
         look = State(
             seen, judge(seen, self.goal.limits), surroundings(job.kube, live, seen), live["spec"]["template"]
@@ -84,7 +84,7 @@ class Departure(Operation[State]):
             "metadata": {} if dry_run else {"resourceVersion": node["metadata"]["resourceVersion"]},
             "spec": {"taints": [*(node["spec"].get("taints") or ()), TAINT]},
         }
-        self.job.kube.merge("Node", "", self.goal.node, patch, dry_run)
+        self.job.kube.merge_patch("Node", "", self.goal.node, patch, dry_run)
 
     def idle(self, done: Pass[State]) -> Pass[State]:
         """Nobody says when a node stays silent."""

@@ -13,8 +13,12 @@ from ..aliases import Object
 from ..cluster import names
 from ..errors import Conflict, Forbidden, PcError, raise_first
 from ..k8s.client import Kube
-from ..k8s.volume_specs import discard, reclaim, reserve
-from ..k8s.volumes import patch_volume
+from ..k8s.volume_specs import (
+    build_delete_with_pvc_patch,
+    build_reclaim_policy_patch,
+    build_reserve_for_pvc_patch,
+)
+from ..k8s.volumes import patch_owned_pv
 from ..nodes import spread
 from ..nodes.observe import listed_nodes
 from ..operation import client_access
@@ -108,7 +112,7 @@ class Executor:
             "metadata": {"resourceVersion": meta["resourceVersion"], "labels": journal.labels},
             "data": self.eye.seal.data(journal),
         }
-        self.eye.seen.note = self.kube.merge("ConfigMap", journal.namespace, meta["name"], patch)
+        self.eye.seen.note = self.kube.merge_patch("ConfigMap", journal.namespace, meta["name"], patch)
 
     # The copy
 
@@ -161,19 +165,19 @@ class Executor:
 
     def _volume(self, look: State, name: str, patch: Object) -> None:
         journal = _journal(look)
-        patch_volume(self.kube, name, patch, lambda ref: has_claim(journal, ref.namespace, ref.name))
+        patch_owned_pv(self.kube, name, patch, lambda ref: has_claim(journal, ref.namespace, ref.name))
 
     def _retain(self, look: State, action: model.RetainVolume) -> None:
         live = look.volumes[action.volume]
-        self._volume(look, action.volume, reclaim("Retain", live.version))
+        self._volume(look, action.volume, build_reclaim_policy_patch("Retain", live.version))
 
     def _discard(self, look: State, action: model.Discard) -> None:
         live = look.volumes[action.volume]
-        self._volume(look, action.volume, discard(live.version, live.claim_uid))
+        self._volume(look, action.volume, build_delete_with_pvc_patch(live.version, live.claim_uid))
 
     def _reserve(self, look: State, action: model.ReserveVolume) -> None:
         live = look.volumes[action.volume]
-        patch = reserve(live.version, _journal(look).namespace, action.claim)
+        patch = build_reserve_for_pvc_patch(live.version, _journal(look).namespace, action.claim)
         self._volume(look, action.volume, patch)
 
     def _label(self, look: State, action: model.LabelKeptVolume) -> None:
@@ -209,7 +213,7 @@ class Executor:
                 patch["metadata"]["annotations"][names.FIRST_ORDINAL] = str(own_first)
         if action.replicas:
             patch["metadata"]["annotations"] |= model.recorded_claims(look, _journal(look))
-        self.kube.merge("StatefulSet", self.wanted.namespace, self.wanted.name, patch)
+        self.kube.merge_patch("StatefulSet", self.wanted.namespace, self.wanted.name, patch)
 
     def _stop(self, _look: State, action: model.StopPod) -> None:
         meta = {"name": action.pod.name, "namespace": self.wanted.namespace, "uid": action.pod.uid}
@@ -249,7 +253,7 @@ class Executor:
         journal = self.wanted
         found = [clients.admitted(journal.policy, self.servers)] if journal.policy else []
         try:
-            policies = self.kube.find("NetworkPolicy", journal.namespace).items
+            policies = self.kube.list_objects("NetworkPolicy", journal.namespace).items
             found.append(clients.others(policies, journal.name, journal.like["labels"]))
         except Forbidden:
             found.append("whom other network policies allow, which may not be listed")
@@ -259,7 +263,7 @@ class Executor:
     def _patch_policy(self, journal: Journal, live: Object, patch: Object) -> None:
         """Under the version that was seen."""
         patch["metadata"]["resourceVersion"] = live["metadata"]["resourceVersion"]
-        self.kube.merge("NetworkPolicy", journal.namespace, journal.name, patch)
+        self.kube.merge_patch("NetworkPolicy", journal.namespace, journal.name, patch)
 
 
 def _journal(look: State) -> Journal:

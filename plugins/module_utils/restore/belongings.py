@@ -16,7 +16,7 @@ from ..cluster import names
 from ..deploy import network
 from ..deploy.settings import Cluster
 from ..errors import Refused
-from ..k8s.pod_references import references
+from ..k8s.pod_references import find_config_references
 from ..nodes import spread
 from ..operation.client_access import narrowed
 from .journal import Journal
@@ -56,7 +56,7 @@ def _shaped(wanted: t.Any) -> bool:
     try:
         if wanted["kind"] == "StatefulSet":
             privileges(wanted["spec"]["template"])
-            references(wanted["spec"]["template"])
+            find_config_references(wanted["spec"]["template"])
             images(wanted)
         return isinstance(wanted["metadata"], dict) and isinstance(wanted.get("spec") or {}, dict)
     except (AttributeError, KeyError, TypeError):
@@ -71,7 +71,9 @@ def _names(paper: t.Mapping[str, t.Any], name: str) -> dict[str, set[str]]:
         spec = each.get("spec") or {}
         is_its_set = (each.get("kind"), each["metadata"].get("name")) == ("StatefulSet", name)
         if is_its_set and "template" in spec:
-            maps |= {called for kind, called in references(spec["template"]) if kind == "ConfigMap"}
+            maps |= {
+                called for kind, called in find_config_references(spec["template"]) if kind == "ConfigMap"
+            }
             services.add(str(spec.get("serviceName")))
 
     alone = {kind: {name} for kind in ("PodDisruptionBudget", "NetworkPolicy", "StatefulSet")}
@@ -155,7 +157,7 @@ def needed(paper: t.Mapping[str, t.Any], live: Object | None) -> list[str]:
     every = described(paper)
     if live is None:
         return list(every)
-    mounted = references(live["spec"]["template"])
+    mounted = find_config_references(live["spec"]["template"])
     return [
         what
         for what, wanted in every.items()

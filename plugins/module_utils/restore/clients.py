@@ -8,15 +8,15 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster.names import restore_note
-from ..k8s.selectors import selects
-from ..k8s.ways_in import api_sources, cidr_of, ways_in
+from ..k8s.api_server_peers import build_api_server_peers, find_api_server_peers, get_peer_cidr
+from ..k8s.selectors import matches_selector
 from .journal import Journal
 from .journal import labels as journal_labels
 
 
 def own_policy(journal: Journal, own: t.Mapping[str, str], api_servers: t.Iterable[str]) -> Object:
     """A policy for as long as the restore lasts, where the cluster has none."""
-    sources = [{"podSelector": {"matchLabels": dict(own)}}, *ways_in(api_servers)]
+    sources = [{"podSelector": {"matchLabels": dict(own)}}, *build_api_server_peers(api_servers)]
 
     meta = {
         "name": restore_note(journal.name),
@@ -40,7 +40,7 @@ def admitted(policy: Object, servers: t.Container[str]) -> str:
     """Who still gets in by a narrowed policy, in words: addresses of which nobody knows whose they are; empty
     where there are none.
     """
-    cidrs = map(cidr_of, api_sources(policy, servers))
+    cidrs = map(get_peer_cidr, find_api_server_peers(policy, servers))
     unknown = [cidr for cidr in cidrs if cidr and cidr not in servers]
     return f"whoever comes from {', '.join(unknown)}" if unknown else ""
 
@@ -55,6 +55,6 @@ def others(policies: t.Iterable[Object], name: str, members: t.Mapping[str, str]
         called, spec = each["metadata"]["name"], each["spec"]
         if called in (name, restore_note(name)) or not spec.get("ingress"):
             continue
-        if selects(spec.get("podSelector") or {}, members):
+        if matches_selector(spec.get("podSelector") or {}, members):
             found.append(called)
     return f"whom NetworkPolicy {', '.join(sorted(found))} allows" if found else ""

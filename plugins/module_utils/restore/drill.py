@@ -25,9 +25,9 @@ from ..deploy import admin_secret
 from ..deploy.settings import Cluster
 from ..errors import BadInput, Forbidden, PcError, Refused, retry_on_conflict
 from ..k8s.client import Kube
-from ..k8s.objects import ordinals_of
-from ..k8s.volume_specs import reserve
-from ..k8s.volumes import ClaimRef, is_for, patch_volume
+from ..k8s.objects import get_desired_ordinals
+from ..k8s.volume_specs import build_reserve_for_pvc_patch
+from ..k8s.volumes import ClaimRef, make_claim_ref_matcher, patch_owned_pv
 from ..operation.model import UNWATCHED
 from ..operation.run_context import RunContext
 from ..server.calls import KeyValueClient, contents
@@ -97,7 +97,7 @@ class Driller:
 
         addresses = {host: self._address(ordinal) for ordinal, host in sorted(hosts.items())}
         copies = objects.stateful_set(sts, self.scratch, journal.replicas, addresses)
-        self._secrets(self.kube.dress(copies), [each["metadata"]["name"] for each in logins])
+        self._secrets(self.kube.inject_defaults(copies), [each["metadata"]["name"] for each in logins])
         self._make(copies)
         self.say(
             f"{self.scratch}: {journal.replicas} members on the copy; the names that they know lead to"
@@ -132,8 +132,8 @@ class Driller:
                 self.kube.create(objects.secret_copy(found, self.scratch, self.own))
 
     def _brought(self, ordinal: int, volume: str) -> None:
-        ours = is_for(ClaimRef(self.journal.namespace, self.journal.copy(ordinal)))
-        patch_volume(self.kube, volume, {"metadata": {"labels": self.own}}, ours)
+        ours = make_claim_ref_matcher(ClaimRef(self.journal.namespace, self.journal.copy(ordinal)))
+        patch_owned_pv(self.kube, volume, {"metadata": {"labels": self.own}}, ours)
         self.volumes[ordinal] = volume
 
     def _move_volume(self, ordinal: int, volume: str, hold_back: bool = False) -> None:
@@ -149,8 +149,8 @@ class Driller:
 
     def _reserve_volume(self, ordinal: int, volume: str) -> None:
         filled = ClaimRef(self.journal.namespace, self.journal.copy(ordinal))
-        patch = {"spec": reserve("", self.scratch, self.journal.claim(ordinal))["spec"]}
-        retry_on_conflict(lambda: patch_volume(self.kube, volume, patch, is_for(filled)))
+        patch = {"spec": build_reserve_for_pvc_patch("", self.scratch, self.journal.claim(ordinal))["spec"]}
+        retry_on_conflict(lambda: patch_owned_pv(self.kube, volume, patch, make_claim_ref_matcher(filled)))
 
     def _delete_fill_pvc(self, ordinal: int) -> None:
         """Call this once the other PVC exists: a user who may not list volumes finds them by their PVCs."""
@@ -286,7 +286,7 @@ def drilled(run: RunContext, drills: Drills, profile: Profile, stored: Stored) -
         namespace=job.namespace,
         name=job.name,
         template=template,
-        first=ordinals_of(sts).start,
+        first=get_desired_ordinals(sts).start,
         replicas=paper["cluster"]["replicas"],
         before=None,
         like=objects.like(paper, sts, template),
@@ -301,7 +301,7 @@ def drilled(run: RunContext, drills: Drills, profile: Profile, stored: Stored) -
     rehearsal.rehearse(job.kube, paper, profile, journal, mover, sts)
     try:
         driller.prove(sts)
-        at = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + job.kube.clock_offset()))
+        at = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + job.kube.clock_offset_seconds()))
     except BaseException:
         with contextlib.suppress(Exception):
             sweep.remove(job.kube, drills, want["step_timeout"])

@@ -19,10 +19,10 @@ from ..backup import manifest
 from ..cluster.names import PREFIX, data_template
 from ..copies import isolation
 from ..errors import Refused
-from ..k8s.objects import NOWHERE
-from ..k8s.pod_references import references
-from ..k8s.quantities import quantity
-from ..k8s.volume_specs import volume_claim
+from ..k8s.objects import DISABLED_DNS_SETTINGS
+from ..k8s.pod_references import find_config_references
+from ..k8s.quantities import parse_quantity
+from ..k8s.volume_specs import build_pvc
 from ..server.profiles import Profile
 from ..volumes import data_note
 from . import verify
@@ -46,7 +46,7 @@ def like(paper: t.Mapping[str, t.Any], sts: Object, template: str) -> Object:
         sizes += [pvc["size"], pvc.get("capacity") or "0", str(where.get("size") or 0)]
     modes = found.get("accessModes") or [source["mode"] or "ReadWriteOnce"]
     return {
-        "size": max(sizes, key=quantity),
+        "size": max(sizes, key=parse_quantity),
         "class": found.get("storageClassName", source["class"]),
         "mode": modes[0],
         "labels": sts["spec"]["selector"].get("matchLabels", {}),
@@ -55,13 +55,13 @@ def like(paper: t.Mapping[str, t.Any], sts: Object, template: str) -> Object:
 
 def copy_claim(journal: Journal, ordinal: int, snapshot: str) -> Object:
     """The claim that the copy is brought to: of a snapshot, or empty."""
-    return volume_claim(journal.namespace, journal.copy(ordinal), journal.labels, journal.like, snapshot)
+    return build_pvc(journal.namespace, journal.copy(ordinal), journal.labels, journal.like, snapshot)
 
 
 def member_claim(journal: Journal, ordinal: int, volume: str) -> Object:
     """A member's own claim for a volume that is there."""
     name = journal.claim(ordinal)
-    found = volume_claim(journal.namespace, name, journal.like["labels"], journal.like)
+    found = build_pvc(journal.namespace, name, journal.like["labels"], journal.like)
     old = journal.old.get(ordinal)
     if old is not None and old.volume == volume:
         found["spec"] = {
@@ -217,7 +217,9 @@ def service(scratch: str, name: str, ordinal: int, profile: Profile, own: t.Mapp
 def secrets(template: Object) -> dict[str, bool]:
     """Names of the Secrets that a template's pods are made with; False for those that they can do without."""
     pulls = template["spec"].get("imagePullSecrets") or ()
-    named = {name: needed for (kind, name), needed in references(template).items() if kind == "Secret"}
+    named = {
+        name: needed for (kind, name), needed in find_config_references(template).items() if kind == "Secret"
+    }
     return {each["name"]: False for each in pulls} | named
 
 
@@ -265,7 +267,7 @@ def stateful_set(sts: Object, scratch: str, replicas: int, addresses: t.Mapping[
     ):
         pod.pop(gone, None)
 
-    pod |= copy.deepcopy(NOWHERE)
+    pod |= copy.deepcopy(DISABLED_DNS_SETTINGS)
     pod["hostAliases"] = [{"ip": address, "hostnames": [host]} for host, address in sorted(addresses.items())]
     return found
 
@@ -273,6 +275,6 @@ def stateful_set(sts: Object, scratch: str, replicas: int, addresses: t.Mapping[
 def scratch_claim(scratch: str, journal: Journal, ordinal: int, volume: str) -> Object:
     """The claim that a copy mounts."""
     own = labels(journal.namespace, journal.name)
-    found = volume_claim(scratch, journal.claim(ordinal), own, journal.like)
+    found = build_pvc(scratch, journal.claim(ordinal), own, journal.like)
     found["spec"]["volumeName"] = volume
     return found

@@ -22,7 +22,7 @@ from ..cluster.observe import Observer
 from ..cluster.raft import Limits
 from ..errors import PcError, Refused
 from ..k8s.client import Kube
-from ..k8s.connections import POOL
+from ..k8s.connections import MAX_POOL_CONNECTIONS
 from ..operation import client_access
 from ..server.calls import KeyValueClient, contents
 from ..server.protocol import MalformedReply
@@ -74,11 +74,13 @@ class RestoreObserver:
         name = self.observer.name
         note_name = cluster_names.restore_note(name)
 
-        with ThreadPoolExecutor(max_workers=POOL) as pool:
+        with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
             note = pool.submit(kube.get, "ConfigMap", note_name, namespace)
             sts = pool.submit(kube.get, "StatefulSet", name, namespace)
-            lists = {kind: pool.submit(kube.find, kind, namespace) for kind in LISTED}
-            tools = [pool.submit(kube.find, kind, namespace, RESTORE) for kind in ("Job", "ConfigMap")]
+            lists = {kind: pool.submit(kube.list_objects, kind, namespace) for kind in LISTED}
+            tools = [
+                pool.submit(kube.list_objects, kind, namespace, RESTORE) for kind in ("Job", "ConfigMap")
+            ]
             asked = {
                 each: pool.submit(kube.get, "NetworkPolicy", each, namespace) for each in (name, note_name)
             }

@@ -13,8 +13,8 @@ from ..backup.gaps import name_members
 from ..cluster.names import AUTO, FIRST, data_template, note, profile_refusals, with_own_ordinals
 from ..cluster.views import container
 from ..errors import Refused
-from ..k8s.limits import claims_need, exceeded_quotas
-from ..k8s.volume_commands import removal
+from ..k8s.namespace_limits import compute_pvc_quota_demand, find_exceeded_quotas
+from ..k8s.volume_commands import format_delete_pv_command
 from ..operation.model import Hold, Wait
 from ..reasons import get_rule
 from ..server import versions
@@ -188,8 +188,8 @@ def _storage(paper: t.Mapping[str, t.Any], facts: Facts) -> t.Iterator[Refused]:
             yield Refused("driver_differs", text)
 
     count = paper["cluster"]["replicas"]
-    need = claims_need(name, wanted["size"], count)
-    for short, _more in exceeded_quotas(facts.quotas, need):
+    need = compute_pvc_quota_demand(name, wanted["size"], count)
+    for short, _more in find_exceeded_quotas(facts.quotas, need):
         text = f"{short}, and a restore makes {count} claims of {wanted['size']} beside those that are there"
         yield Refused("quota_exceeded", text, "raise the quota for as long as the restore lasts")
 
@@ -372,5 +372,5 @@ def retained_volumes(journal: Journal, there: t.Container[str]) -> list[Object]:
     for ordinal, old in sorted(journal.old.items()):
         if old.volume in there:
             row = {"ordinal": ordinal, "claim": journal.claim(ordinal), "volume": old.volume}
-            found.append({**row, "remove": removal(old.volume)})
+            found.append({**row, "remove": format_delete_pv_command(old.volume)})
     return found

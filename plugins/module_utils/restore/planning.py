@@ -17,7 +17,7 @@ from ..cluster.observe import Observer
 from ..context import ModuleContext
 from ..deploy import admin_secret, settings
 from ..errors import BadInput, Refused, raise_first
-from ..k8s.objects import ordinals_of
+from ..k8s.objects import get_desired_ordinals
 from ..progress import Progress
 from ..server.calls import KeyValueClient
 from ..server.profiles import Profile
@@ -240,7 +240,7 @@ def new_journal(job: ModuleContext, paper: Object, sts: Object) -> Journal:
         namespace=job.namespace,
         name=job.name,
         template=template,
-        first=ordinals_of(sts).start,
+        first=get_desired_ordinals(sts).start,
         replicas=paper["cluster"]["replicas"],
         before=None,
         like=objects.like(paper, sts, template),

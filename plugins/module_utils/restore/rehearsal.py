@@ -13,7 +13,7 @@ from ..deploy import admin_secret
 from ..deploy.settings import Cluster
 from ..errors import Conflict, Forbidden, InvalidObject, Refused
 from ..k8s.client import Kube
-from ..k8s.limits import is_quota_error
+from ..k8s.namespace_limits import is_quota_error
 from ..server.profiles import Profile
 from . import objects
 from .objects import Scratch

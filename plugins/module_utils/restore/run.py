@@ -15,7 +15,7 @@ from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..copies.runner import Runner
 from ..errors import Conflict, PcError, Refused
-from ..k8s.facts import known_servers
+from ..k8s.lookups import list_api_server_cidrs_if_allowed
 from ..operation.reconcile import Ended
 from ..operation.run_context import RunContext
 from ..operation.runner import Ending, Plan, Procedure, run_procedure
@@ -135,7 +135,7 @@ def _build_restoration(run: RunContext, plan: RestorePlan) -> Restoration:
     paper, journal = plan.paper, plan.journal
     mover = source.mover_for(job, restore_journal.labels(job.name, journal.backup), paper)
     runner = Runner(kube, mover, run.log, run.waiter, adopt=True)
-    servers = known_servers(kube)
+    servers = list_api_server_cidrs_if_allowed(kube)
     eye = build_observer(job, paper, plan.seal)
     filler = Filler(kube, runner, paper, eye.observer.profile, run.log)
 

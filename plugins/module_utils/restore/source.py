@@ -28,8 +28,8 @@ from ..copies.output import File
 from ..copies.runner import Runner
 from ..errors import Conflict, Refused
 from ..k8s.client import Kube
-from ..k8s.volume_specs import reclaim
-from ..k8s.volumes import ClaimRef, patch_volume
+from ..k8s.volume_specs import build_reclaim_policy_patch
+from ..k8s.volumes import ClaimRef, patch_owned_pv
 from ..progress import Progress
 from ..reasons import get_rule
 from ..server.profiles import Profile
@@ -139,7 +139,7 @@ def gather(job: ModuleContext, paper: Object, progress: Progress, going_on: bool
     namespace = kube.get("Namespace", job.namespace) or {}
     system = kube.get("Namespace", "kube-system") or {}
     storage_class = kube.get("StorageClass", class_name) if class_name else None
-    quotas = [] if going_on else kube.find("ResourceQuota", job.namespace).items
+    quotas = [] if going_on else kube.list_objects("ResourceQuota", job.namespace).items
     snapshot = ""
     if secret and not going_on:
         snapshot = _explain_unusable_copy(reader, job.name, paper, job.params["clone"])
@@ -253,7 +253,7 @@ class Filler:
         if not volume:
             raise Refused("claim_pending", f"{claim} is not bound")
         own = ClaimRef(namespace, claim, live["metadata"]["uid"])
-        patch_volume(self.kube, volume, reclaim("Retain"), own.__eq__)
+        patch_owned_pv(self.kube, volume, build_reclaim_policy_patch("Retain"), own.__eq__)
         return volume
 
     def _listed(self, task: Task) -> tuple[File, ...]:

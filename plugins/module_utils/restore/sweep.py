@@ -15,8 +15,8 @@ from ..aliases import Object
 from ..backup import manifest
 from ..errors import Conflict, Forbidden, Refused, TimedOut
 from ..k8s.client import Kube
-from ..k8s.volume_specs import discard
-from ..k8s.volumes import ClaimRef, claim_ref, patch_volume
+from ..k8s.volume_specs import build_delete_with_pvc_patch
+from ..k8s.volumes import ClaimRef, get_claim_ref, patch_owned_pv
 from . import objects
 
 LOOK_SECONDS = 0.5
@@ -46,17 +46,17 @@ def leftovers(kube: Kube, drills: Drills) -> list[Object]:
     """
     found: list[Object] = []
     for kind in MADE:
-        found += kube.find(kind, drills.namespace, drills.selector).items
+        found += kube.list_objects(kind, drills.namespace, drills.selector).items
     if drills.prepared:
         for kind in MADE_THERE:
-            found += kube.find(kind, drills.prepared, drills.selector).items
+            found += kube.list_objects(kind, drills.prepared, drills.selector).items
     claims = [each for each in found if each["kind"] == CLAIM]
 
     if not drills.prepared:
         for each in _namespaces(kube, drills):
             found.append(each)
             namespace = each["metadata"]["name"]
-            claims += kube.find(CLAIM, namespace, drills.selector).items
+            claims += kube.list_objects(CLAIM, namespace, drills.selector).items
 
     named = dict.fromkeys(str(each["spec"].get("volumeName") or "") for each in claims)
     for volume in filter(None, named):
@@ -67,7 +67,7 @@ def leftovers(kube: Kube, drills: Drills) -> list[Object]:
 
 
 def _namespaces(kube: Kube, drills: Drills) -> t.Iterator[Object]:
-    for each in kube.find("Namespace", selector=drills.selector).items:
+    for each in kube.list_objects("Namespace", label_selector=drills.selector).items:
         if manifest.part_of(drills.name, each["metadata"]["name"]) == objects.SCRATCH:
             _check_alone(kube, each["metadata"]["name"], drills.name)
             yield each
@@ -75,7 +75,7 @@ def _namespaces(kube: Kube, drills: Drills) -> t.Iterator[Object]:
 
 def _is_drills(drills: Drills, volume: Object) -> bool:
     """Has a drill filled it? Many may write the labels of a claim, and few those of a volume."""
-    ref = claim_ref(volume)
+    ref = get_claim_ref(volume)
     if ref.namespace == drills.namespace:
         return _may_be_for(drills, ref)
     own = objects.labels(drills.namespace, drills.name)
@@ -96,9 +96,9 @@ def _may_be_for(drills: Drills, ref: ClaimRef) -> bool:
 def _find_statefulset_names(kube: Kube, namespace: str) -> set[str]:
     """Return the names of the StatefulSets. An earlier release's Role can only find those that have a pod."""
     try:
-        return {each["metadata"]["name"] for each in kube.find("StatefulSet", namespace).items}
+        return {each["metadata"]["name"] for each in kube.list_objects("StatefulSet", namespace).items}
     except Forbidden:
-        pods = kube.find("Pod", namespace).items
+        pods = kube.list_objects("Pod", namespace).items
         owners = [owner for pod in pods for owner in pod["metadata"].get("ownerReferences") or ()]
         return {owner["name"] for owner in owners if owner["kind"] == "StatefulSet"}
 
@@ -165,7 +165,7 @@ def _discard(kube: Kube, volume: Object, drills: Drills) -> bool:
         return True
 
     with contextlib.suppress(Conflict):
-        patch = discard(meta["resourceVersion"], claim_uid)
-        patch_volume(kube, meta["name"], patch, lambda ref: _may_be_for(drills, ref))
+        patch = build_delete_with_pvc_patch(meta["resourceVersion"], claim_uid)
+        patch_owned_pv(kube, meta["name"], patch, lambda ref: _may_be_for(drills, ref))
         return True
     return False

@@ -15,8 +15,8 @@ from functools import partial
 
 from ..errors import Forbidden, PcError, Refused, Unreachable
 from ..k8s.client import Kube
-from ..k8s.connections import POOL
-from ..k8s.rest import Reply
+from ..k8s.connections import MAX_POOL_CONNECTIONS
+from ..k8s.rest import HttpResponse
 from ..wait import poll_until_timeout
 from . import metrics, protocol, records
 from .content import (
@@ -51,16 +51,18 @@ class NoAnswer(t.NamedTuple):
 
 def http(
     kube: Kube, namespace: str, pod: str, port: int, path: str, seconds: float | None = None
-) -> Reply | NoAnswer:
+) -> HttpResponse | NoAnswer:
     """``GET path`` of a member."""
-    return _ask(lambda: kube.proxy(namespace, pod, port, path, seconds=seconds))
+    return _ask(lambda: kube.proxy(namespace, pod, port, path, timeout_seconds=seconds))
 
 
 def grpc(
     kube: Kube, namespace: str, pod: str, port: int, method: str, seconds: float | None = None
-) -> Reply | NoAnswer:
+) -> HttpResponse | NoAnswer:
     """A unary gRPC call without arguments, as gRPC-web over HTTP/1.1."""
-    return _ask(lambda: kube.proxy(namespace, pod, port, method, EMPTY_MESSAGE, HEADERS, seconds=seconds))
+    return _ask(
+        lambda: kube.proxy(namespace, pod, port, method, EMPTY_MESSAGE, HEADERS, timeout_seconds=seconds)
+    )
 
 
 def raft(
@@ -81,11 +83,11 @@ def change(
 ) -> protocol.WriteResult:
     """Ask a leader, exactly once, to change who votes. :raises Unreachable: it does not answer."""
     port = profile.grpc_port
-    reply = kube.proxy(namespace, pod, port, *call, HEADERS, repeat=False, seconds=CHANGE_SECONDS)
+    reply = kube.proxy(namespace, pod, port, *call, HEADERS, retry=False, timeout_seconds=CHANGE_SECONDS)
     return protocol.written(*reply)
 
 
-def _ask(call: t.Callable[[], Reply]) -> Reply | NoAnswer:
+def _ask(call: t.Callable[[], HttpResponse]) -> HttpResponse | NoAnswer:
     try:
         return call()
     except Forbidden as exc:
@@ -175,15 +177,15 @@ class KeyValueClient:
     ) -> Hashes:
         """One list, read as it arrives. :param wanted: the request. :param consume: as for ``Decoder``."""
         decoder = Decoder(consume)
-        reply = self._sent(pod, path, wanted, limit=BIGGEST, seconds=seconds, sink=decoder.feed)
+        reply = self._sent(pod, path, wanted, max_bytes=BIGGEST, timeout_seconds=seconds, sink=decoder.feed)
         if reply.status != 200:
             raise MalformedReply(f"HTTP {reply.status}: {protocol.excerpt(reply.body)}")
         return decoder.end(reply.headers)
 
-    def _call(self, pod: str, method: str, body: bytes) -> Reply:
+    def _call(self, pod: str, method: str, body: bytes) -> HttpResponse:
         return self._sent(pod, f"{self.profile.kv_service}/{method}", body)
 
-    def _sent(self, pod: str, path: str, body: bytes, **how: t.Any) -> Reply:
+    def _sent(self, pod: str, path: str, body: bytes, **how: t.Any) -> HttpResponse:
         """:param how: further arguments of ``Kube.proxy``."""
         return self.kube.proxy(self.namespace, pod, self.profile.grpc_port, path, body, HEADERS, **how)
 
@@ -410,7 +412,7 @@ def contents(
     if not names or names == profile.compared:
         kinds = records.list_names(profile)
         names = (*profile.compared, *kinds, APPLIED) if kinds else profile.compared
-    with ThreadPoolExecutor(max_workers=POOL) as pool:
+    with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
         comparer = Comparer(kube, namespace, profile, pool, LONG)
         try:
             return comparer.lists(pod, names)
@@ -425,11 +427,15 @@ def weight(kube: Kube, namespace: str, pod: str, profile: Profile) -> int | None
 
     def weigh(initial: str) -> None:
         wanted = protocol.request(initial)
-        how: dict[str, t.Any] = {"limit": BIGGEST, "seconds": LONG, "sink": lambda p: sizes.append(len(p))}
+        how: dict[str, t.Any] = {
+            "max_bytes": BIGGEST,
+            "timeout_seconds": LONG,
+            "sink": lambda p: sizes.append(len(p)),
+        }
         kube.proxy(namespace, pod, profile.grpc_port, path, wanted, HEADERS, **how)
 
     try:
-        with ThreadPoolExecutor(max_workers=POOL) as pool:
+        with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
             list(pool.map(weigh, profile.initials))
     except PcError:
         return None

@@ -37,5 +37,5 @@ def read_offsets(kube: Kube, namespace: str, pod: str, profile: Profile, shard: 
 
 
 def _call(kube: Kube, namespace: str, pod: str, profile: Profile, call: Call) -> list[bytes]:
-    reply = kube.proxy(namespace, pod, profile.grpc_port, *call, HEADERS, limit=MAX_REPLY_BYTES)
+    reply = kube.proxy(namespace, pod, profile.grpc_port, *call, HEADERS, max_bytes=MAX_REPLY_BYTES)
     return shards.split_stream(*reply)

@@ -53,7 +53,7 @@ def check_health(job: ModuleContext) -> dict[str, t.Any]:
         limits = Limits(want["max_lag"], stale, least, proof=want["must_pass"])
         verdict = cluster_verdict.judge(seen, limits)
         verdict = cluster_verdict.with_reasons(verdict, checks.failures(report.result(seen, verdict)))
-        if ends := job.kube.login_ends():
+        if ends := job.kube.describe_expiring_credentials():
             verdict = cluster_verdict.with_concern(verdict, Reason("login_ends", ends))
         if want["wait_timeout"]:
             progress.log_changes(report.lines(seen, verdict))

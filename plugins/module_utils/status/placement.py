@@ -11,7 +11,7 @@ from ..cluster import report
 from ..cluster.shard_survey import survey_shards
 from ..cluster.verdict import judge
 from ..context import ModuleContext
-from ..k8s.client import live_set
+from ..k8s.client import require_statefulset
 from ..nodes import observe, outage
 from ..operation.costs import read_costs
 from ..redact import sanitize_line
@@ -19,7 +19,7 @@ from ..redact import sanitize_line
 
 def check_placement(job: ModuleContext) -> dict[str, t.Any]:
     """Look at the nodes; at the members only where an outage is asked about."""
-    live = live_set(job.kube, job.namespace, job.name)
+    live = require_statefulset(job.kube, job.namespace, job.name)
     around = observe.at_a_glance(job.kube, live)
     concerns = (*outage.concerns(around, live), *observe.unenforced(job.kube, around.nodes.values()))
     outages, election_ms = _outages(job, live) if job.params["what_if"] else ([], 0)

@@ -9,15 +9,15 @@ from concurrent.futures import ThreadPoolExecutor
 
 from ..cluster import history
 from ..context import ModuleContext
-from ..k8s.client import live_set
+from ..k8s.client import require_statefulset
 
 
 def list_revisions(job: ModuleContext) -> dict[str, t.Any]:
     """Read the three at once and tell what they say together."""
     with ThreadPoolExecutor(max_workers=3) as pool:
-        asked = pool.submit(live_set, job.kube, job.namespace, job.name)
+        asked = pool.submit(require_statefulset, job.kube, job.namespace, job.name)
         pods, revisions = (
-            pool.submit(job.kube.find, kind, job.namespace) for kind in ("Pod", "ControllerRevision")
+            pool.submit(job.kube.list_objects, kind, job.namespace) for kind in ("Pod", "ControllerRevision")
         )
     live = asked.result()
     return {

@@ -286,7 +286,7 @@ class Update(Operation[State]):
         return template.state_patch(version, state, why, finished, restarting)
 
     def _patch(self, patch: Object) -> None:
-        self.kube.merge("StatefulSet", self.observer.namespace, self.observer.name, patch)
+        self.kube.merge_patch("StatefulSet", self.observer.namespace, self.observer.name, patch)
 
 
 def _due(memory: Stability, goal: Goal) -> float:

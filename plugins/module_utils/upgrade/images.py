@@ -9,7 +9,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster.model import Pod
 from ..cluster.names import PREFIX
-from ..k8s.objects import container_status, exit_code
+from ..k8s.objects import get_container_status, get_exit_code
 from ..operation.pods import brief_spec, owner
 from ..server.profiles import Profile
 
@@ -81,14 +81,14 @@ def state(pod: Object | None) -> State:
         return State("failed", "the pod was deleted by somebody else")
 
     status = pod.get("status", {})
-    now: Object = container_status(pod, PULL).get("state", {})
+    now: Object = get_container_status(pod, PULL).get("state", {})
     waiting: Object = now.get("waiting", {})
     reason = waiting.get("reason", "")
     words = waiting.get("message", "")
     if reason in UNAVAILABLE:
         return State("unavailable", f"{reason}: {words}")
 
-    if "running" in now or exit_code(pod, PULL) is not None or reason in PRESENT:
+    if "running" in now or get_exit_code(pod, PULL) is not None or reason in PRESENT:
         return State("here")
     if status.get("phase") in ("Failed", "Succeeded"):
         return State("failed", f"{status.get('reason', 'Failed')}: {status.get('message', 'no words')}")

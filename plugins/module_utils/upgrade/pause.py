@@ -9,8 +9,8 @@ import typing as t
 from ..cluster.names import PREFIX, note
 from ..context import ModuleContext
 from ..errors import retry_on_conflict
-from ..k8s.client import live_set
-from ..k8s.sets import patch_beside_pods
+from ..k8s.client import require_statefulset
+from ..k8s.statefulset_patch import patch_without_restart
 
 
 def set_paused(job: ModuleContext) -> dict[str, t.Any]:
@@ -21,7 +21,7 @@ def set_paused(job: ModuleContext) -> dict[str, t.Any]:
 
 
 def _noted(job: ModuleContext) -> dict[str, t.Any]:
-    found = live_set(job.kube, job.namespace, job.name)
+    found = require_statefulset(job.kube, job.namespace, job.name)
     wanted = _wanted(job.params["paused"], note(found, "state"))
     differing = {name: value for name, value in wanted.items() if (value or "") != note(found, name)}
     if differing and not job.check_mode:
@@ -29,7 +29,7 @@ def _noted(job: ModuleContext) -> dict[str, t.Any]:
         patch = {
             "metadata": {"resourceVersion": found["metadata"]["resourceVersion"], "annotations": annotations}
         }
-        patch_beside_pods(job.kube, found, patch)
+        patch_without_restart(job.kube, found, patch)
     return {
         "changed": bool(differing),
         "paused": bool(wanted["paused"]),

@@ -85,8 +85,8 @@ def _wait(
 
     took: dict[str, float] = {}
     while True:
-        found = kube.find("Pod", namespace, f"{LABEL}={name}")
-        version = found.version
+        found = kube.list_objects("Pod", namespace, f"{LABEL}={name}")
+        version = found.resource_version
         live = {pod["metadata"]["uid"]: pod for pod in found.items}
         elapsed = clock.now() - start
         waiting = []
@@ -157,7 +157,7 @@ def _listed(kube: Kube, node: str, image: str) -> bool:
 
 def _left_over(kube: Kube, namespace: str, name: str) -> list[Object]:
     """Pods of a run that was killed."""
-    return kube.find("Pod", namespace, f"{LABEL}={name}").items
+    return kube.list_objects("Pod", namespace, f"{LABEL}={name}").items
 
 
 def _clean(kube: Kube, pods: t.Iterable[Object]) -> None:

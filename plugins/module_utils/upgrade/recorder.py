@@ -77,7 +77,7 @@ class UpgradeRecorder:
             latency = self._writer.latency_ms
             last = replace(steps[-1], write_gap_ms=gap, write_latency_ms=latency)
             steps = (*steps[:-1], last)
-        self._receipt = replace(self._receipt, steps=steps, requests=self._job.kube.requests)
+        self._receipt = replace(self._receipt, steps=steps, requests=self._job.kube.request_count)
 
     def _goes(self, state: State, action: ReplacePod) -> None:
         """A member is told to go, for the first time or once more."""

@@ -17,8 +17,8 @@ from ..aliases import Object
 from ..cluster import members, names
 from ..cluster.history import without
 from ..cluster.model import Reason
-from ..k8s.objects import container_status
-from ..k8s.quantities import quantity
+from ..k8s.objects import get_container_status
+from ..k8s.quantities import parse_quantity
 from ..operation import steps
 from ..operation.model import Hold
 from ..operation.steps import Action, Done, Look, Write
@@ -61,7 +61,9 @@ def only_resources(old: Object, new: Object) -> bool:
 
 
 def _amounts(given: Object) -> dict[tuple[str, str], t.Any]:
-    return {(k, name): quantity(v) for k in ("requests", "limits") for name, v in given.get(k, {}).items()}
+    return {
+        (k, name): parse_quantity(v) for k in ("requests", "limits") for name, v in given.get(k, {}).items()
+    }
 
 
 def needs_restart(old: Object, new: Object) -> str:
@@ -102,7 +104,7 @@ def decide(look: Look, template: str, pods: t.Container[str]) -> Action:
 
 def _asked(look: Look, pod: Object, wanted: Object) -> Action:
     name = pod["metadata"]["name"]
-    has = container_status(pod, container(pod["spec"], names.MEMBER)["name"]).get("resources") or {}
+    has = get_container_status(pod, container(pod["spec"], names.MEMBER)["name"]).get("resources") or {}
     said = [each for each in pod["status"].get("conditions") or () if each["type"].startswith("PodResize")]
     if not said and _amounts(wanted).items() <= _amounts(has).items():
         return steps.relabel(look, pod)

@@ -11,7 +11,7 @@ from ..cluster import history, views
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..errors import PcError, Unreachable
-from ..k8s.objects import true_conditions
+from ..k8s.objects import get_true_conditions
 from ..operation.pods import REVISION
 from ..operation.stepper import Stepper
 from ..operation.steps import Action, Look, Write
@@ -38,7 +38,7 @@ def resized(job: ModuleContext, live: Object) -> Object:
     if not views.is_staged(live) or not history.unfinished(live):
         return {}
 
-    revisions = history.owned(job.kube.find("ControllerRevision", job.namespace).items, live)
+    revisions = history.owned(job.kube.list_objects("ControllerRevision", job.namespace).items, live)
     before = {each["metadata"]["name"]: history.template_of(each) for each in revisions}
     near = {
         name
@@ -56,17 +56,17 @@ def resized(job: ModuleContext, live: Object) -> Object:
 
 
 def _pods(job: ModuleContext, live: Object) -> list[Object]:
-    return list(views.owned(job.kube.find("Pod", job.namespace).items, live).values())
+    return list(views.owned(job.kube.list_objects("Pod", job.namespace).items, live).values())
 
 
 def _refused(job: ModuleContext, pods: t.Iterable[Object], template: Object) -> str:
     """Why not, in the API server's words: an older one, another class of service, a quota, a right."""
     for pod in pods:
-        if "Ready" not in true_conditions(pod):
+        if "Ready" not in get_true_conditions(pod):
             return f"{pod['metadata']['name']} is not Ready, and a new pod may be its cure"
         try:
             _ask(job, pod, resize.resources(template), dry_run=True)
-            job.kube.merge("Pod", job.namespace, pod["metadata"]["name"], {}, dry_run=True)
+            job.kube.merge_patch("Pod", job.namespace, pod["metadata"]["name"], {}, dry_run=True)
         except Unreachable:
             raise
         except PcError as exc:
@@ -80,7 +80,7 @@ def _ask(job: ModuleContext, pod: Object, wanted: Object, dry_run: bool = False)
         "metadata": meta,
         "spec": {"containers": resize.with_resources(pod, wanted)["spec"]["containers"]},
     }
-    job.kube.merge("Pod", job.namespace, pod["metadata"]["name"], patch, dry_run, part="resize")
+    job.kube.merge_patch("Pod", job.namespace, pod["metadata"]["name"], patch, dry_run, subresource="resize")
 
 
 class Resizing(Stepper):

@@ -12,7 +12,7 @@ from ..cluster import history, members, report, views
 from ..cluster.model import Observation, Reason, Verdict
 from ..context import ModuleContext
 from ..errors import BadInput, Refused, raise_first, report_changed_on_error
-from ..k8s.client import live_set
+from ..k8s.client import require_statefulset
 from ..nodes import drain
 from ..nodes.observe import surroundings
 from ..operation.costs import read_costs
@@ -39,7 +39,7 @@ def restart_members(job: ModuleContext) -> dict[str, t.Any]:
     if not job.check_mode:  # whoever is at work is named, and not what it makes of the members
         with leased(job, operation):
             pass
-    live = live_set(job.kube, job.namespace, job.name)
+    live = require_statefulset(job.kube, job.namespace, job.name)
     seen, verdict = stage.look(job, records_installs=not job.check_mode)
     return (_drain if want["nodes"] else _restart)(job, Before(live, seen, verdict), progress)
 
@@ -130,9 +130,9 @@ def _cordon(job: ModuleContext, around: drain.Surroundings, names: t.Iterable[st
     taking = [name for name in names if drain.takes_pods(around, name)]
     patch = {"spec": {"unschedulable": True}}
     for name in taking:
-        job.kube.merge("Node", "", name, patch, dry_run=True)
+        job.kube.merge_patch("Node", "", name, patch, dry_run=True)
     for name in taking if not job.check_mode else ():
-        job.kube.merge("Node", "", name, patch)
+        job.kube.merge_patch("Node", "", name, patch)
     return bool(taking)
 
 
@@ -158,7 +158,7 @@ def _free(job: ModuleContext, live: Object, names: list[str], done: Object, prog
 
     :raises Refused: somebody has opened one that was free.
     """
-    pods = views.owned(job.kube.find("Pod", job.namespace).items, live).values()
+    pods = views.owned(job.kube.list_objects("Pod", job.namespace).items, live).values()
     taken = {pod["spec"].get("nodeName") for pod in pods}
     free = [name for name in names if name not in taken]
     if free:

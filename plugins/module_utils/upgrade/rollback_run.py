@@ -11,7 +11,7 @@ from ..cluster.model import Observation
 from ..context import ModuleContext
 from ..deploy import in_use, plan, settings
 from ..errors import raise_first
-from ..k8s.client import live_set
+from ..k8s.client import require_statefulset
 from ..operation.lease import unfinished_restore
 from ..operation.run_context import leased
 from ..server import versions
@@ -23,10 +23,10 @@ from .run import goal_of, left_alone, roll
 def roll_back(job: ModuleContext) -> dict[str, t.Any]:
     """Find the revision, put its template back, bring the members back."""
     kube = job.kube
-    live = live_set(kube, job.namespace, job.name)
+    live = require_statefulset(kube, job.namespace, job.name)
     if job.params["unfinished_only"] and not history.unfinished(live):
         return left_alone(job)
-    revisions = history.owned(kube.find("ControllerRevision", job.namespace).items, live)
+    revisions = history.owned(kube.list_objects("ControllerRevision", job.namespace).items, live)
     target = history.target(revisions, live, job.params["revision"])
     template = history.template_of(target)
     staged = stage.rehearse(
@@ -35,7 +35,7 @@ def roll_back(job: ModuleContext) -> dict[str, t.Any]:
         template,
         stage.Rules(leader_last=True, state="rolling-back", returning=target["metadata"]["name"]),
     )
-    pods = views.owned(kube.find("Pod", job.namespace).items, live).values()
+    pods = views.owned(kube.list_objects("Pod", job.namespace).items, live).values()
     running = {views.container(p["spec"], job.profile.container)["image"] for p in pods}
     wanted = views.container(template["spec"], job.profile.container)["image"]
     moved = [

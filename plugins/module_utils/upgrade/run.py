@@ -16,7 +16,7 @@ from ..cluster.names import STAGED
 from ..context import ModuleContext
 from ..deploy.in_use import close_unused_engine_ports
 from ..errors import BadInput, Refused, call_or_describe_error, raise_first
-from ..k8s.client import live_set
+from ..k8s.client import require_statefulset
 from ..operation import away, model, records
 from ..operation.model import Hold, Stability
 from ..operation.receipt import Receipt
@@ -250,7 +250,7 @@ def restart_one(job: ModuleContext, ordinal: int) -> None:
     """For a module that has only some of ``STEP_SPEC``. :raises Refused: a gate is shut."""
     usual = {name: option.get("default") for name, option in STEP_SPEC.items()}
     job = replace(job, params=usual | job.params)
-    live = live_set(job.kube, job.namespace, job.name)
+    live = require_statefulset(job.kube, job.namespace, job.name)
     seen = job.new_observer(records_installs=True).look()
     raise_first([*update_under_way(seen), *stage.unable(job.kube, stage.Staged(live, live, {}))])
 

@@ -21,9 +21,9 @@ from ..deploy.manifests import config_maps
 from ..deploy.plan import too_large
 from ..deploy.settings import Cluster
 from ..errors import Refused
-from ..k8s.client import Kube, missing_names
-from ..k8s.facts import but_for_new_nodes
-from ..k8s.pod_references import references
+from ..k8s.client import Kube, check_references_exist
+from ..k8s.lookups import ignore_node_size_if_autoscaled
+from ..k8s.pod_references import find_config_references
 from ..server import versions
 from ..server.profiles import Profile
 from ..volumes.record import passing
@@ -69,7 +69,7 @@ def rehearse(kube: Kube, live: Object, template: Object, rules: Rules) -> Staged
         return upgrade_template.patch(live, template, digest, rules.leader_last, rules.state, rules.returning)
 
     meta = live["metadata"]
-    would_be = kube.merge("StatefulSet", meta["namespace"], meta["name"], patch(""), dry_run=True)
+    would_be = kube.merge_patch("StatefulSet", meta["namespace"], meta["name"], patch(""), dry_run=True)
     digest = views.digest(would_be["spec"]["template"])
     return Staged(live, would_be, patch(digest))
 
@@ -97,10 +97,10 @@ def refusals(
         *checks.foreign(seen, namespace),
         *checks.nowhere_to_go(seen, {m.ordinal for m in seen.members}),
         *unable(kube, staged, coming),
-        *too_large(requests, kube.find("Node").items),
+        *too_large(requests, kube.list_objects("Node").items),
         *checks.unhealthy(seen, verdict, seen.members[-1:], staged.live),
     ]
-    return but_for_new_nodes(kube, found)
+    return ignore_node_size_if_autoscaled(kube, found)
 
 
 def unable(
@@ -108,8 +108,8 @@ def unable(
 ) -> list[Refused]:
     """Why no member could start on this template, so that none may go for it."""
     wanted = staged.would_be
-    named = references(wanted["spec"]["template"])
-    found = missing_names(kube, wanted["metadata"]["namespace"], named, coming, what)
+    named = find_config_references(wanted["spec"]["template"])
+    found = check_references_exist(kube, wanted["metadata"]["namespace"], named, coming, what)
     found += [Refused(r.code, r.message) for r in unsettled(staged.live["metadata"].get("annotations") or {})]
     if words := fresh.shut_out(kube, wanted):
         text = f"a member that goes would not come back: {words}"
@@ -233,4 +233,4 @@ def apply(kube: Kube, configs: t.Sequence[Object], force: bool, dry_run: bool = 
 def write(kube: Kube, staged: Staged) -> Object:
     """The template."""
     meta = staged.live["metadata"]
-    return kube.merge("StatefulSet", meta["namespace"], meta["name"], staged.patch)
+    return kube.merge_patch("StatefulSet", meta["namespace"], meta["name"], staged.patch)

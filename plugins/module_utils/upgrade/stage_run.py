@@ -14,7 +14,7 @@ from ..context import ModuleContext
 from ..deploy import config, in_use, manifests, settings
 from ..deploy import plan as deploy_plan
 from ..errors import Refused, raise_first
-from ..k8s.client import live_set
+from ..k8s.client import require_statefulset
 from ..operation.costs import read_costs
 from ..operation.lease import unfinished_restore
 from ..operation.run_context import leased
@@ -34,7 +34,7 @@ def stage_template(job: ModuleContext) -> dict[str, t.Any]:
     if want["probes"] is not None:
         manifests.probes(job.profile, want["probes"], None)
     kube, progress = job.kube, job.progress
-    live = live_set(kube, job.namespace, job.name)
+    live = require_statefulset(kube, job.namespace, job.name)
     where = settings.Cluster(
         job.namespace, job.name, live["spec"].get("replicas", 1), "cluster.local", job.profile
     )

@@ -9,14 +9,14 @@ import typing as t
 from ..cluster.model import Observation
 from ..context import ModuleContext
 from ..errors import BadInput, report_changed_on_error
-from ..k8s.client import live_set
+from ..k8s.client import require_statefulset
 from .resize_run import resized
 from .run import check_times, goal_of, roll
 
 
 def step_partition(job: ModuleContext) -> dict[str, t.Any]:
     """Find out how far to go, then go."""
-    live = live_set(job.kube, job.namespace, job.name)
+    live = require_statefulset(job.kube, job.namespace, job.name)
     leader_last = live["spec"].get("updateStrategy", {}).get("type") == "OnDelete"
 
     def goal(seen: Observation) -> t.Any:

@@ -14,7 +14,7 @@ from ..cluster.names import FINISHED, PREVIOUS, RESTARTING, RETURNING, STAGED, S
 from ..deploy import config, manifests, settings
 from ..deploy.kept_settings import MemberConfig
 from ..deploy.settings import Cluster
-from ..k8s.asked import resources, texts
+from ..k8s.option_validation import stringify_values, validate_resources
 from ..server import defaults, toml, versions
 from ..server.defaults import Settings
 from ..server.keys import KEYS
@@ -47,7 +47,7 @@ def changed(where: Cluster, template: Object, want: Options, config_map: str) ->
         container["image"] = wanted
 
     if want.get("resources") is not None:
-        container["resources"] = resources("resources", want["resources"])
+        container["resources"] = validate_resources("resources", want["resources"])
 
     if want.get("probes") is not None and not _has_probes_of_first_release(where, template, want["probes"]):
         made = manifests.probes(where.profile, want["probes"], versions.parse(container["image"]))
@@ -57,7 +57,7 @@ def changed(where: Cluster, template: Object, want: Options, config_map: str) ->
 
     if want.get("env"):
         config.own_env(where.profile, want["env"])
-        own = texts("env", want["env"])
+        own = stringify_values("env", want["env"])
         env = [variable for variable in container.get("env", []) if variable["name"] not in own]
         env += [{"name": name, "value": value} for name, value in own.items()]
         container["env"] = env

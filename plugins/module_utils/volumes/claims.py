@@ -13,7 +13,7 @@ from ..aliases import Object
 from ..cluster import names
 from ..errors import Conflict, Refused, retry_on_conflict
 from ..k8s.client import Kube
-from ..k8s.objects import owners
+from ..k8s.objects import get_owner_uids
 from ..wait import poll_until_timeout
 from . import data_note
 from .data_note import DataNote
@@ -33,11 +33,11 @@ def note_data(
     written: set[str] = set()
 
     def write() -> None:
-        for claim in kube.find(KIND, namespace).items:
+        for claim in kube.list_objects(KIND, namespace).items:
             name = claim["metadata"]["name"]
             patch = data_note.patch(claim, wanted[name]) if name in wanted else None
             if patch and name not in written:
-                kube.merge(KIND, namespace, name, patch, dry_run)
+                kube.merge_patch(KIND, namespace, name, patch, dry_run)
                 written.add(name)
 
     if wanted:
@@ -54,7 +54,7 @@ def delete_claim(kube: Kube, claim: Object, dry_run: bool = False) -> None:
         meta = claim["metadata"]
         try:
             if patch:
-                kube.merge(KIND, meta["namespace"], meta["name"], patch, dry_run)
+                kube.merge_patch(KIND, meta["namespace"], meta["name"], patch, dry_run)
             break
         except Conflict:  # a claim's status is written by others too, as when its pod has just gone
             fresh = kube.get(KIND, meta["name"], meta["namespace"])
@@ -76,7 +76,7 @@ def retain(kube: Kube, set_object: Object, pods: t.AbstractSet[str], seconds: fl
         "metadata": {"resourceVersion": meta["resourceVersion"]},
         "spec": {"persistentVolumeClaimRetentionPolicy": policy},
     }
-    written = kube.merge("StatefulSet", meta["namespace"], meta["name"], patch)
+    written = kube.merge_patch("StatefulSet", meta["namespace"], meta["name"], patch)
     generation = written["metadata"]["generation"]
     ours = pods | {meta["uid"]}
 
@@ -85,7 +85,7 @@ def retain(kube: Kube, set_object: Object, pods: t.AbstractSet[str], seconds: fl
         # only where the member has a pod.
         live = kube.get("StatefulSet", meta["name"], meta["namespace"]) or {}
         seen = live.get("status", {}).get("observedGeneration", 0) >= generation
-        owned = [claim for claim in _of_set(kube, set_object) if owners(claim) & ours]
+        owned = [claim for claim in _of_set(kube, set_object) if get_owner_uids(claim) & ours]
         if seen and not owned:
             return
         for claim in owned if seen else ():
@@ -100,11 +100,11 @@ def _disown(kube: Kube, claim: Object, ours: t.Container[str]) -> None:
     left = [owner for owner in meta["ownerReferences"] if owner["uid"] not in ours]
     patch = {"metadata": {"resourceVersion": meta["resourceVersion"], "ownerReferences": left or None}}
     with contextlib.suppress(Conflict):
-        kube.merge("PersistentVolumeClaim", meta["namespace"], meta["name"], patch)
+        kube.merge_patch("PersistentVolumeClaim", meta["namespace"], meta["name"], patch)
 
 
 def _of_set(kube: Kube, set_object: Object) -> list[Object]:
     """The claims that the set has made, and may delete."""
     meta = set_object["metadata"]
-    every = kube.find(KIND, meta["namespace"]).items
+    every = kube.list_objects(KIND, meta["namespace"]).items
     return names.claims_of(every, meta["name"], set_object, ())

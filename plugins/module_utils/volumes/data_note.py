@@ -15,7 +15,7 @@ from ..cluster.model import Observation, Pod, SetView
 from ..cluster.names import CLAIMS, PREFIX, PROFILE, claim_name, claims_of, data_template, going
 from ..cluster.views import pod_view, set_view
 from ..errors import Refused
-from ..k8s.objects import ordinals_of
+from ..k8s.objects import get_desired_ordinals
 from ..operation.notes import MOST
 from ..server import versions
 from ..server.profiles import Profile, container
@@ -170,5 +170,5 @@ def unnoted(set_object: Object, profile: Profile, claims: t.Mapping[str, Object]
     note = DataNote(server["image"], spec["replicas"])
 
     template = data_template(set_object)
-    expected = [claim_name(name, ordinal, template) for ordinal in ordinals_of(set_object)]
+    expected = [claim_name(name, ordinal, template) for ordinal in get_desired_ordinals(set_object)]
     return [name for name in expected if name not in claims or patch(claims[name], note)]

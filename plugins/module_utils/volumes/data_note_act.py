@@ -28,7 +28,7 @@ def note_members(observer: Observer, dry_run: bool) -> tuple[list[str], list[str
         return [], []
 
     profile = observer.profile_of(live) if observer.profile_of else observer.profile
-    there = {claim["metadata"]["name"]: claim for claim in kube.find(KIND, namespace).items}
+    there = {claim["metadata"]["name"]: claim for claim in kube.list_objects(KIND, namespace).items}
     silent = data_note.unnoted(live, profile, there)
     if not silent or not there.keys() >= set(silent):
         return [], silent

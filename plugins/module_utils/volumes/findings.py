@@ -12,7 +12,7 @@ from ..cluster.claim_findings import about
 from ..cluster.model import Claim, Mount, Reason
 from ..cluster.names import claim_name
 from ..cluster.views import intruders
-from ..k8s.quantities import quantity
+from ..k8s.quantities import parse_quantity
 from .model import (
     Class,
     Facts,
@@ -130,7 +130,7 @@ def _set(owner: Owner) -> t.Iterator[Reason]:
 def _against_template(claim: Claim, wanted: Template) -> t.Iterator[Reason]:
     """Is it the claim that the template asks for?"""
     name = claim.name
-    if quantity(claim.size) < quantity(wanted.size):
+    if parse_quantity(claim.size) < parse_quantity(wanted.size):
         yield about(claim, "claim_size", f"{name} asks for {claim.size}, the template for {wanted.size}")
 
     if wanted.storage_class is not None and claim.storage_class != wanted.storage_class:
@@ -200,7 +200,7 @@ def _worth_knowing(claim: Claim, wanted: Template, seen: Facts) -> t.Iterator[Re
     if found and found.reclaim == "Delete":
         text = f"data at risk: volume {claim.volume} is deleted with {claim.name}"
         yield about(claim, "reclaim_delete", text)
-    if quantity(claim.size) > quantity(wanted.size):
+    if parse_quantity(claim.size) > parse_quantity(wanted.size):
         text = f"{claim.name} asks for {claim.size}, the template for {wanted.size}"
         yield about(claim, "claim_larger", text)
 

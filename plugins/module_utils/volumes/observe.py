@@ -25,9 +25,9 @@ from ..cluster.views import (
 )
 from ..errors import call_or_describe_error
 from ..k8s.client import Kube
-from ..k8s.connections import POOL
-from ..k8s.events import event_time, event_words, newest_event
-from ..k8s.objects import ordinals_of
+from ..k8s.connections import MAX_POOL_CONNECTIONS
+from ..k8s.event_messages import find_relevant_event, format_relevant_event, get_event_timestamp
+from ..k8s.objects import get_desired_ordinals
 from .model import Facts, Owner, Template, Volume, class_view, volume_view
 
 T = t.TypeVar("T")
@@ -47,20 +47,20 @@ class Storage:
         :raises PcError: the set or the claims could not be read; what else could not be is among the facts.
         """
         start = time.monotonic()
-        before = self.kube.requests
-        with ThreadPoolExecutor(max_workers=POOL) as pool:
+        before = self.kube.request_count
+        with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
             seen = self._look(pool)
         return replace(
-            seen, took_ms=round((time.monotonic() - start) * 1000), requests=self.kube.requests - before
+            seen, took_ms=round((time.monotonic() - start) * 1000), requests=self.kube.request_count - before
         )
 
     def _look(self, pool: ThreadPoolExecutor) -> Facts:
         asked_set = pool.submit(self.kube.get, "StatefulSet", self.name, self.namespace)
         asked_pods = pool.submit(
-            call_or_describe_error, Reason, lambda: self.kube.find("Pod", self.namespace).items
+            call_or_describe_error, Reason, lambda: self.kube.list_objects("Pod", self.namespace).items
         )
         asked_snapshots = pool.submit(call_or_describe_error, Reason, self._snapshots)
-        claims = self.kube.find("PersistentVolumeClaim", self.namespace).items
+        claims = self.kube.list_objects("PersistentVolumeClaim", self.namespace).items
 
         sts = asked_set.result()
         pods = asked_pods.result()
@@ -115,7 +115,7 @@ class Storage:
             found[claim.name] = replace(
                 claim,
                 usage=room,
-                words=event_words(events, claim.uid),
+                words=format_relevant_event(events, claim.uid),
                 heard=heard_at(events, claim.uid),
             )
         return replace(
@@ -131,16 +131,16 @@ class Storage:
         return None if found is None else view(found)
 
     def _usages(self, node: str) -> dict[str, Usage]:
-        return usages(self.kube.stats(node), self.namespace)
+        return usages(self.kube.read_kubelet_stats(node), self.namespace)
 
     def _snapshots(self) -> frozenset[str] | None:
-        found = self.kube.find("VolumeSnapshotClass")
-        exists = bool(found.version)  # as every list that there is has one
+        found = self.kube.list_objects("VolumeSnapshotClass")
+        exists = bool(found.resource_version)  # as every list that there is has one
         return frozenset(each["driver"] for each in found.items) if exists else None
 
     def _events(self) -> list[Object]:
-        return self.kube.find(
-            "Event", self.namespace, fields="involvedObject.kind=PersistentVolumeClaim"
+        return self.kube.list_objects(
+            "Event", self.namespace, field_selector="involvedObject.kind=PersistentVolumeClaim"
         ).items
 
 
@@ -158,7 +158,7 @@ def owner_view(sts: Object, pods: list[Object]) -> Owner:
 
     return Owner(
         name=meta["name"],
-        ordinals=ordinals_of(sts),
+        ordinals=get_desired_ordinals(sts),
         templates=tuple(_template(each, pod_spec) for each in spec.get("volumeClaimTemplates", [])),
         labels=spec["selector"].get("matchLabels", {}),
         uids=frozenset([meta["uid"], *pod_uids]),
@@ -201,4 +201,4 @@ def claim_views(
 
 def heard_at(events: list[Object], uid: str) -> float | None:
     """When those words were said."""
-    return seconds(event_time(newest_event(events, uid)))
+    return seconds(get_event_timestamp(find_relevant_event(events, uid)))

@@ -26,7 +26,7 @@ def set_protection(job: ModuleContext) -> dict[str, t.Any]:
 
     live = job.kube.get("StatefulSet", job.name, job.namespace)
     template = names.data_template(live) if live else names.TEMPLATE
-    users = job.params["users"] or [job.kube.user()]
+    users = job.params["users"] or [job.kube.read_username()]
     wanted = protection.objects(job.namespace, job.name, template, users)
     written = protection.put(job.kube, wanted, job.check_mode)
     return {"changed": bool(written), "summary": f"{job.name} may be deleted by {', '.join(users)} alone"}

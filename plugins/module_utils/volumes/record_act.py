@@ -50,7 +50,7 @@ def _attempt(observer: Observer, check_mode: bool) -> tuple[Recorded, bool]:
     owner = owner_view(live, [])
     template = names.data_template(live)
     expected = [names.claim_name(name, ordinal, template) for ordinal in owner.ordinals]
-    listed = claim_views(kube.find("PersistentVolumeClaim", namespace).items, owner, {})
+    listed = claim_views(kube.list_objects("PersistentVolumeClaim", namespace).items, owner, {})
     now = claim_findings.bound(listed)
     left = record.unrecorded(expected, now, owner.annotations)
     if not left:
@@ -83,5 +83,7 @@ def _write(observer: Observer, check_mode: bool) -> tuple[Reason, ...]:
     note = claim_findings.claims_note(seen.set.annotations, own)
     patch = {"metadata": {"resourceVersion": seen.set.version, "annotations": note}}
     kube, namespace, name = observer.kube, observer.namespace, observer.name
-    wrote = call_or_describe_error(Reason, kube.merge, "StatefulSet", namespace, name, patch, check_mode)
+    wrote = call_or_describe_error(
+        Reason, kube.merge_patch, "StatefulSet", namespace, name, patch, check_mode
+    )
     return (wrote,) if isinstance(wrote, Reason) else ()

@@ -13,7 +13,7 @@ import secrets
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Right
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
 
 from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, Object, Run, kubectl
@@ -229,7 +229,7 @@ def test_without_the_right_to_secrets_a_deployment_says_so_and_changes_nothing(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     cluster.env["K8S_AUTH_KUBECONFIG"] = operator(
-        "observe", "deploy", "administrator", "api-server", without=Right("get", "secrets")
+        "observe", "deploy", "administrator", "api-server", without=Permission("get", "secrets")
     ).kubeconfig
     before = cluster.versions()
     failure = cluster.play("deploy", **V0_4).failure()

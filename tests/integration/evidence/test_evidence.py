@@ -21,7 +21,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.context 
     ModuleContext,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence.run import collect_evidence
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import EVIDENCE, Right
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import (
+    EVIDENCE_PERMISSIONS,
+    Permission,
+)
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_evidence
 
 from tests.integration.support.access.operator_account import Operator, less
@@ -154,7 +157,7 @@ def tells_what_happened(files: dict[str, bytes]) -> None:
 def each_missing_right_is_one_missing_part(cluster: Cluster, account: Operator, folder: pathlib.Path) -> None:
     name = f"placement-center-evidence-{cluster.namespace}"
     role = json.loads(kubectl("get", "role", name, "-n", cluster.namespace, "-o", "json"))
-    for right in EVIDENCE:
+    for right in EVIDENCE_PERMISSIONS:
         grant(cluster, name, less(role["rules"], right))
         found = collect(cluster, folder, kubeconfig=account.kubeconfig, tail=10)
         hurt = {item["item"] for item in found["failed_items"]}
@@ -164,7 +167,7 @@ def each_missing_right_is_one_missing_part(cluster: Cluster, account: Operator, 
     grant(cluster, name, role["rules"])
 
 
-def missing(right: Right) -> set[str]:
+def missing(right: Permission) -> set[str]:
     if right.resource.startswith("pods"):
         return {part for part in PARTS if part.startswith("logs/")}
     return {f"objects/{right.resource}.json"}

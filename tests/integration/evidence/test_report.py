@@ -10,7 +10,7 @@ import pathlib
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Right
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
 
 from tests.integration.support.access.operator_account import Operator
 from tests.integration.support.cluster import NAME, Cluster, Object, wait_healthy
@@ -103,7 +103,7 @@ def test_without_the_right_to_backups_the_receipts_are_drawn_all_the_same(
     cluster: Cluster, operator: t.Callable[..., Operator], tmp_path: pathlib.Path
 ) -> None:
     kubeconfig = operator(
-        "report", without=Right("list", "volumesnapshotcontents", "snapshot.storage.k8s.io", True)
+        "report", without=Permission("list", "volumesnapshotcontents", "snapshot.storage.k8s.io", True)
     ).kubeconfig
     deployed(cluster)
     upgrade(cluster, "0.4.0")

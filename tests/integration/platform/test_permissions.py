@@ -8,7 +8,10 @@ import json
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import HEALTH, Right
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import (
+    HEALTH_PERMISSIONS,
+    Permission,
+)
 
 from tests.integration.support.access.operator_account import Operator, less
 from tests.integration.support.cluster import NAME, XFS, Cluster, kubectl, wait_healthy
@@ -64,12 +67,12 @@ def test_without_node_statistics_free_space_is_a_concern_unless_it_is_demanded(
         "nodes/proxy" in r["message"] for r in found["reasons"]
     )
     assert look(cluster.namespace, kubeconfig=kubeconfig, **SPACE_OFF)["healthy"]
-    for right in HEALTH:
+    for right in HEALTH_PERMISSIONS:
         admin_takes_away_and_gives_back(cluster, kubeconfig, right)
 
 
-def admin_takes_away_and_gives_back(cluster: Cluster, kubeconfig: str, right: Right) -> None:
-    kind = "ClusterRole" if right.everywhere else "Role"
+def admin_takes_away_and_gives_back(cluster: Cluster, kubeconfig: str, right: Permission) -> None:
+    kind = "ClusterRole" if right.is_cluster_scoped else "Role"
     name = f"placement-center-observe-{cluster.namespace}"
     role = json.loads(kubectl("get", kind, name, "-n", cluster.namespace, "-o", "json"))
     poorer = {**role, "metadata": {"name": name}, "rules": less(role["rules"], right)}
@@ -91,7 +94,7 @@ def test_a_deployment_asks_for_what_its_proof_will_need(
     cluster: Cluster, operator: t.Callable[..., Operator]
 ) -> None:
     cluster.env["K8S_AUTH_KUBECONFIG"] = operator(
-        "observe", "deploy", "api-server", without=Right("list", "events")
+        "observe", "deploy", "api-server", without=Permission("list", "events")
     ).kubeconfig
     failure = cluster.play("deploy").failure()
     assert failure["reason"] == "forbidden" and "list events" in failure["msg"]

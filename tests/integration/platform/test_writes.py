@@ -24,13 +24,15 @@ def test_our_own_patch_is_no_foreign_owner(space: str) -> None:
     with pytest.raises(Conflict):
         kube.create(wish)
     stale = kube.apply(wish)["metadata"]["resourceVersion"]
-    assert kube.merge("ConfigMap", space, "x", {"metadata": {"resourceVersion": stale}, "data": {"a": "2"}})[
-        "data"
-    ] == {"a": "2", "b": "1"}
+    assert kube.merge_patch(
+        "ConfigMap", space, "x", {"metadata": {"resourceVersion": stale}, "data": {"a": "2"}}
+    )["data"] == {"a": "2", "b": "1"}
     with pytest.raises(Conflict):
-        kube.merge("ConfigMap", space, "x", {"metadata": {"resourceVersion": stale}, "data": {"a": "3"}})
+        kube.merge_patch(
+            "ConfigMap", space, "x", {"metadata": {"resourceVersion": stale}, "data": {"a": "3"}}
+        )
     assert kube.apply({**wish, "data": {"a": "4", "b": "1"}})["data"]["a"] == "4"
     kubectl("patch", "configmap", "x", "-n", space, "--type=merge", "-p", '{"data":{"b":"9"}}')
-    kube.merge("ConfigMap", space, "x", {"data": {"a": "5"}})
+    kube.merge_patch("ConfigMap", space, "x", {"data": {"a": "5"}})
     with pytest.raises(FieldConflict, match=r"\.data\.b"):
         kube.apply({**wish, "data": {"a": "6", "b": "1"}})

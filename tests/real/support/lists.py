@@ -18,7 +18,9 @@ from concurrent.futures import ThreadPoolExecutor
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.connections import POOL
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.connections import (
+    MAX_POOL_CONNECTIONS,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.calls import Comparer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.protocol import framed, text
@@ -102,7 +104,7 @@ def main(port: str) -> None:
     before = _peak()
     kube = Kube({"host": f"http://127.0.0.1:{port}", "api_key": "none"})
     start = time.monotonic()
-    with ThreadPoolExecutor(max_workers=POOL) as pool:
+    with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
         found = Comparer(kube, "n", PROFILES["v0_4"], pool, whole_leader=True).compare(PODS, 1)
     seconds = time.monotonic() - start
     grown = _peak() - before

@@ -98,7 +98,7 @@ class Attacker:
 
         def answer() -> None:
             while not ended.wait(0.2):
-                for job in kube.find("Job", self.namespace).items:
+                for job in kube.list_objects("Job", self.namespace).items:
                     name = job["metadata"]["name"]
                     if name not in answered:
                         with contextlib.suppress(PcError):

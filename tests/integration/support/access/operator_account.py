@@ -9,7 +9,7 @@ import pathlib
 import subprocess
 
 import yaml
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Right
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import Permission
 
 from tests.integration.support.cluster import Cluster, Object, kubectl
 from tests.integration.support.eventually import until
@@ -22,7 +22,7 @@ class Operator:
     """A service account with the rights of some files, and a kubeconfig of its own."""
 
     def __init__(
-        self, cluster: Cluster, folder: pathlib.Path, *files: str, without: Right | None = None
+        self, cluster: Cluster, folder: pathlib.Path, *files: str, without: Permission | None = None
     ) -> None:
         self.cluster, self.made = cluster, list[Object]()
         kubectl("create", "namespace", cluster.namespace)
@@ -58,7 +58,7 @@ class Operator:
         trial = ("create", "configmap", "fence-trial", "-n", "default", "--dry-run=server")
         until(lambda: FENCED in said_to(self.kubeconfig, *trial), what="the fence stands")
 
-    def grant(self, role: Object, without: Right | None = None) -> None:
+    def grant(self, role: Object, without: Permission | None = None) -> None:
         """Make a Role of its own name, and bind it."""
         space = role["metadata"].get("namespace", self.cluster.namespace)
         name = f"{role['metadata']['name']}-{self.cluster.namespace}"
@@ -105,7 +105,7 @@ def documented(file: str) -> list[Object]:
     return list(found.get("items", [found]))
 
 
-def less(rules: list[Object], without: Right | None) -> list[Object]:
+def less(rules: list[Object], without: Permission | None) -> list[Object]:
     """The rules without one verb on one resource."""
     kept = []
     for rule in rules:

@@ -77,7 +77,7 @@ def once(cluster: Cluster, module: str, died: t.Iterable[str], **options: t.Any)
 @contextlib.contextmanager
 def dying(died: t.Container[str]) -> t.Iterator[None]:
     """End this process as ``kill -9`` does, once the API server has taken a write that is none of these."""
-    act, step, send = Replacement.act, Stepper.act, Kube._json
+    act, step, send = Replacement.act, Stepper.act, Kube._request_json
     under_way = [""]
 
     def die(write: str) -> None:
@@ -114,7 +114,7 @@ def dying(died: t.Container[str]) -> t.Iterator[None]:
     with (
         mock.patch.object(Replacement, "act", acting),
         mock.patch.object(Stepper, "act", stepping),
-        mock.patch.object(Kube, "_json", sending),
+        mock.patch.object(Kube, "_request_json", sending),
     ):
         yield
 

@@ -27,10 +27,14 @@ OTHER = {"kubeconfig": {"clusters": []}, "proxy": "http://p"}  # not plain, so k
 
 # the module that cannot be imported, who wants it, what is to be typed
 CASES: list[tuple[str, t.Callable[[], t.Any], str]] = [
-    ("kubernetes", lambda: connections.through_core(OTHER), "PYTHON -m pip install kubernetes, or "),
+    (
+        "kubernetes",
+        lambda: connections.connect_with_kubernetes_core(OTHER),
+        "PYTHON -m pip install kubernetes, or ",
+    ),
     (
         "ansible_collections.kubernetes.core.plugins.module_utils.k8s",
-        lambda: connections.through_core(OTHER),
+        lambda: connections.connect_with_kubernetes_core(OTHER),
         "ansible-galaxy collection install kubernetes.core",
     ),
     (
@@ -70,7 +74,7 @@ def test_a_library_is_missing(
 
 def test_what_the_client_brings_along_is_not_asked_for_by_name(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
-        connections, "MISSING", ModuleNotFoundError("No module named 'urllib3'", name="urllib3")
+        connections, "URLLIB3_IMPORT_ERROR", ModuleNotFoundError("No module named 'urllib3'", name="urllib3")
     )
     with pytest.raises(MissingLibrary, match="urllib3") as caught:
         transport.Transport({"host": "https://h", "api_key": "k"}, 1)

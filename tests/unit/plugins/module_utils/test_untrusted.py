@@ -21,8 +21,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import output
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.expand import plan
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import expiry, rest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import quantity
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import credential_expiry, rest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import parse_quantity
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import notes
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import Redactor
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report import facts
@@ -96,7 +96,7 @@ def test_a_truth_value_is_no_number() -> None:
 def test_a_quantity_has_a_size_that_can_be_counted() -> None:
     for text in ("1e999999999", "9" * 5000, "1e-999999999"):
         with pytest.raises(ValueError):
-            quantity(text)
+            parse_quantity(text)
 
 
 # Documents as they are written, of which a part may have become anything.
@@ -233,7 +233,7 @@ READERS = {
     "health": Reader(lambda said: metrics.ready(200, said), "health"),
     "life": Reader(lambda said: metrics.alive(503, said), "health"),
     "a call's end": Reader(lambda said: protocol.grpc_status({}, said), "status"),
-    "a refusal": Reader(rest.status_object, "refusal"),
+    "a refusal": Reader(rest.parse_status_object, "refusal"),
     "a paper": Reader(text(paper), "paper"),
     "a manifest of all volumes": Reader(text(paper), "all volumes"),
     "a proof": Reader(text(lambda said: manifest.proven(said, "b", (KEY,))), "proof"),
@@ -250,8 +250,8 @@ READERS = {
     ),
     "an identity": Reader(text(lambda said: verify.rewritten(said, Who(1, "a"), Who(2, "b"))), "who"),
     "a receipt": Reader(lambda said: facts.operation(parse_json(said)), "journal", (ValueError,)),
-    "a token": Reader(text(expiry.token_until), "who"),
-    "a certificate": Reader(expiry.valid_until, "who"),
+    "a token": Reader(text(credential_expiry.read_token_expiry), "who"),
+    "a certificate": Reader(credential_expiry.read_certificate_expiry, "who"),
     "TOML": Reader(text(toml.parse), "status", (ValueError,)),
     "settings to show": Reader(text(lambda said: Redactor().redact_config(said)), "refusal"),
     "last words": Reader(text(output.last_words), "status"),

@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import snapshot
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifest import BackupRef
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 
 from tests.messages import mentions
 
@@ -26,7 +26,7 @@ def runner(*namespaces: str) -> t.Any:
         {"spec": {"volumeSnapshotRef": {"namespace": each}, "source": {"snapshotHandle": "snap-1"}}}
         for each in namespaces
     ]
-    kube = SimpleNamespace(get=lambda *_what: None, find=lambda _kind: Found(contents, "1"))
+    kube = SimpleNamespace(get=lambda *_what: None, find=lambda _kind: ObjectList(contents, "1"))
     return SimpleNamespace(kube=kube)
 
 

@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifest, snapshot
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifest import Keys
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import Store
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found, Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
 
 Object = dict[str, t.Any]
 
@@ -25,15 +25,17 @@ class Shelf:
     def __init__(self, *objects: Object) -> None:
         self.objects = objects
 
-    def find(self, kind: str, namespace: str = "", selector: str = "", fields: str = "") -> Found:
+    def list_objects(
+        self, kind: str, namespace: str = "", label_selector: str = "", field_selector: str = ""
+    ) -> ObjectList:
         """By kind, namespace and the labels that the selector names."""
-        wanted = [part.partition("=") for part in selector.split(",") if part]
+        wanted = [part.partition("=") for part in label_selector.split(",") if part]
         mine = [
             o
             for o in self.objects
             if o["kind"] == kind and o["metadata"].get("namespace", namespace) == namespace
         ]
-        return Found(
+        return ObjectList(
             [
                 o
                 for o in mine

@@ -26,7 +26,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import Observer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Unreachable
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import findings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.observe import Storage
@@ -73,7 +73,7 @@ class Api:
     now = staticmethod(time.time)
 
     def __init__(self) -> None:
-        self.requests = 0
+        self.request_count = 0
         request = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
         self.claim: Object = {
             "metadata": {"name": CLAIM, "uid": "claim", "resourceVersion": "1"},
@@ -117,11 +117,11 @@ class Api:
         }
         return {"StatefulSet": self.set, "PersistentVolume": volume, "Node": {}}[kind]
 
-    def find(self, kind: str, namespace: str = "", fields: str = "") -> Found:
+    def list_objects(self, kind: str, namespace: str = "", field_selector: str = "") -> ObjectList:
         found = {"Pod": self.pods, "PersistentVolumeClaim": [self.claim] if self.there else []}
-        return Found(found.get(kind, []), "1")
+        return ObjectList(found.get(kind, []), "1")
 
-    def stats(self, node: str) -> Object:
+    def read_kubelet_stats(self, node: str) -> Object:
         if not self.allowed:
             raise Forbidden("no statistics")
         return {"pods": [{"volume": [self.usage]}]}

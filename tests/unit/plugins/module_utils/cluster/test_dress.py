@@ -13,7 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.connecti
 from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import fresh
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Forbidden
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found, Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 Object = dict[str, t.Any]
@@ -271,15 +271,17 @@ def test_a_module_asks_for_the_set_once_it_makes_something(
             raise Forbidden("no")
         return SET if kind == "StatefulSet" else {"spec": {"selector": {"cost": "42"}}}
 
-    def find(_kube: Kube, kind: str, _space: str) -> Found:
+    def find(_kube: Kube, kind: str, _space: str) -> ObjectList:
         asked.append(kind)
         if not may_see_all:
             raise Forbidden("no")
-        return Found([], "1")
+        return ObjectList([], "1")
 
     monkeypatch.setattr(Kube, "get", get)
-    monkeypatch.setattr(Kube, "find", find)
-    monkeypatch.setattr(Kube, "_json", lambda _kube, _method, _path, _doing, body, **_more: sent.append(body))
+    monkeypatch.setattr(Kube, "list_objects", find)
+    monkeypatch.setattr(
+        Kube, "_request_json", lambda _kube, _method, _path, _doing, body, **_more: sent.append(body)
+    )
     given = {**dict.fromkeys(AUTH_SPEC), "host": "http://127.0.0.1:9", "api_key": "k", "request_timeout": 1}
     job = ModuleContext(
         {**given, "namespace": "n", "name": "pc", "labels": {"told": 1}, "annotations": {}}, False

@@ -13,8 +13,8 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Verdict
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import Observer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import Reply
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import HttpResponse
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from hypothesis import given
 from hypothesis import strategies as st
@@ -74,7 +74,7 @@ class Api:
     """A namespace with three members that are well, into which others can put things."""
 
     def __init__(self) -> None:
-        self.requests = 0
+        self.request_count = 0
         meta = {**CONTRACT_SET["metadata"], "uid": "set", "annotations": {}}
         self.set = {**copy.deepcopy(CONTRACT_SET), "metadata": meta, "status": {"observedGeneration": 1}}
         self.members = [member_pod(ordinal) for ordinal in range(3)]
@@ -94,20 +94,22 @@ class Api:
     def now(self) -> float:
         return time.time()
 
-    def find(self, kind: str, _namespace: str = "", fields: str = "") -> Found:
-        return Found(self.found.get(kind, []), "1")
+    def list_objects(self, kind: str, _namespace: str = "", field_selector: str = "") -> ObjectList:
+        return ObjectList(self.found.get(kind, []), "1")
 
-    def stats(self, _node: str) -> Object:
+    def read_kubelet_stats(self, _node: str) -> Object:
         figures = {"capacityBytes": 100, "availableBytes": 50, "inodes": 100, "inodesFree": 50}
         figures["time"] = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())  # type: ignore[assignment]
         refs = [{"name": name, "namespace": "ns"} for name in self.claims]
         return {"pods": [{"volume": [{**figures, "pvcRef": ref}]} for ref in refs]}
 
-    def proxy(self, _namespace: str, pod: str, _port: int, path: str, *_body: t.Any, **_how: t.Any) -> Reply:
+    def proxy(
+        self, _namespace: str, pod: str, _port: int, path: str, *_body: t.Any, **_how: t.Any
+    ) -> HttpResponse:
         if path == PROFILE.ready_path:
-            return Reply(200, {}, b'{"status": "ready"}')
+            return HttpResponse(200, {}, b'{"status": "ready"}')
         if path == PROFILE.alive_path:
-            return Reply(200, {}, b'{"status": "alive"}')
+            return HttpResponse(200, {}, b'{"status": "alive"}')
         own = PROFILE.member_id(int(pod.rpartition("-")[2]))
         lead = own == 1
         said = {
@@ -121,7 +123,7 @@ class Api:
             "millis_since_quorum_ack": 4 if lead else None,
             "running_state": {"Ok": None},
         }
-        return Reply(200, {}, frame(json.dumps(dict.fromkeys(PROFILE.groups, said))))
+        return HttpResponse(200, {}, frame(json.dumps(dict.fromkeys(PROFILE.groups, said))))
 
 
 def look(api: Api) -> Verdict:

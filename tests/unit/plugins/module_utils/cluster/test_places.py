@@ -10,7 +10,7 @@ from dataclasses import replace
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import places
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.checks import nowhere_to_go
 
 from .test_neighbours import Api, look
@@ -129,8 +129,8 @@ class Closed(Api):
         found = super().get(kind, name)
         return {**found, **node(name, **CORDONED)} if kind == "Node" and found else found
 
-    def find(self, kind: str, _namespace: str = "", fields: str = "") -> Found:
-        return Found([node("node", **CORDONED)], "1") if kind == "Node" else super().find(kind)
+    def list_objects(self, kind: str, _namespace: str = "", field_selector: str = "") -> ObjectList:
+        return ObjectList([node("node", **CORDONED)], "1") if kind == "Node" else super().list_objects(kind)
 
 
 def test_it_is_seen_at_one_look() -> None:

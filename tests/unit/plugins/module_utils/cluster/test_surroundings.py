@@ -15,7 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.views import seconds
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found, Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
 
 from .test_verdict import pod
 
@@ -31,8 +31,8 @@ class Api:
             {"reason": reason, "message": f"says {reason}", "lastTimestamp": at} for reason, at in said
         ]
 
-    def find(self, _kind: str, _namespace: str, fields: str) -> Found:
-        return Found(self.events if fields == "involvedObject.uid=uid-2" else [], "1")
+    def list_objects(self, _kind: str, _namespace: str, field_selector: str) -> ObjectList:
+        return ObjectList(self.events if field_selector == "involvedObject.uid=uid-2" else [], "1")
 
     def now(self) -> float:
         return seconds(NOW) or 0.0
@@ -67,10 +67,10 @@ class Logs:
         self.text = text
         self.asked = 0
 
-    def log(
-        self, _namespace: str, name: str, container: str, _lines: int, before: bool, seconds: float
+    def read_pod_log(
+        self, _namespace: str, name: str, container: str, _lines: int, previous: bool, timeout_seconds: float
     ) -> str:
-        assert (name, container, before) == ("pc-2", "init", True) and seconds <= 1
+        assert (name, container, previous) == ("pc-2", "init", True) and timeout_seconds <= 1
         self.asked += 1
         if self.text is None:
             raise Forbidden("no")

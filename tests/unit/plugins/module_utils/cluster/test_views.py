@@ -8,7 +8,9 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import views
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.events import create_failure
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.event_messages import (
+    find_pod_creation_error,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from ..contract import CONTRACT_SET
@@ -271,7 +273,7 @@ EVENTS: list[tuple[str, list[dict[str, t.Any]], str]] = [
 
 @pytest.mark.parametrize("events, words", [c[1:] for c in EVENTS], ids=[c[0] for c in EVENTS])
 def test_the_controllers_last_word_on_making_a_pod_counts(events: list[dict[str, t.Any]], words: str) -> None:
-    assert create_failure(events) == words
+    assert find_pod_creation_error(events) == words
 
 
 def test_only_the_last_minutes_warnings_about_the_members_are_kept_oldest_first() -> None:

@@ -18,7 +18,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.s
     VolumeCopier,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import rest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import State
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import Answer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
@@ -41,7 +41,7 @@ class Recorded:
         self.used: set[Right] = set()
 
     def uses(self, verb: str, kind: str, part: str = "") -> None:
-        self.used.add((verb, rest.KINDS[kind][1] + part))
+        self.used.add((verb, rest.API_RESOURCE_BY_KIND[kind][1] + part))
 
     def get(self, kind: str, name: str, _namespace: str = "") -> Object | None:
         self.uses("get", kind)
@@ -50,18 +50,20 @@ class Recorded:
     def exists(self, kind: str, name: str, _namespace: str) -> bool:
         return bool(self.get(kind, name))
 
-    def find(self, kind: str, _namespace: str = "", _selector: str = "") -> Found:
+    def list_objects(self, kind: str, _namespace: str = "", _selector: str = "") -> ObjectList:
         self.uses("list", kind)
-        return Found([each for (other, _name), each in self.live.items() if other == kind], "1")
+        return ObjectList([each for (other, _name), each in self.live.items() if other == kind], "1")
 
     def wait_for_change(self, kind: str, *_when: t.Any) -> None:
         self.uses("watch", kind)
 
-    def log(self, *_what: t.Any) -> str:
+    def read_pod_log(self, *_what: t.Any) -> str:
         self.uses("get", "Pod", "/log")
         return ""
 
-    def merge(self, kind: str, _namespace: str, name: str, patch: Object, _dry_run: bool = False) -> Object:
+    def merge_patch(
+        self, kind: str, _namespace: str, name: str, patch: Object, _dry_run: bool = False
+    ) -> Object:
         self.uses("patch", kind)
         live = self.live[kind, name]
         live["spec"] |= patch.get("spec", {})

@@ -21,7 +21,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies i
     commit_index as backup_fence,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.copy import pod
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import NOWHERE
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import (
+    DISABLED_DNS_SETTINGS,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import GroupView
 from hypothesis import given
 from hypothesis import strategies as st
@@ -146,7 +148,7 @@ def test_it_runs_where_a_member_might_but_beside_any() -> None:
 def test_the_set_that_it_is_made_of_is_not_touched() -> None:
     before = copy.deepcopy(DRESSED)
     opened(DRESSED)["spec"]["dnsConfig"]["nameservers"].append("10.0.0.10")
-    assert before == DRESSED and NOWHERE["dnsConfig"]["nameservers"] == ["127.0.0.1"]  # type: ignore[index]
+    assert before == DRESSED and DISABLED_DNS_SETTINGS["dnsConfig"]["nameservers"] == ["127.0.0.1"]  # type: ignore[index]
 
 
 @pytest.mark.parametrize(

@@ -13,8 +13,8 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import isolation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.copy import Opener
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.selectors import selects
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.selectors import matches_selector
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import Answer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
@@ -45,8 +45,8 @@ class Api:
     def exists(self, *_what: str) -> bool:
         return True
 
-    def find(self, _kind: str, _namespace: str, _selector: str = "") -> Found:
-        return Found([{"endpoints": [{"addresses": ["10.0.0.1"]}]}], "1")
+    def list_objects(self, _kind: str, _namespace: str, _selector: str = "") -> ObjectList:
+        return ObjectList([{"endpoints": [{"addresses": ["10.0.0.1"]}]}], "1")
 
     def apply(self, obj: Object, _dry_run: bool = False, force: bool = False) -> Object:
         if self.forbidden:
@@ -88,8 +88,8 @@ def test_the_policy_is_there_before_the_pod_and_after_it() -> None:
     assert api.done == ["make NetworkPolicy", "make Pod", "delete Pod"]
     policy, pod = api.made
     spec = policy["spec"]
-    assert selects(spec["podSelector"], pod["metadata"]["labels"])
-    assert not selects(spec["podSelector"], CONTRACT_SET["spec"]["template"]["metadata"]["labels"])
+    assert matches_selector(spec["podSelector"], pod["metadata"]["labels"])
+    assert not matches_selector(spec["podSelector"], CONTRACT_SET["spec"]["template"]["metadata"]["labels"])
     assert spec["policyTypes"] == ["Ingress", "Egress"]
     assert (spec["ingress"], spec["egress"]) == ([{"from": [API]}], [])
 

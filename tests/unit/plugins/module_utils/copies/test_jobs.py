@@ -15,13 +15,15 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import Mover, Task
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.security import pod_security
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.security import (
+    build_pod_security_context,
+)
 
 Object = dict[str, t.Any]
 MOVER = Mover(
     namespace="n",
     labels=manifest.labels("pc", "20261125-070501-4f3a"),
-    security=pod_security(1000),
+    security=build_pod_security_context(1000),
     images={"restic": "restic/restic:0.18.1", "rclone": "rclone/rclone:1.76.0"},
     resources={"limits": {"memory": "1Gi"}},
     repository="s3:https://s3.example.com/b",

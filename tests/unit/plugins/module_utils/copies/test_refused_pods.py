@@ -11,7 +11,7 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs, runner
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found, Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import get_hint
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
@@ -69,8 +69,12 @@ class Cluster:
     def get(self, _kind: str, _name: str, _namespace: str) -> Object | None:
         return self.job
 
-    def find(self, kind: str, _namespace: str, _selector: str = "", fields: str = "") -> Found:
-        return Found(self.events if kind == "Event" and fields == "involvedObject.uid=u" else [], "1")
+    def list_objects(
+        self, kind: str, _namespace: str, _selector: str = "", field_selector: str = ""
+    ) -> ObjectList:
+        return ObjectList(
+            self.events if kind == "Event" and field_selector == "involvedObject.uid=u" else [], "1"
+        )
 
     def delete(self, _obj: Object) -> None:
         self.job = None
@@ -95,10 +99,12 @@ class Repeating(Cluster):
         super().__init__([])
         self.words = words
 
-    def find(self, kind: str, _namespace: str, _selector: str = "", fields: str = "") -> Found:
+    def list_objects(
+        self, kind: str, _namespace: str, _selector: str = "", field_selector: str = ""
+    ) -> ObjectList:
         owner = {"kind": "Job", "name": "r", "uid": "u", "controller": True}
         meta = {"name": "p", "uid": "p", "creationTimestamp": "1", "ownerReferences": [owner]}
-        return Found(
+        return ObjectList(
             [
                 {
                     "metadata": meta,
@@ -109,7 +115,7 @@ class Repeating(Cluster):
             "1",
         )
 
-    def log(self, *_given: object) -> str:
+    def read_pod_log(self, *_given: object) -> str:
         return self.words
 
 

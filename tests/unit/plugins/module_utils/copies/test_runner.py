@@ -16,7 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.o
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.runner import Runner
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found, Kube
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 Object = dict[str, t.Any]
@@ -45,10 +45,10 @@ class Pods:
     def get(self, _kind: str, _name: str, _namespace: str) -> Object | None:
         return self.job
 
-    def find(self, _kind: str, _namespace: str, _selector: str) -> Found:
-        return Found(self.pods, "1")
+    def list_objects(self, _kind: str, _namespace: str, _selector: str) -> ObjectList:
+        return ObjectList(self.pods, "1")
 
-    def log(self, _namespace: str, pod: str, _container: str, _lines: int) -> str:
+    def read_pod_log(self, _namespace: str, pod: str, _container: str, _lines: int) -> str:
         return f"said by {pod}"
 
     def delete(self, _obj: Object) -> None:

@@ -10,7 +10,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.runner import Ended, Runner
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 from .test_jobs import MOVER
@@ -38,7 +38,7 @@ class Api:
         assert kind == "Job"
         return {"metadata": {"name": name, "uid": "job"}, "status": {}}
 
-    def find(self, kind: str, namespace: str = "", labels: str = "") -> Found:
+    def list_objects(self, kind: str, namespace: str = "", labels: str = "") -> ObjectList:
         code = self.ends[0]
         state: Object = {"running": {}} if code is None else {"terminated": {"exitCode": code}}
         phase = "Running" if code is None or self.sidecar else "Failed" if code else "Succeeded"
@@ -51,9 +51,9 @@ class Api:
         beside = [SIDECAR] if self.sidecar else []
         status = {"phase": phase, "containerStatuses": [*beside, {"name": "rclone", "state": state}]}
         spec = {"containers": [{"name": "rclone", "image": "rclone:1"}]}
-        return Found([{"metadata": meta, "spec": spec, "status": status}], "1")
+        return ObjectList([{"metadata": meta, "spec": spec, "status": status}], "1")
 
-    def log(self, namespace: str, pod: str, container: str, lines: int = 0) -> str:
+    def read_pod_log(self, namespace: str, pod: str, container: str, lines: int = 0) -> str:
         self.asked.add(container)
         return "[]"
 

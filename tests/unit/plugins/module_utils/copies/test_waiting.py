@@ -9,8 +9,10 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs, runner, waiting
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found, Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.pod_trouble import taken_away
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.pod_diagnosis import (
+    describe_abnormal_termination,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 from tests.messages import mentions
@@ -75,13 +77,15 @@ TAKEN: list[tuple[Object, str]] = [
 
 @pytest.mark.parametrize("found, words", TAKEN)
 def test_who_has_ended_it(found: Object, words: str) -> None:
-    assert taken_away(found, "restic").startswith(words) and bool(taken_away(found, "restic")) == bool(words)
+    assert describe_abnormal_termination(found, "restic").startswith(words) and bool(
+        describe_abnormal_termination(found, "restic")
+    ) == bool(words)
 
 
 def test_an_eviction_is_told_with_its_reason() -> None:
     found = pod("Failed")
     found["status"] |= {"reason": "Evicted", "message": EVICTED}
-    assert taken_away(found, "restic") == f"Evicted: {EVICTED}"
+    assert describe_abnormal_termination(found, "restic") == f"Evicted: {EVICTED}"
 
 
 class Cluster:
@@ -96,11 +100,13 @@ class Cluster:
     def get(self, kind: str, name: str, _namespace: str) -> Object | None:
         return {"metadata": {"name": name, "uid": "u"}, "status": {}} if kind == "Job" else None
 
-    def find(self, kind: str, _namespace: str, _selector: str = "", fields: str = "") -> Found:
+    def list_objects(
+        self, kind: str, _namespace: str, _selector: str = "", field_selector: str = ""
+    ) -> ObjectList:
         found = self.look(self.seconds)
-        return Found(found["events"] if kind == "Event" else [found], "1")
+        return ObjectList(found["events"] if kind == "Event" else [found], "1")
 
-    def log(self, *_given: object) -> str:
+    def read_pod_log(self, *_given: object) -> str:
         return ""
 
     def delete(self, _obj: Object) -> None:

@@ -25,7 +25,7 @@ class Contested:
     def get(self, _kind: str, _name: str, _namespace: str) -> Object:
         return claim(self.uid, str(self.version))
 
-    def merge(self, _kind: str, _namespace: str, _name: str, patch: Object, _dry_run: bool) -> None:
+    def merge_patch(self, _kind: str, _namespace: str, _name: str, patch: Object, _dry_run: bool) -> None:
         if self.writes:
             self.writes, self.version = self.writes - 1, self.version + 1
         if patch["metadata"]["resourceVersion"] != str(self.version):

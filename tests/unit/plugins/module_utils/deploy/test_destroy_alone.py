@@ -14,7 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.d
     destroy_cluster,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 
 from tests.messages import mentions
 
@@ -37,19 +37,19 @@ class Cluster:
     def get(self, kind: str, name: str, _namespace: str = "") -> Object | None:
         return self.live.get((kind, name))
 
-    def find(self, kind: str, *_where: str, **_how: str) -> Found:
+    def list_objects(self, kind: str, *_where: str, **_how: str) -> ObjectList:
         if kind != "Pod":
-            return Found([], "1")
+            return ObjectList([], "1")
         self.done.append("look at pods")
         meta = {"name": "pc-0", "uid": "p", "ownerReferences": [{"uid": "s"}]}
         pod = {"metadata": meta, "spec": {"containers": [{"name": "placement-center", "image": "a:1"}]}}
-        return Found([pod] if ("StatefulSet", "pc") in self.live else [], "1")
+        return ObjectList([pod] if ("StatefulSet", "pc") in self.live else [], "1")
 
     def create(self, obj: Object) -> Object:
         self.done.append(f"create {obj['kind']}")
         return {**obj, "metadata": {**obj["metadata"], "resourceVersion": "1"}}
 
-    def merge(self, kind: str, *_what: t.Any) -> Object:
+    def merge_patch(self, kind: str, *_what: t.Any) -> Object:
         self.done.append(f"patch {kind}")
         return {"metadata": {"resourceVersion": "2"}}
 
@@ -117,10 +117,10 @@ class Copied(Cluster):
             meta = {"name": name, "namespace": "n", "uid": name, "labels": {names.SEED: "pc"}}
             self.live[kind, name] = {"metadata": meta, "spec": {}}
 
-    def find(self, kind: str, *where: str, **how: str) -> Found:
+    def list_objects(self, kind: str, *where: str, **how: str) -> ObjectList:
         if f"{names.SEED}=pc" not in where:
-            return super().find(kind, *where, **how)
-        return Found([each for (other, _name), each in self.live.items() if other == kind], "1")
+            return super().list_objects(kind, *where, **how)
+        return ObjectList([each for (other, _name), each in self.live.items() if other == kind], "1")
 
     def delete(self, obj: Object, dry_run: bool = False) -> None:
         if obj["kind"] == self.forbidden:

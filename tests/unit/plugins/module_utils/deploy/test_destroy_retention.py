@@ -14,7 +14,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
     Forbidden,
     Refused,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found as Listed
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList as Listed
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import claims
 
 Object = dict[str, t.Any]
@@ -51,14 +51,14 @@ class World:
             self.owners[NAMES[0]] = ["somebody"]
         return self.set
 
-    def find(self, _kind: str, _namespace: str) -> Listed:
+    def list_objects(self, _kind: str, _namespace: str) -> Listed:
         items = []
         for name, owners in self.owners.items():
             meta = {"name": name, "namespace": "n", "resourceVersion": "7"}
             items.append({"metadata": {**meta, "ownerReferences": [{"uid": uid} for uid in owners]}})
         return Listed(items, "1")
 
-    def merge(self, kind: str, _namespace: str, name: str, patch: Object) -> Object:
+    def merge_patch(self, kind: str, _namespace: str, name: str, patch: Object) -> Object:
         if kind == "StatefulSet":
             assert patch["metadata"] == {"resourceVersion": "1"}
             self.set["spec"] |= patch["spec"]
@@ -169,7 +169,7 @@ class Left:
     def get(self, _kind: str, _name: str) -> Object:
         return self.volume
 
-    def merge(self, _kind: str, _space: str, _name: str, patch: Object, _dry_run: bool) -> None:
+    def merge_patch(self, _kind: str, _space: str, _name: str, patch: Object, _dry_run: bool) -> None:
         self.volume["metadata"]["annotations"] |= patch["metadata"]["annotations"]
 
 

@@ -16,7 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
     PcError,
     Refused,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 
 from tests.messages import mentions
 
@@ -61,10 +61,10 @@ class Api:
         assert obj["metadata"]["uid"] == "u"
         self._asked("delete", obj, False)
 
-    def find(self, kind: str, _namespace: str, _selector: str = "") -> Found:
-        return Found([{"kind": kind}] if f"used_{kind}" in self.answers else [], "")
+    def list_objects(self, kind: str, _namespace: str, _selector: str = "") -> ObjectList:
+        return ObjectList([{"kind": kind}] if f"used_{kind}" in self.answers else [], "")
 
-    def allowed(self, verb: str, _group: str, resource: str, _space: str) -> bool:
+    def is_allowed(self, verb: str, _group: str, resource: str, _space: str) -> bool:
         return f"may_{verb}_{resource}" not in self.answers
 
 

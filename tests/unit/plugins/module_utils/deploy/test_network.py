@@ -8,8 +8,10 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import network
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.api_server_peers import (
+    KONNECTIVITY_PEERS,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import FIELD_MANAGER
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.ways_in import TUNNELS
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import client_access
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import clients
 
@@ -22,7 +24,7 @@ CLIENT = {"podSelector": {"matchLabels": {"app": "broker"}}}
 SCRAPER = {"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "monitoring"}}}
 BY_ADDRESS = {"ipBlock": {"cidr": "10.1.0.0/16"}}
 API = {"ipBlock": {"cidr": "10.0.0.1/32"}}
-ASKS = [API, *TUNNELS]
+ASKS = [API, *KONNECTIVITY_PEERS]
 
 
 def rules(profile: str, clients: list[t.Any], http: list[t.Any], api: list[str]) -> dict[int, list[t.Any]]:

@@ -16,8 +16,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy i
     storage_class,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.asked import resources, size
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import quantity
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.option_validation import (
+    validate_resources,
+    validate_size,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import parse_quantity
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import keys as server_keys
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
@@ -266,7 +269,7 @@ QUANTITIES = [("20Gi", 20 * 2**30), ("500m", 0.5), ("1e3", 1000), ("1.5k", 1500)
 
 @pytest.mark.parametrize("text, value", QUANTITIES)
 def test_quantities_are_exact(text: str, value: float) -> None:
-    assert quantity(text) == value
+    assert parse_quantity(text) == value
 
 
 SIZES: list[tuple[t.Any, str]] = [
@@ -283,9 +286,9 @@ SIZES: list[tuple[t.Any, str]] = [
 def test_a_size_without_its_unit_is_refused(said: t.Any, problem: str) -> None:
     asked = {"requests": {"cpu": "500m"}, "limits": {"memory": said}}
     if not problem:
-        assert size("size", said) == said.strip() and resources("r", asked) == asked
+        assert validate_size("size", said) == said.strip() and validate_resources("r", asked) == asked
         return
-    for check in (lambda: size("size", said), lambda: resources("r", asked)):
+    for check in (lambda: validate_size("size", said), lambda: validate_resources("r", asked)):
         with pytest.raises(BadInput, match=problem) as told:
             check()
         assert told.value.reason == "size_invalid"
@@ -295,4 +298,4 @@ def test_a_size_without_its_unit_is_refused(said: t.Any, problem: str) -> None:
 @pytest.mark.parametrize("text", ["", "Gi", "1Zi", "-1", "1 Gi", "1e3Gi", "ten"])
 def test_what_is_no_quantity_is_refused(text: str) -> None:
     with pytest.raises(ValueError):
-        quantity(text)
+        parse_quantity(text)

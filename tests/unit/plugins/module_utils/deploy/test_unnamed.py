@@ -10,7 +10,9 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PREFIX
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import existing, settings
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.security import SCC_USERS
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.security import (
+    OPENSHIFT_UID_RANGE_ANNOTATION,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import data_note
 
 NEWER = "robustmq/placement-center:0.4.0"
@@ -65,7 +67,7 @@ def test_no_deployment_finishes_an_update_of_the_image_that_somebody_has_stopped
     assert (against.reason if against else "") == ("image_unnamed" if refused else "")
 
 
-PROJECT = {"metadata": {"annotations": {SCC_USERS: "1000680000/10000"}}}
+PROJECT = {"metadata": {"annotations": {OPENSHIFT_UID_RANGE_ANNOTATION: "1000680000/10000"}}}
 SET = {"spec": {"template": {"spec": {"securityContext": {"runAsUser": 7}}}}}
 USERS: list[tuple[str, int | None, t.Any, t.Any, int | None]] = [
     ("a plain namespace", None, {"metadata": {}}, None, None),
@@ -73,7 +75,13 @@ USERS: list[tuple[str, int | None, t.Any, t.Any, int | None]] = [
     ("a project", None, PROJECT, None, 1000680000),
     ("a project, and a set that has written", None, PROJECT, SET, 7),
     ("a project, and a user that is named", 5, PROJECT, None, 5),
-    ("what others have written there", None, {"metadata": {"annotations": {SCC_USERS: "x"}}}, None, None),
+    (
+        "what others have written there",
+        None,
+        {"metadata": {"annotations": {OPENSHIFT_UID_RANGE_ANNOTATION: "x"}}},
+        None,
+        None,
+    ),
 ]
 
 

@@ -15,7 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
     Unreachable,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence import oc
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.auth import Settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.auth import ConnectionSettings
 
 from tests.messages import mentions
 
@@ -76,7 +76,9 @@ def test_what_cannot_be_handed_over_is_refused(options: dict[str, str], env: dic
 
 
 def test_certificates_by_content_and_by_path() -> None:
-    made = oc.kubeconfig(Settings("https://api", ca=b"pem", cert="/c.pem", key=b"k", server_name="n"))
+    made = oc.kubeconfig(
+        ConnectionSettings("https://api", ca=b"pem", cert="/c.pem", key=b"k", tls_server_name="n")
+    )
     assert made["clusters"][0]["cluster"] == {
         "server": "https://api",
         "tls-server-name": "n",
@@ -86,7 +88,9 @@ def test_certificates_by_content_and_by_path() -> None:
 
 
 def test_a_certificate_that_is_not_verified_is_not_named() -> None:
-    cluster = oc.kubeconfig(Settings("https://api", verify=False, ca=b"pem"))["clusters"][0]["cluster"]
+    cluster = oc.kubeconfig(ConnectionSettings("https://api", verify=False, ca=b"pem"))["clusters"][0][
+        "cluster"
+    ]
     assert cluster == {"server": "https://api", "insecure-skip-tls-verify": True}
 
 

@@ -167,13 +167,16 @@ def test_both_ways_lead_to_the_same_place(
     monkeypatch.setattr(
         kubernetes.config.kube_config, "KUBE_CONFIG_DEFAULT_LOCATION", env.get("KUBECONFIG", "")
     )
-    mine, theirs = auth.plain(options, os.environ), connections.through_core(options)
+    mine, theirs = (
+        auth.read_simple_settings(options, os.environ),
+        connections.connect_with_kubernetes_core(options),
+    )
     assert mine is not None
     pool = theirs.pool.connection_pool_kw
     assert mine.host == theirs.host
     assert ({"authorization": f"Bearer {mine.token}"} if mine.token else {}) == theirs.headers
     assert mine.verify == (pool["cert_reqs"] == ssl.CERT_REQUIRED)
-    assert mine.server_name == pool.get("server_hostname")
+    assert mine.tls_server_name == pool.get("server_hostname")
     # Where none is named, an older client takes a bundle of its own, and a newer one the system's, as we do.
     authority = None if str(pool["ca_certs"]).endswith("certifi/cacert.pem") else pool["ca_certs"]
     assert [text(p) for p in (mine.ca, mine.cert, mine.key)] == [
@@ -225,14 +228,14 @@ OTHER: list[tuple[Map, Map]] = [
 
 @pytest.mark.parametrize("options, env", OTHER)
 def test_what_is_not_plain_is_left_to_kubernetes_core(here: pathlib.Path, options: Map, env: Map) -> None:
-    assert auth.plain(at(here, options), {"HOME": str(here), **at(here, env)}) is None
+    assert auth.read_simple_settings(at(here, options), {"HOME": str(here), **at(here, env)}) is None
 
 
 def test_the_secrets_of_a_kubeconfig_include_all_that_kubernetes_core_finds() -> None:
     provider = {"config": {"access-token": "access1", "refresh-token": "refresh1", "idp": "issuer1"}}
     config = {"users": [{"user": {"password": "password1", "token": "token1", "auth-provider": provider}}]}
     secrets = {"access1", "refresh1", "password1", "token1"}
-    assert auth.secrets_of(config) == secrets
+    assert auth.find_kubeconfig_secrets(config) == secrets
     if hasattr(args_common, "extract_sensitive_values_from_kubeconfig"):  # older releases look for no secrets
         assert args_common.extract_sensitive_values_from_kubeconfig(config) == secrets
 
@@ -252,4 +255,4 @@ def test_the_secrets_of_programs_and_providers_are_secrets_and_nothing_else() ->
     }
     cluster = {"server": "https://h", "proxy-url": "http://me:secret4@proxy:3128"}
     config = {"clusters": [{"cluster": cluster}], "users": [{"user": user}]}
-    assert auth.secrets_of(config) == {"secret1", "secret2", "secret3", "secret4"}
+    assert auth.find_kubeconfig_secrets(config) == {"secret1", "secret2", "secret3", "secret4"}

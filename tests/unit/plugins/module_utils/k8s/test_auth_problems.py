@@ -132,7 +132,7 @@ OVERRULED: list[tuple[dict[str, t.Any], dict[str, str], bool]] = [
 def test_no_cluster_of_the_environment_is_taken_for_the_one_that_was_named(
     monkeypatch: pytest.MonkeyPatch, options: dict[str, t.Any], env: dict[str, str], refused: bool
 ) -> None:
-    assert bool(auth.overruled(options, env)) is refused
+    assert bool(auth.find_option_overridden_by_env(options, env)) is refused
     if refused:
         monkeypatch.setattr("os.environ", env)
         with pytest.raises(BadInput, match="K8S_AUTH_HOST"):
@@ -152,7 +152,7 @@ def bare(monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path) -> None:
 
 def told(options: Map) -> PcError:
     with pytest.raises(PcError) as caught:
-        client.Kube(options, 2).version()
+        client.Kube(options, 2).read_server_version()
     assert SECRET not in caught.value.full_message and "\n" not in caught.value.full_message
     return caught.value
 
@@ -167,7 +167,9 @@ def test_a_kubeconfig_that_cannot_be_used(
     error = told({"kubeconfig": str(path), **options})
     in_message, in_hint = (
         [
-            fact.replace("FILE", str(path)).replace("HERE", str(tmp_path)).replace("ANEW", auth.ANEW)
+            fact.replace("FILE", str(path))
+            .replace("HERE", str(tmp_path))
+            .replace("ANEW", auth.REFETCH_KUBECONFIG_HINT)
             for fact in facts.split()
         ]
         for facts in (problem, hint)
@@ -210,7 +212,7 @@ def test_who_has_named_the_file_is_told(
 ) -> None:
     if variable:
         monkeypatch.setenv(variable, str(tmp_path / "gone"))
-    assert words in " ".join(auth.problem({}, os.environ) or ())
+    assert words in " ".join(auth.diagnose_kubeconfig({}, os.environ) or ())
 
 
 def test_a_folder_is_no_kubeconfig(tmp_path: pathlib.Path) -> None:
@@ -220,7 +222,9 @@ def test_a_folder_is_no_kubeconfig(tmp_path: pathlib.Path) -> None:
 def test_one_of_several_files_that_is_not_yaml_is_named(tmp_path: pathlib.Path) -> None:
     (tmp_path / "a").write_text(but())
     (tmp_path / "b").write_text(f"{SECRET}: [")
-    message, _hint = auth.problem({}, {"KUBECONFIG": f"{tmp_path}/gone:{tmp_path}/a:{tmp_path}/b"})
+    message, _hint = auth.diagnose_kubeconfig(
+        {}, {"KUBECONFIG": f"{tmp_path}/gone:{tmp_path}/a:{tmp_path}/b"}
+    )
     assert mentions(message, tmp_path / "b", "YAML", 1) and not mentions(message, tmp_path / "a")
 
 
@@ -231,7 +235,7 @@ def test_what_is_right_is_another_ones_fault(tmp_path: pathlib.Path) -> None:
         {"kubeconfig": GOOD, "context": "europe"},
         {"host": "https://h", "api_key": "k"},
     ):
-        assert auth.problem(options, {}) is None
+        assert auth.diagnose_kubeconfig(options, {}) is None
 
 
 CALLS: list[tuple[Map, dict[str, str], str]] = [
@@ -255,7 +259,10 @@ def test_how_a_person_calls_kubectl_for_the_same_cluster(
 def test_a_server_that_is_not_there() -> None:
     error = told({"host": "https://127.0.0.1:1", "api_key": "k"})
     assert "refused" in str(error) and "curl -k -m 5 https://127.0.0.1:1/version" in error.hint
-    assert told({"host": "https://nowhere.invalid", "api_key": "k"}).hint == rest.WAYS["Failed to resolve"]
+    assert (
+        told({"host": "https://nowhere.invalid", "api_key": "k"}).hint
+        == rest.HINT_BY_CONNECTION_ERROR["Failed to resolve"]
+    )
 
 
 @contextlib.contextmanager
@@ -287,7 +294,8 @@ def over_tls(signed: Signed, folder: pathlib.Path) -> t.Iterator[tuple[str, str]
 def test_a_servers_certificate_that_has_expired(tmp_path: pathlib.Path) -> None:
     with over_tls(certificate(in_days(-1)), tmp_path) as (host, ca):
         assert (
-            told({"host": host, "api_key": "k", "ca_cert": ca}).hint == rest.WAYS["certificate has expired"]
+            told({"host": host, "api_key": "k", "ca_cert": ca}).hint
+            == rest.HINT_BY_CONNECTION_ERROR["certificate has expired"]
         )
 
 
@@ -303,7 +311,7 @@ def test_a_server_of_another_authority_or_name(tmp_path: pathlib.Path) -> None:
 def test_a_server_without_tls() -> None:
     with answering(fails(401, "Unauthorized")) as kube:
         error = told({"host": kube.host.replace("http:", "https:"), "api_key": "k"})
-        assert error.hint == rest.WAYS["wrong version number"]
+        assert error.hint == rest.HINT_BY_CONNECTION_ERROR["wrong version number"]
 
 
 def test_an_expired_client_certificate_is_told_by_its_day(tmp_path: pathlib.Path) -> None:
@@ -321,7 +329,9 @@ def test_an_expired_client_certificate_is_told_by_its_day(tmp_path: pathlib.Path
                 2,
             )
         )
-    assert mentions(caught.value.hint, "certificate", f"{end:%Y-%m-%d}", f"{end:%H:%M} UTC", rest.LOG_IN)
+    assert mentions(
+        caught.value.hint, "certificate", f"{end:%Y-%m-%d}", f"{end:%H:%M} UTC", rest.LOG_IN_AGAIN_HINT
+    )
 
 
 def test_an_expired_token_is_told_by_its_end() -> None:
@@ -340,8 +350,8 @@ def test_a_host_and_nothing_to_log_in_with(tmp_path: pathlib.Path) -> None:
     assert mentions(told({"host": "https://127.0.0.1:1"}).full_message, "host", "K8S_AUTH_API_KEY")
     (tmp_path / ".kube").mkdir()
     (tmp_path / ".kube/config").write_text(but())
-    assert auth.problem({"host": "https://127.0.0.1:1"}, os.environ) is None
+    assert auth.diagnose_kubeconfig({"host": "https://127.0.0.1:1"}, os.environ) is None
 
 
 def test_every_way_out_is_one_line() -> None:
-    assert not [way for way in rest.WAYS.values() if "\n" in way or len(way) > 160]
+    assert not [way for way in rest.HINT_BY_CONNECTION_ERROR.values() if "\n" in way or len(way) > 160]

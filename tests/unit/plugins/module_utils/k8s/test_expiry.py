@@ -10,7 +10,7 @@ import base64
 from datetime import UTC, datetime
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import expiry
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import credential_expiry
 
 from tests.messages import mentions
 
@@ -24,7 +24,9 @@ from ..certificates import certificate, in_days
 )
 def test_the_end(end: datetime) -> None:
     assert (
-        expiry.valid_until(b"a bundle's words\n" + certificate(end).cert + certificate(in_days(1)).cert)
+        credential_expiry.read_certificate_expiry(
+            b"a bundle's words\n" + certificate(end).cert + certificate(in_days(1)).cert
+        )
         == end
     )
 
@@ -32,8 +34,13 @@ def test_the_end(end: datetime) -> None:
 def test_expired_is_told_by_its_day() -> None:
     end = datetime(2026, 1, 3, 4, tzinfo=UTC)
     pem = certificate(end).cert
-    assert mentions(expiry.expired(pem, "", end.timestamp() + 1), "certificate", "2026-01-03", "04:00 UTC")
-    assert expiry.expired(pem, "", end.timestamp() - 1) == ""
+    assert mentions(
+        credential_expiry.describe_expired(pem, "", end.timestamp() + 1),
+        "certificate",
+        "2026-01-03",
+        "04:00 UTC",
+    )
+    assert credential_expiry.describe_expired(pem, "", end.timestamp() - 1) == ""
 
 
 GARBAGE = [b"", b"x", b"\x30", b"\x30\x82", b"\x30\x03abc", b"\x30\x80" * 9]
@@ -42,8 +49,8 @@ GARBAGE = [b"", b"x", b"\x30", b"\x30\x82", b"\x30\x03abc", b"\x30\x80" * 9]
 @pytest.mark.parametrize("der", GARBAGE)
 def test_garbage_has_no_end(der: bytes) -> None:
     pem = b"-----BEGIN CERTIFICATE-----\n" + base64.b64encode(der) + b"\n-----END CERTIFICATE-----"
-    assert expiry.valid_until(pem) is None
-    assert expiry.expired(pem, "", 0) == ""
+    assert credential_expiry.read_certificate_expiry(pem) is None
+    assert credential_expiry.describe_expired(pem, "", 0) == ""
 
 
 @pytest.mark.parametrize(
@@ -60,4 +67,4 @@ def test_garbage_has_no_end(der: bytes) -> None:
     ],
 )
 def test_a_token_that_names_no_end_has_none(token: str) -> None:
-    assert expiry.token_until(token) is None
+    assert credential_expiry.read_token_expiry(token) is None

@@ -7,8 +7,10 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.limits import fitted
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import quantity
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.namespace_limits import (
+    fit_to_limit_ranges,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import parse_quantity
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -39,20 +41,20 @@ def ranges(item: Object) -> list[Object]:
 
 def amounts(resources: Object, name: str) -> tuple[object, object]:
     said = [resources[kind].get(name) for kind in ("requests", "limits")]
-    request, limit = (None if each is None else quantity(each) for each in said)
+    request, limit = (None if each is None else parse_quantity(each) for each in said)
     return request, limit
 
 
 @pytest.mark.parametrize("item, wanted", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
 def test_a_container_fits_its_namespace(item: Object, wanted: Object) -> None:
-    found = fitted(LITTLE, ranges(item))
+    found = fit_to_limit_ranges(LITTLE, ranges(item))
     for name, pair in wanted.items():
-        assert amounts(found, name) == tuple(None if each is None else quantity(each) for each in pair)
+        assert amounts(found, name) == tuple(None if each is None else parse_quantity(each) for each in pair)
     assert LITTLE["limits"] == {"memory": "1Gi"}, "what it was made of stays"
 
 
 def test_without_a_range_nothing_changes() -> None:
-    assert fitted(LITTLE, []) == LITTLE and fitted(MEMORY, ranges({})) == MEMORY
+    assert fit_to_limit_ranges(LITTLE, []) == LITTLE and fit_to_limit_ranges(MEMORY, ranges({})) == MEMORY
 
 
 @given(*[st.integers(1, 4000)] * 3, st.integers(1, 9), *[st.integers(1, 4000)] * 2)
@@ -62,6 +64,6 @@ def test_whatever_lets_in_anything_lets_it_in(
     least, most = sorted((one, two))
     item = {"min": f"{least}m", "max": f"{most}m", "default": f"{default}m", "maxLimitRequestRatio": ratio}
     resources = {"requests": {"cpu": f"{request}m"}, "limits": {"cpu": f"{limit}m"}}
-    found = fitted(resources, ranges({kind: {"cpu": value} for kind, value in item.items()}))
-    asked, bound = (quantity(found[kind]["cpu"]) * 1000 for kind in ("requests", "limits"))
+    found = fit_to_limit_ranges(resources, ranges({kind: {"cpu": value} for kind, value in item.items()}))
+    asked, bound = (parse_quantity(found[kind]["cpu"]) * 1000 for kind in ("requests", "limits"))
     assert least <= asked <= bound <= most and bound <= asked * ratio

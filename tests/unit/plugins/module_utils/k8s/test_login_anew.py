@@ -95,9 +95,9 @@ def test_a_request_goes_on_with_the_next_login(
         (tmp_path / "token").write_text("two")
         kubeconfig(tmp_path, there.host, user(tmp_path))
         assert act(kube) == {"good": True}
-        assert kube.requests == 3
+        assert kube.request_count == 3
         assert act(kube) == {"good": True}
-        assert kube.requests == 4
+        assert kube.request_count == 4
 
 
 @pytest.mark.parametrize("act, waits", [(read, True), (ask, True), (write, False)])
@@ -114,11 +114,13 @@ def test_a_slow_login_lets_no_write_land_late(
         server.token = "two"
         (tmp_path / "token").write_text("two")
         if not waits:
-            with pytest.raises(Unreachable, check=lambda error: rest.LATE_LOGIN in str(error)) as told:
+            with pytest.raises(
+                Unreachable, check=lambda error: rest.SLOW_REAUTHENTICATION_MESSAGE in str(error)
+            ) as told:
                 act(kube)
-            assert kube.requests == 1 and "request_timeout" in told.value.hint
+            assert kube.request_count == 1 and "request_timeout" in told.value.hint
         assert act(kube) == {"good": True}
-        assert kube.requests == 2
+        assert kube.request_count == 2
 
 
 def test_many_requests_share_the_next_login(tmp_path: pathlib.Path) -> None:
@@ -138,7 +140,7 @@ def test_a_login_that_stays_refused_is_told_at_once(tmp_path: pathlib.Path) -> N
         kube = Kube(kubeconfig(tmp_path, there.host, by_file(tmp_path)))
         with pytest.raises(PcError) as caught:
             write(kube)
-        assert caught.value.reason == "unauthorized" and kube.requests == 1
+        assert caught.value.reason == "unauthorized" and kube.request_count == 1
 
 
 def test_a_kubeconfig_that_means_another_cluster_now_is_not_followed(tmp_path: pathlib.Path) -> None:
@@ -174,16 +176,16 @@ def test_the_end_is_told_where_nobody_brings_another(
     if proxy:
         monkeypatch.setenv("no_proxy", "127.0.0.1")
     (tmp_path / "token").write_text(token_of(days))
-    ends = Kube(kubeconfig(tmp_path, "http://127.0.0.1:1", user(tmp_path))).login_ends()
+    ends = Kube(kubeconfig(tmp_path, "http://127.0.0.1:1", user(tmp_path))).describe_expiring_credentials()
     assert mentions(ends, "token", "UTC") if told else ends == ""
 
 
 def test_a_program_that_waits_for_a_person_is_not_waited_for(
     tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(credentials, "LOGIN_SECONDS", 0.3)
+    monkeypatch.setattr(credentials, "CREDENTIAL_PLUGIN_TIMEOUT_SECONDS", 0.3)
     user = by_program(tmp_path)
     user["exec"]["args"] = ["-c", "import time; time.sleep(5)"]
     with pytest.raises(Unauthorized) as caught:
         Kube(kubeconfig(tmp_path, "https://127.0.0.1:1", user), 2)
-    assert mentions(caught.value, f"{credentials.LOGIN_SECONDS:.0f} s")
+    assert mentions(caught.value, f"{credentials.CREDENTIAL_PLUGIN_TIMEOUT_SECONDS:.0f} s")

@@ -26,8 +26,8 @@ NOBODY = fails(403, 'version is forbidden: User "system:anonymous" cannot get pa
 @pytest.fixture(autouse=True)
 def soon(monkeypatch: pytest.MonkeyPatch) -> None:
     """Time goes faster."""
-    monkeypatch.setattr(transport, "ALLOWED", 0.6)
-    monkeypatch.setattr(transport, "ALLOWED_PAUSE", 0.05)
+    monkeypatch.setattr(transport, "ACCESS_DENIED_RETRY_SECONDS", 0.6)
+    monkeypatch.setattr(transport, "ACCESS_DENIED_PAUSE_SECONDS", 0.05)
 
 
 @pytest.mark.parametrize("refusal", [NO, WHO], ids=["who is not known", "who may not"])
@@ -35,10 +35,12 @@ def soon(monkeypatch: pytest.MonkeyPatch) -> None:
 def test_who_was_let_in_before_is_let_in_again(
     monkeypatch: pytest.MonkeyPatch, refusal: Answer, act: t.Callable[[Kube], object]
 ) -> None:
-    monkeypatch.setattr(transport, "ALLOWED", 10.0)  # a busy machine takes long to log in anew
+    monkeypatch.setattr(
+        transport, "ACCESS_DENIED_RETRY_SECONDS", 10.0
+    )  # a busy machine takes long to log in anew
     with answering(GOOD, refusal, refusal, refusal, GOOD) as kube:
         assert act(kube) == act(kube) == {"good": True}
-        assert kube.requests == 5
+        assert kube.request_count == 5
 
 
 @pytest.mark.parametrize("refusal, reason", [(NO, "unauthorized"), (WHO, "forbidden")])
@@ -46,21 +48,24 @@ def test_who_stays_refused_is_told_so_soon_and_then_at_once(refusal: Answer, rea
     with answering(GOOD, *[refusal] * 500) as kube:
         read(kube)
         # The first refusal is retried for a limited time, the second at most with a new login.
-        for most_requests in (transport.ALLOWED / transport.ALLOWED_PAUSE + 3, 2):
-            before = kube.requests
+        for most_requests in (
+            transport.ACCESS_DENIED_RETRY_SECONDS / transport.ACCESS_DENIED_PAUSE_SECONDS + 3,
+            2,
+        ):
+            before = kube.request_count
             with pytest.raises(PcError) as caught:
                 read(kube)
-            assert caught.value.reason == reason and kube.requests - before <= most_requests
+            assert caught.value.reason == reason and kube.request_count - before <= most_requests
 
 
 def test_no_write_is_repeated_beyond_its_deadline(monkeypatch: pytest.MonkeyPatch) -> None:
     """Another run may have the Lease by then."""
-    monkeypatch.setattr(transport, "ALLOWED", 60.0)
+    monkeypatch.setattr(transport, "ACCESS_DENIED_RETRY_SECONDS", 60.0)
     with answering(GOOD, *[WHO] * 500) as kube:
         write(kube)
         with pytest.raises(PcError):
             write(kube)
-        assert kube.requests <= kube.deadline / transport.ALLOWED_PAUSE + 2
+        assert kube.request_count <= kube.request_timeout / transport.ACCESS_DENIED_PAUSE_SECONDS + 2
 
 
 def test_another_request_than_the_one_that_was_allowed_is_refused_at_once() -> None:
@@ -68,7 +73,7 @@ def test_another_request_than_the_one_that_was_allowed_is_refused_at_once() -> N
         read(kube)
         with pytest.raises(PcError):
             write(kube)
-        assert kube.requests == 2
+        assert kube.request_count == 2
 
 
 # A program that logs in, and fails
@@ -85,7 +90,7 @@ if (here / "ended").exists():
 def test_a_program_that_fails_once_makes_nobody_anonymous(
     tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(transport, "AGAIN", 0.1)
+    monkeypatch.setattr(transport, "REAUTHENTICATION_INTERVAL_SECONDS", 0.1)
     server = Server("one")
     (tmp_path / "token").write_text("one")
     user = by_program(tmp_path)
@@ -176,7 +181,7 @@ def test_a_busy_server_is_asked_again_when_it_wants_to_be() -> None:
     with answering(busy, GOOD) as kube:
         began = time.monotonic()
         assert read(kube) == {"good": True}
-        assert time.monotonic() - began >= 0.9 and kube.requests == 2
+        assert time.monotonic() - began >= 0.9 and kube.request_count == 2
 
 
 def test_a_server_that_stays_busy_is_asked_as_often_as_there_is_time_for() -> None:

@@ -8,7 +8,9 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.facts import but_for_new_nodes
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.lookups import (
+    ignore_node_size_if_autoscaled,
+)
 
 SMALL, FULL = Refused("node_too_small", "a member requests 8Gi"), Refused("quota_exceeded", "no room")
 
@@ -19,7 +21,7 @@ class Cluster:
     def __init__(self, group: str | None) -> None:
         self.group, self.asked = group, 0
 
-    def serves(self, group: str) -> bool:
+    def has_api_group(self, group: str) -> bool:
         self.asked += 1
         if self.group is None:
             raise Forbidden("may not look")
@@ -28,10 +30,10 @@ class Cluster:
 
 @pytest.mark.parametrize("group, grows", [("karpenter.sh", True), ("argoproj.io", False), (None, False)])
 def test_a_node_that_is_made_is_large_enough(group: str | None, grows: bool) -> None:
-    found = but_for_new_nodes(t.cast(t.Any, Cluster(group)), [SMALL, FULL])
+    found = ignore_node_size_if_autoscaled(t.cast(t.Any, Cluster(group)), [SMALL, FULL])
     assert found == ([FULL] if grows else [SMALL, FULL])
 
 
 def test_nobody_is_asked_where_all_nodes_are_large_enough() -> None:
     cluster = Cluster("karpenter.sh")
-    assert but_for_new_nodes(t.cast(t.Any, cluster), [FULL]) == [FULL] and not cluster.asked
+    assert ignore_node_size_if_autoscaled(t.cast(t.Any, cluster), [FULL]) == [FULL] and not cluster.asked

@@ -7,11 +7,11 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.limits import (
-    counting_quotas,
-    exceeded_quotas,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.namespace_limits import (
+    filter_applicable_quotas,
+    find_exceeded_quotas,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import quantity
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import parse_quantity
 
 Object = dict[str, t.Any]
 ASKS: Object = {"containers": [{"resources": {"requests": {"cpu": "1"}}}]}
@@ -51,12 +51,12 @@ ROWS: list[tuple[str, Object, Object | None, bool]] = [
 @pytest.mark.parametrize("spec, pod, counts", [r[1:] for r in ROWS], ids=[r[0] for r in ROWS])
 def test_which_quotas_count(spec: Object, pod: Object | None, counts: bool) -> None:
     quota = {"metadata": {"name": "q"}, "spec": spec, "status": {"hard": {"pods": "0"}}}
-    assert counting_quotas([quota], pod) == ([quota] if counts else [])
-    assert len(list(exceeded_quotas([quota], {"pods": quantity(3)}, pod))) == counts
+    assert filter_applicable_quotas([quota], pod) == ([quota] if counts else [])
+    assert len(list(find_exceeded_quotas([quota], {"pods": parse_quantity(3)}, pod))) == counts
 
 
 @pytest.mark.parametrize("name", ["pods", "count/pods"])
 def test_pods_are_counted_under_two_names(name: str) -> None:
     quota = {"metadata": {"name": "q"}, "status": {"hard": {name: "4"}, "used": {name: "2"}}}
-    ((said, _more),) = exceeded_quotas([quota], {"pods": quantity(3)}, ASKS)
-    assert name in said and not list(exceeded_quotas([quota], {"pods": quantity(2)}, ASKS))
+    ((said, _more),) = find_exceeded_quotas([quota], {"pods": parse_quantity(3)}, ASKS)
+    assert name in said and not list(find_exceeded_quotas([quota], {"pods": parse_quantity(2)}, ASKS))

@@ -60,12 +60,14 @@ def test_a_refusal_keeps_the_servers_words_and_gets_its_code(
     status: int, said: dict[str, t.Any], reason: str
 ) -> None:
     body = json.dumps({"kind": "Status", "apiVersion": "v1", **said}).encode()
-    error = rest.error(rest.Reply(status, {}, body), "do it", "https://host")
+    error = rest.build_api_error(rest.HttpResponse(status, {}, body), "do it", "https://host")
     assert error.reason == reason and said["message"] in str(error)
 
 
 def test_a_page_that_is_no_status_is_told_by_number_and_host() -> None:
-    error = rest.error(rest.Reply(502, {}, b"<html>bad gateway</html>"), "do it", "https://host")
+    error = rest.build_api_error(
+        rest.HttpResponse(502, {}, b"<html>bad gateway</html>"), "do it", "https://host"
+    )
     assert error.reason == "unreachable" and mentions(error, 502, "https://host")
 
 
@@ -79,12 +81,12 @@ PATHS = [
 
 @pytest.mark.parametrize("given, path", PATHS)
 def test_paths(given: tuple[str, ...], path: str) -> None:
-    assert rest.path(*given) == path
+    assert rest.build_path(*given) == path
 
 
 @pytest.mark.parametrize("kind, named", [("Pod", ("", "pods")), ("StatefulSet", ("apps", "statefulsets"))])
 def test_rbac_names(kind: str, named: tuple[str, str]) -> None:
-    assert rest.resource(kind) == named
+    assert rest.get_group_and_plural(kind) == named
 
 
 WORDS = [

@@ -9,7 +9,9 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.snapshots import Snapshots
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.snapshots import (
+    VolumeSnapshotClient,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 Object = dict[str, t.Any]
@@ -29,7 +31,7 @@ class Contents:
     def get(self, _kind: str, name: str, _namespace: str = "") -> Object | None:
         return self.live if name == "snapcontent-1" else None
 
-    def merge(self, _kind: str, _namespace: str, _name: str, patch: Object) -> Object:
+    def merge_patch(self, _kind: str, _namespace: str, _name: str, patch: Object) -> Object:
         if self.busy:
             self.busy -= 1
             self.live["metadata"]["resourceVersion"] += "1"
@@ -42,8 +44,8 @@ class Contents:
         self.deleted.append((obj["kind"], obj["metadata"]["uid"]))
 
 
-def snapshots(kube: Contents) -> Snapshots:
-    return Snapshots(t.cast(Kube, kube), "ns", Waiter(1.0))
+def snapshots(kube: Contents) -> VolumeSnapshotClient:
+    return VolumeSnapshotClient(t.cast(Kube, kube), "ns", Waiter(1.0))
 
 
 SNAPSHOT: Object = {
@@ -54,7 +56,7 @@ SNAPSHOT: Object = {
 
 def test_a_snapshot_goes_with_its_content() -> None:
     kube = Contents(busy=2)
-    snapshots(kube).remove(SNAPSHOT)
+    snapshots(kube).delete_snapshot(SNAPSHOT)
     assert set(kube.policies) == {"Delete"}
     assert kube.deleted == [("VolumeSnapshot", "u1"), ("VolumeSnapshotContent", "c1")]
 
@@ -64,17 +66,17 @@ def test_a_snapshot_goes_with_its_content() -> None:
 )
 def test_a_content_that_stands_for_another_snapshot_stays_as_it_is(ref: dict[str, str]) -> None:
     kube = Contents(**ref)
-    snapshots(kube).remove(SNAPSHOT)
+    snapshots(kube).delete_snapshot(SNAPSHOT)
     assert kube.policies == [] and kube.deleted == [("VolumeSnapshot", "u1")]
 
 
 def test_no_manifest_is_written_beside_another_snapshot() -> None:
     kube = Contents(namespace="team-b")
     with pytest.raises(Refused) as refused:
-        snapshots(kube).write_beside("snapcontent-1", "s1", {"a": "b"})
+        snapshots(kube).annotate_content("snapcontent-1", "s1", {"a": "b"})
     assert refused.value.reason == "snapshot_gone" and kube.policies == []
 
 
 def test_a_content_that_never_holds_still_is_not_written_blindly() -> None:
     with pytest.raises(Conflict):
-        snapshots(Contents(busy=99)).remove_content("snapcontent-1", "s1")
+        snapshots(Contents(busy=99)).delete_content("snapcontent-1", "s1")

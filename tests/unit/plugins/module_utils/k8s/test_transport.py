@@ -21,7 +21,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError, Unreachable
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.facts import cluster_domain
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.lookups import read_cluster_domain
 
 Answer = t.Callable[[BaseHTTPRequestHandler], None]
 DEADLINE = 2.0
@@ -107,7 +107,7 @@ def answering(*answers: Answer, deadline: float = DEADLINE) -> t.Iterator[Kube]:
 
 
 def read(kube: Kube) -> object:
-    return kube.version()
+    return kube.read_server_version()
 
 
 def ask(kube: Kube) -> object:
@@ -165,7 +165,7 @@ def test_patience(
         else:
             assert act(kube) == {"good": True}
         assert time.monotonic() - started < 2 * DEADLINE
-        assert kube.requests == requests
+        assert kube.request_count == requests
 
 
 LIMIT = 1 << 20
@@ -185,7 +185,7 @@ def test_what_a_member_compresses_unasked_is_never_unpacked() -> None:
     with answering(bomb) as kube:
         tracemalloc.start()
         try:
-            assert kube.proxy("n", "p", 1, "/x", limit=LIMIT).body == packed
+            assert kube.proxy("n", "p", 1, "/x", max_bytes=LIMIT).body == packed
             _now, peak = tracemalloc.get_traced_memory()
         finally:
             tracemalloc.stop()
@@ -196,7 +196,9 @@ def test_an_expired_token_is_called_that() -> None:
     for act in (read, ask, write):
         with answering(fails(401, "Unauthorized")) as kube, pytest.raises(PcError) as caught:
             act(kube)
-        assert caught.value.reason == "unauthorized" and rest.NOT_TAKEN in caught.value.hint
+        assert (
+            caught.value.reason == "unauthorized" and rest.CREDENTIALS_REJECTED_MESSAGE in caught.value.hint
+        )
 
 
 def test_hanging_members_do_not_hold_up_the_others() -> None:
@@ -249,15 +251,17 @@ DOMAINS = [
 @pytest.mark.parametrize("answers, domain", DOMAINS)
 def test_the_domain_of_pods_is_the_kubelets_or_not_known(answers: list[Answer], domain: str) -> None:
     with answering(*answers) as kube:
-        assert cluster_domain(kube, [{"metadata": {"name": "node"}}]) == domain
-        assert cluster_domain(kube, []) == ""
+        assert read_cluster_domain(kube, [{"metadata": {"name": "node"}}]) == domain
+        assert read_cluster_domain(kube, []) == ""
 
 
 def test_all_that_is_made_is_dressed(monkeypatch: pytest.MonkeyPatch) -> None:
     sent = []
     kube = Kube({"host": "http://127.0.0.1:9", "api_key": "k"})
-    monkeypatch.setattr(kube, "_json", lambda _method, _path, _doing, body, **_more: sent.append(body))
-    kube.dress = lambda obj: {**obj, "worn": True}
+    monkeypatch.setattr(
+        kube, "_request_json", lambda _method, _path, _doing, body, **_more: sent.append(body)
+    )
+    kube.inject_defaults = lambda obj: {**obj, "worn": True}
     kube.create({"kind": "ConfigMap", "metadata": {"name": "x", "namespace": "n"}})
     write(kube)
     assert [each["worn"] for each in sent] == [True, True]

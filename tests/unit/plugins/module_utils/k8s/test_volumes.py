@@ -10,14 +10,14 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.volume_specs import (
-    discard,
-    reclaim,
+    build_delete_with_pvc_patch,
+    build_reclaim_policy_patch,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.volumes import (
     ClaimRef,
-    is_for,
-    let_go_with,
-    patch_volume,
+    make_claim_ref_matcher,
+    patch_owned_pv,
+    set_pv_to_delete_with_pvc,
 )
 
 from tests.messages import mentions
@@ -41,7 +41,9 @@ class Volumes:
         assert (kind, name) == ("PersistentVolume", "pv-1")
         return self.live
 
-    def merge(self, kind: str, _namespace: str, name: str, patch: Object, dry_run: bool = False) -> Object:
+    def merge_patch(
+        self, kind: str, _namespace: str, name: str, patch: Object, dry_run: bool = False
+    ) -> Object:
         assert (kind, name) == ("PersistentVolume", "pv-1") and self.live
         if self.busy:
             self.busy -= 1
@@ -75,24 +77,26 @@ def test_a_volume_goes_with_the_claim_that_it_is_bound_to_and_no_other(
     found: Object, ref: Object | None, goes: bool
 ) -> None:
     kube = Volumes(ref)
-    let_go_with(t.cast(Kube, kube), found)
+    set_pv_to_delete_with_pvc(t.cast(Kube, kube), found)
     assert kube.patches == ([{"persistentVolumeReclaimPolicy": "Delete"}] if goes else [])
 
 
 def test_a_volume_that_changes_meanwhile_is_judged_again() -> None:
     kube = Volumes(REF, busy=3)
-    let_go_with(t.cast(Kube, kube), claim())
+    set_pv_to_delete_with_pvc(t.cast(Kube, kube), claim())
     assert len(kube.patches) == 1
     with pytest.raises(Conflict):
-        let_go_with(t.cast(Kube, Volumes(REF, busy=99)), claim())
+        set_pv_to_delete_with_pvc(t.cast(Kube, Volumes(REF, busy=99)), claim())
 
 
 def test_a_volume_that_is_gone_needs_nothing() -> None:
     kube = Volumes(REF)
     kube.live = None
-    let_go_with(t.cast(Kube, kube), claim())
+    set_pv_to_delete_with_pvc(t.cast(Kube, kube), claim())
     with pytest.raises(Conflict):
-        patch_volume(t.cast(Kube, kube), "pv-1", reclaim("Retain"), is_for(MINE))
+        patch_owned_pv(
+            t.cast(Kube, kube), "pv-1", build_reclaim_policy_patch("Retain"), make_claim_ref_matcher(MINE)
+        )
 
 
 def test_another_claims_volume_is_refused_by_name() -> None:
@@ -100,15 +104,24 @@ def test_another_claims_volume_is_refused_by_name() -> None:
     with pytest.raises(
         Refused, check=lambda error: mentions(error, "pv-1", "team-b/pc-b-1-source")
     ) as refused:
-        patch_volume(t.cast(Kube, kube), "pv-1", reclaim("Retain"), is_for(MINE))
+        patch_owned_pv(
+            t.cast(Kube, kube), "pv-1", build_reclaim_policy_patch("Retain"), make_claim_ref_matcher(MINE)
+        )
     assert refused.value.reason == "volume_foreign" and kube.patches == []
 
 
 def test_a_patch_keeps_the_version_that_its_own_look_had() -> None:
     kube = Volumes(REF)
     with pytest.raises(Conflict):
-        patch_volume(t.cast(Kube, kube), "pv-1", reclaim("Retain", "0"), is_for(MINE))
-    patch_volume(t.cast(Kube, kube), "pv-1", reclaim("Retain", "1"), is_for(MINE))
+        patch_owned_pv(
+            t.cast(Kube, kube),
+            "pv-1",
+            build_reclaim_policy_patch("Retain", "0"),
+            make_claim_ref_matcher(MINE),
+        )
+    patch_owned_pv(
+        t.cast(Kube, kube), "pv-1", build_reclaim_policy_patch("Retain", "1"), make_claim_ref_matcher(MINE)
+    )
     assert kube.patches == [{"persistentVolumeReclaimPolicy": "Retain"}]
 
 
@@ -116,11 +129,11 @@ def test_a_patch_keeps_the_version_that_its_own_look_had() -> None:
     "uid, fits", [("u1", True), ("", True), ("u2", False)], ids=["bound", "waits for it", "another's"]
 )
 def test_whom_a_volume_is_for(uid: str, fits: bool) -> None:
-    assert is_for(MINE)(MINE._replace(uid=uid)) is fits
-    assert is_for(MINE._replace(uid=""))(MINE._replace(uid=uid))
-    assert not is_for(MINE)(MINE._replace(uid=uid, name="other"))
+    assert make_claim_ref_matcher(MINE)(MINE._replace(uid=uid)) is fits
+    assert make_claim_ref_matcher(MINE._replace(uid=""))(MINE._replace(uid=uid))
+    assert not make_claim_ref_matcher(MINE)(MINE._replace(uid=uid, name="other"))
 
 
 def test_a_volume_that_only_waits_for_a_claim_is_freed_before_it_goes() -> None:
-    assert "claimRef" not in discard("1", "uid")["spec"]
-    assert discard("1", "")["spec"]["claimRef"] == {"uid": "discarded"}
+    assert "claimRef" not in build_delete_with_pvc_patch("1", "uid")["spec"]
+    assert build_delete_with_pvc_patch("1", "")["spec"]["claimRef"] == {"uid": "discarded"}

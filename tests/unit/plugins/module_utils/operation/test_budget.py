@@ -51,7 +51,7 @@ class Cluster:
         self.kept[obj["kind"]] = merged(obj, {"metadata": {"resourceVersion": "1"}})
         return self.kept[obj["kind"]]
 
-    def merge(self, kind: str, _namespace: str, _name: str, patch: Object) -> Object:
+    def merge_patch(self, kind: str, _namespace: str, _name: str, patch: Object) -> Object:
         if kind == budget.KIND and not self.writable:
             raise Forbidden("may not patch poddisruptionbudgets")
         self.kept[kind] = merged(self.kept[kind], patch)
@@ -108,7 +108,7 @@ def test_one_that_somebody_has_opened_meanwhile_stays_as_he_wants_it() -> None:
     cluster = Cluster({"maxUnavailable": 1})
     with budget.closed(t.cast(t.Any, cluster), "ns", "pc", print):
         spec = {"maxUnavailable": None, "minAvailable": 2}
-        cluster.merge(budget.KIND, "ns", "pc", {"spec": spec})
+        cluster.merge_patch(budget.KIND, "ns", "pc", {"spec": spec})
         assert not cluster.closed
     assert cluster.allows == {"minAvailable": 2}
     assert CLOSED not in cluster.kept[budget.KIND]["metadata"]["annotations"]

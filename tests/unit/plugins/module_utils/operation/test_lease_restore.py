@@ -35,7 +35,9 @@ class Cluster:
         self.note = self.coming
         return {**obj, "metadata": {**obj["metadata"], "resourceVersion": "1"}}
 
-    def merge(self, _kind: str, _namespace: str, _name: str, patch: dict[str, t.Any]) -> dict[str, t.Any]:
+    def merge_patch(
+        self, _kind: str, _namespace: str, _name: str, patch: dict[str, t.Any]
+    ) -> dict[str, t.Any]:
         self.released = patch["spec"].get("holderIdentity", "") is None
         return {"metadata": {"resourceVersion": "2"}}
 

@@ -43,7 +43,7 @@ class Done:
 class FakeKube:
     """Keeps the objects that are created."""
 
-    requests = 3
+    request_count = 3
 
     def __init__(self, rejected_kinds=()):
         self.rejected_kinds = rejected_kinds
@@ -62,7 +62,7 @@ class FakeKube:
         self.created[obj["kind"]] = obj
         return {"metadata": {"resourceVersion": "1"}}
 
-    def merge(self, _kind, _namespace, _name, patch):
+    def merge_patch(self, _kind, _namespace, _name, patch):
         self.lease_released = patch["spec"] == {"holderIdentity": None}
         return {"metadata": {"resourceVersion": "2"}}
 

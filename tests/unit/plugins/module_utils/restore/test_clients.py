@@ -9,7 +9,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.act import Executor
 
 from tests.messages import are_distinct
@@ -20,10 +20,10 @@ OPEN = {"metadata": {"name": "for-all"}, "spec": {"podSelector": {}, "ingress": 
 
 
 def told(ingress: list[Object], policies: list[Object] | None, *servers: str) -> str:
-    def find(_kind: str, _namespace: str) -> Found:
+    def find(_kind: str, _namespace: str) -> ObjectList:
         if policies is None:
             raise Forbidden("networkpolicies")
-        return Found(policies, "1")
+        return ObjectList(policies, "1")
 
     policy = {"spec": {"ingress": [{"from": ingress}]}} if ingress else {}
     journal = SimpleNamespace(namespace="ns", name="pc", policy=policy, like={"labels": {"app": "robustmq"}})

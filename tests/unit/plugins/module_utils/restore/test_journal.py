@@ -155,7 +155,7 @@ class Kube:
     def get(self, kind: str, _name: str, _namespace: str) -> Object | None:
         return self.note if kind == "ConfigMap" else None
 
-    def find(self, kind: str, *_where: str) -> Found:
+    def list_objects(self, kind: str, *_where: str) -> Found:
         return Found(self.volumes if kind == "PersistentVolume" else [])
 
 

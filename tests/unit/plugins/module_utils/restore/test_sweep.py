@@ -12,7 +12,7 @@ from dataclasses import fields
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import objects, sweep
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.drill import Driller
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.sweep import Drills
@@ -62,10 +62,10 @@ class Server:
             raise KeyboardInterrupt
         self.done.append(what)
 
-    def find(self, kind: str, namespace: str = "", selector: str = "") -> Found:
+    def list_objects(self, kind: str, namespace: str = "", label_selector: str = "") -> ObjectList:
         assert kind != "PersistentVolume", "nobody need list those of the whole cluster"
         found = [o for o in self.things if o.get("kind") == kind]
-        return Found([o for o in found if o["metadata"]["namespace"] == namespace], "1")
+        return ObjectList([o for o in found if o["metadata"]["namespace"] == namespace], "1")
 
     def get(self, kind: str, name: str, namespace: str = "") -> Object | None:
         found = [o for o in self.things if (o["kind"], o["metadata"]["name"]) == (kind, name)]
@@ -75,7 +75,7 @@ class Server:
         self.write(f"create {obj['kind']} {obj['metadata']['name']}")
         self.things.append({**obj, "metadata": {"uid": "new", **obj["metadata"]}})
 
-    def merge(self, _kind: str, _namespace: str, name: str, patch: Object, _dry_run: bool) -> None:
+    def merge_patch(self, _kind: str, _namespace: str, name: str, patch: Object, _dry_run: bool) -> None:
         found = self.get("PersistentVolume", name)
         assert found and patch["metadata"]["resourceVersion"] == "7"
         policy = patch["spec"].get("persistentVolumeReclaimPolicy")

@@ -35,7 +35,7 @@ class Volumes:
     def get(self, _kind: str, _name: str) -> Object:
         return self.live
 
-    def merge(self, _kind: str, _namespace: str, _name: str, patch: Object, _dry_run: bool) -> None:
+    def merge_patch(self, _kind: str, _namespace: str, _name: str, patch: Object, _dry_run: bool) -> None:
         assert patch["metadata"]["resourceVersion"] == "7"
         self.patches.append(patch)
 

@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import Reply
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import HttpResponse
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.calls import Comparer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
@@ -26,15 +26,15 @@ class Store:
 
     def proxy(
         self, _namespace: str, _pod: str, _port: int, path: str, body: bytes, *_headers: t.Any, **how: t.Any
-    ) -> Reply:
+    ) -> HttpResponse:
         if not path.endswith("/GetPrefix"):
-            return Reply(200, {"grpc-status": "12"}, b"")
+            return HttpResponse(200, {"grpc-status": "12"}, b"")
         self.asked += 1
         prefix = body[7:].decode()  # behind the frame's header, the field and its length
         if any(key.startswith(prefix) for key in self.own):
-            return Reply(200, FAILED, b"")
+            return HttpResponse(200, FAILED, b"")
         how["sink"](listed(f"value of {key}" for key in self.keys if key.startswith(prefix)))
-        return Reply(200, {}, b"")
+        return HttpResponse(200, {}, b"")
 
 
 def held(store: Store, profile: str) -> int:

@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import Reply
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import HttpResponse
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import (
     calls,
     content,
@@ -58,15 +58,15 @@ class Member:
         self.lists = lists
         self.offset_requests = 0
 
-    def answer(self, _port: int, path: str, body: bytes, *_headers: t.Any, **how: t.Any) -> Reply:
+    def answer(self, _port: int, path: str, body: bytes, *_headers: t.Any, **how: t.Any) -> HttpResponse:
         method = path.rpartition("/")[2]
         self.offset_requests += method == "GetOffsetData"
         if method not in self.lists and method not in ("GetPrefix", "GetOffsetData"):
-            return Reply(200, {"grpc-status": "12"}, b"")
+            return HttpResponse(200, {"grpc-status": "12"}, b"")
         found = self.lists.get(method, []) if method != "GetPrefix" or body.endswith(b"/") else []
         for record in found() if callable(found) else found:
             how["sink"](protocol.framed(protocol.nested(1, record)))
-        return Reply(200, {}, b"")
+        return HttpResponse(200, {}, b"")
 
 
 @pytest.fixture(autouse=True)

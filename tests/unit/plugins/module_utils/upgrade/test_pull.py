@@ -9,7 +9,7 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import InvalidObject, Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.pull import bring_image
 
@@ -45,8 +45,8 @@ class Cluster:
             self.pods.append(made)
         return made
 
-    def find(self, *_what: str) -> Found:
-        return Found(self.pods, "1")
+    def list_objects(self, *_what: str) -> ObjectList:
+        return ObjectList(self.pods, "1")
 
     def delete(self, _pod: Object) -> None:
         self.pods = []

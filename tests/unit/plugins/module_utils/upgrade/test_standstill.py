@@ -134,7 +134,7 @@ class Cluster:
         self.seen = seen
         self.asked: list[t.Any] = []
 
-    def merge(self, _kind: str, _namespace: str, _name: str, patch: t.Any) -> None:
+    def merge_patch(self, _kind: str, _namespace: str, _name: str, patch: t.Any) -> None:
         wanted = patch.get("spec")
         if wanted:
             self.asked.append(("partition", wanted["updateStrategy"]["rollingUpdate"]["partition"]))

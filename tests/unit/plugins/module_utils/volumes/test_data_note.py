@@ -13,7 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import remains
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import Cluster
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import claims, data_note
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.data_note import (
@@ -110,10 +110,10 @@ class Claims:
     def __init__(self, conflicts: int) -> None:
         self.conflicts, self.notes = conflicts, dict[str, str]()
 
-    def find(self, _kind: str, _namespace: str) -> Found:
-        return Found([claim(o, self.notes.get(f"data-pc-{o}")) for o in range(5)], "1")
+    def list_objects(self, _kind: str, _namespace: str) -> ObjectList:
+        return ObjectList([claim(o, self.notes.get(f"data-pc-{o}")) for o in range(5)], "1")
 
-    def merge(self, _kind: str, _namespace: str, name: str, patch: Object, _dry_run: bool) -> None:
+    def merge_patch(self, _kind: str, _namespace: str, name: str, patch: Object, _dry_run: bool) -> None:
         if self.conflicts:
             self.conflicts -= 1
             raise Conflict("written meanwhile")

@@ -10,8 +10,10 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import views
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Mount, Reason
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Unreachable
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.events import event_words
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.event_messages import (
+    format_relevant_event,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import findings, observe
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import Volume
 
@@ -71,7 +73,7 @@ class Stub:
     """Stands in for a connection; ``refused`` maps a kind to the error that its questions bring."""
 
     def __init__(self, **refused: Exception) -> None:
-        self.requests, self.refused = 0, refused
+        self.request_count, self.refused = 0, refused
         self.lists: dict[str, list[Object]] = {
             "Pod": [pod("pc-1", "data-pc-1"), pod("pc-2", "data-pc-2")],
             "PersistentVolumeClaim": [
@@ -85,7 +87,7 @@ class Stub:
         }
 
     def _asked(self, kind: str) -> None:
-        self.requests += 1
+        self.request_count += 1
         if kind in self.refused:
             raise self.refused[kind]
 
@@ -106,11 +108,11 @@ class Stub:
     def now(self) -> float:
         return time.time()
 
-    def find(self, kind: str, namespace: str = "", fields: str = "") -> Found:
+    def list_objects(self, kind: str, namespace: str = "", field_selector: str = "") -> ObjectList:
         self._asked(kind)
-        return Found(self.lists[kind], "7")
+        return ObjectList(self.lists[kind], "7")
 
-    def stats(self, node: str) -> Object:
+    def read_kubelet_stats(self, node: str) -> Object:
         self._asked("stats")
         figures = {"capacityBytes": 100, "availableBytes": 50, "inodes": 10, "inodesFree": 5}
         now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
@@ -190,6 +192,6 @@ def test_a_refusal_is_not_hidden_by_the_waiting_that_follows_it() -> None:
         event("Warning", "ProvisioningFailed", "2026-01-02"),
         event("Normal", "ExternalProvisioning", "2026-01-03"),
     ]
-    assert event_words(events, "u") == "ProvisioningFailed: words"
-    assert event_words(events[2:], "u") == "ExternalProvisioning: words"
-    assert event_words(events, "other") == ""
+    assert format_relevant_event(events, "u") == "ProvisioningFailed: words"
+    assert format_relevant_event(events[2:], "u") == "ExternalProvisioning: words"
+    assert format_relevant_event(events, "other") == ""

@@ -19,7 +19,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import Limits
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict, Forbidden
-from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Found
+from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import Comparison
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import Answer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
@@ -141,8 +141,8 @@ class Api:
         }
         return {"metadata": meta, "spec": spec} if self.there else None
 
-    def find(self, _kind: str, _namespace: str) -> Found:
-        return Found([self._claim(name, NOW[name]) for name in NAMES[: self.claims]], "1")
+    def list_objects(self, _kind: str, _namespace: str) -> ObjectList:
+        return ObjectList([self._claim(name, NOW[name]) for name in NAMES[: self.claims]], "1")
 
     def _claim(self, name: str, bound: BoundClaim) -> Object:
         spec = {"resources": {"requests": {"storage": "1Gi"}}, "volumeName": bound.volume}
@@ -157,7 +157,7 @@ class Api:
         said = tuple(_in_full(m) for m in seen.members)
         return replace(seen, members=said, profile="contract")
 
-    def merge(self, _kind: str, _namespace: str, _name: str, patch: Object, dry_run: bool) -> None:
+    def merge_patch(self, _kind: str, _namespace: str, _name: str, patch: Object, dry_run: bool) -> None:
         assert "resourceVersion" in patch["metadata"], "a write has a precondition"
         if self.conflicts:
             self.conflicts -= 1

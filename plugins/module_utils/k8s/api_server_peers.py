@@ -8,9 +8,11 @@ import typing as t
 
 from ..aliases import Object
 
-API_SERVERS = "placement-center.robustmq.io/api-servers"  # annotation of a network policy: their addresses
+API_SERVERS_ANNOTATION = (
+    "placement-center.robustmq.io/api-servers"  # annotation of a network policy: their addresses
+)
 # In GKE, AKS and others it asks through pods of its own, of any address; nobody else runs pods there.
-TUNNELS: tuple[Object, ...] = tuple(
+KONNECTIVITY_PEERS: tuple[Object, ...] = tuple(
     {
         "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "kube-system"}},
         "podSelector": {"matchLabels": {label: "konnectivity-agent"}},
@@ -19,32 +21,32 @@ TUNNELS: tuple[Object, ...] = tuple(
 )
 
 
-def ways_in(servers: t.Iterable[str]) -> list[Object]:
+def build_api_server_peers(servers: t.Iterable[str]) -> list[Object]:
     """The sources of an API server that has these addresses; none where nobody knows them."""
     found: list[Object] = [{"ipBlock": {"cidr": cidr}} for cidr in servers]
-    return [*found, *TUNNELS] if found else []
+    return [*found, *KONNECTIVITY_PEERS] if found else []
 
 
-def api_sources(policy: Object, servers: t.Container[str]) -> list[Object]:
+def find_api_server_peers(policy: Object, servers: t.Container[str]) -> list[Object]:
     """The sources of a network policy that are the API server's.
 
     :param servers: where it comes from, as far as that is known. The policy itself may name another way of
         it, as a tunnel. One that names none and has none of these lets all its addresses count: shut out, the
         API server asks no member any more.
     """
-    said = (policy.get("metadata", {}).get("annotations") or {}).get(API_SERVERS, "")
+    said = (policy.get("metadata", {}).get("annotations") or {}).get(API_SERVERS_ANNOTATION, "")
     named = str(said).split(",")
     found: list[Object] = []
     tunnels: list[Object] = []
     for rule in policy["spec"].get("ingress") or []:
         for source in rule.get("from") or []:
-            kind = tunnels if source in TUNNELS else found
-            if source not in kind and (source in TUNNELS or "ipBlock" in source):
+            kind = tunnels if source in KONNECTIVITY_PEERS else found
+            if source not in kind and (source in KONNECTIVITY_PEERS or "ipBlock" in source):
                 kind.append(source)
-    theirs = [each for each in found if cidr_of(each) in servers or cidr_of(each) in named]
+    theirs = [each for each in found if get_peer_cidr(each) in servers or get_peer_cidr(each) in named]
     return [*(theirs or found), *tunnels]
 
 
-def cidr_of(source: Object) -> str:
+def get_peer_cidr(source: Object) -> str:
     """The address of a source; empty where it has none."""
     return str((source.get("ipBlock") or {}).get("cidr", ""))

@@ -9,7 +9,7 @@ from ..errors import Refused
 from .client import Kube
 
 
-def patch_beside_pods(kube: Kube, live: Object, patch: Object) -> Object:
+def patch_without_restart(kube: Kube, live: Object, patch: Object) -> Object:
     """Patch a set whose pods are to stay as they are.
 
     Every write goes through admission. A policy that came since the last may change the pod template with it,
@@ -19,7 +19,7 @@ def patch_beside_pods(kube: Kube, live: Object, patch: Object) -> Object:
     """
     meta = live["metadata"]
     what = "StatefulSet", meta["namespace"], meta["name"], patch
-    would_be = kube.merge(*what, dry_run=True)
+    would_be = kube.merge_patch(*what, dry_run=True)
     if would_be["spec"]["template"] != live["spec"]["template"]:
         text = (
             f"a policy of the cluster changes the pod template of StatefulSet {meta['name']} with any write,"
@@ -27,4 +27,4 @@ def patch_beside_pods(kube: Kube, live: Object, patch: Object) -> Object:
         )
         hint = "run ``deploy``, which moves them to it one by one behind proof; then run again"
         raise Refused("template_changed", text, hint)
-    return kube.merge(*what)
+    return kube.merge_patch(*what)

@@ -8,12 +8,12 @@ import typing as t
 
 from ..aliases import Object
 from ..redact import format_safe_excerpt
-from .objects import container_status
+from .objects import get_container_status
 
-CRASHING = "CrashLoopBackOff"
+CRASH_LOOP_BACKOFF = "CrashLoopBackOff"
 # What Kubernetes says of a container that waits -> our stable code.
-WAITING = {
-    CRASHING: "pod_crashing",
+CODE_BY_WAITING_REASON = {
+    CRASH_LOOP_BACKOFF: "pod_crashing",
     "CreateContainerConfigError": "pod_config",
     "CreateContainerError": "pod_config",
     "ErrImageNeverPull": "pod_image",
@@ -25,27 +25,27 @@ WAITING = {
 }
 
 
-def trouble(pod: Object, mine: Object, ready: bool) -> tuple[str, str]:
+def diagnose_pod(pod: Object, mine: Object, ready: bool) -> tuple[str, str]:
     """Our stable code, empty where it may pass by itself; and the words.
 
     :param mine: the status of the member's container.
     """
     status = pod.get("status", {})
     conditions = {c["type"]: c for c in status.get("conditions", [])}
-    code, words = _trouble(conditions, mine)
+    code, words = _diagnose_container(conditions, mine)
     if code or ready:
         return code, words
-    beside = _trouble_beside(status, mine)
+    beside = _diagnose_other_containers(status, mine)
     if beside:
         return beside
     if status.get("reason"):  # as Evicted
         words = f"{status['reason']}: {status.get('message', '')}"
     elif words in ("", "PodInitializing"):
-        words = _kept_by(pod["metadata"], conditions, mine) or words
+        words = _describe_pod_blocker(pod["metadata"], conditions, mine) or words
     return "", words
 
 
-def ended(how: Object | None) -> str:
+def format_termination(how: Object | None) -> str:
     """How a container ended before, in words; empty where it did not."""
     if not how:
         return ""
@@ -54,32 +54,32 @@ def ended(how: Object | None) -> str:
     return f"exit code {how.get('exitCode')}{why} at {how.get('finishedAt', '?')}"
 
 
-NO_MEMORY = "OOMKilled"
-NEVER_RAN = (
+OOM_KILLED = "OOMKilled"
+START_FAILURE_REASONS = (
     "StartError",
     "ContainerCannotRun",
 )  # its image lacks the program, or has it for another processor
 
 
-def taken_away(pod: Object, name: str) -> str:
+def describe_abnormal_termination(pod: Object, name: str) -> str:
     """Why Kubernetes has ended a container or its pod, or could not begin it; empty where it has not."""
-    ended = container_status(pod, name).get("state", {}).get("terminated") or {}
-    if ended.get("reason") == NO_MEMORY:
-        return f"{NO_MEMORY}: it took more memory than it may"
-    if ended.get("reason") in NEVER_RAN:
+    ended = get_container_status(pod, name).get("state", {}).get("terminated") or {}
+    if ended.get("reason") == OOM_KILLED:
+        return f"{OOM_KILLED}: it took more memory than it may"
+    if ended.get("reason") in START_FAILURE_REASONS:
         return f"{ended['reason']}: {format_safe_excerpt(ended.get('message') or 'no words')}"
     status = pod.get("status", {})
     return f"{status['reason']}: {status.get('message', 'no words')}" if status.get("reason") else ""
 
 
-def _trouble(conditions: Object, container: Object) -> tuple[str, str]:
+def _diagnose_container(conditions: Object, container: Object) -> tuple[str, str]:
     scheduled: Object = conditions.get("PodScheduled", {})
     if scheduled.get("status") == "False":
         return "pod_unschedulable", str(scheduled.get("message", scheduled.get("reason", "")))
 
     waiting = container.get("state", {}).get("waiting", {})
     reason = waiting.get("reason", "")
-    if reason not in WAITING:
+    if reason not in CODE_BY_WAITING_REASON:
         return "", str(reason)
 
     text = f"{reason}: {waiting.get('message', '')}"
@@ -91,22 +91,22 @@ def _trouble(conditions: Object, container: Object) -> tuple[str, str]:
             last.get("message") or ""
         ):  # of a program that never began there is no log
             text += f": {said}"
-    return WAITING[reason], text
+    return CODE_BY_WAITING_REASON[reason], text
 
 
-def _trouble_beside(status: Object, mine: Object) -> tuple[str, str] | None:
+def _diagnose_other_containers(status: Object, mine: Object) -> tuple[str, str] | None:
     """What another container of the pod waits for, without which the member does not start, or is not
     Ready.
     """
     for kind, key in (("init container", "initContainerStatuses"), ("container", "containerStatuses")):
         for each in status.get(key) or []:
-            trouble, message = _trouble({}, each) if each is not mine else ("", "")
+            trouble, message = _diagnose_container({}, each) if each is not mine else ("", "")
             if trouble:
                 return trouble, f"{kind} {each['name']}: {message}"
     return None
 
 
-def _kept_by(meta: Object, conditions: t.Mapping[str, Object], mine: Object) -> str:
+def _describe_pod_blocker(meta: Object, conditions: t.Mapping[str, Object], mine: Object) -> str:
     """What else keeps a pod from being Ready, or from going: an init container that runs on, a sidecar, a
     gate, a finalizer. In Kubernetes' words.
     """

@@ -9,14 +9,17 @@ import typing as t
 from fractions import Fraction
 
 from ..aliases import Object
-from .quantities import quantity
-from .selectors import selects
+from .quantities import parse_quantity
+from .selectors import matches_selector
 
-BOUNDED = {"cpu": 1000, "memory": 1}  # resource -> how much of it is written as 1 of its smallest part
-OF_PODS = ("Container", "Pod")  # a pod of ours has one container
+SMALLEST_UNITS_BY_RESOURCE = {
+    "cpu": 1000,
+    "memory": 1,
+}  # resource -> how much of it is written as 1 of its smallest part
+POD_LIMIT_RANGE_TYPES = ("Container", "Pod")  # a pod of ours has one container
 
 
-def fitted(resources: Object, ranges: t.Sequence[Object]) -> Object:
+def fit_to_limit_ranges(resources: Object, ranges: t.Sequence[Object]) -> Object:
     """A container's resources, as near to these as every LimitRange allows: what asks for little is refused
     by a least request, or by the most that a limit may be of it.
     """
@@ -24,8 +27,8 @@ def fitted(resources: Object, ranges: t.Sequence[Object]) -> Object:
     limits = dict(resources.get("limits") or {})
     for each in ranges:
         for item in each["spec"].get("limits") or ():
-            for resource in BOUNDED if item["type"] in OF_PODS else ():
-                _fit(requests, limits, resource, item)
+            for resource in SMALLEST_UNITS_BY_RESOURCE if item["type"] in POD_LIMIT_RANGE_TYPES else ():
+                _clamp_resource(requests, limits, resource, item)
 
     found = dict(resources)
     if requests:
@@ -35,49 +38,49 @@ def fitted(resources: Object, ranges: t.Sequence[Object]) -> Object:
     return found
 
 
-def _fit(requests: Object, limits: Object, resource: str, item: Object) -> None:
+def _clamp_resource(requests: Object, limits: Object, resource: str, item: Object) -> None:
     def bound(kind: str) -> Fraction | None:
         said = (item.get(kind) or {}).get(resource)
-        return None if said is None else quantity(said)
+        return None if said is None else parse_quantity(said)
 
     least, most, ratio = bound("min"), bound("max"), bound("maxLimitRequestRatio")
     default = (item.get("default") or {}).get(resource)  # it is given to a container without a limit
     within = []
     for value in (requests.get(resource), limits.get(resource, default)):
-        if value is not None and least is not None and quantity(value) < least:
-            value = _text(resource, least)
-        if value is not None and most is not None and quantity(value) > most:
-            value = _text(resource, most)
+        if value is not None and least is not None and parse_quantity(value) < least:
+            value = _format_quantity(resource, least)
+        if value is not None and most is not None and parse_quantity(value) > most:
+            value = _format_quantity(resource, most)
         within.append(value)
 
     request, limit = within
     if request is not None and limit is not None:
-        if ratio and quantity(limit) > quantity(request) * ratio:
-            request = _text(resource, quantity(limit) / ratio)
-        if quantity(limit) < quantity(request):
+        if ratio and parse_quantity(limit) > parse_quantity(request) * ratio:
+            request = _format_quantity(resource, parse_quantity(limit) / ratio)
+        if parse_quantity(limit) < parse_quantity(request):
             limit = request
     for kept, value in ((requests, request), (limits, limit)):
         if value is not None:
             kept[resource] = value
 
 
-def _text(resource: str, amount: Fraction) -> str:
+def _format_quantity(resource: str, amount: Fraction) -> str:
     """A quantity that is no smaller, as Kubernetes writes it."""
-    whole = math.ceil(amount * BOUNDED[resource])
+    whole = math.ceil(amount * SMALLEST_UNITS_BY_RESOURCE[resource])
     return f"{whole}m" if resource == "cpu" else str(whole)
 
 
-Need = dict[str, Fraction]  # resource, as a quota names it -> how much more of it
+QuotaDemand = dict[str, Fraction]  # resource, as a quota names it -> how much more of it
 
 
-def claims_need(storage_class: str, size: str, count: int) -> Need:
+def compute_pvc_quota_demand(storage_class: str, size: str, count: int) -> QuotaDemand:
     """What so many more claims take, of the namespace's share and of their class's."""
-    need = {"persistentvolumeclaims": quantity(count), "requests.storage": quantity(size) * count}
+    need = {"persistentvolumeclaims": parse_quantity(count), "requests.storage": parse_quantity(size) * count}
     of_class = {f"{storage_class}.storageclass.storage.k8s.io/{name}": value for name, value in need.items()}
     return need | of_class
 
 
-def counting_quotas(quotas: t.Iterable[Object], pod: Object | None = None) -> list[Object]:
+def filter_applicable_quotas(quotas: t.Iterable[Object], pod: Object | None = None) -> list[Object]:
     """Those that take in our claims, and pods like this one: a scope is for some pods only. What a scope that
     is not known here takes in is the API server's to say.
 
@@ -89,23 +92,23 @@ def counting_quotas(quotas: t.Iterable[Object], pod: Object | None = None) -> li
         rules = [{"scopeName": name, "operator": "Exists"} for name in spec.get("scopes") or ()]
         selector = spec.get("scopeSelector") or {}
         rules += selector.get("matchExpressions") or ()
-        return all(_in_scope(rule, pod) for rule in rules)
+        return all(_matches_quota_scope(rule, pod) for rule in rules)
 
     return [quota for quota in quotas if counts(quota)]
 
 
-def _in_scope(rule: Object, pod: Object | None) -> bool:
+def _matches_quota_scope(rule: Object, pod: Object | None) -> bool:
     name = rule["scopeName"]
     if name == "VolumeAttributesClass":  # of claims; ours have none
-        return _has_class(rule, "")
+        return _matches_class_scope(rule, "")
     if pod is None:
         return False
     if name == "PriorityClass":
-        return _has_class(rule, pod.get("priorityClassName", ""))
+        return _matches_class_scope(rule, pod.get("priorityClassName", ""))
 
     ends = pod.get("activeDeadlineSeconds") is not None
     containers = (*(pod.get("initContainers") or ()), *pod["containers"])
-    modest = not any(_asks(each) for each in containers)
+    modest = not any(_has_cpu_or_memory_resources(each) for each in containers)
     fits = {
         "Terminating": ends,
         "NotTerminating": not ends,
@@ -115,11 +118,11 @@ def _in_scope(rule: Object, pod: Object | None) -> bool:
     return fits.get(name, False)
 
 
-def _has_class(rule: Object, name: str) -> bool:
-    return selects({"matchExpressions": [{**rule, "key": "class"}]}, {"class": name} if name else {})
+def _matches_class_scope(rule: Object, name: str) -> bool:
+    return matches_selector({"matchExpressions": [{**rule, "key": "class"}]}, {"class": name} if name else {})
 
 
-def _asks(container: Object) -> bool:
+def _has_cpu_or_memory_resources(container: Object) -> bool:
     """Does it ask for processors or memory?"""
     resources = container.get("resources") or {}
     requests = resources.get("requests") or {}
@@ -128,13 +131,13 @@ def _asks(container: Object) -> bool:
     return "cpu" in asked or "memory" in asked
 
 
-def exceeded_quotas(
-    quotas: t.Iterable[Object], need: Need, pod: Object | None = None
+def find_exceeded_quotas(
+    quotas: t.Iterable[Object], need: QuotaDemand, pod: Object | None = None
 ) -> t.Iterator[tuple[str, Fraction]]:
     """Each quota and resource that it does not allow, in words, and how much more is needed. :param pod: as
     above.
     """
-    for quota in counting_quotas(quotas, pod):
+    for quota in filter_applicable_quotas(quotas, pod):
         name = quota["metadata"]["name"]
         status = quota.get("status", {})
         for resource, hard in status.get("hard", {}).items():
@@ -143,8 +146,8 @@ def exceeded_quotas(
                 continue
 
             used = status.get("used", {}).get(resource, "0")
-            would_use = quantity(used) + wanted
-            if would_use > quantity(hard):
+            would_use = parse_quantity(used) + wanted
+            if would_use > parse_quantity(hard):
                 yield f"quota {name} allows {hard} of {resource}, {used} are used", wanted
 
 

@@ -12,36 +12,36 @@ from datetime import datetime
 from ..compat import UTC
 from ..untrusted import parse_json
 
-SOON = 30  # days
+EXPIRY_WARNING_DAYS = 30  # days
 
-PEM = re.compile(rb"-----BEGIN CERTIFICATE-----(.+?)-----END CERTIFICATE-----", re.DOTALL)
-SEQUENCE, VERSION, UTC_TIME = 0x30, 0xA0, 0x17
+PEM_CERTIFICATE_PATTERN = re.compile(rb"-----BEGIN CERTIFICATE-----(.+?)-----END CERTIFICATE-----", re.DOTALL)
+DER_SEQUENCE_TAG, DER_VERSION_TAG, DER_UTC_TIME_TAG = 0x30, 0xA0, 0x17
 
 
-def expired(pem: bytes, token: str, now: float) -> str:
+def describe_expired(pem: bytes, token: str, now: float) -> str:
     """Which of the two ended when, in words; nothing where none has, or none can be read."""
     return "; ".join(
         f"{what} has expired on {end:%Y-%m-%d at %H:%M} UTC"
-        for what, end in _ends(pem, token).items()
+        for what, end in _read_expiry_times(pem, token).items()
         if end.timestamp() < now
     )
 
 
-def soon(pem: bytes, token: str, now: float) -> str:
+def describe_expiring_soon(pem: bytes, token: str, now: float) -> str:
     """Which of the two ends within the next days, in words; nothing where neither does."""
     return "; ".join(
         f"{what} of this login ends on {end:%Y-%m-%d at %H:%M} UTC"
-        for what, end in _ends(pem, token).items()
-        if now <= end.timestamp() < now + SOON * 86400
+        for what, end in _read_expiry_times(pem, token).items()
+        if now <= end.timestamp() < now + EXPIRY_WARNING_DAYS * 86400
     )
 
 
-def _ends(pem: bytes, token: str) -> dict[str, datetime]:
-    ends = {"the client's certificate": valid_until(pem), "the token": token_until(token)}
+def _read_expiry_times(pem: bytes, token: str) -> dict[str, datetime]:
+    ends = {"the client's certificate": read_certificate_expiry(pem), "the token": read_token_expiry(token)}
     return {what: end for what, end in ends.items() if end}
 
 
-def token_until(token: str) -> datetime | None:
+def read_token_expiry(token: str) -> datetime | None:
     """The end that a JSON web token names, as a service account's does; other tokens say nothing."""
     try:
         claims = parse_json(base64.urlsafe_b64decode(token.split(".")[1] + "=="))
@@ -50,31 +50,31 @@ def token_until(token: str) -> datetime | None:
         return None
 
 
-def valid_until(pem: bytes) -> datetime | None:
+def read_certificate_expiry(pem: bytes) -> datetime | None:
     """The end of the first certificate's time, or None where there is no certificate that could be read."""
-    found = PEM.search(pem)
+    found = PEM_CERTIFICATE_PATTERN.search(pem)
     try:
-        return _end(base64.b64decode(found[1])) if found else None
+        return _parse_not_after(base64.b64decode(found[1])) if found else None
     except (ValueError, IndexError, StopIteration):
         return None
 
 
-def _end(der: bytes) -> datetime:
+def _parse_not_after(der: bytes) -> datetime:
     """certificate > tbsCertificate > version (may be missing), serial, algorithm, issuer, validity >
     notBefore, notAfter.
     """
-    _kind, certificate = next(_parts(der))
-    _kind, body = next(_parts(certificate))
-    fields = [part for part in _parts(body) if part[0] != VERSION]
+    _kind, certificate = next(_iter_der_elements(der))
+    _kind, body = next(_iter_der_elements(certificate))
+    fields = [part for part in _iter_der_elements(body) if part[0] != DER_VERSION_TAG]
     validity = fields[3][1]
-    _before, (kind, after) = _parts(validity)
+    _before, (kind, after) = _iter_der_elements(validity)
 
-    form = "%y%m%d%H%M%SZ" if kind == UTC_TIME else "%Y%m%d%H%M%SZ"
+    form = "%y%m%d%H%M%SZ" if kind == DER_UTC_TIME_TAG else "%Y%m%d%H%M%SZ"
     end = datetime.strptime(after.decode(), form)
     return end.replace(tzinfo=UTC)
 
 
-def _parts(data: bytes) -> t.Iterator[tuple[int, bytes]]:
+def _iter_der_elements(data: bytes) -> t.Iterator[tuple[int, bytes]]:
     """What stands one after the other in DER: tag and content of each."""
     at = 0
     while at < len(data):

@@ -8,12 +8,12 @@ import re
 
 from ..aliases import Object, ReadOnlyDict
 from ..errors import BadInput
-from .quantities import quantity
+from .quantities import parse_quantity
 
-LEAST = 2**20  # bytes: nothing here runs or is kept in less, so that a unit was forgotten
+MIN_SIZE_BYTES = 2**20  # bytes: nothing here runs or is kept in less, so that a unit was forgotten
 
 
-def size(option: str, value: object) -> str:
+def validate_size(option: str, value: object) -> str:
     """A quantity of bytes, for a volume or as memory.
 
     :raises BadInput: it is none, or as ``20`` and ``512m`` are.
@@ -21,7 +21,7 @@ def size(option: str, value: object) -> str:
     said = str(value).strip()
     problem = "is no size"
     try:
-        if quantity(said) >= LEAST:
+        if parse_quantity(said) >= MIN_SIZE_BYTES:
             return said
         problem = "is less than 1Mi"
     except ValueError:
@@ -29,7 +29,7 @@ def size(option: str, value: object) -> str:
     raise BadInput(option, value, problem, "write it as 20Gi or 512Mi", "size_invalid")
 
 
-def resources(option: str, given: ReadOnlyDict) -> Object:
+def validate_resources(option: str, given: ReadOnlyDict) -> Object:
     """Requests and limits of a container.
 
     :raises BadInput: their memory is no size. Kubernetes takes any quantity, and the container never starts.
@@ -37,15 +37,15 @@ def resources(option: str, given: ReadOnlyDict) -> Object:
     for kind in ("requests", "limits"):
         asked = given.get(kind)
         if isinstance(asked, dict) and "memory" in asked:
-            size(f"{option}.{kind}.memory", asked["memory"])
+            validate_size(f"{option}.{kind}.memory", asked["memory"])
     return dict(given)
 
 
-_TAG = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}")
-_DIGEST = re.compile(r"[a-z0-9]+:[0-9a-f]{32,}")
+_IMAGE_TAG_PATTERN = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}")
+_IMAGE_DIGEST_PATTERN = re.compile(r"[a-z0-9]+:[0-9a-f]{32,}")
 
 
-def pinned(option: str, value: str, example: str) -> str:
+def validate_pinned_image(option: str, value: str, example: str) -> str:
     """An image that will be the same tomorrow: a tag other than ``latest``, or a digest.
 
     :raises BadInput: it names neither.
@@ -53,7 +53,11 @@ def pinned(option: str, value: str, example: str) -> str:
     name, _at, digest = value.partition("@")
     last = name.rpartition("/")[2]
     tag = last.partition(":")[2]
-    fixed = _DIGEST.fullmatch(digest) if digest else _TAG.fullmatch(tag) and tag != "latest"
+    fixed = (
+        _IMAGE_DIGEST_PATTERN.fullmatch(digest)
+        if digest
+        else _IMAGE_TAG_PATTERN.fullmatch(tag) and tag != "latest"
+    )
     if not fixed or not last.partition(":")[0]:
         hint = f"name the version, as {example}, or the digest"
         raise BadInput(option, value, "names no fixed tag and no digest", hint, "image_unpinned")
@@ -61,7 +65,7 @@ def pinned(option: str, value: str, example: str) -> str:
     return value
 
 
-def texts(option: str, given: ReadOnlyDict) -> dict[str, str]:
+def stringify_values(option: str, given: ReadOnlyDict) -> dict[str, str]:
     """Values that Kubernetes wants as strings, of what YAML has made of them: a truth value is ``true`` or
     ``false``, as its readers compare it.
 
