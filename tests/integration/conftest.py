@@ -76,7 +76,7 @@ def stateful_set(space: str) -> Object:
     """A set without members: enough to own something."""
     labels = {"app": "robustmq"}
     container = {
-        "name": PROFILES["contract"].container,
+        "name": PROFILES["contract"].container_name,
         "image": "robustmq/placement-center:0.3.0",
         "securityContext": {"allowPrivilegeEscalation": False},
     }

@@ -55,7 +55,7 @@ class Update(t.NamedTuple):
 def updated(cluster: Real, image: str, **variables: t.Any) -> Update:
     """One update to an image under a writer; it must succeed."""
     mended(cluster)
-    leader = cluster.leaders()[PROFILES[cluster.profile].kv_group]
+    leader = cluster.leaders()[PROFILES[cluster.profile].kv_raft_group]
     with Absence(cluster, leader) as away, RealWriter(cluster) as writer:
         serving(writer)
         wanted = {"pc_image": image, **STEPS, "pc_allow_downgrade": True, **variables}
@@ -79,7 +79,7 @@ def restarted_by_hand(cluster: Real) -> float:
     other, the leader's last: what this server on this machine costs whoever restarts it.
     """
     mended(cluster)
-    leader = cluster.leaders()[PROFILES[cluster.profile].kv_group]
+    leader = cluster.leaders()[PROFILES[cluster.profile].kv_raft_group]
     with Absence(cluster, leader) as away, RealWriter(cluster) as writer:
         serving(writer)
         for ordinal in sorted(cluster.ordinals, key=lambda each: (each == leader, -each)):

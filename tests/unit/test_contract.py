@@ -182,7 +182,14 @@ def codes_in_source() -> set[str]:
         for node in ast.walk(ast.parse(path.read_text())):
             if isinstance(node, ast.Call):
                 name = getattr(node.func, "id", getattr(node.func, "attr", ""))
-                places = {"Reason": 0, "Refused": 0, "Failure": 0, "Answer": 1, "about": 1, "BadInput": 4}
+                places = {
+                    "Reason": 0,
+                    "Refused": 0,
+                    "Failure": 0,
+                    "ProbeResult": 1,
+                    "about": 1,
+                    "BadInput": 4,
+                }
                 at = places.get(name)
                 found |= {
                     k.value.value

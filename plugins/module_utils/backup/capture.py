@@ -47,7 +47,7 @@ class Captured:
         observation, _verdict = self.main.before
         donors = tuple(o for o, volume in self.volumes.items() if o in logs and volume.is_caught_up)
         ordinals = tuple(member.ordinal for member in observation.members)
-        return CopySet(ordinals, self.leaders, logs, donors, observation.snapshots.window)
+        return CopySet(ordinals, self.leaders, logs, donors, observation.snapshots.lag_threshold_entries)
 
     def observed_logs(self, ordinal: int) -> dict[str, LogEnd]:
         """Return the log ends of a copy, provided that the disk had all that its member had written."""

@@ -18,7 +18,7 @@ from ..k8s.client import Kube, require_statefulset
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.statefulset_patch import patch_without_restart
 from ..operation import away
-from ..server.profiles import Snapshots
+from ..server.profiles import RaftSnapshotBehavior
 from ..untrusted import parse_non_negative_int
 from ..wait import Waiter
 from .member import Fencing, Look
@@ -41,8 +41,8 @@ class Absence:
     _next: float = 0.0  # when to look again
 
     @property
-    def _snapshots(self) -> Snapshots:
-        return self.raft.observer.profile.snapshots
+    def _snapshots(self) -> RaftSnapshotBehavior:
+        return self.raft.observer.profile.raft_snapshots
 
     def _measured(self, look: Look) -> Look:
         self.pace = measure_pace(self.pace, *look)
@@ -63,7 +63,7 @@ class Absence:
         else:
             raise TimedOut("how fast is written could not be measured", "see what ``status`` says")
         self.since = log_ends(seen, verdict)
-        expected = away.restart(self.raft.observer.profile.away_ms, [m.pod for m in seen.members])
+        expected = away.restart(self.raft.observer.profile.restart_downtime_ms, [m.pod for m in seen.members])
         self._return_seconds = away.limits(expected).at_most
         reason = too_fast(self.pace, self._snapshots, ordinal, COPY_SECONDS + self._return_seconds)
         return [Refused(reason.code, reason.message, WAY_OUT)] if reason else []
@@ -80,10 +80,10 @@ class Absence:
 
         written = most_written(self.since, log_ends(seen, verdict))
         coming = max(self.pace.rates, default=0.0) * self._return_seconds
-        if written + coming >= self._snapshots.window:
+        if written + coming >= self._snapshots.lag_threshold_entries:
             text = (
                 f"the copy was given up, so that its member is back in time: {written} entries were written"
-                f" meanwhile, and the log keeps {self._snapshots.window}"
+                f" meanwhile, and the log keeps {self._snapshots.lag_threshold_entries}"
             )
             raise Refused("log_window", text, WAY_OUT)
 

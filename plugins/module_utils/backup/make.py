@@ -26,10 +26,10 @@ from ..k8s.pod_references import find_config_references
 from ..k8s.quantities import parse_quantity
 from ..k8s.snapshots import VolumeSnapshotClient
 from ..k8s.volume_specs import ReadySnapshot, build_pvc
-from ..server.calls import KeyValueClient, contents
-from ..server.content import Lists, count
-from ..server.metrics import GroupView
-from ..server.profiles import container
+from ..server.calls import KeyValueClient, read_member_records
+from ..server.content import RecordLists, count_records
+from ..server.metrics import RaftGroupView
+from ..server.profiles import find_server_container
 from ..volumes import model
 from ..volumes.observe import Storage
 from ..wait import Waiter
@@ -198,11 +198,11 @@ class BackupRun:
         """
         observer = self.raft.observer
         opener = Opener(observer, self.ref.labels, self.waiter, quota_seconds=QUOTA_SECONDS)
-        listed: list[Lists | str] = []
+        listed: list[RecordLists | str] = []
 
         def ask(pod: str) -> None:
             if self.witness.held is not None:
-                listed.append(contents(self.kube, observer.namespace, pod, observer.profile))
+                listed.append(read_member_records(self.kube, observer.namespace, pod, observer.profile))
 
         groups = commit_index.group_facts(*copied.before)
         said = opener.open(live, copied.member.ordinal, claim, self.ref.named("open"), groups, ask)
@@ -213,7 +213,7 @@ class BackupRun:
         required = copied.fence if copied.is_caught_up else dict.fromkeys(copied.fence, 0)
         doubts = commit_index.doubts(said, required, groups)
         if copied.was_read_live:
-            doubts += commit_index.find_torn_logs(said, observer.profile.snapshots)
+            doubts += commit_index.find_torn_logs(said, observer.profile.raft_snapshots)
         if doubts:
             raise Refused(doubts[0].code, doubts[0].message)
 
@@ -223,7 +223,9 @@ class BackupRun:
         self._hold_against(copied, said, lists)
         return commit_index.copy_facts(said)
 
-    def _hold_against(self, copied: Copy, said: t.Mapping[str, GroupView], own: Lists | str) -> None:
+    def _hold_against(
+        self, copied: Copy, said: t.Mapping[str, RaftGroupView], own: RecordLists | str
+    ) -> None:
         """Has the copy the records that the members had? :param own: its records, or why they are not known.
 
         :raises Refused: it lacks some.
@@ -232,20 +234,22 @@ class BackupRun:
         if self.witness.held is None or isinstance(own, str):
             text = f"the copy's records were not compared: {own or self.witness.why}"
             self.say(text)
-            if matters(profile.snapshots):
+            if matters(profile.raft_snapshots):
                 self.concerns.append(Reason("content_unknown", text))
             return
 
-        group = profile.kv_group
+        group = profile.kv_raft_group
         missing = self.witness.missing(copied.member, own)
         if missing > sum(commit_index.unapplied(said[name], end) for name, end in copied.fence.items()):
             text = (
                 f"{group}: the copy of member {copied.member.ordinal} lacks {missing} of the"
-                f" {count(self.witness.held)} records that were there before it was made and after it"
+                f" {count_records(self.witness.held)} records that were there before it was made and after it"
             )
             raise Refused("content_missing", text)
         self.content = commit_index.content_facts(group, said[group], own)
-        self.say(f"the copy has {count(own)} records, and all that the members had before it and after it")
+        self.say(
+            f"the copy has {count_records(own)} records, and all that the members had before it and after it"
+        )
 
     def clean(self) -> None:
         """Remove what was made, but for what the backup is."""
@@ -297,7 +301,9 @@ def _cluster(maker: BackupRun, live: Object, copied: Copy) -> Object:
     uid = _uid(kube, "kube-system")
     namespace_uid = _uid(kube, namespace)
     pod = kube.get("Pod", f"{name}-{copied.member.ordinal}", namespace)
-    member = container(pod["spec"], maker.raft.observer.profile.container)["name"] if pod else ""
+    member = (
+        find_server_container(pod["spec"], maker.raft.observer.profile.container_name)["name"] if pod else ""
+    )
 
     seen, _verdict = copied.before
     sts = seen.set

@@ -21,8 +21,8 @@ from ..aliases import Object
 from ..cluster.names import PREFIX
 from ..copies.output import File
 from ..k8s.volume_specs import ReadySnapshot
-from ..server.content import Digest
-from ..server.profiles import OWN_RECORDS, PROFILES
+from ..server.content import RecordDigest
+from ..server.profiles import INTERNAL_KEY_PREFIX, PROFILES
 from ..server.shards import stores_messages
 from ..untrusted import has_typed_keys, parse_json, parse_json_object, parse_non_negative_int
 from . import coverage
@@ -450,9 +450,9 @@ def part_of(name: str, found: str) -> str | None:
     return None
 
 
-def recorded(paper: t.Mapping[str, t.Any]) -> Digest:
+def recorded(paper: t.Mapping[str, t.Any]) -> RecordDigest:
     """What the manifest tells of the copy's records; nothing where its backup was made before there was any
     such thing, or of a server that lists none. The server's own change by themselves as members start.
     """
     records = (paper.get("content") or {}).get("records", {})
-    return {initial: told for initial, told in records.items() if initial != OWN_RECORDS}
+    return {initial: told for initial, told in records.items() if initial != INTERNAL_KEY_PREFIX}

@@ -17,8 +17,8 @@ from ..cluster.raft import Limits
 from ..copies import commit_index
 from ..errors import Refused, TimedOut
 from ..reasons import get_hint, get_rule
-from ..server.calls import contents
-from ..server.content import Lists, in_both, lacking
+from ..server.calls import read_member_records
+from ..server.content import RecordLists, count_missing_records, intersect_record_lists
 from ..wait import Waiter
 from . import plan
 from .plan import BackupOptions
@@ -103,7 +103,7 @@ class Witness:
     """
 
     raft: Fencing
-    held: Lists | None = None
+    held: RecordLists | None = None
     why: str = ""  # nothing is held against the copy
 
     def before(self) -> None:
@@ -111,39 +111,41 @@ class Witness:
         raft = self.raft
         look = raft.calm()
         source = plan.member(*look, raft.limits, raft.wish)
-        self.held = self._read(look, source, raft.observer.profile.compared)
+        self.held = self._read(look, source, raft.observer.profile.compared_key_prefixes)
 
     def after(self, source: Member) -> None:
         """The reading after the cut. Without it nothing is demanded: it may have been deleted before."""
         if self.held is not None:
             self.held = self._again(self.held, source)
 
-    def missing(self, source: Member, copy: Lists) -> int:
+    def missing(self, source: Member, copy: RecordLists) -> int:
         """How many of the records that are demanded the copy does not have."""
         held = self.held or {}
-        lacks = lacking(held, copy)
+        lacks = count_missing_records(held, copy)
         for _reading in range(READINGS):
             again = self._again(held, source) if lacks else None
             if again is None:
                 break
             self.held = held = again
-            lacks = lacking(held, copy)
+            lacks = count_missing_records(held, copy)
             time.sleep(LOOK_SECONDS)
         return lacks
 
-    def _again(self, held: Lists, source: Member) -> Lists | None:
+    def _again(self, held: RecordLists, source: Member) -> RecordLists | None:
         """What one more reading has, too; None where nobody could be read."""
         now = self._read(self.raft.look(), source, held)
-        return None if now is None else in_both(held, now)
+        return None if now is None else intersect_record_lists(held, now)
 
-    def _read(self, look: Look, source: Member | Reason, initials: t.Iterable[str]) -> Lists | None:
+    def _read(self, look: Look, source: Member | Reason, initials: t.Iterable[str]) -> RecordLists | None:
         observer = self.raft.observer
         asked = commit_index.witness(*look, self.raft.limits, source)
         if asked is None or asked.pod is None:
             self.why = "no member is known to hold everything"
             return None
 
-        said = contents(observer.kube, observer.namespace, asked.pod.name, observer.profile, initials)
+        said = read_member_records(
+            observer.kube, observer.namespace, asked.pod.name, observer.profile, initials
+        )
         if isinstance(said, str):
             self.why = f"member {asked.ordinal} does not list its records: {said}"
             return None

@@ -46,7 +46,7 @@ class BackupOptions:
 
     def unwritten_seconds(self, profile: Profile) -> int:
         """How long what is copied may lack what the server has acknowledged; 0: it has it at once."""
-        return profile.unwritten_seconds if self.source == "snapshot" else 0
+        return profile.disk_flush_delay_seconds if self.source == "snapshot" else 0
 
 
 def member(seen: Observation, verdict: Verdict, limits: Limits, want: BackupOptions) -> Member | Reason:

@@ -12,9 +12,16 @@ import json
 import re
 import typing as t
 
-from ..server.content import Comparison
-from ..server.metrics import GroupView
-from ..server.profiles import ADDITIVE, COMPLETE, EMPTY, OWN_RECORDS, PROFILES, Snapshots
+from ..server.content import RecordComparison
+from ..server.metrics import RaftGroupView
+from ..server.profiles import (
+    INTERNAL_KEY_PREFIX,
+    PROFILES,
+    SNAPSHOT_COMPLETE,
+    SNAPSHOT_EMPTY,
+    SNAPSHOT_KEEPS_DELETED,
+    RaftSnapshotBehavior,
+)
 from ..untrusted import parse_json_object
 from .model import Member, Observation, Reason, Verdict
 from .names import PREFIX
@@ -26,8 +33,8 @@ _GROUP_NAME = re.compile(r"[a-z]{1,20}_[0-9]{1,5}")
 
 # What a snapshot does, and what then is wrong with whoever was filled by it.
 FAULTS = {
-    EMPTY: ("brings nothing", "lacks what was written meanwhile"),
-    ADDITIVE: ("deletes nothing", "still has what was deleted meanwhile"),
+    SNAPSHOT_EMPTY: ("brings nothing", "lacks what was written meanwhile"),
+    SNAPSHOT_KEEPS_DELETED: ("deletes nothing", "still has what was deleted meanwhile"),
 }
 
 
@@ -40,7 +47,7 @@ class Comparable(t.NamedTuple):
 
 
 def comparable(
-    members: t.Sequence[Member], group: str, snapshots: Snapshots, always: bool = False
+    members: t.Sequence[Member], group: str, snapshots: RaftSnapshotBehavior, always: bool = False
 ) -> Comparable | None:
     """None where there is nobody to compare with, or no need.
 
@@ -63,7 +70,7 @@ def comparable(
         if view is None or m.pod is None or m.pod.terminating:
             continue
         behind = lag(view, head)
-        close = behind is not None and behind <= snapshots.window
+        close = behind is not None and behind <= snapshots.lag_threshold_entries
         if close and follows(m.id, view, leader, head):
             near.append(m)
     if len(near) < 2 or leader not in {m.id for m in near}:  # a terminating leader still answers
@@ -90,7 +97,7 @@ def never_written(seen: Observation) -> bool:
         return False
 
     found = seen.content or {}
-    return all(found.get(m.ordinal) == Comparison() for m in there)
+    return all(found.get(m.ordinal) == RecordComparison() for m in there)
 
 
 def differences(seen: Observation) -> t.Iterator[Reason]:
@@ -100,7 +107,9 @@ def differences(seen: Observation) -> t.Iterator[Reason]:
         if found is None or m.pod is None:
             continue
         if found.missing:
-            text = f"{m.pod.name} lacks {found.missing} of the {found.records} records that the others hold"
+            text = (
+                f"{m.pod.name} lacks {found.missing} of the {found.record_count} records that the others hold"
+            )
             yield Reason("content_missing", text + _where(found, seen), m.ordinal)
         if found.surplus:
             whose = "the others do" if _leads(m, seen) else "its leader does"
@@ -111,13 +120,13 @@ def differences(seen: Observation) -> t.Iterator[Reason]:
             yield Reason("content_stale", text + _where(found, seen), m.ordinal)
 
 
-def _where(found: Comparison, seen: Observation) -> str:
+def _where(found: RecordComparison, seen: Observation) -> str:
     """As much as is known: a server lists values and no keys, and any group may keep its own records."""
-    places = [kind.replace("_", " ") for kind in found.kinds]
+    places = [kind.replace("_", " ") for kind in found.differing_record_kinds]
     profile = PROFILES.get(seen.profile)
-    if profile and found.initials:
-        group = "" if OWN_RECORDS in found.initials else f"{profile.kv_group}, "
-        ends = dict.fromkeys([found.initials[0], found.initials[-1]])
+    if profile and found.differing_key_prefixes:
+        group = "" if INTERNAL_KEY_PREFIX in found.differing_key_prefixes else f"{profile.kv_raft_group}, "
+        ends = dict.fromkeys([found.differing_key_prefixes[0], found.differing_key_prefixes[-1]])
         places.append(f"{group}keys that begin with {' to '.join(map(repr, ends))}")
     return f" ({'; '.join(places)})" if places else ""
 
@@ -125,7 +134,7 @@ def _where(found: Comparison, seen: Observation) -> str:
 def _leads(m: Member, seen: Observation) -> bool:
     """Is it the one that the others were compared with?"""
     profile = PROFILES.get(seen.profile)
-    view = (m.raft or {}).get(profile.kv_group) if profile else None
+    view = (m.raft or {}).get(profile.kv_raft_group) if profile else None
     return view is not None and view.state == "Leader"
 
 
@@ -133,12 +142,12 @@ def doubts(seen: Observation) -> t.Iterator[Reason]:
     """Why a member is not proven to hold everything; nothing where the server's snapshots are complete."""
     for m in seen.members:
         found = (seen.content or {}).get(m.ordinal)
-        if found is not None and found.why:
-            text = f"what member {m.ordinal} holds could not be compared: {found.why}"
+        if found is not None and found.error:
+            text = f"what member {m.ordinal} holds could not be compared: {found.error}"
             yield Reason("content_unknown", text, m.ordinal)
 
         if filled := _groups_missing_records(m, seen):
-            does, then = FAULTS[EMPTY]
+            does, then = FAULTS[SNAPSHOT_EMPTY]
             text = (
                 f"member {m.ordinal} was filled by a snapshot in {', '.join(filled)}, and one {does}"
                 f" on this server: it {then}, which no list shows whole"
@@ -153,10 +162,10 @@ def whole(m: Member, seen: Observation) -> bool | None:
     one that still has it.
     """
     found = (seen.content or {}).get(m.ordinal)
-    if found is not None and found.why:
+    if found is not None and found.error:
         return None
     if found is not None and (
-        found.missing or found.stale or (found.surplus and seen.snapshots.carry != EMPTY)
+        found.missing or found.stale or (found.surplus and seen.snapshots.completeness != SNAPSHOT_EMPTY)
     ):
         return False
     return not _groups_missing_records(m, seen)
@@ -166,7 +175,7 @@ def disputed(seen: Observation) -> Reason | None:
     """The member that only holds more than its leader, where snapshots bring nothing: one of both is wrong,
     and nothing here tells which.
     """
-    if seen.snapshots.carry != EMPTY:
+    if seen.snapshots.completeness != SNAPSHOT_EMPTY:
         return None
 
     content = seen.content or {}
@@ -193,35 +202,35 @@ def unseen(seen: Observation) -> t.Iterator[Reason]:
     """One line, which no hint follows, where nothing was compared: it is a fact about the server and stays
     for as long as that runs.
     """
-    fault = FAULTS.get(seen.snapshots.carry)
+    fault = FAULTS.get(seen.snapshots.completeness)
     if fault is None or seen.content is not None or len(seen.members) < 2 or not purged(seen.members):
         return
     does, then = fault
     text = (
-        f"what the members hold is not compared: from {seen.snapshots.window} entries behind on, this server"
+        f"what the members hold is not compared: from {seen.snapshots.lag_threshold_entries} entries behind on, this server"
         f" fills a member by a snapshot that {does}; with lag 0 it then {then}"
     )
     yield Reason("content_unknown", text)
 
 
-def was_filled(view: GroupView, snapshots: Snapshots) -> bool:
+def was_filled(view: RaftGroupView, snapshots: RaftSnapshotBehavior) -> bool:
     """Did this member take its newest snapshot, or one shortly before it, from its leader?
 
     Whoever makes its own keeps the entries of the window before it; whoever is given one has none of them.
     """
     if view.purged is None or view.snapshot is None:
         return False
-    return view.snapshot - view.purged < snapshots.window
+    return view.snapshot - view.purged < snapshots.lag_threshold_entries
 
 
-def awaits_snapshot(view: GroupView, head: GroupView) -> bool:
+def awaits_snapshot(view: RaftGroupView, head: RaftGroupView) -> bool:
     """Is it to a snapshot of its leader that a member owes its next entry? Then it stands where one ends, or
     lacks entries that the leader's log no longer has.
     """
     return view.applied == view.snapshot or (view.last_log or 0) < (head.purged or 0)
 
 
-def process(m: Member, snapshots: Snapshots) -> tuple[object, ...]:
+def process(m: Member, snapshots: RaftSnapshotBehavior) -> tuple[object, ...]:
     """What a member's content hangs on: while this stays the same, it holds what it held before, and what its
     log has brought since.
     """
@@ -230,14 +239,14 @@ def process(m: Member, snapshots: Snapshots) -> tuple[object, ...]:
     return (m.pod.uid, m.pod.restarts, m.pod.started_at, *_filled(m, snapshots))
 
 
-def _filled(m: Member, snapshots: Snapshots) -> list[str]:
+def _filled(m: Member, snapshots: RaftSnapshotBehavior) -> list[str]:
     """The groups in which a snapshot of the leader filled it."""
     return sorted(name for name, view in (m.raft or {}).items() if was_filled(view, snapshots))
 
 
 def _groups_missing_records(m: Member, seen: Observation) -> list[str]:
     """Return the raft groups in which the member installed an empty snapshot, now or as recorded earlier."""
-    if seen.snapshots.carry != EMPTY:
+    if seen.snapshots.completeness != SNAPSHOT_EMPTY:
         return []
     recorded = _recorded_installs(seen).get(m.claim.uid, []) if m.claim else []
     return sorted({*_filled(m, seen.snapshots), *recorded})
@@ -262,7 +271,7 @@ def installs_to_record(seen: Observation) -> str | None:
     Raft's metrics show an install only for the next ``Snapshots.window`` entries, but the records stay
     missing. The annotation names the PVC by its UID, so a repair, which creates a new PVC, ends the finding.
     """
-    if seen.set is None or seen.snapshots.carry != EMPTY:
+    if seen.set is None or seen.snapshots.completeness != SNAPSHOT_EMPTY:
         return None
     recorded = _recorded_installs(seen)
     current = {}
@@ -286,18 +295,18 @@ def purged(members: t.Iterable[Member]) -> bool:
     return any(view.purged is not None for m in members for view in (m.raft or {}).values())
 
 
-def window(snapshots: Snapshots, away_ms: int) -> list[str]:
+def window(snapshots: RaftSnapshotBehavior, away_ms: int) -> list[str]:
     """A plan's line about it: how fast may be written before whoever is away for so long falls out of the
     log.
     """
-    fault = FAULTS.get(snapshots.carry)
+    fault = FAULTS.get(snapshots.completeness)
     if fault is None:
         return []
     _does, then = fault
-    rate = round(1000 * snapshots.window / max(1, away_ms))
+    rate = round(1000 * snapshots.lag_threshold_entries / max(1, away_ms))
     return [
         (
-            f"a member for whose absence {snapshots.window} entries or more are written (here from some"
+            f"a member for whose absence {snapshots.lag_threshold_entries} entries or more are written (here from some"
             f" {rate} a second on) {then}, at lag 0"
         )
     ]
@@ -342,12 +351,12 @@ def measure_pace(before: Pace, seen: Observation, verdict: Verdict) -> Pace:
     return Pace(seen.at, ends, rates[-MEASUREMENTS:])
 
 
-def matters(snapshots: Snapshots) -> bool:
+def matters(snapshots: RaftSnapshotBehavior) -> bool:
     """Does whoever falls out of the log lack something for good?"""
-    return snapshots.carry != COMPLETE
+    return snapshots.completeness != SNAPSHOT_COMPLETE
 
 
-def too_fast(pace: Pace, snapshots: Snapshots, ordinal: int, seconds: float) -> Reason | None:
+def too_fast(pace: Pace, snapshots: RaftSnapshotBehavior, ordinal: int, seconds: float) -> Reason | None:
     """Why a member may not be away for so long now: at the highest of the last rates it would fall out of the
     log.
 
@@ -356,23 +365,23 @@ def too_fast(pace: Pace, snapshots: Snapshots, ordinal: int, seconds: float) -> 
     if not matters(snapshots) or not pace.rates:
         return None
     rate = max(pace.rates)
-    if rate * seconds < snapshots.window:
+    if rate * seconds < snapshots.lag_threshold_entries:
         return None
 
     text = (
         f"{rate:.0f} entries a second are written: member {ordinal} would miss some {rate * seconds:.0f} in"
-        f" {seconds:.0f} s, and the log keeps {snapshots.window}"
+        f" {seconds:.0f} s, and the log keeps {snapshots.lag_threshold_entries}"
     )
     return Reason("log_window", text, ordinal)
 
 
-def steadily_fast(pace: Pace, snapshots: Snapshots, seconds: float) -> bool:
+def steadily_fast(pace: Pace, snapshots: RaftSnapshotBehavior, seconds: float) -> bool:
     """Was it so at every one of the last measurements?"""
     newest = pace.rates[-STEADY:]
     if len(newest) < STEADY:
         return False
     missed = min(newest) * seconds
-    return missed >= snapshots.window
+    return missed >= snapshots.lag_threshold_entries
 
 
 def overtaken(
@@ -394,6 +403,6 @@ def overtaken(
         end = marks.get(name)
         if end is None or head.last_log is None:
             continue
-        if (head.purged or 0) > end or head.last_log - end + coming >= seen.snapshots.window:
+        if (head.purged or 0) > end or head.last_log - end + coming >= seen.snapshots.lag_threshold_entries:
             return True
     return False

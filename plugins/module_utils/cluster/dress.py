@@ -15,7 +15,7 @@ from ..errors import BadInput
 from ..k8s.namespace_limits import fit_to_limit_ranges
 from ..k8s.option_validation import stringify_values
 from ..k8s.quantities import parse_quantity
-from ..server.profiles import PROFILES, container
+from ..server.profiles import PROFILES, find_server_container
 from .names import PREFIX
 
 Texts = t.Mapping[str, str]
@@ -55,7 +55,7 @@ REQUESTS = {"cpu": "1m", "memory": "16Mi"}
 MEMORY = "1Gi"
 DISK, CACHE = "ephemeral-storage", "2Gi"  # of the node; told where members tell it, as a quota wants of all
 ROOM: Object = {"requests": REQUESTS, "limits": {"memory": MEMORY}}  # what is broken takes no node down
-MEMBER = PROFILES["contract"].container  # in every profile
+MEMBER = PROFILES["contract"].container_name  # in every profile
 # Nobody ever sets this condition, so that the pod is never Ready: no service sends it a client, whatever
 # labels that selects by.
 SERVES_NOBODY = {"readinessGates": [{"conditionType": f"{PREFIX}serves"}]}
@@ -162,7 +162,7 @@ def _carried(meta: Object, kind: str, apart: t.Container[str]) -> dict[str, str]
 
 def _room(spec: Object) -> Object:
     """Limits as a member has them, and of memory in any case."""
-    resources = container(spec, MEMBER).get("resources") or {}
+    resources = find_server_container(spec, MEMBER).get("resources") or {}
     own = resources.get("limits") or {}
     limits = {name: value for name, value in own.items() if name in REQUESTS}
     limits["memory"] = max(limits.get("memory", MEMORY), MEMORY, key=parse_quantity)

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from ..k8s.event_messages import GENERIC_KUBELET_ERROR_PREFIX
 from ..server.profiles import PROFILES, Profile
-from ..server.versions import tag
+from ..server.versions import parse_image_tag
 from . import claim_findings, names
 from .members import unsettled
 from .model import Event, Member, Observation, Pod, Reason, SetView
@@ -86,7 +86,7 @@ def _revisions(seen: Observation) -> t.Iterator[Reason]:
     if len(running) > 1:
         yield Reason("revisions_differ", f"members run different revisions: {', '.join(running)}")
     elif running and seen.set and newest not in ("", *running):
-        text = f"no member runs the set's template yet: {newest}, with {tag(seen.set.image)}"
+        text = f"no member runs the set's template yet: {newest}, with {parse_image_tag(seen.set.image)}"
         yield Reason("revisions_differ", text)
 
 
@@ -147,8 +147,8 @@ def _altered(m: Member, sts: SetView | None) -> t.Iterator[Reason]:
     if m.pod.revision != sts.update_revision:
         return
 
-    runs = tag(m.pod.image)
-    wanted = tag(sts.image)
+    runs = parse_image_tag(m.pod.image)
+    wanted = parse_image_tag(sts.image)
     resolved = runs.startswith("sha256:") and not wanted.startswith("sha256:")  # by an admission
     if runs != wanted and not resolved:
         text = f"{m.pod.name} runs {runs}, and its template has {wanted}, which its next start brings"

@@ -9,8 +9,8 @@ import typing as t
 from ..aliases import Object
 from ..errors import BadInput, Refused
 from ..k8s.objects import get_owner_uids
-from ..server.profiles import Profile, container
-from ..server.versions import tag
+from ..server.profiles import Profile, find_server_container
+from ..server.versions import parse_image_tag
 from . import report, views
 from .names import FINISHED, STAGED, note
 
@@ -123,14 +123,14 @@ def _members(set_object: Object, pods: list[Object], profile: Profile, now: floa
     found = views.owned(pods, set_object)
     rows = []
     for ordinal in views.ordinals(views.set_view(set_object, profile)):
-        pod = views.pod_view(found[ordinal], profile.container) if ordinal in found else None
+        pod = views.pod_view(found[ordinal], profile.container_name) if ordinal in found else None
         rows.append(
             {
                 "ordinal": ordinal,
                 "name": f"{set_object['metadata']['name']}-{ordinal}",
                 "ready": bool(pod and pod.ready),
                 "age": report.age(pod.created, now) if pod else "",
-                "version": tag(pod.image) if pod else "",
+                "version": parse_image_tag(pod.image) if pod else "",
                 "revision": pod.revision if pod else "",
                 "phase": "Missing" if pod is None else "Terminating" if pod.terminating else pod.phase,
             }
@@ -156,7 +156,7 @@ def _row(
         "name": name,
         "number": int(revision.get("revision", 0)),
         "image": image,
-        "version": tag(image),
+        "version": parse_image_tag(image),
         "config_map": _config_map(template, profile),
         "created": created,
         "age": report.age(created, now),
@@ -173,7 +173,7 @@ def changes(old: Object, new: Object, profile: Profile) -> list[str]:
     told.
     """
     was, now = _leaves(old, ""), _leaves(new, "")
-    server = f"containers.{profile.container}."
+    server = f"containers.{profile.container_name}."
     lines = []
     for path in sorted(was.keys() | now.keys()):
         before, after = was.get(path), now.get(path)
@@ -225,7 +225,7 @@ def _told(path: str, value: t.Any) -> str:
 
 
 def _container(template: Object, profile: Profile) -> Object:
-    return container(template["spec"], profile.container)
+    return find_server_container(template["spec"], profile.container_name)
 
 
 def _config_map(template: Object, profile: Profile) -> str:

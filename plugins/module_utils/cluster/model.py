@@ -10,9 +10,9 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field
 
-from ..server.content import Comparison
-from ..server.metrics import Answer, GroupView
-from ..server.profiles import WHOLE, Snapshots
+from ..server.content import RecordComparison
+from ..server.metrics import ProbeResult, RaftGroupView
+from ..server.profiles import DEFAULT_SNAPSHOT_BEHAVIOR, RaftSnapshotBehavior
 from .names import TEMPLATE, claim_name
 
 
@@ -132,10 +132,10 @@ class Member:
     id: int
     pod: Pod | None
     claim: Claim | None
-    ready: Answer
-    alive: Answer
-    raft: t.Mapping[str, GroupView] | None  # None: could not learn
-    raft_error: Answer
+    ready: ProbeResult
+    alive: ProbeResult
+    raft: t.Mapping[str, RaftGroupView] | None  # None: could not learn
+    raft_error: ProbeResult
 
 
 @dataclass(frozen=True)
@@ -212,8 +212,12 @@ class Observation:
     events: tuple[Event, ...] = ()
     claims_known: bool = True
     unknown: tuple[Reason, ...] = ()  # what was asked of Kubernetes and could not be learned
-    snapshots: Snapshots = WHOLE  # of the server that runs there, as far as its profile knows
-    content: t.Mapping[int, Comparison] | None = None  # ordinal -> what it holds; None: nobody was asked
+    snapshots: RaftSnapshotBehavior = (
+        DEFAULT_SNAPSHOT_BEHAVIOR  # of the server that runs there, as far as its profile knows
+    )
+    content: t.Mapping[int, RecordComparison] | None = (
+        None  # ordinal -> what it holds; None: nobody was asked
+    )
 
     @property
     def budget_closed(self) -> bool:

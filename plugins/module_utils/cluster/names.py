@@ -12,7 +12,7 @@ from dataclasses import replace
 from ..aliases import Object
 from ..errors import Refused, raise_first
 from ..server import profiles, versions
-from ..server.profiles import PROFILES, Profile, container
+from ..server.profiles import PROFILES, Profile, find_server_container
 from ..untrusted import has_typed_keys, parse_json_object, parse_non_negative_int
 
 PREFIX = "placement-center.robustmq.io/"
@@ -92,7 +92,7 @@ def unfinished_restore(found: Object | None) -> str:
 
 
 TEMPLATE = "data"
-MEMBER = PROFILES["contract"].container  # all generations call it so
+MEMBER = PROFILES["contract"].container_name  # all generations call it so
 
 
 def data_template(sts: Object) -> str:
@@ -104,7 +104,7 @@ def data_template(sts: Object) -> str:
     if len(names) < 2:
         return next(iter(names), TEMPLATE)
 
-    member = container(sts["spec"]["template"]["spec"], MEMBER)
+    member = find_server_container(sts["spec"]["template"]["spec"], MEMBER)
     mounts = member.get("volumeMounts") or ()
     paths = {mount["name"]: mount.get("mountPath", "") for mount in mounts}
     homes = {profile.data_dir for profile in PROFILES.values()}
@@ -369,8 +369,8 @@ def choose_profile(set_object: Object | None, asked: str) -> Profile:
     raise_first(list(profile_refusals(set_object, asked)))
     name = next(iter(profile_statements(set_object).values()), asked)
     if name == AUTO:
-        image = container(set_object["spec"]["template"]["spec"], MEMBER).get("image", "")
-        name = profile_for_image(image).name if versions.is_published(image) else FIRST
+        image = find_server_container(set_object["spec"]["template"]["spec"], MEMBER).get("image", "")
+        name = profile_for_image(image).name if versions.is_official_image(image) else FIRST
     return with_own_ordinals(PROFILES[name], set_object)
 
 
@@ -379,7 +379,7 @@ def profile_for_image(image: str) -> Profile:
 
     :raises Refused: the name leaves a doubt.
     """
-    if name := versions.profile_name(image):
+    if name := versions.detect_profile_from_image(image):
         return PROFILES[name]
     hint = (
         "Set ``profile`` (``pc_profile``): ``pc_profile=v0_4`` for RobustMQ 0.4, ``pc_profile=v0_1`` for"
@@ -407,9 +407,9 @@ def with_own_ordinals(profile: Profile, set_object: Object) -> Profile:
 
 
 def _takes_id_from_ordinal(profile: Profile, set_object: Object) -> bool:
-    for variable in container(set_object["spec"]["template"]["spec"], MEMBER).get("env") or ():
+    for variable in find_server_container(set_object["spec"]["template"]["spec"], MEMBER).get("env") or ():
         field = ((variable.get("valueFrom") or {}).get("fieldRef") or {}).get("fieldPath", "")
-        if variable["name"] == profile.id_env and INDEX in field:
+        if variable["name"] == profile.node_id_env_var and INDEX in field:
             return True
     return False
 
@@ -437,8 +437,8 @@ def profile_statements(set_object: Object) -> dict[str, str]:
     found = {}
     if noted := note(set_object, "profile"):
         found[f"its annotation {PROFILE}"] = noted
-    member = container(set_object["spec"]["template"]["spec"], PROFILES[FIRST].container)
-    if running := profiles.running(member):
+    member = find_server_container(set_object["spec"]["template"]["spec"], PROFILES[FIRST].container_name)
+    if running := profiles.detect_profile_from_container(member):
         found["its members' command"] = running.name
     return found
 

@@ -18,10 +18,10 @@ from ..k8s.lookups import list_object_events
 from ..k8s.pod_references import find_config_references
 from ..k8s.rest import HttpResponse
 from ..server import calls, metrics
-from ..server.calls import Comparer
-from ..server.content import Comparison
-from ..server.metrics import Answer, GroupView
-from ..server.profiles import OWN_RECORDS, WHOLE, Profile
+from ..server.calls import RecordComparer
+from ..server.content import RecordComparison
+from ..server.metrics import ProbeResult, RaftGroupView
+from ..server.profiles import DEFAULT_SNAPSHOT_BEHAVIOR, INTERNAL_KEY_PREFIX, Profile
 from . import content, places
 from . import views as cluster_views
 from .content import Comparable
@@ -32,16 +32,16 @@ from .surroundings import KubernetesFacts, Nodes, Said, learned, with_last_words
 HASTE = 1.0  # seconds
 AUTO, FULL, OFF = "auto", "full", "off"
 PURGED = "purged"  # no option's value: as full, but for logs that reach back to their beginning
-NOT_ASKED = Answer(None)
-NOT_STARTED = Answer(False, "not_started", "its container does not run")
+NOT_ASKED = ProbeResult(None)
+NOT_STARTED = ProbeResult(False, "not_started", "its container does not run")
 
 
 class PendingAnswers(t.NamedTuple):
     """The questions to one member, under way."""
 
-    ready: Future[HttpResponse | calls.NoAnswer | None]
-    alive: Future[HttpResponse | calls.NoAnswer | None]
-    raft: Future[tuple[dict[str, GroupView] | None, Answer]]
+    ready: Future[HttpResponse | calls.FailedCall | None]
+    alive: Future[HttpResponse | calls.FailedCall | None]
+    raft: Future[tuple[dict[str, RaftGroupView] | None, ProbeResult]]
 
 
 class LastComparison:
@@ -52,17 +52,17 @@ class LastComparison:
     def __init__(self) -> None:
         self._until = 0.0
         self._processes: dict[int, tuple[object, ...]] = {}
-        self._found: dict[int, Comparison] = {}
+        self._found: dict[int, RecordComparison] = {}
 
-    def recall(self, processes: t.Mapping[int, tuple[object, ...]]) -> dict[int, Comparison] | None:
+    def recall(self, processes: t.Mapping[int, tuple[object, ...]]) -> dict[int, RecordComparison] | None:
         """It, where it has all of these processes and is not too old. :param processes: by ordinal."""
         if time.monotonic() > self._until or not processes.items() <= self._processes.items():
             return None
         return {ordinal: self._found[ordinal] for ordinal in processes}
 
-    def keep(self, processes: dict[int, tuple[object, ...]], found: dict[int, Comparison]) -> None:
+    def keep(self, processes: dict[int, tuple[object, ...]], found: dict[int, RecordComparison]) -> None:
         """Remember it."""
-        different = any(each != Comparison(each.records) for each in found.values())
+        different = any(each != RecordComparison(each.record_count) for each in found.values())
         believed = self.DIFFERENT if different else self.SAME
         self._until = time.monotonic() + believed
         self._processes = processes
@@ -152,7 +152,7 @@ class Observer:
         views: dict[int, Pod | None] = dict.fromkeys(ordinals)
         for ordinal in views.keys() & owned.keys():
             pod = owned[ordinal]
-            view = cluster_views.pod_view(pod, self.profile.container)
+            view = cluster_views.pod_view(pod, self.profile.container_name)
             view = with_last_words(self.kube, self.namespace, view, pod, self.said)
             views[ordinal] = with_room(self.kube, self.namespace, view)
         return views
@@ -213,7 +213,7 @@ class Observer:
             claims_known=live_claims is not None,
             unknown=around.unknown() + nodes_unknown,
             profile=self.profile.name,
-            snapshots=self.profile.snapshots,
+            snapshots=self.profile.raft_snapshots,
             content=self._compared(pool, members),
             **around.facts({self.name, *pod_names, *claim_names}, sts),
         )
@@ -269,18 +269,18 @@ class Observer:
 
     def _compared(
         self, pool: ThreadPoolExecutor, members: tuple[Member, ...]
-    ) -> t.Mapping[int, Comparison] | None:
+    ) -> t.Mapping[int, RecordComparison] | None:
         """What the members hold beside each other, by ordinal; None where nobody has to be asked."""
         if self.content == OFF:
             return None
 
         full = self.content == FULL
         thorough = full or self.content == PURGED
-        snapshots = self.profile.snapshots
-        group = self.profile.kv_group
+        snapshots = self.profile.raft_snapshots
+        group = self.profile.kv_raft_group
         if content.apart(members, group):
             return self._held(pool, members)
-        if snapshots == WHOLE and not thorough:
+        if snapshots == DEFAULT_SNAPSHOT_BEHAVIOR and not thorough:
             return None
 
         found = content.comparable(members, group, snapshots, full)
@@ -294,7 +294,7 @@ class Observer:
             self.last.keep(processes, compared)
         return compared
 
-    def _compare(self, pool: ThreadPoolExecutor, found: Comparable) -> dict[int, Comparison]:
+    def _compare(self, pool: ThreadPoolExecutor, found: Comparable) -> dict[int, RecordComparison]:
         pods = {}
         images = set()
         for m in found.members:
@@ -303,28 +303,33 @@ class Observer:
                 images.add(m.pod.image)
 
         whole = found.first_term and self.content == AUTO
-        comparer = Comparer(
-            self.kube, self.namespace, self.profile, pool, same_release=len(images) == 1, whole_leader=whole
+        comparer = RecordComparer(
+            self.kube,
+            self.namespace,
+            self.profile,
+            pool,
+            members_run_same_release=len(images) == 1,
+            leader_has_all_records=whole,
         )
         told = comparer.compare(pods, found.leader)
         return {m.ordinal: told[m.id] for m in found.members}
 
     def _held(
         self, pool: ThreadPoolExecutor, members: tuple[Member, ...]
-    ) -> t.Mapping[int, Comparison] | None:
+    ) -> t.Mapping[int, RecordComparison] | None:
         """Members that have nothing to do with each other, where none of them holds a record."""
-        if OWN_RECORDS not in self.profile.initials:
+        if INTERNAL_KEY_PREFIX not in self.profile.listable_key_prefixes:
             return None  # it does not list what brokers write
 
-        snapshots = self.profile.snapshots
+        snapshots = self.profile.raft_snapshots
         processes = {m.ordinal: content.process(m, snapshots) for m in members if m.pod}
         found = self.last.recall(processes)
         if found is None:
-            comparer = Comparer(self.kube, self.namespace, self.profile, pool)
-            found = {m.ordinal: comparer.held(m.pod.name) for m in members if m.pod}
+            comparer = RecordComparer(self.kube, self.namespace, self.profile, pool)
+            found = {m.ordinal: comparer.count_member_records(m.pod.name) for m in members if m.pod}
             self.last.keep(processes, found)
 
-        nothing = all(each == Comparison() for each in found.values())
+        nothing = all(each == RecordComparison() for each in found.values())
         return found if nothing else None
 
     def _create_failure(self, sts: SetView) -> str:
@@ -358,21 +363,25 @@ class Observer:
         if asked is None:
             return Member(ordinal, member_id, pod, claim, NOT_STARTED, NOT_STARTED, None, NOT_STARTED)
 
-        ready = _read(asked.ready.result(), metrics.ready)
-        alive = _read(asked.alive.result(), metrics.alive)
+        ready = _read(asked.ready.result(), metrics.parse_readiness_reply)
+        alive = _read(asked.alive.result(), metrics.parse_liveness_reply)
         raft, raft_error = asked.raft.result()
         return Member(ordinal, member_id, pod, claim, ready, alive, raft, raft_error)
 
-    def _ask(self, pod: str, path: str | None, seconds: float | None) -> HttpResponse | calls.NoAnswer | None:
+    def _ask(
+        self, pod: str, path: str | None, seconds: float | None
+    ) -> HttpResponse | calls.FailedCall | None:
         if path is None or self.profile.http_port is None:
             return None
-        return calls.http(self.kube, self.namespace, pod, self.profile.http_port, path, seconds)
+        return calls.send_http_get(self.kube, self.namespace, pod, self.profile.http_port, path, seconds)
 
-    def raft(self, pod: str, seconds: float | None = None) -> tuple[dict[str, GroupView] | None, Answer]:
+    def raft(
+        self, pod: str, seconds: float | None = None
+    ) -> tuple[dict[str, RaftGroupView] | None, ProbeResult]:
         """What one pod says of every raft group, or why it says nothing."""
-        said = calls.raft(self.kube, self.namespace, pod, self.profile, seconds)
-        if isinstance(said, calls.NoAnswer):
-            return None, said.why
+        said = calls.read_raft_status(self.kube, self.namespace, pod, self.profile, seconds)
+        if isinstance(said, calls.FailedCall):
+            return None, said.failure
         return said, NOT_ASKED
 
 
@@ -401,7 +410,9 @@ def _intruders(
             yield pod, ordinal
 
 
-def _again(m: Member, pod: Pod | None, raft: tuple[dict[str, GroupView] | None, Answer] | None) -> Member:
+def _again(
+    m: Member, pod: Pod | None, raft: tuple[dict[str, RaftGroupView] | None, ProbeResult] | None
+) -> Member:
     """What a process said before holds for that process only."""
     if raft is not None:
         views, error = raft
@@ -415,7 +426,9 @@ def _process(pod: Pod) -> tuple[str, int, bool]:
     return pod.uid, pod.restarts, pod.started
 
 
-def _read(said: HttpResponse | calls.NoAnswer | None, parse: t.Callable[[int, bytes], Answer]) -> Answer:
+def _read(
+    said: HttpResponse | calls.FailedCall | None, parse: t.Callable[[int, bytes], ProbeResult]
+) -> ProbeResult:
     if said is None:
         return NOT_ASKED
-    return said.why if isinstance(said, calls.NoAnswer) else parse(said.status, said.body)
+    return said.failure if isinstance(said, calls.FailedCall) else parse(said.status, said.body)

@@ -7,10 +7,10 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
-from ..server.metrics import GroupView
+from ..server.metrics import RaftGroupView
 from .model import GroupVerdict, Observation, Reason, Verdict
 
-Views = t.Mapping[int, GroupView]  # raft id expected there -> what that member says
+Views = t.Mapping[int, RaftGroupView]  # raft id expected there -> what that member says
 
 
 @dataclass(frozen=True)
@@ -28,7 +28,7 @@ class Limits:
 LAG_SPEC: dict[str, t.Any] = {"max_lag": {"type": "int", "default": Limits.max_lag}}
 
 
-def heads(seen: Observation, verdict: Verdict) -> dict[str, GroupView]:
+def heads(seen: Observation, verdict: Verdict) -> dict[str, RaftGroupView]:
     """Every group's leader, as it describes itself."""
     said = {m.id: m.raft or {} for m in seen.members}
     found = {}
@@ -92,14 +92,14 @@ def _leaderless(name: str, views: Views) -> Reason:
     return Reason("no_leader", text, group=name)
 
 
-def lag(view: GroupView | None, head: GroupView | None) -> int | None:
+def lag(view: RaftGroupView | None, head: RaftGroupView | None) -> int | None:
     """Entries that a member has still to apply, measured against its leader's log; None is unknown."""
     if view is None or head is None or view.applied is None or head.last_log is None:
         return None
     return max(0, head.last_log - view.applied)
 
 
-def follows(i: int, v: GroupView, leader: int | None, head: GroupView) -> bool:
+def follows(i: int, v: RaftGroupView, leader: int | None, head: RaftGroupView) -> bool:
     """It is who it should be, and follows that leader in that term; the leader follows itself."""
     if v.id != i or not v.running:
         return False
@@ -107,14 +107,16 @@ def follows(i: int, v: GroupView, leader: int | None, head: GroupView) -> bool:
     return same_term and v.leader == leader
 
 
-def empty(view: GroupView) -> bool:
+def empty(view: RaftGroupView) -> bool:
     """It has no entry, or none that anybody would know: v0.1.28 begins its log with an entry of its own, and
     names voters out of its configuration.
     """
     return not view.applied and not (view.last_log and view.voters)
 
 
-def caught_up(i: int, view: GroupView | None, leader: int | None, head: GroupView, limits: Limits) -> bool:
+def caught_up(
+    i: int, view: RaftGroupView | None, leader: int | None, head: RaftGroupView, limits: Limits
+) -> bool:
     if view is None or not follows(i, view, leader, head):
         return False
     behind = lag(view, head)
@@ -148,7 +150,7 @@ def _deposed(views: Views, claims: list[int], limits: Limits) -> list[int]:
     return [i for _term, i in older]
 
 
-def _heard(head: GroupView, limits: Limits) -> bool:
+def _heard(head: RaftGroupView, limits: Limits) -> bool:
     """A majority has acknowledged this leader lately."""
     return head.quorum_ack_ms is not None and head.quorum_ack_ms <= limits.quorum_ack_ms
 
@@ -197,7 +199,7 @@ def _identities(name: str, views: Views) -> t.Iterator[Reason]:
             yield Reason("raft_stopped", f"{name}: raft of member {i} has stopped", i, name)
 
 
-def _membership(name: str, head: GroupView, ids: set[int]) -> t.Iterator[Reason]:
+def _membership(name: str, head: RaftGroupView, ids: set[int]) -> t.Iterator[Reason]:
     if len(head.voters) != 1:
         yield Reason(
             "membership_changing", f"{name}: {len(head.voters)} voter configurations are in force", group=name
@@ -211,7 +213,7 @@ def _membership(name: str, head: GroupView, ids: set[int]) -> t.Iterator[Reason]
         yield Reason("voter_unexpected", f"{name}: voter {i} belongs to no ordinal", group=name)
 
 
-def _member(name: str, i: int, v: GroupView, lead: int, head: GroupView) -> t.Iterator[Reason]:
+def _member(name: str, i: int, v: RaftGroupView, lead: int, head: RaftGroupView) -> t.Iterator[Reason]:
     who = f"{name}: raft id {i}"
     if v.state == "Learner" or v.state is None:
         state = v.state or "in an unknown state"
@@ -228,7 +230,7 @@ def _member(name: str, i: int, v: GroupView, lead: int, head: GroupView) -> t.It
         yield Reason("membership_differs", text, i, name)
 
 
-def _behind(name: str, i: int, v: GroupView, head: GroupView, limits: Limits) -> t.Iterator[Reason]:
+def _behind(name: str, i: int, v: RaftGroupView, head: RaftGroupView, limits: Limits) -> t.Iterator[Reason]:
     behind = lag(v, head)
     if behind is None:
         yield Reason("lag_unknown", f"{name}: how far raft id {i} is behind is unknown", i, name)

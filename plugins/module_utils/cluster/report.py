@@ -8,9 +8,9 @@ import typing as t
 
 from ..reasons import get_rule
 from ..redact import sanitize_line
-from ..server.content import Comparison
-from ..server.profiles import PROFILES, WHOLE
-from ..server.versions import tag
+from ..server.content import RecordComparison
+from ..server.profiles import DEFAULT_SNAPSHOT_BEHAVIOR, PROFILES
+from ..server.versions import parse_image_tag
 from .content import purged
 from .model import Event, Member, Observation, Pod, Reason, Usage, Verdict
 from .raft import heads, lag
@@ -67,15 +67,17 @@ def screen(seen: Observation, verdict: Verdict) -> list[dict[str, str]]:
         lines.append((text, "note"))
 
     profile = PROFILES.get(seen.profile)
-    if seen.content and profile and profile.not_compared:
-        lines.append((f"not compared: {profile.not_compared}", "note"))
+    if seen.content and profile and profile.uncompared_data_description:
+        lines.append((f"not compared: {profile.uncompared_data_description}", "note"))
 
     return [{"text": sanitize_line(text), "state": state} for text, state in lines]
 
 
 def _table(seen: Observation, verdict: Verdict) -> list[str]:
     """A row a member under a heading."""
-    content = seen.content is not None or seen.snapshots != WHOLE  # elsewhere the lag says it
+    content = (
+        seen.content is not None or seen.snapshots != DEFAULT_SNAPSHOT_BEHAVIOR
+    )  # elsewhere the lag says it
     heading = ["NAME", "READY", "AGE", "VERSION", "ROLE", "TERM", "LAG", "DISK", "RESTARTS", "STATE"]
     if content:
         heading.insert(heading.index("DISK"), "CONTENT")
@@ -121,7 +123,7 @@ def _content(m: Member, seen: Observation, lags: t.Collection[int | None]) -> st
     found = (seen.content or {}).get(m.ordinal)
     if found is None and set(lags) == {0} and not purged(seen.members):
         return "same"
-    if found is None or found.why:
+    if found is None or found.error:
         return "?"
     parts = []
     if found.missing:
@@ -196,7 +198,7 @@ def _pod(pod: Pod | None, seen: Observation) -> dict[str, t.Any]:
         "ready": pod.ready,
         "phase": pod.phase,
         "age": age(pod.created, seen.at),
-        "version": tag(pod.image),
+        "version": parse_image_tag(pod.image),
         "image": pod.image,
         "revision": pod.revision,
         "node": pod.node,
@@ -207,11 +209,11 @@ def _pod(pod: Pod | None, seen: Observation) -> dict[str, t.Any]:
     }
 
 
-def _records(found: Comparison | None) -> dict[str, t.Any] | None:
-    if found is None or found.why:
+def _records(found: RecordComparison | None) -> dict[str, t.Any] | None:
+    if found is None or found.error:
         return None
     return {
-        "records": found.records,
+        "records": found.record_count,
         "missing": found.missing,
         "surplus": found.surplus,
         "stale": found.stale,

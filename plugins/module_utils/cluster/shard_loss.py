@@ -29,7 +29,7 @@ class Placement(t.NamedTuple):
     def good_copies(self, shard: Shard) -> frozenset[int]:
         """Return the ids of the leader and the in-sync followers, except followers seen to lack messages."""
         leader = self.offsets.get((shard.leader, shard))
-        followers = set(shard.in_sync)
+        followers = set(shard.in_sync_replicas)
         if leader:
             followers = {
                 node for node in followers if self.offsets.get((node, shard), leader).end >= leader.end
@@ -121,7 +121,7 @@ def find_removal_loss(placement: Placement | None, nodes: t.Mapping[int, int]) -
 
     stranded = [shard for shard in placement.shards if placement.good_copies(shard) <= nodes.keys()]
     if all(len(placement.good_copies(shard)) > 1 for shard in stranded):
-        stranded = [shard for shard in stranded if not shard.resyncs]
+        stranded = [shard for shard in stranded if not shard.updates_in_sync_replicas]
     return _build_loss(placement, nodes, stranded, [])
 
 
@@ -145,8 +145,10 @@ def find_pending_handovers(placement: Placement, node: int) -> list[Shard]:
     """
     pending = []
     for shard in placement.shards:
-        may_lead = shard.leader == node or (shard.replicas[:1] == (node,) and node in shard.in_sync)
-        if may_lead and not all(placement.is_empty(shard, other) for other in set(shard.in_sync) - {node}):
+        may_lead = shard.leader == node or (shard.replicas[:1] == (node,) and node in shard.in_sync_replicas)
+        if may_lead and not all(
+            placement.is_empty(shard, other) for other in set(shard.in_sync_replicas) - {node}
+        ):
             pending.append(shard)
     return pending
 

@@ -34,7 +34,7 @@ def read_placement(
     profile = observer.profile
     if not stores_messages(profile):
         return NO_SHARDS
-    for m in rank_sources(seen, profile.kv_group, distrusted):
+    for m in rank_sources(seen, profile.kv_raft_group, distrusted):
         shards = read_shards(observer.kube, observer.namespace, f"{observer.name}-{m.ordinal}", profile)
         if shards is not None:
             return Placement(shards)
@@ -58,11 +58,11 @@ def survey_shards(
     }
     led = [shard for shard in placement.shards if shard.leader in nodes]
     # Shards without a follower come first, because only being empty saves them. System topics begin with $.
-    led = sorted(led, key=lambda shard: (len(shard.in_sync) > 1, shard.topic))[:limit]
+    led = sorted(led, key=lambda shard: (len(shard.in_sync_replicas) > 1, shard.topic))[:limit]
 
     # Leaders are read first, so a follower that keeps up has reached at least the same offset.
     offsets = _read_copies(observer, pods, [(shard.leader, shard) for shard in led])
-    followers = [(node, shard) for shard in led for node in shard.in_sync if node != shard.leader]
+    followers = [(node, shard) for shard in led for node in shard.in_sync_replicas if node != shard.leader]
     offsets |= _read_copies(observer, pods, followers)
 
     placement = Placement(placement.shards, offsets)

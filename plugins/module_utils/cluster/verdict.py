@@ -8,8 +8,8 @@ import typing as t
 from dataclasses import replace
 
 from ..reasons import get_rule
-from ..server.metrics import GroupView
-from ..server.profiles import ADDITIVE, PROFILES
+from ..server.metrics import RaftGroupView
+from ..server.profiles import PROFILES, SNAPSHOT_KEEPS_DELETED
 from .claim_findings import refused
 from .content import awaits_snapshot, differences, doubts, never_written, unseen
 from .findings import concerns, findings
@@ -64,7 +64,7 @@ def _group_names(seen: Observation) -> list[str]:
     told = {name for m in seen.members for name in m.raft or {}}
     profile = PROFILES.get(seen.profile)
     if told and profile:
-        told |= set(profile.groups)
+        told |= set(profile.raft_groups)
     return sorted(told)
 
 
@@ -151,7 +151,7 @@ def _may_restart(
 
 
 def _would_stop(
-    verdict: GroupVerdict, views: t.Mapping[int, GroupView], others: t.Iterable[Member], limits: Limits
+    verdict: GroupVerdict, views: t.Mapping[int, RaftGroupView], others: t.Iterable[Member], limits: Limits
 ) -> str:
     """Why one group could not write with the ``others`` alone; empty where it could."""
     name = verdict.name
@@ -175,7 +175,7 @@ def _serves(m: Member) -> bool:
     return m.ready.ok is not False and m.alive.ok is not False
 
 
-def _views(seen: Observation, group: str) -> dict[int, GroupView]:
+def _views(seen: Observation, group: str) -> dict[int, RaftGroupView]:
     return {m.id: m.raft[group] for m in seen.members if m.raft and group in m.raft}
 
 
@@ -202,7 +202,7 @@ def _across_groups(seen: Observation, verdicts: tuple[GroupVerdict, ...]) -> t.I
 
 def _held_up(seen: Observation, verdicts: tuple[GroupVerdict, ...], limits: Limits) -> t.Iterator[Reason]:
     """Members that only a snapshot brings on, where a large one never ends (measured on RobustMQ v0.1.28)."""
-    if seen.snapshots.carry != ADDITIVE:
+    if seen.snapshots.completeness != SNAPSHOT_KEEPS_DELETED:
         return
     for verdict in verdicts:
         views = _views(seen, verdict.name)

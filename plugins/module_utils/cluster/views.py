@@ -18,7 +18,7 @@ from ..k8s import pod_diagnosis
 from ..k8s.event_messages import get_event_timestamp
 from ..k8s.objects import get_container_status, get_owner_uids, get_true_conditions
 from ..k8s.selectors import matches_selector
-from ..server.profiles import Profile, container
+from ..server.profiles import Profile, find_server_container
 from .model import Budget, Claim, Event, Mount, Node, Pod, Reason, SetView, Usage
 from .names import CLOSED, FINISHED, STAGED, claims_deleted_when, data_template
 
@@ -91,7 +91,7 @@ def set_view(sts: Object, profile: Profile) -> SetView:
         partition=spec.get("updateStrategy", {}).get("rollingUpdate", {}).get("partition", 0),
         current_revision=status.get("currentRevision", ""),
         update_revision=status.get("updateRevision", ""),
-        image=container(spec["template"]["spec"], profile.container)["image"],
+        image=find_server_container(spec["template"]["spec"], profile.container_name)["image"],
         strategy=spec.get("updateStrategy", {}).get("type", "RollingUpdate"),
         template=digest(spec["template"]),
         annotations=annotations_of(sts),
@@ -150,7 +150,7 @@ def pod_view(pod: Object, name: str) -> Pod:
     """A pod as the model has it, with what keeps it from running in Kubernetes' own words."""
     meta, spec, status = pod["metadata"], pod["spec"], pod.get("status", {})
     conditions = {c["type"]: c for c in status.get("conditions", [])}
-    described = container(spec, name)
+    described = find_server_container(spec, name)
     mine = get_container_status(pod, described["name"])
     ready = "Ready" in get_true_conditions(pod)
     trouble, message = pod_diagnosis.diagnose_pod(pod, mine, ready)

@@ -11,9 +11,9 @@ from ..cluster import content
 from ..cluster.model import Member, Observation, Reason, Verdict
 from ..cluster.raft import Limits, caught_up, heads
 from ..reasons import get_rule
-from ..server.content import Lists, digest
-from ..server.metrics import GroupView
-from ..server.profiles import EMPTY, Snapshots
+from ..server.content import RecordLists, build_record_digest
+from ..server.metrics import RaftGroupView
+from ..server.profiles import SNAPSHOT_EMPTY, RaftSnapshotBehavior
 
 Marks = t.Mapping[str, int]  # group -> log index
 
@@ -173,7 +173,7 @@ def moved(before: tuple[Observation, Verdict], after: tuple[Observation, Verdict
     return (*found, *blockers(verdict))
 
 
-def _bracket(head: GroupView) -> dict[str, object]:
+def _bracket(head: RaftGroupView) -> dict[str, object]:
     """What a copy may not see change."""
     return {"leader": head.id, "term": head.term, "voters": _sets(head)}
 
@@ -201,12 +201,12 @@ def group_facts(seen: Observation, verdict: Verdict) -> Object:
     return told
 
 
-def _sets(view: GroupView) -> list[list[int]]:
+def _sets(view: RaftGroupView) -> list[list[int]]:
     return [sorted(c) for c in view.voters]
 
 
 def doubts(
-    said: t.Mapping[str, GroupView], fence: t.Mapping[str, int], groups: t.Mapping[str, t.Any]
+    said: t.Mapping[str, RaftGroupView], fence: t.Mapping[str, int], groups: t.Mapping[str, t.Any]
 ) -> tuple[Reason, ...]:
     """What an opened copy does not have that the manifest demands: every entry up to the fence, the term, the
     voters.
@@ -223,7 +223,9 @@ def doubts(
     return tuple(found)
 
 
-def find_torn_logs(opened: t.Mapping[str, GroupView], snapshots: Snapshots) -> tuple[Reason, ...]:
+def find_torn_logs(
+    opened: t.Mapping[str, RaftGroupView], snapshots: RaftSnapshotBehavior
+) -> tuple[Reason, ...]:
     """Return the groups whose log was read before their records were.
 
     Raft discards such a log, and the restored member would look like one that lost records.
@@ -231,11 +233,11 @@ def find_torn_logs(opened: t.Mapping[str, GroupView], snapshots: Snapshots) -> t
     return tuple(
         Reason("copy_short", f"{name}: the copy's log is older than its records", group=name)
         for name, view in sorted(opened.items())
-        if snapshots.carry == EMPTY and content.was_filled(view, snapshots)
+        if snapshots.completeness == SNAPSHOT_EMPTY and content.was_filled(view, snapshots)
     )
 
 
-def _lacks(view: GroupView, end: int, mark: int, wanted: t.Mapping[str, t.Any]) -> list[str]:
+def _lacks(view: RaftGroupView, end: int, mark: int, wanted: t.Mapping[str, t.Any]) -> list[str]:
     """The same of one group, whose log ends there."""
     found = []
     if end < mark:
@@ -249,7 +251,7 @@ def _lacks(view: GroupView, end: int, mark: int, wanted: t.Mapping[str, t.Any]) 
     return found
 
 
-def copy_facts(said: t.Mapping[str, GroupView]) -> Object:
+def copy_facts(said: t.Mapping[str, RaftGroupView]) -> Object:
     """What an opened copy has, as a manifest tells it."""
     told = {}
     for name, view in sorted(said.items()):
@@ -262,11 +264,15 @@ def copy_facts(said: t.Mapping[str, GroupView]) -> Object:
     return told
 
 
-def unapplied(view: GroupView, end: int) -> int:
+def unapplied(view: RaftGroupView, end: int) -> int:
     """How many entries up to this one a copy has in its log alone: what they change, its records lack."""
     return max(0, end - (view.applied or 0))
 
 
-def content_facts(group: str, view: GroupView, records: Lists) -> Object:
+def content_facts(group: str, view: RaftGroupView, records: RecordLists) -> Object:
     """The records of an opened copy, as a manifest tells them: by the first character of their keys."""
-    return {"group": group, "unapplied": unapplied(view, view.last_log or 0), "records": digest(records)}
+    return {
+        "group": group,
+        "unapplied": unapplied(view, view.last_log or 0),
+        "records": build_record_digest(records),
+    }

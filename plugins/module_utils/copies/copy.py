@@ -25,7 +25,7 @@ from ..k8s.pod_diagnosis import describe_abnormal_termination
 from ..k8s.pod_references import find_config_references
 from ..nodes import spread
 from ..redact import MAX_EXCERPT_LENGTH, MAX_LINE_LENGTH, format_safe_excerpt
-from ..server.metrics import GroupView
+from ..server.metrics import RaftGroupView
 from ..wait import Waiter
 from . import isolation, jobs, output
 from .output import File
@@ -176,7 +176,7 @@ class Opener:
         name: str,
         groups: t.Mapping[str, t.Any],
         while_open: t.Callable[[str], None] = lambda pod: None,
-    ) -> dict[str, GroupView] | str:
+    ) -> dict[str, RaftGroupView] | str:
         """What the server says of every raft group in the copy; words, where its pod could not be run here.
 
         :param groups: of the cluster, as a manifest tells them.
@@ -215,7 +215,7 @@ class Opener:
         policy = isolation.policy(namespace, name, asking(kube, namespace, name))
         kube.apply(policy, dry_run, force=True)
 
-    def _asked(self, name: str) -> dict[str, GroupView] | str:
+    def _asked(self, name: str) -> dict[str, RaftGroupView] | str:
         kube = self.observer.kube
         namespace = self.observer.namespace
         start = time.monotonic()
@@ -226,13 +226,13 @@ class Opener:
             if found is None:
                 raise Refused("mover_killed", f"pod {name} was deleted by somebody")
 
-            view = views.pod_view(found, self.observer.profile.container)
+            view = views.pod_view(found, self.observer.profile.container_name)
             if view.started:
                 said, failed = self.observer.raft(name)
                 if said:
                     return said
                 why = failed.detail or failed.reason
-            member = views.container(found["spec"], self.observer.profile.container)["name"]
+            member = views.find_server_container(found["spec"], self.observer.profile.container_name)["name"]
             if taken := describe_abnormal_termination(found, member):  # that says nothing of the copy
                 return f"its pod was ended by Kubernetes: {taken}"
             if view.phase in ("Failed", "Succeeded") or get_exit_code(found, member) is not None:

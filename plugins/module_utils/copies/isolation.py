@@ -14,7 +14,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster.names import COPY_OF, MEMBER, copies_policy
-from ..cluster.views import container
+from ..cluster.views import find_server_container
 from ..operation.pods import owner
 
 # A mesh's proxy could not reach its mesh, and the server would wait for it.
@@ -37,7 +37,7 @@ def server_alone(spec: Object) -> Object:
     prepares = [each for each in found.pop("initContainers", ()) if each.get("restartPolicy") != "Always"]
     if prepares:
         found["initContainers"] = prepares
-    found["containers"] = [container(found, MEMBER)]
+    found["containers"] = [find_server_container(found, MEMBER)]
 
     mounted = set()
     for each in (*prepares, *found["containers"]):

@@ -46,7 +46,7 @@ def rclone_mover(job: ModuleContext, labels: t.Mapping[str, str], template: Obje
         gives the members one.
     """
     want = job.params
-    member = views.container(template, names.MEMBER) if template else {}
+    member = views.find_server_container(template, names.MEMBER) if template else {}
     user = None
     with contextlib.suppress(PcError):
         user = get_openshift_project_uid(job.kube.get("Namespace", job.namespace))

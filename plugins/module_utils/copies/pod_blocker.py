@@ -115,7 +115,7 @@ class Holder:
         for ordinal in (source, self.ordinal):
             live = self._pod(f"{self.observer.name}-{ordinal}")
             if live and not live["spec"].get("nodeName"):
-                found[ordinal] = views.pod_view(live, self.observer.profile.container)
+                found[ordinal] = views.pod_view(live, self.observer.profile.container_name)
         return found
 
     def make_pod(self, ordinal: int) -> None:

@@ -31,7 +31,7 @@ from ..k8s.volume_specs import (
     build_reserve_for_pvc_patch,
 )
 from ..k8s.volumes import ClaimRef, get_claim_ref, patch_owned_pv, set_pv_to_delete_with_pvc
-from ..server.metrics import GroupView
+from ..server.metrics import RaftGroupView
 from ..wait import Waiter
 from . import commit_index, copy, isolation
 from .commit_index import Marks
@@ -91,7 +91,7 @@ class VolumeCopier:
             with self.making(note) as name, copy.on_disk(self.runner, f"{name}-sync", source, settling):
                 return self._made(name, source, look, note.node)
 
-        return copy.when_written(attempt, self.observer.profile.unwritten_seconds, self.say)
+        return copy.when_written(attempt, self.observer.profile.disk_flush_delay_seconds, self.say)
 
     def of_stopped(self, source: Member, look: EvaluatedState, note: ReplacementNote) -> Seed:
         """The same of a source that was prepared, and has stopped since."""
@@ -178,7 +178,7 @@ class VolumeCopier:
 
     def _opened(
         self, sts: Object, source: Member, claim: str, pod: str, groups: Object
-    ) -> dict[str, GroupView]:
+    ) -> dict[str, RaftGroupView]:
         """What the server says of every group in a copy. :raises Refused: it cannot be run on it here."""
         found = self._opener.open(sts, source.ordinal, claim, pod, groups)
 

@@ -59,7 +59,7 @@ def check(where: Cluster, given: str) -> None:
     """:raises BadInput: a Secret is named that cannot be the administrator's."""
     if not given:
         return
-    if not where.profile.admin_env:
+    if not where.profile.admin_credential_env_vars:
         problem, way = (
             f"is for a server with an administrator, and the profile {where.profile.name} has none",
             "leave it away, or correct the profile",
@@ -85,7 +85,7 @@ def own_env(profile: Profile, given: t.Iterable[str]) -> None:
     read, in place of the Secret's.
     """
     for name in given:
-        if name in profile.admin_env.values():
+        if name in profile.admin_credential_env_vars.values():
             way = "put it into the Secret that admin_secret (pc_admin_secret) names"
             raise BadInput(
                 f"env.{name}",
@@ -177,7 +177,7 @@ def copy_name(where: Cluster, login: Login) -> str:
 
 def copy_of(where: Cluster, login: Login) -> Object:
     """The copy that a pod template names: what the server's file is to hold, word for word."""
-    texts = {key: toml.string(getattr(login, key)) for key in KEYS}
+    texts = {key: toml.quote_string(getattr(login, key)) for key in KEYS}
     return {**_secret(where, copy_name(where, login), texts), "immutable": True}
 
 
@@ -218,7 +218,9 @@ def asked(profile: Profile, data: t.Mapping[str, str]) -> bool:
     except ValueError:
         return False
     table = config.get("admin") or {}
-    return bool(profile.admin_env) and all(table.get(key) is False for key in profile.admin_env)
+    return bool(profile.admin_credential_env_vars) and all(
+        table.get(key) is False for key in profile.admin_credential_env_vars
+    )
 
 
 def env(profile: Profile, copy: str) -> list[Object]:
@@ -227,7 +229,7 @@ def env(profile: Profile, copy: str) -> list[Object]:
         return []
     return [
         {"name": name, "valueFrom": {"secretKeyRef": {"name": copy, "key": key}}}
-        for key, name in profile.admin_env.items()
+        for key, name in profile.admin_credential_env_vars.items()
     ]
 
 
@@ -244,7 +246,7 @@ def rename(profile: Profile, template: Object, name: str) -> None:
 
 def _references(profile: Profile, template: Object) -> list[Object]:
     """Where a pod template names the copy."""
-    variables = set(profile.admin_env.values())
+    variables = set(profile.admin_credential_env_vars.values())
     found = []
     for container in template["spec"]["containers"]:
         for each in container.get("env") or []:

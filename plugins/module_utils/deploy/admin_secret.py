@@ -24,7 +24,7 @@ def source(kube: Kube, where: Cluster, given: str) -> Source | None:
 
     :raises Refused: the one that was named does not exist.
     """
-    if not where.profile.admin_env:
+    if not where.profile.admin_credential_env_vars:
         return None
     name = names.admin_source(where.name, given)
     live = kube.get("Secret", name, where.namespace)

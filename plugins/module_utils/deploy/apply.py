@@ -290,7 +290,7 @@ def _needed(where: Cluster, members: Options) -> tuple[Permission, ...]:
     return (
         *HEALTH_PERMISSIONS,
         *([PVC_GUARD_PERMISSION] if members["guard_claims"] else []),
-        *(ADMIN_SECRET_PERMISSIONS if where.profile.admin_env else ()),
+        *(ADMIN_SECRET_PERMISSIONS if where.profile.admin_credential_env_vars else ()),
     )
 
 

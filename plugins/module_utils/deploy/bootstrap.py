@@ -178,7 +178,7 @@ def finished(obj: Object) -> Object:
 
 def supports_guard(profile: Profile, image: str) -> bool:
     """Check whether the server exits, rather than bootstraps, if the only peer it reaches has no data."""
-    since, version = profile.join_guard_since, versions.parse(image)
+    since, version = profile.join_guard_min_version, versions.parse_image_version(image)
     return since is not None and (version is None or version >= since)
 
 

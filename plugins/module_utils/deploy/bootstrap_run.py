@@ -169,9 +169,13 @@ class Bootstrap:
     def _finish_join(self, action: FinishJoin) -> None:
         self._progress.log(f"raft id {action.member_id} joined only some raft groups: repeating its join")
         self._join_stalled = StuckDetector[State](JOIN_SECONDS, _unfinished_join_code)
-        call = protocol.join(self._profile, action.member_id, action.address, range(1, action.member_id))
+        call = protocol.build_join_call(
+            self._profile, action.member_id, action.address, range(1, action.member_id)
+        )
         with contextlib.suppress(Unreachable):  # the next observation shows the result
-            calls.change(self._job.kube, self._job.namespace, action.leader_pod, self._profile, call)
+            calls.request_membership_change(
+                self._job.kube, self._job.namespace, action.leader_pod, self._profile, call
+            )
         self.wrote = True
 
     def _set_guard(self, statefulset: SetView, on: bool) -> None:

@@ -8,7 +8,7 @@ import typing as t
 
 from ..aliases import Object
 from ..k8s.api_server_peers import find_api_server_peers
-from ..server.defaults import ENGINE_PORT
+from ..server.defaults import ENGINE_PORT_KEY
 from ..server.profiles import Profile
 from . import bootstrap, kept_settings
 from .kept_settings import MemberConfig
@@ -24,7 +24,7 @@ def describe(profile: Profile, member: MemberConfig, policy: Object | None, poli
     """
     config = kept_settings.parse_config(profile, member.files)
     listed: t.Any = config
-    for key in profile.peers_key:
+    for key in profile.peers_config_key:
         listed = listed.get(key) if isinstance(listed, dict) else None
     peers = listed.items() if isinstance(listed, dict) else ()
     addresses = {key: str(address) for key, address in peers if key != bootstrap.GUARD_ID}
@@ -37,7 +37,7 @@ def describe(profile: Profile, member: MemberConfig, policy: Object | None, poli
         "ports": {
             "grpc": profile.grpc_port,
             "http": profile.http_port,
-            "engine": kept_settings.settings_of(profile, member).get(ENGINE_PORT),
+            "engine": kept_settings.settings_of(profile, member).get(ENGINE_PORT_KEY),
         },
     }
     return {**found, "summary": _format_summary(found)}

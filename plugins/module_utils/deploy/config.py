@@ -11,10 +11,10 @@ from ..aliases import Object, Options
 from ..cluster.names import is_copy
 from ..errors import BadInput
 from ..k8s.pod_references import KindAndName, find_config_references
+from ..server import config_keys as server_keys
 from ..server import defaults, toml
-from ..server import keys as server_keys
+from ..server.config_keys import FREE_FORM_TABLE, KEYS_BY_PROFILE, STRING_LIST
 from ..server.defaults import Settings
-from ..server.keys import ANY, KEYS, WORDS
 from ..server.profiles import LOG_LEVELS, Profile, Version
 from . import admin, node_address
 from .settings import Cluster
@@ -48,18 +48,18 @@ def config_data(
     :raises BadInput: a key is unknown to the profile or the version, or is the collection's own.
     """
     profile = where.profile
-    base = profile.base_config(where.name, where.peers())
+    base = profile.build_base_config(where.name, where.peers())
     if generation > FIRST:
-        base |= {**profile.log_tables(), **profile.admin_tables()}
-        settings = defaults.for_new_cluster(profile, own) if settings is None else settings
+        base |= {**profile.build_log_config(), **profile.build_admin_config()}
+        settings = defaults.build_new_cluster_settings(profile, own) if settings is None else settings
         base = with_settings(base, settings)
         if uses_names is None:
             uses_names = bool(settings) and node_address.is_name_safe(
-                settings | defaults.explicit(profile, own)
+                settings | defaults.read_explicit_settings(profile, own)
             )
         if uses_names:
-            base[profile.address_key] = node_address.PLACEHOLDER
-    if level and "level" in KEYS[profile.name]["log"]:
+            base[profile.advertised_address_key] = node_address.PLACEHOLDER
+    if level and "level" in KEYS_BY_PROFILE[profile.name]["log"]:
         base = _over(base, {"log": {"level": level}})
 
     files = {profile.config_file: config_over(where, base, own, version)}
@@ -70,13 +70,13 @@ def config_data(
 
 def with_settings(config: dict[str, t.Any], settings: Settings) -> dict[str, t.Any]:
     """Return the configuration with these settings written explicitly."""
-    return _over(config, defaults.as_tables(settings))
+    return _over(config, defaults.to_toml_tables(settings))
 
 
 def logger_data(profile: Profile, level: str) -> dict[str, str]:
     """The logger's file by its name; nothing where the server needs none."""
-    tables = profile.logger(log_level(level) or "info")
-    return {profile.logger_file: toml.render(tables)} if tables else {}
+    tables = profile.build_logger_file_config(log_level(level) or "info")
+    return {profile.logger_config_file: toml.render(tables)} if tables else {}
 
 
 def log_level(level: str) -> str:
@@ -101,7 +101,7 @@ def config_over(where: Cluster, base: dict[str, t.Any], own: Options, version: V
     An unknown key would be ignored by the server without a word, so it is refused here.
     """
     _no_login("config.values", own, where.profile)
-    _known("config.values", own, KEYS[where.profile.name], version)
+    _known("config.values", own, KEYS_BY_PROFILE[where.profile.name], version)
     _not_ours(own, base)
     _check_settings(where.profile, own)
 
@@ -123,8 +123,8 @@ def config_over(where: Cluster, base: dict[str, t.Any], own: Options, version: V
 
 def _check_settings(profile: Profile, own: Options) -> None:
     """:raises BadInput: a count is below one, or the engine port is not a free port."""
-    for path, value in defaults.explicit(profile, own).items():
-        if path == defaults.ENGINE_PORT and (
+    for path, value in defaults.read_explicit_settings(profile, own).items():
+        if path == defaults.ENGINE_PORT_KEY and (
             value > 65535 or value in (profile.grpc_port, profile.http_port)
         ):
             problem, hint = "is not a free port", "use a port up to 65535 other than the gRPC and HTTP ports"
@@ -137,11 +137,11 @@ def _check_settings(profile: Profile, own: Options) -> None:
 
 def _check_node_timeout(merged: Options, profile: Profile) -> None:
     """:raises BadInput: members would keep their DNS names with settings under which they reset shards."""
-    settings = defaults.explicit(profile, merged)
+    settings = defaults.read_explicit_settings(profile, merged)
     if node_address.has_placeholder(profile, merged) and not node_address.is_name_safe(settings):
         raise BadInput(
-            f"config.values.{defaults.NODE_TIMEOUT}",
-            settings.get(defaults.NODE_TIMEOUT),
+            f"config.values.{defaults.NODE_TIMEOUT_KEY}",
+            settings.get(defaults.NODE_TIMEOUT_KEY),
             "would let a member with one replica per topic lose its messages after a restart",
             "make this change with the playbook ``deploy``, which also changes the members' addresses",
             "config_invalid",
@@ -153,7 +153,7 @@ def _no_login(path: str, own: Options, profile: Profile) -> None:
     value is not told.
     """
     given = own.get("admin")
-    for key in profile.admin_env:
+    for key in profile.admin_credential_env_vars:
         if isinstance(given, t.Mapping) and key in given:
             hint = (
                 "put it into a Secret with the keys username, password and jwt_secret, and name that:"
@@ -172,7 +172,7 @@ def _no_open_broker(merged: Options, profile: Profile) -> None:
     """A broker makes its first MQTT user of this table, and everybody knows what the server's own template
     has there.
     """
-    if not profile.admin_env or "broker" not in (merged.get("roles") or ()):
+    if not profile.admin_credential_env_vars or "broker" not in (merged.get("roles") or ()):
         return
     runtime = merged.get("mqtt_runtime") or {}
     login = runtime.get("auth") or runtime  # before v0.4.10 it stood in the table itself
@@ -194,7 +194,7 @@ def logs_on_volume(profile: Profile, data: t.Mapping[str, str]) -> bool:
         log = toml.parse(data.get(profile.config_file, "")).get("log", {})
     except ValueError:
         return False
-    ours = profile.log_tables().get("log", {})
+    ours = profile.build_log_config().get("log", {})
     return (
         bool(ours)
         and log.get("log_config") == ours["log_config"]
@@ -206,16 +206,22 @@ def of_another_version(profile: Profile, config: Options, version: Version | Non
     """The first key of a configuration that this version does not have and another one has; empty where there
     is none. A setting is ignored if the version uses the same value without the key.
     """
-    explicit = defaults.explicit(profile, config)
-    implied = defaults.effective(profile, defaults.without(config, explicit), version)
+    explicit = defaults.read_explicit_settings(profile, config)
+    implied = defaults.resolve_effective_settings(profile, defaults.omit_settings(config, explicit), version)
     redundant = [path for path, value in explicit.items() if implied[path] == value]
-    return next(_strangers("", defaults.without(config, redundant), KEYS[profile.name], version), "")
+    return next(
+        _strangers("", defaults.omit_settings(config, redundant), KEYS_BY_PROFILE[profile.name], version), ""
+    )
 
 
 def unread(profile: Profile, config: Options) -> list[str]:
     """The tables of a configuration that no release of the server looks at."""
-    keys = KEYS[profile.name]
-    return sorted(name for name in config if name in keys and not server_keys.key_of(keys[name]).read)
+    keys = KEYS_BY_PROFILE[profile.name]
+    return sorted(
+        name
+        for name in config
+        if name in keys and not server_keys.to_config_key(keys[name]).is_read_by_server
+    )
 
 
 def _strangers(
@@ -224,11 +230,11 @@ def _strangers(
     for name, value in config.items():
         if name not in keys:
             continue
-        key = server_keys.key_of(keys[name])
-        if not key.known_to(version):
-            yield f"{path}{name} ({key.has_it()})"
-        elif isinstance(key.kind, t.Mapping) and isinstance(value, t.Mapping):
-            yield from _strangers(f"{path}{name}.", value, key.kind, version)
+        key = server_keys.to_config_key(keys[name])
+        if not key.is_supported_by(version):
+            yield f"{path}{name} ({key.describe_supported_versions()})"
+        elif isinstance(key.value_type, t.Mapping) and isinstance(value, t.Mapping):
+            yield from _strangers(f"{path}{name}.", value, key.value_type, version)
 
 
 # Where members listen, meet and keep their data is the collection's: another value would be lost from the
@@ -254,11 +260,11 @@ def own_env(profile: Profile, given: t.Iterable[str]) -> None:
     or give all of them one id.
     """
     admin.own_env(profile, given)
-    if profile.id_env is None:
+    if profile.node_id_env_var is None:
         return
-    owned = {profile.id_env: ""}
+    owned = {profile.node_id_env_var: ""}
     for path in _OURS:
-        owned[profile.build_variable_name(path)] = path
+        owned[profile.build_env_var_name(path)] = path
     for name in given:
         if name in owned:
             text = "is the member's own, and stands in its pod" if not owned[name] else "would override it"
@@ -307,27 +313,27 @@ def _known(path: str, given: Options, keys: t.Mapping[str, t.Any], version: Vers
                 near(str(name), keys),
                 "config_unknown_key",
             )
-        key = server_keys.key_of(keys[name])
-        if version is not None and not key.known_to(version):
+        key = server_keys.to_config_key(keys[name])
+        if version is not None and not key.is_supported_by(version):
             hint = "leave it away, or name an image of such a release"
             raise BadInput(
                 at,
                 value,
-                f"is no key of {server_keys.text(version)}: it is one {key.has_it()}",
+                f"is no key of {server_keys.format_version(version)}: it is one {key.describe_supported_versions()}",
                 hint,
                 "config_other_version",
             )
-        if isinstance(key.kind, t.Mapping):
+        if isinstance(key.value_type, t.Mapping):
             if not isinstance(value, t.Mapping):
                 raise BadInput(
                     at,
                     value,
                     "must be a table",
-                    f"give it keys: {', '.join(sorted(key.kind))}",
+                    f"give it keys: {', '.join(sorted(key.value_type))}",
                     "config_invalid",
                 )
-            _known(at, value, key.kind, version)
-        elif wanted := _not_of_kind(value, key.kind):
+            _known(at, value, key.value_type, version)
+        elif wanted := _not_of_kind(value, key.value_type):
             raise BadInput(
                 at, value, f"must be {wanted}", "write the value without quotes, or with", "config_invalid"
             )
@@ -335,9 +341,9 @@ def _known(path: str, given: Options, keys: t.Mapping[str, t.Any], version: Vers
 
 def _not_of_kind(value: object, kind: t.Any) -> str:
     """What a value must be and is not; empty where it is."""
-    if kind is ANY:
+    if kind is FREE_FORM_TABLE:
         return "" if isinstance(value, t.Mapping) else "a table"
-    if kind is WORDS:
+    if kind is STRING_LIST:
         fits = isinstance(value, list) and all(isinstance(word, str) for word in value)
         return "" if fits else "a list of strings"
 
@@ -389,7 +395,7 @@ def peers(profile: Profile, config_map: Object | None) -> dict[str, str]:
     """Raft id -> address of the members that a configuration lists; none where it cannot be read."""
     text = ((config_map or {}).get("data") or {}).get(profile.config_file, "")
     try:
-        found = _at(toml.parse(text), ".".join(profile.peers_key))
+        found = _at(toml.parse(text), ".".join(profile.peers_config_key))
     except ValueError:
         return {}
     return {key: str(address) for key, address in found.items()} if isinstance(found, dict) else {}
@@ -398,7 +404,7 @@ def peers(profile: Profile, config_map: Object | None) -> dict[str, str]:
 def with_peers(profile: Profile, data: t.Mapping[str, str], listed: t.Mapping[str, str]) -> dict[str, str]:
     """The files of a configuration that lists members, with these in their place."""
     config = toml.parse(data[profile.config_file])
-    table = _at(config, ".".join(profile.peers_key))
+    table = _at(config, ".".join(profile.peers_config_key))
     table.clear()
     table.update(listed)
     return {**data, profile.config_file: toml.render(config)}

@@ -47,14 +47,16 @@ def config_maps(where: Cluster, params: Options, facts: Facts) -> list[Object]:
 
     def render(settings: Settings, generation: int = deploy_config.NEWEST) -> dict[str, str]:
         values, level = config["values"], config["log_level"]
-        uses_names = _can_use_names(profile, facts, settings | defaults.explicit(profile, values))
+        uses_names = _can_use_names(
+            profile, facts, settings | defaults.read_explicit_settings(profile, values)
+        )
         return deploy_config.config_data(where, values, level, version, generation, settings, uses_names)
 
-    new = defaults.for_new_cluster(profile, config["values"])
+    new = defaults.build_new_cluster_settings(profile, config["values"])
     kept = next(iter(_current_settings(where, facts)), {})
     runs = (facts.stateful_set or facts.orphans) and not facts.founding
     if runs and new:  # members whose configuration is unknown may rely on failover
-        kept = {defaults.NODE_TIMEOUT: defaults.DEFAULT_NODE_TIMEOUT_MS} | kept
+        kept = {defaults.NODE_TIMEOUT_KEY: defaults.DEFAULT_NODE_TIMEOUT_MS} | kept
     acceptable = [render(new | kept)]
     # A login that is named is a change that is asked for, also of a set that had none of its own.
     if runs and not config["admin_secret"]:
@@ -78,7 +80,7 @@ def config_maps(where: Cluster, params: Options, facts: Facts) -> list[Object]:
 def _can_use_names(profile: Profile, facts: Facts, settings: Settings) -> bool:
     """Return whether the members are to register their DNS names."""
     configs = () if facts.never_ran else facts.in_use.configs
-    unnamed = [each for each in configs if profile.address_variable not in each.env]
+    unnamed = [each for each in configs if profile.advertised_address_env_var not in each.env]
     # A pod that mounts a mutable ConfigMap would not start on a file that needs a variable it does not have.
     if not settings or any(each.mutable for each in unnamed):
         return False

@@ -33,7 +33,7 @@ from ..k8s.selectors import selects_other_pods
 from ..k8s.snapshots import VolumeSnapshotClient
 from ..k8s.volume_commands import format_retain_pv_command
 from ..k8s.volumes import ClaimRef, get_claim_ref, make_claim_ref_matcher, patch_owned_pv
-from ..server.profiles import PROFILES, container, running
+from ..server.profiles import PROFILES, detect_profile_from_container, find_server_container
 from ..volumes import data_note, protection
 from ..volumes.claims import delete_claim, note_data, retain
 from ..volumes.data_note import DataNote
@@ -387,7 +387,9 @@ def _record_settings(job: ModuleContext, found: Found) -> None:
     pods = templates or [each for each in found.objects if each["kind"] == "Pod"]
     if not pods:
         return
-    profile = running(container(pods[0]["spec"], names.MEMBER)) or job.profile
+    profile = (
+        detect_profile_from_container(find_server_container(pods[0]["spec"], names.MEMBER)) or job.profile
+    )
     if profile.engine_port is None:
         return
 

@@ -14,7 +14,7 @@ from ..errors import Refused
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.quantities import parse_quantity
 from ..k8s.security import get_openshift_project_uid
-from ..server.profiles import Profile, container
+from ..server.profiles import Profile, find_server_container
 from ..volumes import data_note
 
 FOR_LIFE = ("serviceName", "selector", "podManagementPolicy")
@@ -44,7 +44,10 @@ def ordinal_refusals(live: Object, wanted: Object) -> t.Iterator[Refused]:
 
 def keeps_own_template(profile: Profile) -> bool:
     """Check whether our pod template, which uses the ordinal as the raft id, would change the ids."""
-    return profile.id_env is not None and profile.member_id(profile.first_ordinal) != profile.first_ordinal
+    return (
+        profile.node_id_env_var is not None
+        and profile.member_id(profile.first_ordinal) != profile.first_ordinal
+    )
 
 
 def own_template_refusal(profile: Profile) -> Refused:
@@ -117,7 +120,7 @@ def keep_image(members: t.MutableMapping[str, t.Any], live: Object | None, name:
     :param name: of the members' container.
     """
     if live:
-        members["image"] = container(live["spec"]["template"]["spec"], name)["image"]
+        members["image"] = find_server_container(live["spec"]["template"]["spec"], name)["image"]
 
 
 def settle_user(

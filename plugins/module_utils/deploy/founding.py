@@ -24,7 +24,7 @@ from ..k8s.client import Kube
 from ..k8s.objects import get_true_conditions
 from ..operation.run_context import leased
 from ..server import versions
-from ..server.profiles import PROFILES, Profile, container
+from ..server.profiles import PROFILES, Profile, find_server_container
 from ..volumes import data_note
 from ..wait import poll_until_timeout
 from . import settings, unused_volumes
@@ -67,9 +67,9 @@ def desired_profile(live: Object | None, asked: str, image: str) -> Profile:
         return PROFILES[asked] if differs else names.choose_profile(live, asked)
 
     own = names.choose_profile(live, AUTO)
-    current_image = container(live["spec"]["template"]["spec"], own.container)["image"]
-    named = versions.profile_name(image)
-    is_another_server = named not in ("", own.name, versions.profile_name(current_image))
+    current_image = find_server_container(live["spec"]["template"]["spec"], own.container_name)["image"]
+    named = versions.detect_profile_from_image(image)
+    is_another_server = named not in ("", own.name, versions.detect_profile_from_image(current_image))
     return PROFILES[named] if is_another_server else own
 
 
@@ -197,7 +197,7 @@ def _same_number(where: Cluster, facts: Facts) -> None:
 
 def _orphaned(where: Cluster, facts: Facts, fields: list[str]) -> Refused:
     pods = {
-        pod["metadata"]["name"]: container(pod["spec"], where.profile.container)["image"]
+        pod["metadata"]["name"]: find_server_container(pod["spec"], where.profile.container_name)["image"]
         for _ordinal, pod in sorted(facts.orphans.items())
     }
     told = ", ".join(f"{name} ({image})" for name, image in pods.items())

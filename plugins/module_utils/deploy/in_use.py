@@ -13,7 +13,7 @@ from ..cluster import views
 from ..errors import Forbidden, Refused, retry_on_conflict
 from ..k8s.client import Kube
 from ..server import defaults
-from ..server.defaults import ENGINE_PORT
+from ..server.defaults import ENGINE_PORT_KEY
 from ..server.profiles import Profile
 from . import broker_access, kept_settings, network
 from .kept_settings import InUse, MemberConfig
@@ -98,8 +98,8 @@ class TemplateChange:
 
     def open_engine_port(self, dry_run: bool) -> list[str]:
         """Open a new engine port before the first member listens on it; return warnings."""
-        port = self._desired.get(ENGINE_PORT)
-        current = {each[ENGINE_PORT] for each in self._current if each}
+        port = self._desired.get(ENGINE_PORT_KEY)
+        current = {each[ENGINE_PORT_KEY] for each in self._current if each}
         if port is None or current <= {port}:
             return []
         try:

@@ -11,8 +11,14 @@ from ..aliases import Object
 from ..cluster.names import SETTINGS
 from ..errors import Refused
 from ..server import defaults, toml, versions
-from ..server.defaults import ENGINE_PORT, NODE_TIMEOUT, RAFT_GROUPS, REPLICAS, Settings
-from ..server.profiles import Profile, container
+from ..server.defaults import (
+    ENGINE_PORT_KEY,
+    NODE_TIMEOUT_KEY,
+    RAFT_GROUP_COUNT_KEYS,
+    TOPIC_REPLICAS_KEY,
+    Settings,
+)
+from ..server.profiles import Profile, find_server_container
 from ..untrusted import has_typed_keys, parse_json_object
 
 Files = t.Mapping[str, str]  # the data of a ConfigMap
@@ -37,7 +43,7 @@ class InUse(t.NamedTuple):
 
 def member_config(profile: Profile, pod_spec: Object, name: str, config_map: Object | None) -> MemberConfig:
     """Describe a pod that mounts the ConfigMap ``name``; ``config_map`` is None if that is missing."""
-    server = container(pod_spec, profile.container)
+    server = find_server_container(pod_spec, profile.container_name)
     env = {each["name"]: each["value"] for each in server.get("env") or () if "value" in each}
     found = config_map or {}
     return MemberConfig(name, found.get("data") or {}, server["image"], env, not found.get("immutable"))
@@ -53,7 +59,7 @@ def parse_config(profile: Profile, files: Files) -> dict[str, t.Any]:
             config = toml.parse(files[name])
         except ValueError:
             continue
-        if name == profile.config_file or profile.peers_key[0] in config:
+        if name == profile.config_file or profile.peers_config_key[0] in config:
             return config
     return {}
 
@@ -61,7 +67,13 @@ def parse_config(profile: Profile, files: Files) -> dict[str, t.Any]:
 def settings_of(profile: Profile, member: MemberConfig) -> Settings:
     """Return the values that a member uses; empty if its configuration is unknown."""
     config = parse_config(profile, member.files)
-    return defaults.effective(profile, config, versions.parse(member.image), member.env) if config else {}
+    return (
+        defaults.resolve_effective_settings(
+            profile, config, versions.parse_image_version(member.image), member.env
+        )
+        if config
+        else {}
+    )
 
 
 def settings_on_volumes(profile: Profile, pvcs: t.Iterable[Object], image: str) -> Settings:
@@ -70,20 +82,22 @@ def settings_on_volumes(profile: Profile, pvcs: t.Iterable[Object], image: str) 
     Earlier releases of this collection recorded nothing. Their configuration had the table ``[runtime]``, so
     the replica count follows from the image that wrote the volumes.
     """
-    known = defaults.for_new_cluster(profile)
+    known = defaults.build_new_cluster_settings(profile)
     for pvc in pvcs:
         try:
             recorded = parse_json_object((pvc["metadata"].get("annotations") or {}).get(SETTINGS, ""))
         except ValueError:
             continue
         if (
-            REPLICAS in recorded
+            TOPIC_REPLICAS_KEY in recorded
             and recorded.keys() <= known.keys()
             and has_typed_keys(recorded, dict.fromkeys(recorded, int))
         ):
-            return {NODE_TIMEOUT: defaults.DEFAULT_NODE_TIMEOUT_MS, **recorded}
-    implied = defaults.effective(profile, {"runtime": {}}, versions.parse(image))
-    return {path: implied[path] for path in (REPLICAS, NODE_TIMEOUT) if implied}
+            return {NODE_TIMEOUT_KEY: defaults.DEFAULT_NODE_TIMEOUT_MS, **recorded}
+    implied = defaults.resolve_effective_settings(
+        profile, {"runtime": {}}, versions.parse_image_version(image)
+    )
+    return {path: implied[path] for path in (TOPIC_REPLICAS_KEY, NODE_TIMEOUT_KEY) if implied}
 
 
 def record_patch(pvc: Object, settings: Settings) -> Object | None:
@@ -100,8 +114,10 @@ def has_same_content(profile: Profile, existing: Files, desired: Files) -> bool:
     config = parse_config(profile, existing)
     if not config or {**desired, profile.config_file: toml.render(config)} != existing:
         return False
-    paths = defaults.for_new_cluster(profile)
-    return defaults.without(config, paths) == defaults.without(parse_config(profile, desired), paths)
+    paths = defaults.build_new_cluster_settings(profile)
+    return defaults.omit_settings(config, paths) == defaults.omit_settings(
+        parse_config(profile, desired), paths
+    )
 
 
 def has_same_settings(profile: Profile, existing: Files, desired: MemberConfig) -> bool:
@@ -116,7 +132,7 @@ def raft_group_refusals(current: t.Iterable[Settings], desired: Settings) -> lis
     """
     known = list(current)
     found = []
-    for path in RAFT_GROUPS:
+    for path in RAFT_GROUP_COUNT_KEYS:
         numbers = [each[path] for each in known if path in each]
         if numbers and path in desired and desired[path] not in numbers:
             text = (
@@ -134,7 +150,7 @@ def engine_ports(profile: Profile, in_use: InUse, open_now: t.Iterable[int]) -> 
     """
     if profile.engine_port is None:
         return []
-    each_port = [settings_of(profile, config).get(ENGINE_PORT) for config in in_use.configs]
+    each_port = [settings_of(profile, config).get(ENGINE_PORT_KEY) for config in in_use.configs]
     ports = {port for port in each_port if port}
     if None in each_port or not in_use.all_pods_exist or any(each.mutable for each in in_use.configs):
         ports |= set(open_now)

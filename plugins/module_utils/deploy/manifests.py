@@ -17,7 +17,7 @@ from ..cluster.names import FIRST_ORDINAL, PROFILE, TEMPLATE
 from ..k8s.option_validation import stringify_values, validate_resources, validate_size
 from ..k8s.security import CONTAINER_SECURITY_CONTEXT, DEFAULT_RUN_AS_USER, build_pod_security_context
 from ..nodes import spread
-from ..server import keys, versions
+from ..server import config_keys, versions
 from ..server.profiles import PROFILES, Profile, Version
 from ..volumes import model
 from . import admin as deploy_admin
@@ -79,24 +79,26 @@ def notes(where: Cluster, params: Options) -> list[str]:
     tables = deploy_config.unread(profile, config["values"]) if config else []
     if tables:
         found.append(f"config.values: no release of this server reads {', '.join(tables)}")
-    if config and config["log_level"] and not profile.logs:
+    if config and config["log_level"] and not profile.writes_logs:
         found.append(
             f"config.log_level: a server of profile {profile.name} writes no log at any level; only a crash"
             " says something"
         )
 
-    if members and profile.ready_since and version_of(members) is None:
+    if members and profile.versioned_readiness_path and version_of(members) is None:
         text = (
             f"image {members['image']} names no version, so readiness is asked of the port alone: Ready then"
             " says less"
         )
-        found.append(f"{text}; a tag such as v{keys.text(profile.ready_since[0])} says it")
+        found.append(
+            f"{text}; a tag such as v{config_keys.format_version(profile.versioned_readiness_path[0])} says it"
+        )
     return found
 
 
 def version_of(members: Options | None) -> Version | None:
     """The server's version as far as an image that is asked for tells it."""
-    return versions.parse(members["image"]) if members else None
+    return versions.parse_image_version(members["image"]) if members else None
 
 
 def storage_class(options: Options, provisioner: str) -> Object:
@@ -209,10 +211,10 @@ def _pod_spec(
     ]
     env = [*_env(profile, options["env"], generation), *address, *more]
     container = {
-        "name": profile.container,
+        "name": profile.container_name,
         "image": options["image"],
         "imagePullPolicy": "IfNotPresent",
-        "command": profile.command(),
+        "command": profile.build_command(),
         "ports": network.ports_of(profile),
         "resources": validate_resources("statefulset.resources", options["resources"] or RESOURCES),
         "volumeMounts": [
@@ -221,7 +223,7 @@ def _pod_spec(
         ],
         "securityContext": container_security(profile, data, generation),
         **_some(env=env, lifecycle=lifecycle(profile, options["pre_stop"])),
-        **probes(profile, options["probes"], versions.parse(options["image"]), generation),
+        **probes(profile, options["probes"], versions.parse_image_version(options["image"]), generation),
     }
 
     return {
@@ -231,7 +233,7 @@ def _pod_spec(
             DEFAULT_RUN_AS_USER if options["user"] is None else options["user"]
         ),
         "terminationGracePeriodSeconds": (
-            profile.grace_seconds if options["grace_period"] is None else options["grace_period"]
+            profile.termination_grace_seconds if options["grace_period"] is None else options["grace_period"]
         ),
         # A Service called like the server's prefix would inject variables that override its configuration.
         "enableServiceLinks": False,
@@ -251,7 +253,9 @@ def container_security(profile: Profile, data: t.Mapping[str, str], generation: 
     server's logs on it.
     """
     closed = (
-        generation > FIRST and profile.logger_file in data and deploy_config.logs_on_volume(profile, data)
+        generation > FIRST
+        and profile.logger_config_file in data
+        and deploy_config.logs_on_volume(profile, data)
     )
     return {**CONTAINER_SECURITY_CONTEXT, **({"readOnlyRootFilesystem": True} if closed else {})}
 
@@ -260,7 +264,7 @@ def lifecycle(profile: Profile, own: Options | None) -> Object:
     """What is done before a member is told to stop: the operator's handler (an empty one is none), else what
     the server needs.
     """
-    needed = {"exec": {"command": list(profile.stop_command)}} if profile.stop_command else {}
+    needed = {"exec": {"command": list(profile.pre_stop_command)}} if profile.pre_stop_command else {}
     handler = needed if own is None else dict(own)
     return {"preStop": handler} if handler else {}
 
@@ -311,9 +315,9 @@ def fit_readiness(profile: Profile, container: Object, version: Version | None) 
     """Have the readiness probe of a container ask what this version answers, where it asks what the image
     before it did; all else of it stays.
     """
-    image = versions.parse(container["image"])
-    before = asking(profile, profile.readiness_path(image))
-    after = asking(profile, profile.readiness_path(version))
+    image = versions.parse_image_version(container["image"])
+    before = asking(profile, profile.find_readiness_path(image))
+    after = asking(profile, profile.find_readiness_path(version))
     probe = container.get("readinessProbe")
     if not probe or before == after:
         return
@@ -333,7 +337,7 @@ def _covers(live: object, wanted: Object) -> bool:
 
 
 def _readiness_path(profile: Profile, version: Version | None, generation: int) -> str | None:
-    return profile.readiness_path(version if generation > FIRST else None)
+    return profile.find_readiness_path(version if generation > FIRST else None)
 
 
 def _env(profile: Profile, own: Options, generation: int) -> list[Object]:
@@ -341,9 +345,9 @@ def _env(profile: Profile, own: Options, generation: int) -> list[Object]:
     if generation == FIRST:  # it wrote a truth value as Python does
         values = {name: str(value) for name, value in own.items()}
     found: list[Object] = [{"name": name, "value": value} for name, value in values.items()]
-    if profile.id_env:
+    if profile.node_id_env_var:
         index = {"fieldRef": {"fieldPath": "metadata.labels['apps.kubernetes.io/pod-index']"}}
-        found.append({"name": profile.id_env, "valueFrom": index})
+        found.append({"name": profile.node_id_env_var, "valueFrom": index})
     if generation > FIRST:
         found += [{"name": name, "value": value} for name, value in profile.env.items() if name not in values]
     return found

@@ -14,7 +14,7 @@ import typing as t
 
 from ..cluster.model import Reason
 from ..server import defaults
-from ..server.defaults import NODE_TIMEOUT, REPLICAS, Settings
+from ..server.defaults import NODE_TIMEOUT_KEY, TOPIC_REPLICAS_KEY, Settings
 from ..server.profiles import Profile
 from . import kept_settings
 from .kept_settings import Files, MemberConfig
@@ -28,7 +28,7 @@ Config = t.Mapping[str, t.Any]
 
 def has_placeholder(profile: Profile, config: Config) -> bool:
     """Return whether this configuration makes each member register its DNS name."""
-    return bool(profile.address_key) and config.get(profile.address_key) is PLACEHOLDER
+    return bool(profile.advertised_address_key) and config.get(profile.advertised_address_key) is PLACEHOLDER
 
 
 def is_name_safe(settings: Settings, is_replicated: bool = True) -> bool:
@@ -36,7 +36,7 @@ def is_name_safe(settings: Settings, is_replicated: bool = True) -> bool:
 
     :param is_replicated: False if existing topics may have fewer replicas than the settings say.
     """
-    return not defaults.has_failover(settings) or (is_replicated and settings.get(REPLICAS, 1) > 1)
+    return not defaults.has_failover(settings) or (is_replicated and settings.get(TOPIC_REPLICAS_KEY, 1) > 1)
 
 
 def build_env(where: Cluster, files: Files) -> dict[str, str]:
@@ -45,8 +45,8 @@ def build_env(where: Cluster, files: Files) -> dict[str, str]:
     if not has_placeholder(profile, kept_settings.parse_config(profile, files)):
         return {}
     # Kubernetes expands the id, which is the pod's ordinal. The server needs a TOML string.
-    host = f"{where.name}-$({profile.id_env}).{where.headless}.{where.namespace}.svc.{where.domain}"
-    return {profile.address_variable: f'"{host}"'}
+    host = f"{where.name}-$({profile.node_id_env_var}).{where.headless}.{where.namespace}.svc.{where.domain}"
+    return {profile.advertised_address_env_var: f'"{host}"'}
 
 
 def list_warnings(profile: Profile, member: MemberConfig, has_single_copies: bool) -> list[Reason]:
@@ -54,14 +54,14 @@ def list_warnings(profile: Profile, member: MemberConfig, has_single_copies: boo
     settings = kept_settings.settings_of(profile, member)
     if not settings:
         return []
-    if profile.address_key not in kept_settings.parse_config(profile, member.files):
+    if profile.advertised_address_key not in kept_settings.parse_config(profile, member.files):
         text = (
             "members register their pod's IP address, so brokers may stop delivering messages after a"
             " member's pod is replaced"
         )
     elif has_single_copies and defaults.has_failover(settings):
         text = (
-            f"a member that is down for more than {settings[NODE_TIMEOUT] // 1000} s can lose the messages of"
+            f"a member that is down for more than {settings[NODE_TIMEOUT_KEY] // 1000} s can lose the messages of"
             " the shards that only it stores"
         )
     else:

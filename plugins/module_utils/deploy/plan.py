@@ -19,7 +19,7 @@ from ..k8s.objects import get_desired_ordinals
 from ..k8s.quantities import parse_quantity
 from ..nodes import spread
 from ..server import versions
-from ..server.profiles import container
+from ..server.profiles import find_server_container
 from ..volumes import data_note
 from ..volumes.data_note import DataNote
 from ..volumes.model import EBS
@@ -284,11 +284,15 @@ def _data(where: Cluster, template: Object, facts: Facts) -> t.Iterator[Refused]
     """A server that may not follow the one that has written to the claims. A first deployment that never got
     on its feet has written nothing that counts.
     """
-    wanted = DataNote(container(template["spec"], where.profile.container)["image"], where.replicas)
+    wanted = DataNote(
+        find_server_container(template["spec"], where.profile.container_name)["image"], where.replicas
+    )
     notes = filter(None, map(data_note.read, facts.met(where)))
-    accepted = ("", where.profile.name, versions.profile_name(wanted.image))
-    other = next((each.image for each in notes if versions.profile_name(each.image) not in accepted), "")
-    if other and versions.is_published(wanted.image):
+    accepted = ("", where.profile.name, versions.detect_profile_from_image(wanted.image))
+    other = next(
+        (each.image for each in notes if versions.detect_profile_from_image(each.image) not in accepted), ""
+    )
+    if other and versions.is_official_image(wanted.image):
         text = (
             f"Cannot start {wanted.image} on the existing PVCs: another server, {other}, has written to them"
         )

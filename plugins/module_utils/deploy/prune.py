@@ -32,7 +32,7 @@ def spare(
         return []
 
     selector = ",".join(f"{key}={value}" for key, value in where.labels.items())
-    kinds = config.COPIED if where.profile.admin_env else ("ConfigMap",)
+    kinds = config.COPIED if where.profile.admin_credential_env_vars else ("ConfigMap",)
     try:
         there = [each for kind in kinds for each in kube.list_objects(kind, where.namespace, selector).items]
         if not any(_is_old(each, where, current) for each in there):

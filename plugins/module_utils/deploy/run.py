@@ -89,7 +89,7 @@ def _planned(job: ModuleContext) -> Planned:
     facts = replace(apply.gather(job.kube, where, want), image_named=named)
     existing.settle_user(members, facts.namespace, None if facts.founding else facts.stateful_set)
     if not named:
-        existing.keep_image(members, facts.stateful_set, where.profile.container)
+        existing.keep_image(members, facts.stateful_set, where.profile.container_name)
 
     steps, force = _rehearsed(job, where, facts)
     planned = Planned(where, facts, steps, [], force)

@@ -11,7 +11,7 @@ from ..cluster import names
 from ..cluster.views import seconds
 from ..k8s import pod_diagnosis
 from ..k8s.objects import get_container_status
-from ..server.profiles import container
+from ..server.profiles import find_server_container
 from ..volumes import data_note
 
 # The controller creates a PVC immediately before its first pod; timestamps have whole seconds.
@@ -65,7 +65,7 @@ def never_started(pod: Object) -> bool:
     """Check that the pod has no node, or that the kubelet reports that it could not start the server."""
     if not pod["spec"].get("nodeName"):
         return True
-    status = get_container_status(pod, container(pod["spec"], names.MEMBER)["name"])
+    status = get_container_status(pod, find_server_container(pod["spec"], names.MEMBER)["name"])
     state = status.get("state") or {}
     endings = [each["terminated"] for each in (state, status.get("lastState") or {}) if "terminated" in each]
     if "running" in state:

@@ -48,7 +48,7 @@ def collect_evidence(job: ModuleContext) -> dict[str, t.Any]:
         )
     redactor = Redactor(
         known_secrets=oc.secrets(options, os.environ),
-        public_values=(job.namespace, job.name, profile.container),
+        public_values=(job.namespace, job.name, profile.container_name),
     )
     files = selection.files(basket.found, redactor)
     failed = redactor.redact_known_secrets(

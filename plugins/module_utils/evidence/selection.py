@@ -122,7 +122,7 @@ def logs(pods: list[Object]) -> list[Log]:
 
 def notes(profile: Profile) -> list[str]:
     """What is not to be found in an archive of this server, whatever is collected."""
-    if profile.logs:
+    if profile.writes_logs:
         return []
     text = f"a server of profile {profile.name} writes no log: files in logs are empty but for a crash's"
     return [f"{text} last words"]

@@ -197,7 +197,7 @@ def _begin(look: Look, goal: Goal, m: Member) -> Create:
     seconds = grace + math.ceil(2 * goal.costs.election(1) / 1000)
     if content.matters(look.seen.snapshots) and _spare(look, m) and any(rates := look.roll.pace.rates):
         still = stop_seconds(look, goal, m) if len(led(look, m)) == len(look.verdict.groups) else 0.0
-        within = still + look.seen.snapshots.window / max(rates) - content.START_SECONDS
+        within = still + look.seen.snapshots.lag_threshold_entries / max(rates) - content.START_SECONDS
         seconds = min(seconds, math.ceil(within))
 
     spec = pods.hold_spec(look.live, look.profile, [m.ordinal], t.cast(Pod, m.pod), seconds)

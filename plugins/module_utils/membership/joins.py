@@ -87,7 +87,7 @@ def _unled(look: Look) -> list[Reason]:
     return steps.ill(look) or [Reason("no_leader", "not every group has a leader")]
 
 
-def _ask(look: Look, line: str, call: protocol.Call) -> Action:
+def _ask(look: Look, line: str, call: protocol.GrpcCall) -> Action:
     if apart := list(led_wrongly(look)):
         return steps.patiently(look, *apart)
     return Ask(line, _find_metadata_leader(look), call)
@@ -96,7 +96,7 @@ def _ask(look: Look, line: str, call: protocol.Call) -> Action:
 def _find_metadata_leader(look: Look) -> int:
     """Return the ordinal that leads the raft group with the cluster's metadata. Every group must be led."""
     leaders = {group.name: group.leader for group in look.verdict.groups}
-    leader = leaders.get(look.profile.kv_group, look.verdict.groups[0].leader)
+    leader = leaders.get(look.profile.kv_raft_group, look.verdict.groups[0].leader)
     return next(m.ordinal for m in look.seen.members if m.id == leader)
 
 
@@ -193,8 +193,8 @@ def _take_in(look: Look, note: Scaling, membership: Membership) -> Action:
     """One that starts empty may join by itself, and is given time for it."""
     m, profile = membership.member, look.profile
     seeded = bool(note.seed) and m.claim is not None and m.claim.volume == note.seed
-    half = raft_membership.stalled_join(membership, look.times.limits, bool(profile.learner_path))
-    at_once = seeded or (profile.learner_path and half != OUTSIDE)
+    half = raft_membership.stalled_join(membership, look.times.limits, bool(profile.add_learner_path))
+    at_once = seeded or (profile.add_learner_path and half != OUTSIDE)
     others = [r for r in steps.ill(look, [m.ordinal]) if r.member is not None]
 
     if not half or others or not (at_once or look.roll.gain.waited >= look.times.stuck_timeout):
@@ -214,9 +214,13 @@ def _take_in(look: Look, note: Scaling, membership: Membership) -> Action:
     address, name = raft_membership.address(membership, look.seen), look.name(m.ordinal)
     if not address:
         return Hold.of(Reason("peers_unknown", "raft does not know the members by their pods' names"))
-    if profile.learner_path and half != STALLED:
-        return _ask(look, f"{name}  is made a learner", protocol.take_in(profile, m.id, address))
-    return _ask(look, f"{name}  is made a voter", protocol.join(profile, m.id, address, _voters(look)))
+    if profile.add_learner_path and half != STALLED:
+        return _ask(
+            look, f"{name}  is made a learner", protocol.build_add_learner_call(profile, m.id, address)
+        )
+    return _ask(
+        look, f"{name}  is made a voter", protocol.build_join_call(profile, m.id, address, _voters(look))
+    )
 
 
 # Leaving
@@ -239,7 +243,11 @@ def leave(look: Look, note: Scaling, shards: ShardState) -> Action:
             return steps.patiently(look, *against)
         if first := shard_moves.move_shards(look, shards, ordinal, _find_metadata_leader(look)):
             return first
-        return _ask(look, f"{name}  leaves every group", protocol.leave(look.profile, member, _voters(look)))
+        return _ask(
+            look,
+            f"{name}  leaves every group",
+            protocol.build_leave_call(look.profile, member, _voters(look)),
+        )
 
     if first := _mark(look, ordinal):
         return first

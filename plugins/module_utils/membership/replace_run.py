@@ -30,7 +30,7 @@ def run_replacement(job: ModuleContext) -> dict[str, t.Any]:
             "not_confirmed",
         )
     fill = _fill(want)
-    if fill == seed.SEED and job.profile.identity:
+    if fill == seed.SEED and job.profile.identity_files:
         problem = f"needs a server that starts on any member's copy, and {job.profile.name}'s does not"
         raise BadInput("fill", fill, problem, "take join, or leave it out")
     goal = goal_of(job, want["ordinal"], bool(want["discard"]), want["seed_from"])

@@ -28,7 +28,7 @@ from ..operation import notes
 from ..operation.reconcile import Pass
 from ..operation.stepper import Stepper
 from ..operation.steps import CLAIM, VOLUME, Action, Look, Patch, Write
-from ..server.profiles import EMPTY
+from ..server.profiles import SNAPSHOT_EMPTY
 from . import joins, scale
 from .gather_run import after_gathering
 from .joins import Goal, HandOver, MakeSeed
@@ -96,7 +96,7 @@ class Scale(Stepper):
     def _by_copy(self, look: Look) -> bool:
         """Where raft may not fill an empty volume. :raises Refused: it would not, and no copy can be made."""
         new = scale.coming(look, self.wanted)
-        hollow, purged = look.seen.snapshots.carry == EMPTY, content.purged(look.seen.members)
+        hollow, purged = look.seen.snapshots.completeness == SNAPSHOT_EMPTY, content.purged(look.seen.members)
         growing = new or scale.note_of(look)  # a copy that has grown too old is made again
         if not growing or not content.matters(look.seen.snapshots) or not (hollow or purged):
             return False

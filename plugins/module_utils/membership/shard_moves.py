@@ -69,7 +69,9 @@ def move_shards(look: Look, state: ShardState, ordinal: int, leader: int) -> Act
         return _build_call(look, ordinal, leader, stopped=False)
 
     # The server ignores the call for a member that is down. Such a member is in sync with nothing.
-    in_use = [shard for shard in listed if shard.resyncs and node in placement.good_copies(shard)]
+    in_use = [
+        shard for shard in listed if shard.updates_in_sync_replicas and node in placement.good_copies(shard)
+    ]
     if not in_use:
         return None
     if look.roll.gain.waited >= (calls + 1) * max(look.times.stuck_timeout, 1):
@@ -88,7 +90,9 @@ def _wait_or_refuse(look: Look, state: ShardState, ordinal: int, loss: shard_los
     if state.placement is None:
         timeout_seconds = look.times.stuck_timeout
     elif any(
-        shard.resyncs and len(shard.replicas) > 1 and state.placement.good_copies(shard) == {node}
+        shard.updates_in_sync_replicas
+        and len(shard.replicas) > 1
+        and state.placement.good_copies(shard) == {node}
         for shard in state.placement.shards
     ):
         timeout_seconds = look.times.step_timeout if refusals else RESYNC_SECONDS

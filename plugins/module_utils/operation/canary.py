@@ -19,7 +19,7 @@ from ..k8s.client import Kube
 from ..k8s.transport import ConnectionLost
 from ..server import protocol
 from ..server.profiles import Profile
-from ..server.protocol import HEADERS, MalformedReply
+from ..server.protocol import GRPC_WEB_HEADERS, MalformedReply
 from ..untrusted import parse_non_negative_int
 from .canary_log import Journal, merged, overlap
 
@@ -180,7 +180,7 @@ class CanaryWriter:
         if found is None:
             text = f"what the canary wrote could not be read back within {round(seconds)} s"
             reason = Reason(
-                "write_unverified", f"{text}: {self.trouble or words}", group=self._profile.kv_group
+                "write_unverified", f"{text}: {self.trouble or words}", group=self._profile.kv_raft_group
             )
             return (reason,)
 
@@ -195,7 +195,7 @@ class CanaryWriter:
             f"write {number} was acknowledged, but {self._key(page)} on {self._leader} holds"
             f" {found or 'nothing'}"
         )
-        return Reason("write_lost", text, group=self._profile.kv_group)
+        return Reason("write_lost", text, group=self._profile.kv_raft_group)
 
     # Writing
 
@@ -255,15 +255,15 @@ class CanaryWriter:
     def _write(self, pod: str, page: int, number: int) -> Outcome:
         started = now()
         blind = False
-        body = protocol.set_message(self._key(page), str(number))
+        body = protocol.encode_set_request(self._key(page), str(number))
         try:
-            said = protocol.written(*self._call(pod, "Set", body))
+            said = protocol.parse_write_reply(*self._call(pod, "Set", body))
         except (Forbidden, Unauthorized, Unreachable) as exc:
             said = protocol.WriteResult(False, None, str(exc))
             blind = self._blind(exc)
-            if any(words in said.words for words in NEVER_SENT) and not blind:
+            if any(words in said.message for words in NEVER_SENT) and not blind:
                 self._blind_until = None
-                return Outcome(False, words=said.words)
+                return Outcome(False, words=said.message)
 
         with self._lock:
             if said.acknowledged:
@@ -273,7 +273,7 @@ class CanaryWriter:
             if blind:  # and so was the rest since the write before it, if that was blind too
                 self._journal.excuse(min(started, self._blind_until or started), now())
             self._blind_until = now() if blind else None
-        return Outcome(said.acknowledged, self._pod_of(said.leader), said.words)
+        return Outcome(said.acknowledged, self._pod_of(said.leader_id), said.message)
 
     def _blind(self, exc: PcError) -> bool:
         """Was it the way to the cluster that failed, and not the member?"""
@@ -297,7 +297,7 @@ class CanaryWriter:
     def _call(self, pod: str, method: str, body: bytes) -> tuple[int, t.Mapping[str, str], bytes]:
         path = f"{self._profile.kv_service}/{method}"
         return self._kube.proxy(
-            self._namespace, pod, self._profile.grpc_port, path, body, HEADERS, retry=False
+            self._namespace, pod, self._profile.grpc_port, path, body, GRPC_WEB_HEADERS, retry=False
         )
 
     def _read_pages(self) -> dict[int, int]:
@@ -305,12 +305,12 @@ class CanaryWriter:
         found = {}
         for page, written in enumerate(self._journal.pages):
             if written.acknowledged:
-                key = protocol.key_message(self._key(page))
-                value = protocol.value(*self._call(self._leader, "Get", key))
+                key = protocol.encode_key_request(self._key(page))
+                value = protocol.parse_get_reply(*self._call(self._leader, "Get", key))
                 found[page] = parse_non_negative_int(value) or 0
         return found
 
     def _remove(self, pages: t.Iterable[int]) -> None:
         for page in pages:
             with contextlib.suppress(PcError):  # a key that stays is no harm
-                self._call(self._leader, "Delete", protocol.key_message(self._key(page)))
+                self._call(self._leader, "Delete", protocol.encode_key_request(self._key(page)))

@@ -9,7 +9,7 @@ from dataclasses import replace
 from ..cluster.model import Observation
 from ..errors import PcError
 from ..k8s.client import Kube
-from ..server import keys, toml
+from ..server import config_keys, toml
 from ..server.profiles import Profile
 from . import away, records
 from .away import Costs
@@ -17,16 +17,22 @@ from .away import Costs
 
 def read_costs(kube: Kube, namespace: str, seen: Observation, profile: Profile, config_map: str) -> Costs:
     """What cannot be read is assumed: a forecast is worth no refusal."""
-    first = away.restart(profile.away_ms, [m.pod for m in seen.members])
-    known = Costs(first, profile.election_ms, profile.settle_ms, profile.upsets, profile.cut_off_seconds)
+    first = away.restart(profile.restart_downtime_ms, [m.pod for m in seen.members])
+    known = Costs(
+        first,
+        profile.election_timeout_range_ms,
+        profile.election_settle_ms,
+        profile.elections_per_restart,
+        profile.reconnect_seconds,
+    )
 
     try:
         live = kube.get("ConfigMap", config_map, namespace) if config_map else None
         data = (live or {}).get("data", {})
         config = toml.parse(data.get(profile.config_file, ""))
-        elections = keys.elections(profile, config)
+        elections = config_keys.read_election_timeouts_ms(profile, config)
         receipts = records.stored(kube, namespace, seen.set.name) if seen.set else []
-        measured = away.measured(receipts, profile.kv_group, first)
+        measured = away.measured(receipts, profile.kv_raft_group, first)
         return replace(known, away_ms=measured, election_ms=elections)
     except (PcError, ValueError, TypeError):
         return known

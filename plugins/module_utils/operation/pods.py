@@ -10,7 +10,7 @@ from ..aliases import Object
 from ..cluster.dress import REQUESTS
 from ..cluster.model import Pod
 from ..cluster.names import INDEX, claim_name
-from ..server.profiles import Profile, container
+from ..server.profiles import Profile, find_server_container
 
 POD_NAME = "statefulset.kubernetes.io/pod-name"
 REVISION = "controller-revision-hash"
@@ -86,10 +86,10 @@ def brief_spec(set_object: Object, profile: Profile, own: Object, node: str, sec
     :param own: name and image of its container, and what else that has.
     """
     template = set_object["spec"]["template"]["spec"]
-    member = container(template, profile.container)
+    member = find_server_container(template, profile.container_name)
     program = {
         "imagePullPolicy": member.get("imagePullPolicy", "IfNotPresent"),
-        "command": [profile.program, "--version"],
+        "command": [profile.binary_path, "--version"],
         "resources": {"requests": dict(REQUESTS), "limits": {"cpu": "100m", "memory": "64Mi"}},
     }
 

@@ -18,7 +18,7 @@ from ..cluster.model import Member, Observation, Reason, Verdict
 from ..cluster.raft import Limits, caught_up, empty, follows, heads, lag, majorities
 from ..cluster.verdict import without_reasons
 from ..reasons import get_rule
-from ..server.metrics import GroupView
+from ..server.metrics import RaftGroupView
 from . import notes
 
 FEWEST = 3  # voters from which one may be taken
@@ -33,7 +33,7 @@ class Membership:
     """One member as the leaders of the groups see it."""
 
     member: Member
-    heads: t.Mapping[str, GroupView]  # group -> what its leader says
+    heads: t.Mapping[str, RaftGroupView]  # group -> what its leader says
     votes: frozenset[str]  # groups in which it has a vote
     known: frozenset[str]  # groups that know it at all
     # it answers as a voter of every group, follows every leader, and is not known to lack anything
@@ -56,7 +56,7 @@ def membership_of(m: Member, seen: Observation, verdict: Verdict) -> Membership:
     return Membership(m, leaders, frozenset(votes), frozenset(known), serves)
 
 
-def _serves(m: Member, heads: t.Mapping[str, GroupView], votes: set[str], verdict: Verdict) -> bool:
+def _serves(m: Member, heads: t.Mapping[str, RaftGroupView], votes: set[str], verdict: Verdict) -> bool:
     if m.pod is None or m.pod.terminating or not m.raft or not verdict.groups:
         return False
     for group in verdict.groups:
@@ -149,7 +149,11 @@ def _quorum(membership: Membership, verdict: Verdict) -> t.Iterator[Reason]:
             )
             yield Reason("too_few_voters", text, ordinal, group.name)
 
-        if head.members_at is None or head.applied is None or head.applied < head.members_at:
+        if (
+            head.membership_log_index is None
+            or head.applied is None
+            or head.applied < head.membership_log_index
+        ):
             text = f"{group.name}: who votes is not yet settled"
             yield Reason("membership_changing", text, group=group.name)
 

@@ -38,7 +38,7 @@ STARTING = ("pod_not_ready", "port_closed", "not_in_service", "leaders_differ", 
 def times_of(job: ModuleContext) -> Times:
     """What the options of ``WAIT_SPEC`` mean."""
     timing = Times(job.health_limits(), **read_timing(job.params))
-    timeout = model.lasting(timing.step_timeout, job.profile.cut_off_seconds, timing.stable_seconds)
+    timeout = model.lasting(timing.step_timeout, job.profile.reconnect_seconds, timing.stable_seconds)
     return replace(timing, step_timeout=timeout)
 
 
@@ -191,10 +191,12 @@ class Stepper(Operation[Look]):
     def _refused(self, action: Ask, look: Look) -> str:
         job = self.job
         try:
-            said = calls.change(job.kube, job.namespace, look.name(action.leader), job.profile, action.call)
+            said = calls.request_membership_change(
+                job.kube, job.namespace, look.name(action.leader), job.profile, action.call
+            )
         except Unreachable as silence:
             return str(silence)
-        return "" if said.acknowledged else said.words
+        return "" if said.acknowledged else said.message
 
     def write(self, action: Write, look: Look) -> None:
         """:raises Conflict: its object has changed since it was read."""

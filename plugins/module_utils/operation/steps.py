@@ -19,7 +19,7 @@ from ..cluster.verdict import behind
 from ..k8s.objects import get_owner_uids
 from ..reasons import get_rule
 from ..server.profiles import PROFILES, Profile
-from ..server.protocol import Call
+from ..server.protocol import GrpcCall
 from ..timing import Timing
 from . import model
 from .model import Hold, Stability, Wait
@@ -77,7 +77,7 @@ class Ask(Write):
     """Have the leader, by its ordinal, change who votes."""
 
     leader: int
-    call: Call
+    call: GrpcCall
 
 
 @dataclass(frozen=True)

@@ -23,8 +23,8 @@ from ..errors import Refused, raise_first
 from ..k8s.volume_specs import ReadySnapshot
 from ..operation.steps import Look
 from ..server import versions
-from ..server.calls import contents
-from ..server.content import Lists, digest
+from ..server.calls import read_member_records
+from ..server.content import RecordLists, build_record_digest
 from ..volumes import data_note
 from ..volumes.model import volume_view
 from . import survivors
@@ -52,7 +52,9 @@ class Examiner:
         """The snapshot class for a volume. :raises Refused: there is none, or a newer server wrote it."""
         look = self.look
         if note := data_note.read(t.cast(Object, look.claim(ordinal))):
-            raise_first(list(versions.refusals(look.profile, [note.image], look.sts.image, False, False)))
+            raise_first(
+                list(versions.check_version_change(look.profile, [note.image], look.sts.image, False, False))
+            )
         volume = look.volume(ordinal)
         driver = volume_view(volume).driver if volume else ""
         return self.maker.snapshots.choose_snapshot_class(driver, self.maker.snapshot_class)
@@ -63,7 +65,7 @@ class Examiner:
         m = self._member(ordinal)
         claim = t.cast(Claim, m.claim)
 
-        settling = look.profile.unwritten_seconds if members.runs(look.seen, ordinal) else 0
+        settling = look.profile.disk_flush_delay_seconds if members.runs(look.seen, ordinal) else 0
         with copy.on_disk(maker.runner, maker.ref.named(f"sync{ordinal}"), m, settling):
             name = maker.ref.named(f"s{ordinal}")
             taken = maker.snapshots.create_and_wait_until_ready(
@@ -93,10 +95,10 @@ class Examiner:
 
     def _opened(self, ordinal: int, claim: str) -> Survivor:
         maker, observer = self.maker, self.maker.raft.observer
-        listed: list[Lists | str] = []
+        listed: list[RecordLists | str] = []
 
         def ask(pod: str) -> None:
-            listed.append(contents(maker.kube, observer.namespace, pod, observer.profile))
+            listed.append(read_member_records(maker.kube, observer.namespace, pod, observer.profile))
 
         opener = Opener(observer, maker.ref.labels, maker.waiter)
         known = {"": {"nodes": self.peers}}
@@ -104,11 +106,11 @@ class Examiner:
         maker.drop(claim)
         if isinstance(said, str):
             raise Refused("not_opened", f"the copy of member {ordinal} could not be opened: {said}")
-        if missing := sorted(set(observer.profile.groups) - said.keys()):
+        if missing := sorted(set(observer.profile.raft_groups) - said.keys()):
             raise Refused("copy_short", f"the copy of member {ordinal} does not run {', '.join(missing)}")
 
         (records,) = listed
-        return Survivor(ordinal, said, None if isinstance(records, str) else digest(records))
+        return Survivor(ordinal, said, None if isinstance(records, str) else build_record_digest(records))
 
     def keep(self, examined: Examined, every: range) -> str:
         """Make a signed backup of it; returns its id. :param every: the cluster's ordinals."""
@@ -133,7 +135,7 @@ class Examiner:
 
     def _facts(self, survivor: Survivor) -> Object:
         """What a manifest has of leaders elsewhere; nobody could write a canary."""
-        group = self.look.profile.kv_group
+        group = self.look.profile.kv_raft_group
         view, groups = survivor.groups[group], survivors.group_facts(survivor)
         held = {
             "group": group,

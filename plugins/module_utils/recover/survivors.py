@@ -14,22 +14,22 @@ from ..aliases import Object
 from ..backup.manifest import recorded
 from ..cluster.content import was_filled
 from ..errors import Refused
-from ..server.content import Digest, count_digested, short_of
-from ..server.metrics import GroupView
-from ..server.profiles import EMPTY, OWN_RECORDS, Profile
+from ..server.content import RecordDigest, count_missing_keys, count_records_in_digest
+from ..server.metrics import RaftGroupView
+from ..server.profiles import INTERNAL_KEY_PREFIX, SNAPSHOT_EMPTY, Profile
 
 
 class Survivor(t.NamedTuple):
     """What the server finds in the copy of a member's volume."""
 
     ordinal: int
-    groups: t.Mapping[str, GroupView]
-    records: Digest | None  # None: it does not list them
+    groups: t.Mapping[str, RaftGroupView]
+    records: RecordDigest | None  # None: it does not list them
 
     @property
     def listed(self) -> int:
         """How many records it lists."""
-        return count_digested(self.records or {})
+        return count_records_in_digest(self.records or {})
 
 
 def foreign(survivor: Survivor, peers: t.Mapping[str, str]) -> str:
@@ -43,7 +43,7 @@ def foreign(survivor: Survivor, peers: t.Mapping[str, str]) -> str:
     return ""
 
 
-def _reaches(one: GroupView, other: GroupView) -> bool:
+def _reaches(one: RaftGroupView, other: RaftGroupView) -> bool:
     """Has it all that the other one has? A longer log may be a deposed leader's, and no server tells in
     which term entries were written that it has not applied.
     """
@@ -62,8 +62,8 @@ def _covers(one: Survivor, other: Survivor, group: str) -> bool:
         return True
 
     apart = abs((one.groups[group].applied or 0) - (other.groups[group].applied or 0))
-    theirs = {initial: told for initial, told in other.records.items() if initial != OWN_RECORDS}
-    return short_of(theirs, one.records, alone=not apart) <= apart
+    theirs = {initial: told for initial, told in other.records.items() if initial != INTERNAL_KEY_PREFIX}
+    return count_missing_keys(theirs, one.records, no_writes_since=not apart) <= apart
 
 
 def choose(survivors: t.Sequence[Survivor], backup: Object | None, profile: Profile) -> Survivor:
@@ -71,7 +71,7 @@ def choose(survivors: t.Sequence[Survivor], backup: Object | None, profile: Prof
 
     :raises Refused: none has, or it is worse than that backup.
     """
-    group = profile.kv_group
+    group = profile.kv_raft_group
     complete = [one for one in survivors if all(_covers(one, other, group) for other in survivors)]
     # Equal logs do not mean equal sessions and offsets: a snapshot install may have skipped some.
     best = max(complete, key=lambda one: one.listed, default=None)
@@ -86,7 +86,7 @@ def choose(survivors: t.Sequence[Survivor], backup: Object | None, profile: Prof
 
 def _worse(survivor: Survivor, backup: Object | None, profile: Profile) -> str:
     for name, view in sorted(survivor.groups.items()):
-        if profile.snapshots.carry == EMPTY and was_filled(view, profile.snapshots):
+        if profile.raft_snapshots.completeness == SNAPSHOT_EMPTY and was_filled(view, profile.raft_snapshots):
             return f"was filled by a snapshot in {name}, which brings nothing on this server"
         if backup and (view.last_log or 0) < (fence := backup["fence"].get(name, 0)):
             return f"ends at entry {view.last_log} of {name}, and backup {backup['id']} has {fence}"
@@ -94,9 +94,9 @@ def _worse(survivor: Survivor, backup: Object | None, profile: Profile) -> str:
     if not backup or survivor.records is None or not recorded(backup):
         return ""
     # Each entry between the two deletes one record at most.
-    then = backup["opened"][profile.kv_group]["applied"] or 0
-    between = abs((survivor.groups[profile.kv_group].applied or 0) - then)
-    missing = short_of(recorded(backup), survivor.records, alone=False)
+    then = backup["opened"][profile.kv_raft_group]["applied"] or 0
+    between = abs((survivor.groups[profile.kv_raft_group].applied or 0) - then)
+    missing = count_missing_keys(recorded(backup), survivor.records, no_writes_since=False)
     return f"lacks {missing} or more records of backup {backup['id']}" if missing > between else ""
 
 

@@ -128,7 +128,7 @@ class Replacement(Operation[State]):
 
     def _may_copy(self, look: State, m: Member) -> bool:
         """Is a copy worth it, and there all that one needs?"""
-        if self.observer.profile.identity:  # it starts on its own data alone
+        if self.observer.profile.identity_files:  # it starts on its own data alone
             return False
         if seed.by_size(m, look.seen, look.verdict) and self._small(look, m):
             return False
@@ -146,7 +146,9 @@ class Replacement(Operation[State]):
         observer = self.observer
         for other in look.seen.members:
             if other.ordinal != m.ordinal and other.pod and other.raft:
-                found = calls.weight(self.kube, observer.namespace, other.pod.name, observer.profile)
+                found = calls.measure_record_bytes(
+                    self.kube, observer.namespace, other.pod.name, observer.profile
+                )
                 return found is not None and found < seed.LARGE
         return False
 
@@ -310,20 +312,22 @@ class Replacement(Operation[State]):
         observer = self.observer
         leader = next(m for m in look.seen.members if m.id == action.leader)
         pod = f"{observer.name}-{leader.ordinal}"
-        said = calls.change(self.kube, observer.namespace, pod, observer.profile, self._request(action, look))
-        self.refused = "" if said.acknowledged else said.words
+        said = calls.request_membership_change(
+            self.kube, observer.namespace, pod, observer.profile, self._request(action, look)
+        )
+        self.refused = "" if said.acknowledged else said.message
         return said.acknowledged
 
-    def _request(self, action: Leave | Join, look: State) -> protocol.Call:
+    def _request(self, action: Leave | Join, look: State) -> protocol.GrpcCall:
         profile = self.observer.profile
         member = profile.member_id(self.goal.ordinal)
         voters = {voter for group in look.verdict.groups for voter in group.voters}
         if isinstance(action, Leave):
-            return protocol.leave(profile, member, voters)
+            return protocol.build_leave_call(profile, member, voters)
 
         if action.new:
-            return protocol.take_in(profile, member, action.address)
-        return protocol.join(profile, member, action.address, voters)
+            return protocol.build_add_learner_call(profile, member, action.address)
+        return protocol.build_join_call(profile, member, action.address, voters)
 
     def rehearse(self, look: State) -> list[Refused]:
         """What the API server would say to the writes that are to come, where they can be tried now.

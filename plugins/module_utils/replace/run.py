@@ -40,14 +40,14 @@ def goal_of(job: ModuleContext, ordinal: int, discard: bool, source: int | None 
         stable_seconds=times.stable_seconds,
         step_timeout=times.step_timeout,
         stuck_timeout=times.stuck_timeout,
-        taken_in=bool(profile.learner_path),
+        taken_in=bool(profile.add_learner_path),
         namespace=job.namespace,
         limits=times.limits,
         pause_seconds=job.params["pause_writes"],
-        away_ms=profile.away_ms,
-        syncs=not profile.unwritten_seconds,
+        away_ms=profile.restart_downtime_ms,
+        syncs=not profile.disk_flush_delay_seconds,
         source=source,
-        cut_off_seconds=profile.cut_off_seconds,
+        cut_off_seconds=profile.reconnect_seconds,
         discard_messages=ordinal in parse_discard_messages(job),
     )
 

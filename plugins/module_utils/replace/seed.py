@@ -22,7 +22,7 @@ from ..operation import raft_membership
 from ..operation.away import SEEDS
 from ..operation.model import Hold, Wait
 from ..operation.raft_membership import Membership
-from ..server.profiles import ADDITIVE, EMPTY
+from ..server.profiles import SNAPSHOT_EMPTY, SNAPSHOT_KEEPS_DELETED
 from . import pause
 from .model import Action, CopyVolume, DiscardCopy, Goal, HandOver, RemoveFinalizer, State, WriteNote
 from .steps import patiently, stop
@@ -41,7 +41,7 @@ def chosen(fill: str, membership: Membership, seen: Observation, verdict: Verdic
         return fill == SEED
     if not against_empty(membership, seen, verdict):
         return False
-    stays_hollow = content.purged(seen.members) and seen.snapshots.carry == EMPTY
+    stays_hollow = content.purged(seen.members) and seen.snapshots.completeness == SNAPSHOT_EMPTY
     return True if stays_hollow else None
 
 
@@ -49,12 +49,12 @@ def by_size(m: Member, seen: Observation, verdict: Verdict) -> bool:
     """Does it hang on how much there is whether one is made? Where snapshots end, if they are small, a member
     is back sooner that joins anew: one that keeps its vote may be cut off for minutes.
     """
-    return seen.snapshots.carry == ADDITIVE and not raft_membership.held_up(m, verdict)
+    return seen.snapshots.completeness == SNAPSHOT_KEEPS_DELETED and not raft_membership.held_up(m, verdict)
 
 
 def against_empty(membership: Membership, seen: Observation, verdict: Verdict) -> str:
     """Why the others might not fill an empty volume, in words; nothing where they do."""
-    fault = FAULTS.get(seen.snapshots.carry, "") if content.purged(seen.members) else ""
+    fault = FAULTS.get(seen.snapshots.completeness, "") if content.purged(seen.members) else ""
     if not fault and any(raft_membership.join_blockers(membership, verdict)):
         return "it could neither leave nor join while different members lead the groups"
     return fault
@@ -62,8 +62,8 @@ def against_empty(membership: Membership, seen: Observation, verdict: Verdict) -
 
 # What becomes of an empty volume once the log no longer reaches back to its beginning.
 FAULTS = {
-    EMPTY: "this server would fill an empty one with nothing but what its log still has",
-    ADDITIVE: "filling an empty one may never end on this server, since there is much",
+    SNAPSHOT_EMPTY: "this server would fill an empty one with nothing but what its log still has",
+    SNAPSHOT_KEEPS_DELETED: "filling an empty one may never end on this server, since there is much",
 }
 
 

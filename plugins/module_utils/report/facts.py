@@ -8,7 +8,7 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ..aliases import ReadOnlyDict
-from ..server.versions import tag
+from ..server.versions import parse_image_tag
 from .parse import (
     Led,
     Phase,
@@ -217,8 +217,8 @@ def _step(said: ReadOnlyDict, started: float, seconds: float | None) -> Step:
         start=start,
         end=end,
         phases=phases(start, end, ends),
-        before=tag(text(before.get("image"))),
-        after=tag(text(after.get("image"))),
+        before=parse_image_tag(text(before.get("image"))),
+        after=parse_image_tag(text(after.get("image"))),
         lag=_lag(said, start),
         holds=tuple(map(_held, rows(said.get("holds")))),
         led=tuple(map(text, items(said.get("led")))),

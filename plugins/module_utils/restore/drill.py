@@ -30,7 +30,7 @@ from ..k8s.volume_specs import build_reserve_for_pvc_patch
 from ..k8s.volumes import ClaimRef, make_claim_ref_matcher, patch_owned_pv
 from ..operation.model import UNWATCHED
 from ..operation.run_context import RunContext
-from ..server.calls import KeyValueClient, contents
+from ..server.calls import KeyValueClient, read_member_records
 from ..server.profiles import Profile
 from ..server.protocol import MalformedReply
 from ..wait import Waiter
@@ -225,7 +225,7 @@ class Driller:
         said = {}
         for ordinal in self.journal.ordinals:
             pod = f"{self.journal.name}-{ordinal}"
-            said[ordinal] = contents(self.kube, self.scratch, pod, self.profile, wanted)
+            said[ordinal] = read_member_records(self.kube, self.scratch, pod, self.profile, wanted)
         found = verify.content(self.paper, said, alone=True)
         self.compared = not found
         return found

@@ -24,7 +24,7 @@ from ..errors import PcError, Refused
 from ..k8s.client import Kube
 from ..k8s.connections import MAX_POOL_CONNECTIONS
 from ..operation import client_access
-from ..server.calls import KeyValueClient, contents
+from ..server.calls import KeyValueClient, read_member_records
 from ..server.protocol import MalformedReply
 from ..volumes.model import volume_view
 from . import belongings, objects, verify
@@ -98,7 +98,7 @@ class RestoreObserver:
 
         journal = self.journal()
         owned = sorted(views.owned(found["Pod"], seen.sts).items())
-        pods = [views.pod_view(pod, self.observer.profile.container) for _ordinal, pod in owned]
+        pods = [views.pod_view(pod, self.observer.profile.container_name) for _ordinal, pod in owned]
         look = State(
             time.time(),
             journal,
@@ -282,7 +282,7 @@ class RestoreObserver:
         observer = self.observer
         said = {}
         for ordinal, pod in pods.items():
-            said[ordinal] = contents(self.kube, observer.namespace, pod, observer.profile, wanted)
+            said[ordinal] = read_member_records(self.kube, observer.namespace, pod, observer.profile, wanted)
         return verify.content(self.paper, said, alone=False)
 
     def _read(self, pods: t.Mapping[int, str], key: str) -> dict[int, str | None]:

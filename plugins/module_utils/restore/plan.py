@@ -11,7 +11,7 @@ from ..aliases import Object
 from ..backup import manifest
 from ..backup.gaps import name_members
 from ..cluster.names import AUTO, FIRST, data_template, note, profile_refusals, with_own_ordinals
-from ..cluster.views import container
+from ..cluster.views import find_server_container
 from ..errors import Refused
 from ..k8s.namespace_limits import compute_pvc_quota_demand, find_exceeded_quotas
 from ..k8s.volume_commands import format_delete_pv_command
@@ -158,8 +158,8 @@ def _set(paper: t.Mapping[str, t.Any], facts: Facts, wish: RestoreOptions) -> t.
         hint = "a set whose members have no claims has nothing to restore to"
         yield Refused("no_claim_template", "the StatefulSet has no claim template", hint)
 
-    image = container(spec["template"]["spec"], wish.profile.container)["image"]
-    yield from versions.refusals(wish.profile, [cluster["image"]], image, False, False)
+    image = find_server_container(spec["template"]["spec"], wish.profile.container_name)["image"]
+    yield from versions.check_version_change(wish.profile, [cluster["image"]], image, False, False)
     status = sts.get("status", {})
     if status.get("currentRevision") != status.get("updateRevision"):
         text = "an update is under way: it is not certain which revision the members would start with"

@@ -272,7 +272,7 @@ class Filler:
         """Compare with the manifest; where the server would not take another's data, name this member in it
         and compare again.
         """
-        paths = verify.paths(self.paper, self.profile.identity)
+        paths = verify.paths(self.paper, self.profile.identity_files)
         own = self.profile.member_id(ordinal) == self.paper["source"]["id"]
         if own or not paths:
             self._agree(self.paper, files, claim)

@@ -17,8 +17,14 @@ from ..backup.manifest import recorded
 from ..cluster.model import Observation, Reason, Verdict
 from ..cluster.raft import heads
 from ..copies.jobs import map_key
-from ..server.content import Lists, count_digested, digest, lost_records, short_of
-from ..server.metrics import GroupView
+from ..server.content import (
+    RecordLists,
+    build_record_digest,
+    count_lost_broker_records,
+    count_missing_keys,
+    count_records_in_digest,
+)
+from ..server.metrics import RaftGroupView
 from ..untrusted import parse_json
 
 ORIGINAL = "original."  # before the key of a file that is kept as the backup has it
@@ -148,7 +154,7 @@ def marks(seen: Observation, verdict: Verdict) -> dict[str, int]:
     return {name: head.last_log or 0 for name, head in heads(seen, verdict).items()}
 
 
-def _group(name: str, head: GroupView, wanted: t.Mapping[str, t.Any], fence: int) -> t.Iterator[Reason]:
+def _group(name: str, head: RaftGroupView, wanted: t.Mapping[str, t.Any], fence: int) -> t.Iterator[Reason]:
     voters = [sorted(config) for config in head.voters]
     if voters != wanted["voters"]:
         text = f"{name}: its voters are {voters}, the manifest has {wanted['voters']}"
@@ -190,7 +196,7 @@ NOT_RECORDED = "content not recorded: whether the members hold every record is t
 
 
 def content(
-    paper: t.Mapping[str, t.Any], said: t.Mapping[int, Lists | str], alone: bool
+    paper: t.Mapping[str, t.Any], said: t.Mapping[int, RecordLists | str], alone: bool
 ) -> tuple[Reason, ...]:
     """Whoever lacks records that the server had found in the copy.
 
@@ -201,19 +207,21 @@ def content(
     group = paper["content"]["group"]
     later = paper["content"]["unapplied"]
     wanted = recorded(paper)
-    number = count_digested(wanted)
-    digests = {ordinal: digest(lists) for ordinal, lists in said.items() if not isinstance(lists, str)}
+    number = count_records_in_digest(wanted)
+    digests = {
+        ordinal: build_record_digest(lists) for ordinal, lists in said.items() if not isinstance(lists, str)
+    }
     found = []
     for ordinal, lists in sorted(said.items()):
         if isinstance(lists, str):
             text = f"member {ordinal} does not list its records: {lists}"
             found.append(Reason("content_unknown", text, ordinal, group))
             continue
-        missing = short_of(wanted, digests[ordinal], alone and not later)
+        missing = count_missing_keys(wanted, digests[ordinal], alone and not later)
         if missing > later:
             text = f"{group}: member {ordinal} lacks {missing} or more of the {number} records of the backup"
             found.append(Reason("content_lost", text, ordinal, group))
-        elif lost := lost_records(wanted, digests[ordinal], list(digests.values()), later):
+        elif lost := count_lost_broker_records(wanted, digests[ordinal], list(digests.values()), later):
             kinds = ", ".join(f"{count} {kind.replace('_', ' ')}" for kind, count in lost.items())
             text = f"member {ordinal} is missing records of the backup: at least {kinds}"
             found.append(Reason("content_lost", text, ordinal))

@@ -12,10 +12,10 @@ from dataclasses import dataclass
 from ..redact import format_safe_excerpt
 from ..untrusted import parse_json, parse_json_object, parse_non_negative_int
 from .profiles import Profile
-from .protocol import MalformedReply, excerpt, first_string, message
+from .protocol import MalformedReply, decode_first_string_field, extract_first_message, format_body_excerpt
 
 
-class Answer(t.NamedTuple):
+class ProbeResult(t.NamedTuple):
     """What one question to a member brought: ``ok`` is None where the profile has no such question."""
 
     ok: bool | None
@@ -24,7 +24,7 @@ class Answer(t.NamedTuple):
 
 
 @dataclass(frozen=True)
-class GroupView:
+class RaftGroupView:
     """What one member says of one raft group (openraft metrics); None is unknown, which is not zero."""
 
     id: int | None
@@ -38,51 +38,57 @@ class GroupView:
     quorum_ack_ms: int | None  # only a leader knows
     running: bool
     vote: str = ""  # term, whom it voted for, committed or not
-    members_at: int | None = None  # the log entry that says who votes; it holds for good once it is applied
+    membership_log_index: int | None = (
+        None  # the log entry that says who votes; it holds for good once it is applied
+    )
     purged: int | None = None  # up to there its log is gone; None where it reaches back to its beginning
     snapshot: int | None = None  # up to there its newest snapshot goes
     applied_term: int | None = None  # in which the entry was written that it has applied last
 
 
-NOT_READY = {"raft_not_ready", "cluster_disconnected", "storage_error"}
-DEAD = {"process_unresponsive", "critical_threads_dead"}
-STATES = {"Leader", "Follower", "Learner", "Candidate", "Shutdown"}
+NOT_READY_REASONS = {"raft_not_ready", "cluster_disconnected", "storage_error"}
+NOT_ALIVE_REASONS = {"process_unresponsive", "critical_threads_dead"}
+RAFT_STATES = {"Leader", "Follower", "Learner", "Candidate", "Shutdown"}
 
 
-def ready(status: int, body: bytes) -> Answer:
+def parse_readiness_reply(status: int, body: bytes) -> ProbeResult:
     """``GET /health/ready``: 200 with status ready, or 503 with one of three reasons."""
-    return _judged(status, body, "ready", 503, NOT_READY)
+    return _parse_health_reply(status, body, "ready", 503, NOT_READY_REASONS)
 
 
-def alive(status: int, body: bytes) -> Answer:
+def parse_liveness_reply(status: int, body: bytes) -> ProbeResult:
     """``GET /health/alive``: 200 with status alive, or 500 with one of two reasons."""
-    return _judged(status, body, "alive", 500, DEAD)
+    return _parse_health_reply(status, body, "alive", 500, NOT_ALIVE_REASONS)
 
 
-def _judged(status: int, body: bytes, good: str, bad_status: int, reasons: set[str]) -> Answer:
+def _parse_health_reply(
+    status: int, body: bytes, good: str, bad_status: int, reasons: set[str]
+) -> ProbeResult:
     try:
         said = parse_json(body)
     except ValueError:
-        return Answer(False, "garbled", f"HTTP {status}, not JSON: {excerpt(body)}")
+        return ProbeResult(False, "garbled", f"HTTP {status}, not JSON: {format_body_excerpt(body)}")
 
     if not isinstance(said, dict):
-        return Answer(False, "garbled", f"HTTP {status}, not an object: {excerpt(body)}")
+        return ProbeResult(False, "garbled", f"HTTP {status}, not an object: {format_body_excerpt(body)}")
 
     if status == 200 and said.get("status") == good:
-        return Answer(True)
+        return ProbeResult(True)
     reason = said.get("reason")
     if status == bad_status and isinstance(reason, str) and reason in reasons:
-        return Answer(False, reason, f"says so itself (HTTP {status})")
-    return Answer(False, "garbled", f"HTTP {status}: {excerpt(body)}")
+        return ProbeResult(False, reason, f"says so itself (HTTP {status})")
+    return ProbeResult(False, "garbled", f"HTTP {status}: {format_body_excerpt(body)}")
 
 
-def groups(profile: Profile, status: int, headers: t.Mapping[str, str], body: bytes) -> dict[str, GroupView]:
+def parse_raft_status_reply(
+    profile: Profile, status: int, headers: t.Mapping[str, str], body: bytes
+) -> dict[str, RaftGroupView]:
     """Raft metrics of one member, by group.
 
     :raises MalformedReply: the reply is no gRPC-web message with openraft metrics in it.
     """
     if status != 200:
-        raise MalformedReply(f"HTTP {status}: {excerpt(body)}")
+        raise MalformedReply(f"HTTP {status}: {format_body_excerpt(body)}")
     lowered = {name.lower(): value for name, value in headers.items()}
     code = lowered.get("grpc-status", "0")
     words = lowered.get("grpc-message", "")
@@ -90,73 +96,75 @@ def groups(profile: Profile, status: int, headers: t.Mapping[str, str], body: by
         raise MalformedReply(f"grpc-status {code}: {format_safe_excerpt(words)}")
 
     try:
-        said = parse_json_object(first_string(message(body)))
+        said = parse_json_object(decode_first_string_field(extract_first_message(body)))
     except ValueError as exc:
         raise MalformedReply(f"no JSON object inside the reply: {exc}") from exc
 
-    if profile.single_group:
-        said = {profile.single_group: said}
+    if profile.single_raft_group_name:
+        said = {profile.single_raft_group_name: said}
     if not said or not all(isinstance(metrics, dict) for metrics in said.values()):
         raise MalformedReply("the reply holds no raft group")
-    return {str(name): view(metrics) for name, metrics in said.items()}
+    return {str(name): parse_group_metrics(metrics) for name, metrics in said.items()}
 
 
-def view(metrics: t.Mapping[str, t.Any]) -> GroupView:
+def parse_group_metrics(metrics: t.Mapping[str, t.Any]) -> RaftGroupView:
     """openraft 0.9 metrics of one group; a field of the wrong type is unknown."""
-    config = _dict(metrics.get("membership_config"))
-    membership = _dict(config.get("membership"))
-    listed = _dict(membership.get("nodes"))
-    nodes = {parse_non_negative_int(number): _dict(node) for number, node in listed.items()}
+    config = _coerce_to_dict(metrics.get("membership_config"))
+    membership = _coerce_to_dict(config.get("membership"))
+    listed = _coerce_to_dict(membership.get("nodes"))
+    nodes = {parse_non_negative_int(number): _coerce_to_dict(node) for number, node in listed.items()}
 
     voters = membership.get("configs")
     if not isinstance(voters, list):
         voters = []
     state = metrics.get("state")
 
-    return GroupView(
-        id=_int(metrics.get("id")),
-        state=state if isinstance(state, str) and state in STATES else None,
-        term=_int(metrics.get("current_term")),
-        leader=_int(metrics.get("current_leader")),
-        last_log=_int(metrics.get("last_log_index")),
-        applied=_index(metrics.get("last_applied")),
-        voters=tuple(_ids(ids) for ids in voters if isinstance(ids, list)),
+    return RaftGroupView(
+        id=_parse_non_negative_int(metrics.get("id")),
+        state=state if isinstance(state, str) and state in RAFT_STATES else None,
+        term=_parse_non_negative_int(metrics.get("current_term")),
+        leader=_parse_non_negative_int(metrics.get("current_leader")),
+        last_log=_parse_non_negative_int(metrics.get("last_log_index")),
+        applied=_parse_log_index(metrics.get("last_applied")),
+        voters=tuple(_parse_node_ids(ids) for ids in voters if isinstance(ids, list)),
         nodes={i: str(node.get("rpc_addr", "")) for i, node in nodes.items() if i is not None},
-        quorum_ack_ms=_int(metrics.get("millis_since_quorum_ack")),
-        running="Ok" in _dict(metrics.get("running_state")),
-        vote=_vote(_dict(metrics.get("vote"))),
-        members_at=_index(config.get("log_id")),
-        purged=_index(metrics.get("purged")),
-        snapshot=_index(metrics.get("snapshot")),
-        applied_term=_int(_dict(_dict(metrics.get("last_applied")).get("leader_id")).get("term")),
+        quorum_ack_ms=_parse_non_negative_int(metrics.get("millis_since_quorum_ack")),
+        running="Ok" in _coerce_to_dict(metrics.get("running_state")),
+        vote=_format_vote(_coerce_to_dict(metrics.get("vote"))),
+        membership_log_index=_parse_log_index(config.get("log_id")),
+        purged=_parse_log_index(metrics.get("purged")),
+        snapshot=_parse_log_index(metrics.get("snapshot")),
+        applied_term=_parse_non_negative_int(
+            _coerce_to_dict(_coerce_to_dict(metrics.get("last_applied")).get("leader_id")).get("term")
+        ),
     )
 
 
-def _vote(vote: dict[str, t.Any]) -> str:
+def _format_vote(vote: dict[str, t.Any]) -> str:
     """``term 3 for 1, committed``; empty where it is unknown."""
-    given = _dict(vote.get("leader_id"))
-    term = _int(given.get("term"))
-    voted_for = _int(given.get("node_id", given.get("voted_for")))
+    given = _coerce_to_dict(vote.get("leader_id"))
+    term = _parse_non_negative_int(given.get("term"))
+    voted_for = _parse_non_negative_int(given.get("node_id", given.get("voted_for")))
     if term is None or voted_for is None:
         return ""
     said = f"term {term} for {voted_for}"
     return f"{said}, committed" if vote.get("committed") is True else said
 
 
-def _int(value: object) -> int | None:
+def _parse_non_negative_int(value: object) -> int | None:
     if not isinstance(value, int) or isinstance(value, bool):
         return None
     return value if value >= 0 else None
 
 
-def _index(entry: object) -> int | None:
+def _parse_log_index(entry: object) -> int | None:
     """Where a log entry is."""
-    return _int(_dict(entry).get("index"))
+    return _parse_non_negative_int(_coerce_to_dict(entry).get("index"))
 
 
-def _dict(value: object) -> dict[str, t.Any]:
+def _coerce_to_dict(value: object) -> dict[str, t.Any]:
     return value if isinstance(value, dict) else {}
 
 
-def _ids(config: list[t.Any]) -> frozenset[int]:
-    return frozenset(i for i in map(_int, config) if i is not None)
+def _parse_node_ids(config: list[t.Any]) -> frozenset[int]:
+    return frozenset(i for i in map(_parse_non_negative_int, config) if i is not None)

@@ -8,7 +8,7 @@ from ..errors import Forbidden, Unreachable
 from ..k8s.client import Kube
 from . import shards
 from .profiles import Profile
-from .protocol import HEADERS, Call, MalformedReply
+from .protocol import GRPC_WEB_HEADERS, GrpcCall, MalformedReply
 from .shards import Offsets, Shard
 
 MAX_REPLY_BYTES = 1 << 27  # about half a million shards
@@ -22,8 +22,10 @@ def read_shards(kube: Kube, namespace: str, pod: str, profile: Profile) -> list[
     if not shards.stores_messages(profile):
         return []
     try:
-        segments = _call(kube, namespace, pod, profile, shards.LIST_SEGMENTS)
-        return shards.decode_shards(segments, _call(kube, namespace, pod, profile, shards.LIST_SHARDS))
+        segments = _call_streaming_method(kube, namespace, pod, profile, shards.LIST_SEGMENTS)
+        return shards.decode_shards(
+            segments, _call_streaming_method(kube, namespace, pod, profile, shards.LIST_SHARDS)
+        )
     except (Forbidden, Unreachable, MalformedReply):
         return None
 
@@ -33,9 +35,13 @@ def read_offsets(kube: Kube, namespace: str, pod: str, profile: Profile, shard: 
 
     :raises Forbidden, Unreachable, MalformedReply: the member cannot be asked, or lacks the call.
     """
-    return shards.decode_offsets(_call(kube, namespace, pod, profile, shards.build_offsets_call(shard)))
+    return shards.decode_offsets(
+        _call_streaming_method(kube, namespace, pod, profile, shards.build_offsets_call(shard))
+    )
 
 
-def _call(kube: Kube, namespace: str, pod: str, profile: Profile, call: Call) -> list[bytes]:
-    reply = kube.proxy(namespace, pod, profile.grpc_port, *call, HEADERS, max_bytes=MAX_REPLY_BYTES)
+def _call_streaming_method(
+    kube: Kube, namespace: str, pod: str, profile: Profile, call: GrpcCall
+) -> list[bytes]:
+    reply = kube.proxy(namespace, pod, profile.grpc_port, *call, GRPC_WEB_HEADERS, max_bytes=MAX_REPLY_BYTES)
     return shards.split_stream(*reply)

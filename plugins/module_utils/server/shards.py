@@ -19,16 +19,18 @@ from . import protocol
 from .profiles import Profile
 from .protocol import MalformedReply
 
-_ENGINE = "/meta.service.journal.EngineService"
+_ENGINE_SERVICE = "/meta.service.journal.EngineService"
 _ALL_SEGMENTS = (1 << 64) - 1  # -1, as protobuf encodes an int32
-LIST_SHARDS = protocol.Call(f"{_ENGINE}/ListShard", protocol.framed(b""))
-LIST_SEGMENTS = protocol.Call(f"{_ENGINE}/ListSegment", protocol.framed(protocol.number(4, _ALL_SEGMENTS)))
+LIST_SHARDS = protocol.GrpcCall(f"{_ENGINE_SERVICE}/ListShard", protocol.encode_frame(b""))
+LIST_SEGMENTS = protocol.GrpcCall(
+    f"{_ENGINE_SERVICE}/ListSegment", protocol.encode_frame(protocol.encode_uint_field(4, _ALL_SEGMENTS))
+)
 
 MAX_TOPICS_SHOWN = 10
 MAX_TOPIC_LENGTH = 80
 
-_SEGMENT_STATES = 6
-_SEGMENT_DELETED = (3, 4)  # PreDelete, Deleting
+_SEGMENT_STATE_COUNT = 6
+_SEGMENT_DELETING_STATES = (3, 4)  # PreDelete, Deleting
 _SEGMENT_UNAVAILABLE = 5
 _STORAGE_MEMORY, _STORAGE_FILES = 0, 1
 
@@ -41,10 +43,12 @@ class Shard(t.NamedTuple):
     segment: int
     leader: int
     replicas: tuple[int, ...]
-    in_sync: tuple[int, ...]
+    in_sync_replicas: tuple[int, ...]
     available: bool = True  # False: the leader is down and no in-sync replica could take over
     in_memory: bool = False  # True: the messages are on no volume, and a restart of the node drops them
-    resyncs: bool = True  # False: stored in segment files, whose in-sync list only a leader change updates
+    updates_in_sync_replicas: bool = (
+        True  # False: stored in segment files, whose in-sync list only a leader change updates
+    )
 
 
 class Offsets(t.NamedTuple):
@@ -66,10 +70,10 @@ def format_topics(topics: t.Iterable[str], limit: int = MAX_TOPICS_SHOWN) -> str
     return f"{shown} and {len(names) - limit} more" if len(names) > limit else shown
 
 
-def build_offsets_call(shard: Shard) -> protocol.Call:
+def build_offsets_call(shard: Shard) -> protocol.GrpcCall:
     """Return the request for the offsets of a node's own copy. Servers before 0.4.5 reject it."""
-    message = protocol.text(1, shard.name) + protocol.number(2, shard.segment)
-    return protocol.Call("/broker.BrokerService/QueryReplicaLeo", protocol.framed(message))
+    message = protocol.encode_string_field(1, shard.name) + protocol.encode_uint_field(2, shard.segment)
+    return protocol.GrpcCall("/broker.BrokerService/QueryReplicaLeo", protocol.encode_frame(message))
 
 
 def decode_offsets(messages: t.Sequence[bytes]) -> Offsets | None:
@@ -79,17 +83,17 @@ def decode_offsets(messages: t.Sequence[bytes]) -> Offsets | None:
     """
     if len(messages) != 1:
         raise MalformedReply(f"expected one message with offsets, got {len(messages)}")
-    fields = _decode_fields(messages[0])
+    fields = _decode_protobuf_fields(messages[0])
     end, start, available = (fields.get(number, 0) for number in (1, 3, 4))
     if not isinstance(start, int) or not isinstance(end, int):
         raise MalformedReply("an offset is not a number")
     return Offsets(start, end) if available == 1 else None
 
 
-def build_unregister_call(node: int) -> protocol.Call:
+def build_unregister_call(node: int) -> protocol.GrpcCall:
     """Return the request that takes a node out of the replicas of every shard."""
     path = "/meta.service.common.MetaServiceService/UnRegisterNode"
-    return protocol.Call(path, protocol.framed(protocol.number(3, node)))
+    return protocol.GrpcCall(path, protocol.encode_frame(protocol.encode_uint_field(3, node)))
 
 
 def split_stream(status: int, headers: t.Mapping[str, str], body: bytes) -> list[bytes]:
@@ -98,19 +102,19 @@ def split_stream(status: int, headers: t.Mapping[str, str], body: bytes) -> list
     :raises MalformedReply: the call failed, or the reply is incomplete.
     """
     if status != 200:
-        raise MalformedReply(f"HTTP {status}: {protocol.excerpt(body)}")
-    ended = protocol.grpc_status(headers, body)
+        raise MalformedReply(f"HTTP {status}: {protocol.format_body_excerpt(body)}")
+    ended = protocol.parse_grpc_status(headers, body)
     if ended.code != 0:
-        raise MalformedReply(f"grpc-status {ended.code}: {ended.words}")
+        raise MalformedReply(f"grpc-status {ended.code}: {ended.message}")
 
     messages = []
-    reader = _Reader(body)
+    reader = _ByteReader(body)
     while not reader.is_at_end():
-        flag = reader.integer(1)
-        frame = reader.take(int.from_bytes(reader.take(4), "big"))
+        flag = reader.read_integer(1)
+        frame = reader.read_bytes(int.from_bytes(reader.read_bytes(4), "big"))
         if flag == 0:
             messages.append(frame)
-        elif flag != protocol.TRAILERS:
+        elif flag != protocol.TRAILER_FRAME_FLAG:
             raise MalformedReply("the reply has a compressed frame")
     return messages
 
@@ -123,13 +127,15 @@ def decode_shards(segment_messages: t.Iterable[bytes], shard_messages: t.Iterabl
 
     :raises MalformedReply: a record has no known layout.
     """
-    segments = [_decode_segment(_unwrap(message)) for message in segment_messages]
-    has_topics = not any(segment.layout is _read_layout_0_4_0 for segment in segments)
-    details = dict(_decode_shard(_unwrap(message), has_topics) for message in shard_messages if segments)
+    segments = [_decode_segment(_extract_bincode_record(message)) for message in segment_messages]
+    has_topics = not any(segment.layout_reader is _read_layout_0_4_0 for segment in segments)
+    details = dict(
+        _decode_shard(_extract_bincode_record(message), has_topics) for message in shard_messages if segments
+    )
 
     shards = []
     for name, number, replicas, state, _layout in segments:
-        if state.status in _SEGMENT_DELETED:
+        if state.status in _SEGMENT_DELETING_STATES:
             continue
         topic, storage = details.get(name, ("", None))
         shard = Shard(
@@ -138,16 +144,16 @@ def decode_shards(segment_messages: t.Iterable[bytes], shard_messages: t.Iterabl
             segment=number,
             leader=state.leader,
             replicas=replicas,
-            in_sync=state.in_sync,
+            in_sync_replicas=state.in_sync_replicas,
             available=state.status != _SEGMENT_UNAVAILABLE,
             in_memory=storage == _STORAGE_MEMORY,
-            resyncs=storage != _STORAGE_FILES,
+            updates_in_sync_replicas=storage != _STORAGE_FILES,
         )
         shards.append(shard)
     return sorted(shards)
 
 
-class _Reader:
+class _ByteReader:
     """Reads bytes from front to back, and raises MalformedReply instead of reading past the end."""
 
     def __init__(self, data: bytes, position: int = 0) -> None:
@@ -157,7 +163,7 @@ class _Reader:
     def is_at_end(self) -> bool:
         return self.position == len(self._data)
 
-    def take(self, size: int) -> bytes:
+    def read_bytes(self, size: int) -> bytes:
         end = self.position + size
         if end > len(self._data):
             raise MalformedReply("a shard record is cut short")
@@ -165,48 +171,48 @@ class _Reader:
         self.position = end
         return taken
 
-    def integer(self, size: int) -> int:
-        return int.from_bytes(self.take(size), "little")
+    def read_integer(self, size: int) -> int:
+        return int.from_bytes(self.read_bytes(size), "little")
 
-    def varint(self) -> int:
+    def read_varint(self) -> int:
         value = 0
         for shift in range(0, 70, 7):
-            byte = self.integer(1)
+            byte = self.read_integer(1)
             value |= (byte & 0x7F) << shift
             if not byte & 0x80:
                 return value
         raise MalformedReply("a number is longer than 64 bits")
 
-    def string(self) -> str:
-        return self.take(self.integer(8)).decode("utf-8", "replace")
+    def read_string(self) -> str:
+        return self.read_bytes(self.read_integer(8)).decode("utf-8", "replace")
 
-    def node_ids(self) -> tuple[int, ...]:
-        return tuple(self.integer(8) for _index in range(self.integer(8)))
+    def read_node_ids(self) -> tuple[int, ...]:
+        return tuple(self.read_integer(8) for _index in range(self.read_integer(8)))
 
 
-def _decode_fields(message: bytes) -> dict[int, int | bytes]:
+def _decode_protobuf_fields(message: bytes) -> dict[int, int | bytes]:
     """Return the numbers and byte strings of a protobuf message by field number."""
-    reader = _Reader(message)
+    reader = _ByteReader(message)
     fields: dict[int, int | bytes] = {}
     while not reader.is_at_end():
-        number, wire_type = divmod(reader.varint(), 8)
+        number, wire_type = divmod(reader.read_varint(), 8)
         if wire_type not in (0, 2):
             raise MalformedReply(f"unexpected protobuf wire type {wire_type}")
-        value = reader.varint()
-        fields[number] = reader.take(value) if wire_type == 2 else value
+        value = reader.read_varint()
+        fields[number] = reader.read_bytes(value) if wire_type == 2 else value
     return fields
 
 
-def _unwrap(message: bytes) -> bytes:
-    record = _decode_fields(message).get(1)
+def _extract_bincode_record(message: bytes) -> bytes:
+    record = _decode_protobuf_fields(message).get(1)
     if not isinstance(record, bytes):
         raise MalformedReply("a reply contains no shard record")
     return record
 
 
-class _State(t.NamedTuple):
+class _SegmentState(t.NamedTuple):
     leader: int
-    in_sync: tuple[int, ...]
+    in_sync_replicas: tuple[int, ...]
     status: int
 
 
@@ -214,57 +220,57 @@ class _Segment(t.NamedTuple):
     name: str
     number: int
     replicas: tuple[int, ...]
-    state: _State
-    layout: t.Callable[[_Reader], _State]
+    state: _SegmentState
+    layout_reader: t.Callable[[_ByteReader], _SegmentState]
 
 
-def _read_layout_0_4_5(reader: _Reader) -> _State:
-    in_sync = reader.node_ids()
-    reader.node_ids()  # the last known in-sync replicas
-    reader.take(4)  # leader epoch
-    leader = reader.integer(8)
-    reader.take(4 + 8)  # segment epoch, the leader's broker epoch
-    return _State(leader, in_sync, reader.integer(4))
+def _read_layout_0_4_5(reader: _ByteReader) -> _SegmentState:
+    in_sync = reader.read_node_ids()
+    reader.read_node_ids()  # the last known in-sync replicas
+    reader.read_bytes(4)  # leader epoch
+    leader = reader.read_integer(8)
+    reader.read_bytes(4 + 8)  # segment epoch, the leader's broker epoch
+    return _SegmentState(leader, in_sync, reader.read_integer(4))
 
 
-def _read_layout_0_4_4(reader: _Reader) -> _State:
+def _read_layout_0_4_4(reader: _ByteReader) -> _SegmentState:
     state = _read_layout_0_4_0(reader)
-    reader.take(4 + 8 + 8)  # segment epoch, the leader's broker epoch, first offset
-    reader.node_ids()  # the last known in-sync replicas
+    reader.read_bytes(4 + 8 + 8)  # segment epoch, the leader's broker epoch, first offset
+    reader.read_node_ids()  # the last known in-sync replicas
     return state
 
 
-def _read_layout_0_4_0(reader: _Reader) -> _State:
-    reader.take(4)  # leader epoch
-    return _State(reader.integer(8), reader.node_ids(), reader.integer(4))
+def _read_layout_0_4_0(reader: _ByteReader) -> _SegmentState:
+    reader.read_bytes(4)  # leader epoch
+    return _SegmentState(reader.read_integer(8), reader.read_node_ids(), reader.read_integer(4))
 
 
 def _decode_segment(record: bytes) -> _Segment:
-    reader = _Reader(record)
-    name = reader.string()
-    number = reader.integer(4)
+    reader = _ByteReader(record)
+    name = reader.read_string()
+    number = reader.read_integer(4)
     replicas = []
-    for _index in range(reader.integer(8)):
-        reader.take(8)  # position in the list
-        replicas.append(reader.integer(8))
-        reader.string()  # data directory
+    for _index in range(reader.read_integer(8)):
+        reader.read_bytes(8)  # position in the list
+        replicas.append(reader.read_integer(8))
+        reader.read_string()  # data directory
 
     for layout in (_read_layout_0_4_5, _read_layout_0_4_4, _read_layout_0_4_0):
-        rest = _Reader(record, reader.position)
+        rest = _ByteReader(record, reader.position)
         try:
             state = layout(rest)
         except MalformedReply:
             continue
-        if rest.is_at_end() and state.status < _SEGMENT_STATES:
+        if rest.is_at_end() and state.status < _SEGMENT_STATE_COUNT:
             return _Segment(name, number, tuple(replicas), state, layout)
     raise MalformedReply("a segment record has an unknown layout")
 
 
 def _decode_shard(record: bytes, has_topic: bool) -> tuple[str, tuple[str, int]]:
     """Return the shard's name, with its topic and the number of its storage type."""
-    reader = _Reader(record)
-    reader.string()  # unique id
-    name = reader.string()
-    topic = reader.string() if has_topic else ""
-    reader.take(3 * 4 + 4 + 4)  # three segment numbers, status, replica count
-    return name, (topic, reader.integer(4))
+    reader = _ByteReader(record)
+    reader.read_string()  # unique id
+    name = reader.read_string()
+    topic = reader.read_string() if has_topic else ""
+    reader.read_bytes(3 * 4 + 4 + 4)  # three segment numbers, status, replica count
+    return name, (topic, reader.read_integer(4))

@@ -10,7 +10,7 @@ import typing as t
 
 from ..compat import tomllib
 
-_BARE = re.compile(r"[A-Za-z0-9_-]+")
+_BARE_KEY_PATTERN = re.compile(r"[A-Za-z0-9_-]+")
 
 
 def parse(text: str) -> dict[str, t.Any]:
@@ -26,52 +26,56 @@ def render(table: t.Mapping[str, t.Any]) -> str:
 
     :raises TypeError: a value has no TOML form (``None``, say).
     """
-    return "\n\n".join(_blocks(table, ())) + "\n"
+    return "\n\n".join(_render_sections(table, ())) + "\n"
 
 
-def _blocks(table: t.Mapping[str, t.Any], path: tuple[str, ...]) -> t.Iterator[str]:
+def _render_sections(table: t.Mapping[str, t.Any], path: tuple[str, ...]) -> t.Iterator[str]:
     """The table's own lines under its heading, then its tables."""
     lines = []
     if path:
-        name = ".".join(map(_key, path))
+        name = ".".join(map(_format_key, path))
         lines.append(f"[{name}]")
-    own = [f"{_key(key)} = {_value(value)}" for key, value in table.items() if not _own_block(value)]
+    own = [
+        f"{_format_key(key)} = {_format_value(value)}"
+        for key, value in table.items()
+        if not _needs_own_section(value)
+    ]
     if own or not table:
         yield "\n".join([*lines, *own])
 
     for key, value in table.items():
-        if _own_block(value):
-            yield from _blocks(value, (*path, str(key)))
+        if _needs_own_section(value):
+            yield from _render_sections(value, (*path, str(key)))
 
 
-def _own_block(value: object) -> bool:
+def _needs_own_section(value: object) -> bool:
     """A table of names gets a block; one of numbers (a list of peers) stays on its line."""
     if not isinstance(value, t.Mapping):
         return False
     return not all(str(key).isdigit() for key in value)
 
 
-def _key(key: object) -> str:
+def _format_key(key: object) -> str:
     name = str(key)
-    return name if _BARE.fullmatch(name) else string(name)
+    return name if _BARE_KEY_PATTERN.fullmatch(name) else quote_string(name)
 
 
-def string(text: str) -> str:
+def quote_string(text: str) -> str:
     """A basic string with its quotes, on one line whatever is in it."""
     return json.dumps(text, ensure_ascii=False).replace("\x7f", "\\u007f")
 
 
-def _value(value: object) -> str:
+def _format_value(value: object) -> str:
     if isinstance(value, bool):
         return "true" if value else "false"
 
     if isinstance(value, (int, float)):
         return repr(value)
     if isinstance(value, str):
-        return string(value)
+        return quote_string(value)
     if isinstance(value, (list, tuple)):
-        return f"[{', '.join(map(_value, value))}]"
+        return f"[{', '.join(map(_format_value, value))}]"
     if isinstance(value, t.Mapping):
-        pairs = [f"{_key(key)} = {_value(each)}" for key, each in value.items()]
+        pairs = [f"{_format_key(key)} = {_format_value(each)}" for key, each in value.items()]
         return f"{{ {', '.join(pairs)} }}" if pairs else "{}"
     raise TypeError(f"{value!r} has no TOML form")

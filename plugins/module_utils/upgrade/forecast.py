@@ -16,7 +16,7 @@ from ..cluster import members as cluster_members
 from ..cluster.content import window
 from ..cluster.model import Observation, Verdict
 from ..operation.away import Costs
-from ..server.versions import tag
+from ..server.versions import parse_image_tag
 from . import candidates
 
 AUTO = "auto"  # the order that is expected to cost less
@@ -113,8 +113,8 @@ def plan(
             {
                 "ordinal": ordinal,
                 "name": pod.name if pod else "",
-                "from": tag(pod.image) if pod else None,
-                "to": tag(image),
+                "from": parse_image_tag(pod.image) if pod else None,
+                "to": parse_image_tag(image),
                 "leads": sorted(name for name, leader in leads.items() if leader == ordinal),
             }
         )

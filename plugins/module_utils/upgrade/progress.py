@@ -14,7 +14,7 @@ from ..operation.model import Hold, Stability, Wait
 from ..operation.progress import AWAY, elapsed, state_of
 from ..operation.receipt import Lead, Side, StepReceipt, append, groups
 from ..reasons import get_rule
-from ..server.versions import tag
+from ..server.versions import parse_image_tag
 from .decide import Action, Done, ReachedTarget, ReplacePod, RestoreStrategy
 
 
@@ -38,7 +38,7 @@ def progress_lines(
 
     phases = dict(told.phases)
     since = dict(told.since)
-    before = {m.ordinal: tag(m.pod.image) for m in seen.members if m.pod}
+    before = {m.ordinal: parse_image_tag(m.pod.image) for m in seen.members if m.pod}
     before |= told.before
 
     lines: list[str] = []
@@ -52,7 +52,7 @@ def progress_lines(
         if phase == "goes" or (phase in AWAY and m.ordinal not in since):
             since[m.ordinal] = seen.at
         if m.ordinal in since and phase not in ("old", phases.get(m.ordinal)):
-            was, will = before.get(m.ordinal, "?"), tag(sts.image)
+            was, will = before.get(m.ordinal, "?"), parse_image_tag(sts.image)
             versions = will if was == will else f"{was} -> {will}"
             passed = elapsed(seen.at - since[m.ordinal])
             lines.append(f"{sts.name}-{m.ordinal}  {versions}  {detail}, {passed}")

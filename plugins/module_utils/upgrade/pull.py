@@ -13,7 +13,7 @@ from ..aliases import Log, Object
 from ..cluster.views import pod_view
 from ..errors import Forbidden, InvalidObject, PcError, Refused, Unreachable
 from ..k8s.client import Kube
-from ..server.profiles import Profile, container
+from ..server.profiles import Profile, find_server_container
 from ..wait import Clock
 from . import images
 from .images import LABEL, State
@@ -67,7 +67,7 @@ def bring_back(
 
     :param pods: the members'. :raises Refused: a node cannot.
     """
-    nodes = images.asked([pod_view(pod, profile.container) for pod in pods], image)
+    nodes = images.asked([pod_view(pod, profile.container_name) for pod in pods], image)
     try:
         bring_image(kube, profile, set_object, image, nodes, BACK_SECONDS, tell)
     except PcError as exc:
@@ -133,7 +133,7 @@ def _always_pulled(kube: Kube, pods: t.Iterable[Object]) -> bool:
             would_be = kube.create(pod, dry_run=True)
         except (Forbidden, InvalidObject):  # which is told where one has to be made
             return False
-        return bool(container(would_be["spec"], images.PULL).get("imagePullPolicy") == "Always")
+        return bool(find_server_container(would_be["spec"], images.PULL).get("imagePullPolicy") == "Always")
     return False
 
 

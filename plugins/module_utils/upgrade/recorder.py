@@ -40,7 +40,7 @@ class UpgradeRecorder:
             started=job.kube.now(),
             ended=None,
             state="rolling",
-            clients_feel=job.profile.clients_feel,
+            clients_feel=job.profile.client_impact_warning,
         )
 
     def prepare(self, first: Observation, goal: Goal) -> None:
@@ -132,7 +132,7 @@ class UpgradeRecorder:
         goal = self._goal
         config_map = seen.set.config_map if seen.set else ""
         costs = read_costs(job.kube, job.namespace, seen, job.profile, config_map)
-        expected = rest_of(seen, verdict, job.profile.kv_group, goal.leader_last, goal.back, costs)
+        expected = rest_of(seen, verdict, job.profile.kv_raft_group, goal.leader_last, goal.back, costs)
         self._receipt = replace(self._receipt, forecast=expected)
 
         if job.params["write_probe"]:

@@ -22,7 +22,7 @@ from ..k8s.quantities import parse_quantity
 from ..operation import steps
 from ..operation.model import Hold
 from ..operation.steps import Action, Done, Look, Write
-from ..server.profiles import container
+from ..server.profiles import find_server_container
 
 NOTHING: tuple[t.Any, ...] = (None, {})  # a template with these values is the same as without them
 
@@ -44,13 +44,13 @@ class TakeBack(Resize):
 
 def resources(template: Object) -> Object:
     """Those of the member's container, in a pod or its template."""
-    return container(template["spec"], names.MEMBER).get("resources") or {}
+    return find_server_container(template["spec"], names.MEMBER).get("resources") or {}
 
 
 def with_resources(template: Object, wanted: Object) -> Object:
     """A pod or its template, with these."""
     found = copy.deepcopy(template)
-    container(found["spec"], names.MEMBER)["resources"] = wanted
+    find_server_container(found["spec"], names.MEMBER)["resources"] = wanted
     return found
 
 
@@ -75,7 +75,7 @@ def needs_restart(old: Object, new: Object) -> str:
     if before.keys() - after.keys():
         return "a request or a limit is taken away"
 
-    policies = container(new["spec"], names.MEMBER).get("resizePolicy") or ()
+    policies = find_server_container(new["spec"], names.MEMBER).get("resizePolicy") or ()
     if any(each["restartPolicy"] != "NotRequired" for each in policies):
         return "its resizePolicy asks for a restart"
     return "it reads its resources when it starts" if "resourceFieldRef" in json.dumps(new) else ""
@@ -104,7 +104,10 @@ def decide(look: Look, template: str, pods: t.Container[str]) -> Action:
 
 def _asked(look: Look, pod: Object, wanted: Object) -> Action:
     name = pod["metadata"]["name"]
-    has = get_container_status(pod, container(pod["spec"], names.MEMBER)["name"]).get("resources") or {}
+    has = (
+        get_container_status(pod, find_server_container(pod["spec"], names.MEMBER)["name"]).get("resources")
+        or {}
+    )
     said = [each for each in pod["status"].get("conditions") or () if each["type"].startswith("PodResize")]
     if not said and _amounts(wanted).items() <= _amounts(has).items():
         return steps.relabel(look, pod)

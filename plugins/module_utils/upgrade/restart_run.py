@@ -111,7 +111,9 @@ def _go(
     image, config_map, template = (sts.image, sts.config_map, sts.template) if sts else ("", "", "")
     costs = read_costs(job.kube, job.namespace, seen, job.profile, config_map)
     going = chosen.left(seen)
-    plan = forecast.plan(seen, before.verdict, image, "leader_last", costs, job.profile.clients_feel, going)
+    plan = forecast.plan(
+        seen, before.verdict, image, "leader_last", costs, job.profile.client_impact_warning, going
+    )
     for line in forecast.lines(plan):
         progress.log(line)
 

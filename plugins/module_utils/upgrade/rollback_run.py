@@ -36,11 +36,11 @@ def roll_back(job: ModuleContext) -> dict[str, t.Any]:
         stage.Rules(leader_last=True, state="rolling-back", returning=target["metadata"]["name"]),
     )
     pods = views.owned(kube.list_objects("Pod", job.namespace).items, live).values()
-    running = {views.container(p["spec"], job.profile.container)["image"] for p in pods}
-    wanted = views.container(template["spec"], job.profile.container)["image"]
+    running = {views.find_server_container(p["spec"], job.profile.container_name)["image"] for p in pods}
+    wanted = views.find_server_container(template["spec"], job.profile.container_name)["image"]
     moved = [
         r
-        for r in versions.refusals(job.profile, running, wanted, True, True)
+        for r in versions.check_version_change(job.profile, running, wanted, True, True)
         if r.reason == "storage_format_moved"
     ]
     what = f"revision {target['metadata']['name']}"

@@ -70,9 +70,9 @@ def _for_this(job: ModuleContext, seen: Observation, aim: Goal) -> Goal:
     """
     if aim.rest and seen.set:
         aim = replace(aim, rest=max(aim.rest, seen.set.replicas))
-    if not matters(job.profile.snapshots):
+    if not matters(job.profile.raft_snapshots):
         return aim
-    expected = away.restart(job.profile.away_ms, [m.pod for m in seen.members])
+    expected = away.restart(job.profile.restart_downtime_ms, [m.pod for m in seen.members])
     receipts = call_or_describe_error(Refused, records.stored, job.kube, job.namespace, job.name)
     known = [] if isinstance(receipts, Refused) else receipts
     return replace(aim, away=away.limits(expected, known))
@@ -180,7 +180,7 @@ class _Rollout(Procedure[State]):
         goal = _for_this(job, first, self._build_goal(first))
         goal = replace(
             goal,
-            step_timeout=model.lasting(goal.step_timeout, job.profile.cut_off_seconds, goal.stable_seconds),
+            step_timeout=model.lasting(goal.step_timeout, job.profile.reconnect_seconds, goal.stable_seconds),
             staged=first.set.annotations.get(STAGED, "") if first.set else "",
         )
         self._recorder.prepare(first, goal)

@@ -88,12 +88,14 @@ def refusals(
     """
     template = staged.would_be["spec"]["template"]
     namespace = staged.live["metadata"]["namespace"]
-    wanted = views.container(template["spec"], profile.container)
+    wanted = views.find_server_container(template["spec"], profile.container_name)
     running = {m.pod.image for m in seen.members if m.pod}
     requests = wanted.get("resources", {}).get("requests", {})
 
     found = [
-        *versions.refusals(profile, running, wanted["image"], rules.downgrade, rules.unknown_version),
+        *versions.check_version_change(
+            profile, running, wanted["image"], rules.downgrade, rules.unknown_version
+        ),
         *checks.foreign(seen, namespace),
         *checks.nowhere_to_go(seen, {m.ordinal for m in seen.members}),
         *unable(kube, staged, coming),
@@ -183,9 +185,9 @@ def changed_configs(
         is not known, and would be lost.
     """
     values, level = want["config"] or {}, want["log_level"]
-    current_image = views.container(template["spec"], where.profile.container)["image"]
+    current_image = views.find_server_container(template["spec"], where.profile.container_name)["image"]
     image = want["image"] or current_image
-    version = versions.parse(image)
+    version = versions.parse_image_version(image)
     if not values and not level and not want["image"]:
         return []
 

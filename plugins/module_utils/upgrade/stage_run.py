@@ -49,8 +49,10 @@ def stage_template(job: ModuleContext) -> dict[str, t.Any]:
     configs = [*configs, *again]
     seen, verdict = stage.look(job, records_installs=not job.check_mode)
     costs = read_costs(kube, job.namespace, seen, job.profile, config_map)
-    container = views.container(staged.would_be["spec"]["template"]["spec"], job.profile.container)
-    made = plan(seen, verdict, container["image"], want["order"], costs, job.profile.clients_feel)
+    container = views.find_server_container(
+        staged.would_be["spec"]["template"]["spec"], job.profile.container_name
+    )
+    made = plan(seen, verdict, container["image"], want["order"], costs, job.profile.client_impact_warning)
     if made["order"] == "leader_last":
         staged = stage.rehearse(kube, live, template, replace(rules, leader_last=True))
     warnings: list[str] = []
@@ -108,7 +110,9 @@ def _write(
     change: in_use.TemplateChange,
     progress: Progress,
 ) -> None:
-    image = views.container(staged.would_be["spec"]["template"]["spec"], job.profile.container)["image"]
+    image = views.find_server_container(
+        staged.would_be["spec"]["template"]["spec"], job.profile.container_name
+    )["image"]
     pods = [m.pod for m in seen.members if m.pod and m.pod.node]
     with leased(job, "stage"):
         if job.params["bring_image"]:

@@ -16,8 +16,8 @@ from ..deploy.kept_settings import MemberConfig
 from ..deploy.settings import Cluster
 from ..k8s.option_validation import stringify_values, validate_resources
 from ..server import defaults, toml, versions
+from ..server.config_keys import KEYS_BY_PROFILE
 from ..server.defaults import Settings
-from ..server.keys import KEYS
 from ..server.profiles import Version
 
 PROBES = ("readinessProbe", "livenessProbe", "startupProbe")
@@ -40,17 +40,19 @@ def changed(where: Cluster, template: Object, want: Options, config_map: str) ->
     :raises BadInput: an option cannot work.
     """
     new: Object = copy.deepcopy(template)
-    container = views.container(new["spec"], where.profile.container)
+    container = views.find_server_container(new["spec"], where.profile.container_name)
     if want.get("image"):
         wanted = settings.image(want["image"])
-        manifests.fit_readiness(where.profile, container, versions.parse(wanted))
+        manifests.fit_readiness(where.profile, container, versions.parse_image_version(wanted))
         container["image"] = wanted
 
     if want.get("resources") is not None:
         container["resources"] = validate_resources("resources", want["resources"])
 
     if want.get("probes") is not None and not _has_probes_of_first_release(where, template, want["probes"]):
-        made = manifests.probes(where.profile, want["probes"], versions.parse(container["image"]))
+        made = manifests.probes(
+            where.profile, want["probes"], versions.parse_image_version(container["image"])
+        )
         for kind in PROBES:
             container.pop(kind, None)
         container.update(made)
@@ -84,8 +86,10 @@ def _has_probes_of_first_release(where: Cluster, template: Object, option: str |
     """
     if not isinstance(option, str) and "startup" in option:
         return False
-    container = views.container(template["spec"], where.profile.container)
-    first = manifests.probes(where.profile, option, versions.parse(container["image"]), config.FIRST)
+    container = views.find_server_container(template["spec"], where.profile.container_name)
+    first = manifests.probes(
+        where.profile, option, versions.parse_image_version(container["image"]), config.FIRST
+    )
     return _probes_with_defaults(container) == _probes_with_defaults(first)
 
 
@@ -117,8 +121,8 @@ def config_objects(
     now = parsed(where, data)
 
     # What a change of the configuration brings along.
-    log = {**profile.log_tables().get("log", {}), **now.get("log", {})}
-    if level and "level" in KEYS[profile.name]["log"]:
+    log = {**profile.build_log_config().get("log", {}), **now.get("log", {})}
+    if level and "level" in KEYS_BY_PROFILE[profile.name]["log"]:
         log["level"] = level
     if log:
         now = {**now, "log": log}
@@ -141,9 +145,9 @@ def settings_at_risk(
     if profile.config_file not in current.files:
         return {}
     now = parsed(where, current.files)
-    before = defaults.effective(profile, now, versions.parse(current.image))
-    after = defaults.effective(profile, {**dict.fromkeys(values), **now}, version)
-    named = defaults.explicit(profile, values)
+    before = defaults.resolve_effective_settings(profile, now, versions.parse_image_version(current.image))
+    after = defaults.resolve_effective_settings(profile, {**dict.fromkeys(values), **now}, version)
+    named = defaults.read_explicit_settings(profile, values)
     return {path: value for path, value in before.items() if after[path] != value and path not in named}
 
 

@@ -18,7 +18,7 @@ from ..errors import Refused
 from ..k8s.objects import get_desired_ordinals
 from ..operation.notes import MOST
 from ..server import versions
-from ..server.profiles import Profile, container
+from ..server.profiles import Profile, find_server_container
 from ..untrusted import has_typed_keys, parse_json_object
 
 DATA = f"{PREFIX}data"
@@ -111,7 +111,7 @@ def of_pods(
         members = 0
     found = {}
     for pod in pods:
-        view = pod_view(pod, profile.container)
+        view = pod_view(pod, profile.container_name)
         mounted = {
             v.get("persistentVolumeClaim", {}).get("claimName") for v in pod["spec"].get("volumes", ())
         }
@@ -134,7 +134,7 @@ def refusals(
     images = {note.image for note in notes}
 
     def by_version(image: str) -> tuple[object, str]:
-        return versions.parse(image) or (0, 0, 0), image
+        return versions.parse_image_version(image) or (0, 0, 0), image
 
     newest = max(images, key=by_version, default="")
     there = f"there are claims of a cluster: {', '.join(sorted(full))}"
@@ -146,7 +146,7 @@ def refusals(
         yield Refused("image_unnamed", text, as_before)
         return
 
-    for each in versions.refusals(profile, images, wanted.image, False, False) if images else ():
+    for each in versions.check_version_change(profile, images, wanted.image, False, False) if images else ():
         text = f"{there}; {newest} has written to them, and {wanted.image} may not start on that"
         yield Refused(each.reason, text, f"{as_before}; then update with the playbook upgrade")
 
@@ -166,7 +166,7 @@ def unnoted(set_object: Object, profile: Profile, claims: t.Mapping[str, Object]
     """Members' claims that are not there yet, or do not say what this set's members write to them."""
     spec = set_object["spec"]
     name = set_object["metadata"]["name"]
-    server = container(spec["template"]["spec"], profile.container)
+    server = find_server_container(spec["template"]["spec"], profile.container_name)
     note = DataNote(server["image"], spec["replicas"])
 
     template = data_template(set_object)

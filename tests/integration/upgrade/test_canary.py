@@ -46,7 +46,7 @@ def writing(
 def lead(cluster: Cluster, profile: str = "contract") -> int:
     """The leader's ordinal, once the members name one."""
     found = look(cluster.namespace, profile=profile)
-    return int(next(g["leader"] for g in found["groups"] if g["name"] == PROFILES[profile].kv_group))
+    return int(next(g["leader"] for g in found["groups"] if g["name"] == PROFILES[profile].kv_raft_group))
 
 
 def calm(writer: CanaryWriter) -> None:

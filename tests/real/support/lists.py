@@ -21,9 +21,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.clie
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.connections import (
     MAX_POOL_CONNECTIONS,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.calls import Comparer
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.calls import RecordComparer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.protocol import framed, text
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.protocol import (
+    encode_frame,
+    encode_string_field,
+)
 
 PODS = {1: "pc-1", 2: "pc-2", 3: "pc-3"}
 GOOD = b"\x80\0\0\0\x0fgrpc-status:0\r\n"
@@ -37,17 +40,17 @@ class Lists(ThreadingHTTPServer):
 
     def __init__(self, records: int, lacks: int) -> None:
         super().__init__(("127.0.0.1", 0), _Handler)
-        values = [text(1, f"value {number}") for number in range(records)]
-        self.whole = framed(b"".join(values)) + GOOD
-        self.short = framed(b"".join(values[lacks:])) + GOOD
+        values = [encode_string_field(1, f"value {number}") for number in range(records)]
+        self.whole = encode_frame(b"".join(values)) + GOOD
+        self.short = encode_frame(b"".join(values[lacks:])) + GOOD
 
     def answer(self, path: str, body: bytes) -> bytes:
         """What a member says to a call."""
         if path.endswith("/ClusterStatus"):
             said = {"metadata_0": {"last_applied": {"index": 1}}}
-            return framed(text(1, json.dumps(said))) + GOOD
+            return encode_frame(encode_string_field(1, json.dumps(said))) + GOOD
         if not body.endswith(b"v"):
-            return framed(b"") + GOOD
+            return encode_frame(b"") + GOOD
         return self.short if f"/{PODS[3]}:" in path else self.whole
 
 
@@ -105,7 +108,9 @@ def main(port: str) -> None:
     kube = Kube({"host": f"http://127.0.0.1:{port}", "api_key": "none"})
     start = time.monotonic()
     with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
-        found = Comparer(kube, "n", PROFILES["v0_4"], pool, whole_leader=True).compare(PODS, 1)
+        found = RecordComparer(kube, "n", PROFILES["v0_4"], pool, leader_has_all_records=True).compare(
+            PODS, 1
+        )
     seconds = time.monotonic() - start
     grown = _peak() - before
     print(json.dumps([seconds, grown / 1024, [found[member].missing for member in PODS]]))

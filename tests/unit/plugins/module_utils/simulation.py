@@ -27,8 +27,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     SetView,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import (
-    Answer,
-    GroupView,
+    ProbeResult,
+    RaftGroupView,
 )
 
 from .cluster.test_verdict import SILENT, claim, observation
@@ -360,7 +360,7 @@ class World:
     def _member(self, o: int) -> Member:
         p, i = self.pods[o], self.ids[o]
         if p is None:
-            return Member(o, i, None, claim(o), Answer(None), Answer(None), None, SILENT)
+            return Member(o, i, None, claim(o), ProbeResult(None), ProbeResult(None), None, SILENT)
         on = self.alive(o)
         worn = self.broken(p)
         trouble = TROUBLE[self.fates[p.revision]] if worn and self.now >= p.up_at else ""
@@ -373,12 +373,19 @@ class World:
             else None
         )
         return Member(
-            o, i, seen, claim(o), Answer(None), Answer(None), raft, Answer(None) if raft else SILENT
+            o,
+            i,
+            seen,
+            claim(o),
+            ProbeResult(None),
+            ProbeResult(None),
+            raft,
+            ProbeResult(None) if raft else SILENT,
         )
 
-    def _view(self, g: Group, i: int) -> GroupView:
+    def _view(self, g: Group, i: int) -> RaftGroupView:
         leads = g.leader == i
-        return GroupView(
+        return RaftGroupView(
             i, "Leader" if leads else "Follower", g.term, g.leader,
             g.log + g.tail if leads else g.applied[i], g.applied[i],
             (frozenset(self.ids.values()),), {}, 1000 * (self.now - g.quorum_at) if leads else None, True,

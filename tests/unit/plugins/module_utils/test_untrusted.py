@@ -205,9 +205,9 @@ def unpacked(said: bytes) -> None:
 
 def answers(said: bytes) -> None:
     """A member's answer to the question for its groups: as it is, and within a frame."""
-    for body in (said, protocol.request(said.decode(errors="replace"))):
+    for body in (said, protocol.encode_string_request(said.decode(errors="replace"))):
         with contextlib.suppress(protocol.MalformedReply):
-            metrics.groups(PROFILES["contract"], 200, {}, body)
+            metrics.parse_raft_status_reply(PROFILES["contract"], 200, {}, body)
 
 
 def text(read: t.Callable[[str], object]) -> t.Callable[[bytes], object]:
@@ -230,9 +230,9 @@ class Reader(t.NamedTuple):
 SET_AGAIN = note(plan.read, names.recreate_note("pc"), "set")
 READERS = {
     "groups": Reader(answers, "groups"),
-    "health": Reader(lambda said: metrics.ready(200, said), "health"),
-    "life": Reader(lambda said: metrics.alive(503, said), "health"),
-    "a call's end": Reader(lambda said: protocol.grpc_status({}, said), "status"),
+    "health": Reader(lambda said: metrics.parse_readiness_reply(200, said), "health"),
+    "life": Reader(lambda said: metrics.parse_liveness_reply(503, said), "health"),
+    "a call's end": Reader(lambda said: protocol.parse_grpc_status({}, said), "status"),
     "a refusal": Reader(rest.parse_status_object, "refusal"),
     "a paper": Reader(text(paper), "paper"),
     "a manifest of all volumes": Reader(text(paper), "all volumes"),

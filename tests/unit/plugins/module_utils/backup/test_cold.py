@@ -70,8 +70,12 @@ def test_a_member_comes_back_while_the_log_still_has_what_it_lacks(monkeypatch: 
             asked.check()
     missed = written.end - went
     assert told.value.reason == "log_window"
-    assert mentions(told.value, missed, written.profile.snapshots.window)
-    assert missed > 500 and missed + 50 * written.profile.away_ms / 1000 < written.profile.snapshots.window
+    assert mentions(told.value, missed, written.profile.raft_snapshots.lag_threshold_entries)
+    assert (
+        missed > 500
+        and missed + 50 * written.profile.restart_downtime_ms / 1000
+        < written.profile.raft_snapshots.lag_threshold_entries
+    )
 
 
 def test_where_snapshots_are_complete_nobody_is_asked(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -18,14 +18,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import commit_index
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import (
-    Comparison,
-    Lists,
+    RecordComparison,
+    RecordLists,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
-    EMPTY,
-    INITIALS,
+    ASCII_KEY_PREFIXES,
     PROFILES,
-    Snapshots,
+    SNAPSHOT_EMPTY,
+    RaftSnapshotBehavior,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
@@ -37,7 +37,7 @@ from ..copies.test_commit_index import look
 WISH = BackupOptions("snapshot", "snapshot", grade_c=False, ordinal=None, allow_small=False)
 
 
-def lists(**records: str) -> Lists:
+def lists(**records: str) -> RecordLists:
     """Each letter is a record."""
     return {initial: array("Q", map(ord, letters)) for initial, letters in records.items()}
 
@@ -51,21 +51,21 @@ class Observed:
         return three()
 
 
-def witness(monkeypatch: pytest.MonkeyPatch, *readings: Lists | str) -> Witness:
+def witness(monkeypatch: pytest.MonkeyPatch, *readings: RecordLists | str) -> Witness:
     """One whose members answer so, one after the other, the last for ever."""
     left = list(readings)
 
-    def contents(*_who: t.Any) -> Lists | str:
+    def contents(*_who: t.Any) -> RecordLists | str:
         return left.pop(0) if len(left) > 1 else left[0]
 
-    monkeypatch.setattr(member, "contents", contents)
+    monkeypatch.setattr(member, "read_member_records", contents)
     monkeypatch.setattr(member, "LOOK_SECONDS", 0)
     observer = t.cast(Observer, Observed())
     return Witness(Fencing(observer, LIMITS, WISH, lambda line: None, Waiter(1.0)))
 
 
 # readings of the members, the first before the copy; what the copy has; how many records it lacks
-COPIES: list[tuple[str, list[Lists], Lists, int]] = [
+COPIES: list[tuple[str, list[RecordLists], RecordLists, int]] = [
     ("it has everything", [lists(w="abc")], lists(w="abc"), 0),
     ("it has more", [lists(w="abc")], lists(w="abcd", x="e"), 0),
     ("it lacks two that were always there", [lists(w="abc")], lists(w="a"), 2),
@@ -81,7 +81,7 @@ COPIES: list[tuple[str, list[Lists], Lists, int]] = [
 
 @pytest.mark.parametrize("readings, copy, missing", [c[1:] for c in COPIES], ids=[c[0] for c in COPIES])
 def test_a_copy_must_have_what_was_there_before_it_and_after_it(
-    monkeypatch: pytest.MonkeyPatch, readings: list[Lists], copy: Lists, missing: int
+    monkeypatch: pytest.MonkeyPatch, readings: list[RecordLists], copy: RecordLists, missing: int
 ) -> None:
     asked, source = witness(monkeypatch, *readings), three().members[2]
     asked.before()
@@ -128,7 +128,7 @@ def run(asked: Witness) -> tuple[BackupRun, list[str]]:
     ), said
 
 
-def hold(maker: BackupRun, own: Lists | str, applied: int = 100) -> None:
+def hold(maker: BackupRun, own: RecordLists | str, applied: int = 100) -> None:
     """Compare a copy of member 3, whose log ends at 100."""
     copied = Copy(three().members[2], {"metadata_0": 100}, look(), look())
     maker._hold_against(copied, {"metadata_0": view(3, applied=applied)}, own)
@@ -163,31 +163,31 @@ def test_what_was_not_compared_is_said(
 
 
 # what is found on each member -> who is asked while members 1 (the leader), 2, 3 or an unknown one are copied
-ASKED: list[tuple[str, dict[int, Comparison], list[int]]] = [
+ASKED: list[tuple[str, dict[int, RecordComparison], list[int]]] = [
     ("the leader, or who is next", {}, [2, 1, 1, 1]),
-    ("nobody who lacks records", {1: Comparison(9, 2)}, [2, 3, 2, 2]),
+    ("nobody who lacks records", {1: RecordComparison(9, 2)}, [2, 3, 2, 2]),
     (
         "the copied one, if it alone holds everything",
-        {1: Comparison(9, 2), 2: Comparison(9, 2)},
+        {1: RecordComparison(9, 2), 2: RecordComparison(9, 2)},
         [3, 3, 3, 3],
     ),
 ]
 
 
 @pytest.mark.parametrize("found, wanted", [c[1:] for c in ASKED], ids=[c[0] for c in ASKED])
-def test_who_is_asked_is_another_whole_member(found: dict[int, Comparison], wanted: list[int]) -> None:
+def test_who_is_asked_is_another_whole_member(found: dict[int, RecordComparison], wanted: list[int]) -> None:
     seen, verdict = look()
-    seen = replace(seen, snapshots=Snapshots(EMPTY, 1000), content=found)
+    seen = replace(seen, snapshots=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), content=found)
     unknown = commit_index.voter(*look(m1=None), LIMITS)
     asked = [commit_index.witness(seen, verdict, LIMITS, source) for source in (*seen.members, unknown)]
     assert [m.ordinal if m else None for m in asked] == wanted
 
 
 def test_what_a_manifest_tells_of_records_is_short_and_signed() -> None:
-    many: Lists = {initial: array("Q", [2**64 - 1] * 9) for initial in INITIALS}
+    many: RecordLists = {initial: array("Q", [2**64 - 1] * 9) for initial in ASCII_KEY_PREFIXES}
     content = commit_index.content_facts("metadata_0", view(3), many)
     text = manifest.canonical({"content": content})
-    assert len(text) + len(INITIALS) * len("00000000") <= 8192, "a billion records of each kind"
+    assert len(text) + len(ASCII_KEY_PREFIXES) * len("00000000") <= 8192, "a billion records of each kind"
     paper = {"schema": manifest.SCHEMA_ONE_VOLUME, "id": "b", "content": content}
     seal = manifest.sign(paper, b"key")
     assert manifest.verify(paper, seal, (b"key",)) == ""

@@ -18,27 +18,27 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     Observation,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import Limits
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import Comparison
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import GroupView
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import RaftGroupView
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
-    ADDITIVE,
-    COMPLETE,
-    EMPTY,
-    Snapshots,
+    SNAPSHOT_COMPLETE,
+    SNAPSHOT_EMPTY,
+    SNAPSHOT_KEEPS_DELETED,
+    RaftSnapshotBehavior,
 )
 
 from tests.messages import are_distinct, mentions
 
 from .test_verdict import member, observation, recorded
 
-SAME = {1: Comparison(100), 2: Comparison(100), 3: Comparison(100)}
+SAME = {1: RecordComparison(100), 2: RecordComparison(100), 3: RecordComparison(100)}
 WINDOW = 1000
 
 
-def view(i: int, **facts: t.Any) -> GroupView:
+def view(i: int, **facts: t.Any) -> RaftGroupView:
     """A member of three, led by 1, whose log has been cut."""
     leads = i == 1
-    whole = GroupView(
+    whole = RaftGroupView(
         id=i,
         state="Leader" if leads else "Follower",
         term=2,
@@ -55,65 +55,74 @@ def view(i: int, **facts: t.Any) -> GroupView:
     return dataclasses.replace(whole, **facts)
 
 
-def three(carry: str, found: t.Mapping[int, Comparison] | None, **third: t.Any) -> Observation:
+def three(carry: str, found: t.Mapping[int, RecordComparison] | None, **third: t.Any) -> Observation:
     """Three members, the last of which differs."""
     members = [member(i, {"metadata_0": view(i, **(third if i == 3 else {}))}) for i in (1, 2, 3)]
-    return dataclasses.replace(observation(members), snapshots=Snapshots(carry, WINDOW), content=found)
+    return dataclasses.replace(
+        observation(members), snapshots=RaftSnapshotBehavior(carry, WINDOW), content=found
+    )
 
 
 # carry, what was found, what is special about member 3; codes in a gate, codes of a status
 JUDGED = [
-    ("all hold the same", EMPTY, SAME, {}, {}, {}),
+    ("all hold the same", SNAPSHOT_EMPTY, SAME, {}, {}, {}),
     (
         "one lacks records",
-        EMPTY,
-        {**SAME, 3: Comparison(100, 7)},
+        SNAPSHOT_EMPTY,
+        {**SAME, 3: RecordComparison(100, 7)},
         {},
         {"content_missing": 3},
         {"content_missing": 3},
     ),
     (
         "the leader lacks what all others hold",
-        EMPTY,
-        {**SAME, 1: Comparison(107, 7)},
+        SNAPSHOT_EMPTY,
+        {**SAME, 1: RecordComparison(107, 7)},
         {},
         {"content_missing": 1},
         {"content_missing": 1},
     ),
     (
         "one holds what was deleted",
-        ADDITIVE,
-        {**SAME, 2: Comparison(100, 0, 9)},
+        SNAPSHOT_KEEPS_DELETED,
+        {**SAME, 2: RecordComparison(100, 0, 9)},
         {},
         {"content_surplus": 2},
         {"content_surplus": 2},
     ),
     (
         "one has a record as it was before",
-        EMPTY,
-        {**SAME, 3: Comparison(100, stale=1)},
+        SNAPSHOT_EMPTY,
+        {**SAME, 3: RecordComparison(100, stale=1)},
         {},
         {"content_stale": 3},
         {"content_stale": 3},
     ),
     (
         "one lists nothing: unknown is no proof",
-        EMPTY,
-        {**SAME, 3: Comparison(why="HTTP 500")},
+        SNAPSHOT_EMPTY,
+        {**SAME, 3: RecordComparison(error="HTTP 500")},
         {},
         {"content_unknown": 3},
         {},
     ),
     (
         "one was filled by a snapshot that brings nothing, though all that is listed is there",
-        EMPTY,
+        SNAPSHOT_EMPTY,
         SAME,
         {"purged": 4900},
         {"filled_by_snapshot": 3},
         {},
     ),
-    ("one was filled by a snapshot that brings all but deletions", ADDITIVE, SAME, {"purged": 4900}, {}, {}),
-    ("one was filled by a snapshot that is complete", COMPLETE, None, {"purged": 4900}, {}, {}),
+    (
+        "one was filled by a snapshot that brings all but deletions",
+        SNAPSHOT_KEEPS_DELETED,
+        SAME,
+        {"purged": 4900},
+        {},
+        {},
+    ),
+    ("one was filled by a snapshot that is complete", SNAPSHOT_COMPLETE, None, {"purged": 4900}, {}, {}),
 ]
 
 
@@ -122,7 +131,7 @@ JUDGED = [
 )
 def test_what_members_hold_is_judged(
     carry: str,
-    found: t.Mapping[int, Comparison] | None,
+    found: t.Mapping[int, RecordComparison] | None,
     third: dict[str, t.Any],
     gate: dict[str, int],
     status: dict[str, int],
@@ -136,7 +145,7 @@ def test_what_members_hold_is_judged(
 
 
 def test_nobody_relies_on_a_member_that_lacks_records() -> None:
-    judged = verdict.judge(three(EMPTY, {**SAME, 3: Comparison(100, 7)}), Limits())
+    judged = verdict.judge(three(SNAPSHOT_EMPTY, {**SAME, 3: RecordComparison(100, 7)}), Limits())
     assert [r.ordinal for r in judged.restarts if r.ok] == [3], "without 1 or 2 only one whole member is left"
 
 
@@ -145,10 +154,10 @@ def pods(found: content.Comparable | None) -> list[int]:
 
 
 COMPARABLE = [
-    ("all follow one leader", three(EMPTY, None), [1, 2, 3]),
-    ("one is further behind than the log reaches", three(EMPTY, None, applied=3999), [1, 2]),
-    ("one follows nobody", three(EMPTY, None, leader=None), [1, 2]),
-    ("two lead", three(EMPTY, None, state="Leader"), []),
+    ("all follow one leader", three(SNAPSHOT_EMPTY, None), [1, 2, 3]),
+    ("one is further behind than the log reaches", three(SNAPSHOT_EMPTY, None, applied=3999), [1, 2]),
+    ("one follows nobody", three(SNAPSHOT_EMPTY, None, leader=None), [1, 2]),
+    ("two lead", three(SNAPSHOT_EMPTY, None, state="Leader"), []),
     ("the logs of a young cluster reach back to their beginning", recorded("whole"), []),
     ("recorded: one lacks 2123 of 2511 values", recorded("hollow-follower"), [1, 2, 3]),
 ]
@@ -156,20 +165,23 @@ COMPARABLE = [
 
 @pytest.mark.parametrize("seen, wanted", [c[1:] for c in COMPARABLE], ids=[c[0] for c in COMPARABLE])
 def test_members_are_compared_that_follow_one_leader_closely(seen: Observation, wanted: list[int]) -> None:
-    found = content.comparable(seen.members, "metadata_0", Snapshots(EMPTY, WINDOW))
+    found = content.comparable(seen.members, "metadata_0", RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW))
     assert pods(found) == wanted
 
 
 @pytest.mark.parametrize("terminating, wanted", [("Leader", 0), ("Follower", 2)])
 def test_followers_are_not_compared_with_a_terminating_leader(terminating: str, wanted: int) -> None:
-    members = list(three(EMPTY, None).members)
+    members = list(three(SNAPSHOT_EMPTY, None).members)
     at = [m.raft["metadata_0"].state for m in members].index(terminating)
     members[at] = dataclasses.replace(members[at], pod=dataclasses.replace(members[at].pod, terminating=True))
-    assert len(pods(content.comparable(members, "metadata_0", Snapshots(EMPTY, WINDOW)))) == wanted
+    assert (
+        len(pods(content.comparable(members, "metadata_0", RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW))))
+        == wanted
+    )
 
 
 def test_a_young_cluster_is_compared_where_that_is_asked_for() -> None:
-    found = content.comparable(recorded("whole").members, "metadata_0", Snapshots(), always=True)
+    found = content.comparable(recorded("whole").members, "metadata_0", RaftSnapshotBehavior(), always=True)
     assert pods(found) == [1, 2, 3]
 
 
@@ -188,23 +200,38 @@ FILLED = [
 def test_a_member_that_was_given_a_snapshot_has_no_log_before_it(
     purged: int | None, snapshot: int | None, filled: bool
 ) -> None:
-    assert content.was_filled(view(3, purged=purged, snapshot=snapshot), Snapshots(EMPTY, WINDOW)) == filled
+    assert (
+        content.was_filled(
+            view(3, purged=purged, snapshot=snapshot), RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW)
+        )
+        == filled
+    )
 
 
 STANDS = {"last_log": 4500, "applied": 4500}
 # carry, what member 3 says, whether it is told
 HELD_UP = [
-    ("it stands where a snapshot ends", ADDITIVE, {**STANDS, "snapshot": 4500, "purged": 4500}, True),
+    (
+        "it stands where a snapshot ends",
+        SNAPSHOT_KEEPS_DELETED,
+        {**STANDS, "snapshot": 4500, "purged": 4500},
+        True,
+    ),
     (
         "its leader's log no longer has what comes next",
-        ADDITIVE,
+        SNAPSHOT_KEEPS_DELETED,
         {"last_log": 3000, "applied": 3000, "snapshot": None, "purged": None},
         True,
     ),
-    ("the log brings it on", ADDITIVE, {**STANDS, "snapshot": 3900, "purged": 2900}, False),
-    ("it has just made a snapshot of its own", ADDITIVE, {"snapshot": 5000, "purged": 4000}, False),
-    ("it hears no leader", ADDITIVE, {**STANDS, "snapshot": 4500, "leader": None}, False),
-    ("snapshots end on this server", EMPTY, {**STANDS, "snapshot": 4500, "purged": 4500}, False),
+    ("the log brings it on", SNAPSHOT_KEEPS_DELETED, {**STANDS, "snapshot": 3900, "purged": 2900}, False),
+    (
+        "it has just made a snapshot of its own",
+        SNAPSHOT_KEEPS_DELETED,
+        {"snapshot": 5000, "purged": 4000},
+        False,
+    ),
+    ("it hears no leader", SNAPSHOT_KEEPS_DELETED, {**STANDS, "snapshot": 4500, "leader": None}, False),
+    ("snapshots end on this server", SNAPSHOT_EMPTY, {**STANDS, "snapshot": 4500, "purged": 4500}, False),
 ]
 
 
@@ -220,7 +247,9 @@ def test_who_waits_for_a_snapshot_that_may_never_end_is_named(
 def test_a_surplus_is_told_beside_whom_it_was_compared_with() -> None:
     messages = []
     for odd in (1, 3):  # the leader is compared with the others, a follower with the leader
-        seen = dataclasses.replace(three(ADDITIVE, {**SAME, odd: Comparison(100, 0, 9)}), profile="contract")
+        seen = dataclasses.replace(
+            three(SNAPSHOT_KEEPS_DELETED, {**SAME, odd: RecordComparison(100, 0, 9)}), profile="contract"
+        )
         (told,) = content.differences(seen)
         assert (told.code, told.member) == ("content_surplus", odd) and mentions(told.message, f"pc-{odd}", 9)
         messages.append(told.message.replace(f"pc-{odd}", ""))
@@ -228,8 +257,8 @@ def test_a_surplus_is_told_beside_whom_it_was_compared_with() -> None:
 
 
 def test_a_process_that_was_filled_is_another_to_compare() -> None:
-    before, after = (three(EMPTY, None, purged=purged).members[2] for purged in (3900, 4900))
-    snapshots = Snapshots(EMPTY, WINDOW)
+    before, after = (three(SNAPSHOT_EMPTY, None, purged=purged).members[2] for purged in (3900, 4900))
+    snapshots = RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW)
     assert content.process(before, snapshots) != content.process(after, snapshots)
     assert content.process(before, snapshots) == content.process(_later(before), snapshots)
 
@@ -242,13 +271,13 @@ def _later(m: Member) -> Member:
     return dataclasses.replace(m, raft=raft)
 
 
-NOTHING = dict.fromkeys((1, 2, 3), Comparison())
+NOTHING = dict.fromkeys((1, 2, 3), RecordComparison())
 ALONE = {i: view(i, state="Leader", leader=i, voters=(frozenset({i}),), purged=None) for i in (1, 2, 3)}
 # the members' raft, what they hold, the code of it
 FOUNDED = [
     ("each has founded one, and none holds anything", ALONE, NOTHING, "founded_apart"),
-    ("one holds a record", ALONE, {**NOTHING, 2: Comparison(1)}, "split_brain"),
-    ("one cannot be asked", ALONE, {**NOTHING, 2: Comparison(why="no")}, "split_brain"),
+    ("one holds a record", ALONE, {**NOTHING, 2: RecordComparison(1)}, "split_brain"),
+    ("one cannot be asked", ALONE, {**NOTHING, 2: RecordComparison(error="no")}, "split_brain"),
     ("nobody was asked", ALONE, None, "split_brain"),
     (
         "two know each other",
@@ -261,7 +290,7 @@ FOUNDED = [
 
 @pytest.mark.parametrize("raft, found, code", [c[1:] for c in FOUNDED], ids=[c[0] for c in FOUNDED])
 def test_clusters_that_hold_nothing_may_be_founded_anew(
-    raft: t.Mapping[int, GroupView], found: t.Mapping[int, Comparison] | None, code: str
+    raft: t.Mapping[int, RaftGroupView], found: t.Mapping[int, RecordComparison] | None, code: str
 ) -> None:
     members = [member(i, {"metadata_0": one}) for i, one in raft.items()]
     seen = dataclasses.replace(observation(members), content=found)
@@ -280,7 +309,7 @@ def test_who_does_not_answer_may_belong_to_another() -> None:
 YOUNG = {"purged": None, "snapshot": None}
 COLUMN = [
     ("compared", SAME, {}, ["same"] * 3),
-    ("one lacks records", {**SAME, 3: Comparison(100, 2776)}, {}, ["same", "same", "-2,776"]),
+    ("one lacks records", {**SAME, 3: RecordComparison(100, 2776)}, {}, ["same", "same", "-2,776"]),
     ("nobody was compared", None, {}, ["?"] * 3),
     ("nobody had to be: the logs are whole", None, YOUNG, ["same"] * 3),
     ("one has yet to apply some of it", None, {**YOUNG, "applied": 4000}, ["same", "same", "?"]),
@@ -289,11 +318,13 @@ COLUMN = [
 
 @pytest.mark.parametrize("found, third, cells", [c[1:] for c in COLUMN], ids=[c[0] for c in COLUMN])
 def test_a_column_says_how_members_differ(
-    found: t.Mapping[int, Comparison] | None, third: dict[str, t.Any], cells: list[str]
+    found: t.Mapping[int, RecordComparison] | None, third: dict[str, t.Any], cells: list[str]
 ) -> None:
     logs = YOUNG if "purged" in third else {}
     members = [member(i, {"metadata_0": view(i, **(third if i == 3 else logs))}) for i in (1, 2, 3)]
-    seen = dataclasses.replace(observation(members), snapshots=Snapshots(EMPTY, WINDOW), content=found)
+    seen = dataclasses.replace(
+        observation(members), snapshots=RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW), content=found
+    )
     _said, heading, *rows = [line["text"] for line in report.screen(seen, verdict.judge(seen, Limits()))]
     start = heading.index("CONTENT")
     assert [row[start:].split()[0] for row in rows[:3]] == cells
@@ -308,7 +339,7 @@ WHERE = {
 
 @pytest.mark.parametrize("initials", WHERE)
 def test_what_is_missing_is_told_with_its_group_and_keys(initials: str) -> None:
-    seen = three(EMPTY, {**SAME, 3: Comparison(100, 7, initials=initials)})
+    seen = three(SNAPSHOT_EMPTY, {**SAME, 3: RecordComparison(100, 7, differing_key_prefixes=initials)})
     (reason,) = content.differences(dataclasses.replace(seen, profile="v0_4"))
     assert mentions(reason.message, "pc-3", 7, 100, *WHERE[initials])
     assert ("metadata_0" in reason.message) == ("metadata_0" in WHERE[initials])
@@ -326,21 +357,22 @@ def with_installs(seen: Observation, annotation: str) -> Observation:
 
 
 def test_a_recorded_snapshot_install_outlasts_the_metrics_and_ends_with_the_pvc() -> None:
-    installed = three(EMPTY, SAME, purged=4900)
+    installed = three(SNAPSHOT_EMPTY, SAME, purged=4900)
     annotation = content.installs_to_record(with_installs(installed, '{"replaced": ["data_0"]}'))
     assert annotation == '{"pvc-3": ["metadata_0"]}'
     assert content.installs_to_record(with_installs(installed, annotation)) is None
 
-    later = with_installs(three(EMPTY, SAME), annotation)
+    later = with_installs(three(SNAPSHOT_EMPTY, SAME), annotation)
     assert [r.code for r in content.doubts(later)] == ["filled_by_snapshot"]
     assert [content.whole(m, later) for m in later.members] == [True, True, False]
 
-    repaired = with_installs(three(EMPTY, SAME), '{"replaced": ["metadata_0"]}')
+    repaired = with_installs(three(SNAPSHOT_EMPTY, SAME), '{"replaced": ["metadata_0"]}')
     assert not list(content.doubts(repaired)) and content.installs_to_record(repaired) is None
 
 
 @pytest.mark.parametrize(
-    "carry, third", [(EMPTY, {}), (EMPTY, {"purged": 4950}), (ADDITIVE, {"purged": 4900})]
+    "carry, third",
+    [(SNAPSHOT_EMPTY, {}), (SNAPSHOT_EMPTY, {"purged": 4950}), (SNAPSHOT_KEEPS_DELETED, {"purged": 4900})],
 )
 def test_only_the_install_of_an_empty_snapshot_is_recorded(carry: str, third: dict[str, int]) -> None:
     assert content.installs_to_record(with_installs(three(carry, SAME, **third), "")) is None
@@ -348,4 +380,4 @@ def test_only_the_install_of_an_empty_snapshot_is_recorded(carry: str, third: di
 
 @pytest.mark.parametrize("annotation", ["", "[", "[]", '{"pvc-3": 1}', '{"pvc-3": [1, "\\u001b[2J"]}'])
 def test_an_invalid_record_of_snapshot_installs_is_ignored(annotation: str) -> None:
-    assert not list(content.doubts(with_installs(three(EMPTY, SAME), annotation)))
+    assert not list(content.doubts(with_installs(three(SNAPSHOT_EMPTY, SAME), annotation)))

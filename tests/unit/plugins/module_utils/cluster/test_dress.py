@@ -256,7 +256,7 @@ def test_labels_are_changed_alone() -> None:
 
 
 def test_the_member_is_called_the_same_in_every_profile() -> None:
-    assert {profile.container for profile in PROFILES.values()} == {dress.MEMBER}
+    assert {profile.container_name for profile in PROFILES.values()} == {dress.MEMBER}
 
 
 @pytest.mark.parametrize("may_see_all", [True, False])

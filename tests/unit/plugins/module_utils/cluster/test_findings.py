@@ -20,14 +20,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PROFILE
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import Limits
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import Answer
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
 from hypothesis import given
 from hypothesis import strategies as st
 
 from .test_verdict import FAULTS, LIMITS, SILENT, codes, three, usage
 
 Change = t.Callable[[Observation], Observation]
-REFUSED = Answer(False, "port_closed", "connection refused")
+REFUSED = ProbeResult(False, "port_closed", "connection refused")
 
 
 def seen(**fields: t.Any) -> Change:
@@ -160,8 +160,12 @@ UNHEALTHY: list[tuple[str, Change, set[str]]] = [
     ("space unknown", claim(usage=None), {"free_space_unknown"}),
     ("few bytes", claim(usage=usage(free=50)), {"volume_full"}),
     ("few inodes", claim(usage=usage(inodes_free=50)), {"volume_full"}),
-    ("ready says no", member(ready=Answer(False, "storage_error", "x")), {"storage_error"}),
-    ("alive says no", member(alive=Answer(False, "process_unresponsive", "x")), {"process_unresponsive"}),
+    ("ready says no", member(ready=ProbeResult(False, "storage_error", "x")), {"storage_error"}),
+    (
+        "alive says no",
+        member(alive=ProbeResult(False, "process_unresponsive", "x")),
+        {"process_unresponsive"},
+    ),
     ("Ready, and nobody was asked", also(member(raft=None), pod(started=False)), {"no_answer"}),
     (
         "port closed for long",

@@ -123,7 +123,7 @@ class Api:
             "millis_since_quorum_ack": 4 if lead else None,
             "running_state": {"Ok": None},
         }
-        return HttpResponse(200, {}, frame(json.dumps(dict.fromkeys(PROFILE.groups, said))))
+        return HttpResponse(200, {}, frame(json.dumps(dict.fromkeys(PROFILE.raft_groups, said))))
 
 
 def look(api: Api) -> Verdict:

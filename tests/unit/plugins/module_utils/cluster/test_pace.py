@@ -16,16 +16,16 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
-    ADDITIVE,
-    EMPTY,
-    WHOLE,
-    Snapshots,
+    DEFAULT_SNAPSHOT_BEHAVIOR,
+    SNAPSHOT_EMPTY,
+    SNAPSHOT_KEEPS_DELETED,
+    RaftSnapshotBehavior,
 )
 
 from ..replace.test_decide import seen
 from .test_verdict import LIMITS
 
-HOLLOW = Snapshots(EMPTY, 1000)
+HOLLOW = RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000)
 
 
 def at(second: float, end: int) -> Observation:
@@ -78,13 +78,13 @@ def test_the_pace_is_that_of_the_last_seconds(
     [
         (HOLLOW, 399, False),
         (HOLLOW, 400, True),
-        (Snapshots(ADDITIVE, 1000), 400, True),
+        (RaftSnapshotBehavior(SNAPSHOT_KEEPS_DELETED, 1000), 400, True),
         (HOLLOW, None, False),
-        (WHOLE, 10**6, False),
+        (DEFAULT_SNAPSHOT_BEHAVIOR, 10**6, False),
     ],
 )
 def test_it_closes_where_more_is_written_than_the_log_keeps(
-    snapshots: Snapshots, rate: float | None, closed: bool
+    snapshots: RaftSnapshotBehavior, rate: float | None, closed: bool
 ) -> None:
     reason = too_fast(Pace(rates=() if rate is None else (rate,)), snapshots, 2, seconds=2.5)
     assert (reason is not None and reason.code == "log_window") is closed

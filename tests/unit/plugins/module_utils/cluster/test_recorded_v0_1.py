@@ -38,7 +38,9 @@ def recorded(name: str) -> Observation:
 
     def one(i: str) -> Member:
         content = said[i].get("content")
-        raft = {str(PROFILE.single_group): metrics.view(content)} if content else None
+        raft = (
+            {str(PROFILE.single_raft_group_name): metrics.parse_group_metrics(content)} if content else None
+        )
         return member(int(i), raft, ready=raft is not None)
 
     return observation(one(i) for i in sorted(said))

@@ -10,7 +10,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
     verdict as cluster_verdict,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.versions import tag
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.versions import parse_image_tag
 
 from tests.messages import mentions
 
@@ -27,7 +27,7 @@ VERSIONS = [
 
 @pytest.mark.parametrize("image, version", VERSIONS)
 def test_version(image: str, version: str) -> None:
-    assert tag(image) == version
+    assert parse_image_tag(image) == version
 
 
 def test_screen_layout_of_a_healthy_cluster_is_one_sentence_and_a_row_per_member() -> None:

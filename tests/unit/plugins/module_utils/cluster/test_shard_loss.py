@@ -12,7 +12,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     Loss,
     Placement,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import Comparison
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import Offsets, Shard
 
 from ..membership.looks import look, silent, well
@@ -36,7 +36,7 @@ REPLACEMENTS: dict[str, tuple[Placement | None, bool, Loss]] = {
     "only copy, offsets unknown": (placed(ONLY), True, LOST),
     "only copy, empty": (placed(ONLY, {1: 0}), True, NOTHING),
     "only copy, expired": (Placement([ONLY], {(1, ONLY): Offsets(9, 9)}), True, NOTHING),
-    "unavailable": (placed(ONLY._replace(in_sync=(), available=False)), True, LOST),
+    "unavailable": (placed(ONLY._replace(in_sync_replicas=(), available=False)), True, LOST),
     "on another node": (placed(shard("a", 101)), True, NOTHING),
     "in-sync follower": (placed(shard("a", 1, 2), {1: 3, 2: 3}), True, NOTHING),
     "follower on a broker": (placed(shard("a", 1, 101), {1: 3}), True, NOTHING),
@@ -63,7 +63,10 @@ REMOVALS: dict[str, tuple[Placement | None, Loss]] = {
     "only copy, even if empty": (placed(shard("a", 5), {5: 0}), Loss((5,), ("a",))),
     "a copy stays": (placed(shard("a", 5, 1)), NOTHING),
     "both copies leave and are moved": (placed(shard("a", 5, 4)), NOTHING),
-    "segment files are not moved": (placed(shard("a", 5, 4, resyncs=False)), Loss((4, 5), ("a",))),
+    "segment files are not moved": (
+        placed(shard("a", 5, 4, updates_in_sync_replicas=False)),
+        Loss((4, 5), ("a",)),
+    ),
     "an only copy prevents the move": (
         Placement([shard("a", 5, 4), shard("b", 5)]),
         Loss((4, 5), ("a", "b")),
@@ -101,7 +104,7 @@ def test_a_confirmation_covers_only_the_pods_that_it_names(confirmed: tuple[int,
 
 
 def test_only_members_with_all_raft_records_list_shards() -> None:
-    seen = look(5, leaders="333", instead=[silent(2)], content={4: Comparison(9, missing=1)}).seen
+    seen = look(5, leaders="333", instead=[silent(2)], content={4: RecordComparison(9, missing=1)}).seen
     assert [m.ordinal for m in shard_loss.rank_sources(seen, "metadata_0", excluded=[5])] == [3, 1]
 
 

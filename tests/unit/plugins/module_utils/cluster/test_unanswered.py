@@ -13,8 +13,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import (
-    Answer,
-    GroupView,
+    ProbeResult,
+    RaftGroupView,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from hypothesis import given
@@ -23,7 +23,7 @@ from hypothesis import strategies as st
 from .test_verdict import LIMITS, member, observation, view
 
 Loss = t.Callable[[Member, str], Member]  # a member without an answer; the name is a raft group's
-NOBODY_ASKED = Answer(None)
+NOBODY_ASKED = ProbeResult(None)
 
 
 @st.composite
@@ -32,16 +32,16 @@ def whole(draw: st.DrawFn) -> Observation:
     profile = PROFILES[draw(st.sampled_from(sorted(PROFILES)))]
     ids = range(1, draw(st.sampled_from((1, 3, 5))) + 1)
     voters = (frozenset(ids),)
-    groups = [*profile.groups, *draw(st.sets(st.sampled_from(("offset_1", "data_1"))))]
+    groups = [*profile.raft_groups, *draw(st.sets(st.sampled_from(("offset_1", "data_1"))))]
     log = {name: (draw(st.integers(1, 9)), draw(st.integers(1, 10**9))) for name in groups}
     leader = draw(st.sampled_from(ids))  # one for all: led apart is a concern only
 
-    def said(i: int, name: str) -> GroupView:
+    def said(i: int, name: str) -> RaftGroupView:
         term, last = log[name]
         return view(i, leader, term=term, last_log=last, applied=last, voters=voters)
 
     found = observation(member(i, {name: said(i, name) for name in groups}) for i in ids)
-    healthy = Answer(True)
+    healthy = ProbeResult(True)
     asked = {
         "ready": healthy if profile.ready_path else NOBODY_ASKED,
         "alive": healthy if profile.alive_path else NOBODY_ASKED,
@@ -98,7 +98,7 @@ def test_without_any_answer_of_any_members_nobody_is_healthy(seen: Observation, 
     profile = PROFILES[seen.profile]
     own = [without(**{name: NOBODY_ASKED}) for name in ("ready", "alive") if getattr(profile, f"{name}_path")]
     lose = data.draw(st.sampled_from([*LOSSES, *own]))
-    group = data.draw(st.sampled_from(profile.groups))
+    group = data.draw(st.sampled_from(profile.raft_groups))
     silent = data.draw(st.sets(st.sampled_from([m.id for m in seen.members]), min_size=1))
     members = tuple(lose(m, group) if m.id in silent else m for m in seen.members)
     left = judge(dataclasses.replace(seen, members=members), LIMITS)
@@ -107,8 +107,8 @@ def test_without_any_answer_of_any_members_nobody_is_healthy(seen: Observation, 
 
 @given(whole(), st.data())
 def test_a_group_of_which_nobody_tells_is_a_reason(seen: Observation, data: st.DataObject) -> None:
-    group = data.draw(st.sampled_from(PROFILES[seen.profile].groups))
+    group = data.draw(st.sampled_from(PROFILES[seen.profile].raft_groups))
     members = tuple(without_group(m, group) for m in seen.members)
     reasons = judge(dataclasses.replace(seen, members=members), LIMITS).reasons
-    nothing_else = len(PROFILES[seen.profile].groups) == 1 and not members[0].raft
+    nothing_else = len(PROFILES[seen.profile].raft_groups) == 1 and not members[0].raft
     assert any(r.code == "no_answer" if nothing_else else r.group == group for r in reasons)

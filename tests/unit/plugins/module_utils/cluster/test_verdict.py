@@ -35,14 +35,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import Limits
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import metrics
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import (
-    Answer,
-    GroupView,
+    ProbeResult,
+    RaftGroupView,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
-    ADDITIVE,
-    COMPLETE,
-    EMPTY,
-    Snapshots,
+    SNAPSHOT_COMPLETE,
+    SNAPSHOT_EMPTY,
+    SNAPSHOT_KEEPS_DELETED,
+    RaftSnapshotBehavior,
 )
 from hypothesis import given
 from hypothesis import strategies as st
@@ -51,7 +51,7 @@ from tests.messages import mentions
 
 RECORDED = pathlib.Path(__file__).parents[1] / "recorded"
 LIMITS = Limits()
-OK, SILENT = Answer(True), Answer(False, "port_closed", "connection refused")
+OK, SILENT = ProbeResult(True), ProbeResult(False, "port_closed", "connection refused")
 
 
 def pod(ordinal: int, ready: bool = True) -> Pod:
@@ -89,16 +89,16 @@ def usage(free: int = 900, inodes_free: int = 990) -> Usage:
     return Usage(1000, free, 1000, inodes_free, "2100-01-01T00:00:00Z")
 
 
-def member(ordinal: int, raft: t.Mapping[str, GroupView] | None, ready: bool = True) -> Member:
+def member(ordinal: int, raft: t.Mapping[str, RaftGroupView] | None, ready: bool = True) -> Member:
     return Member(
         ordinal,
         ordinal,
         pod(ordinal, ready),
         claim(ordinal),
-        Answer(None),
-        Answer(None),
+        ProbeResult(None),
+        ProbeResult(None),
         raft,
-        Answer(None) if raft else SILENT,
+        ProbeResult(None) if raft else SILENT,
     )
 
 
@@ -122,7 +122,11 @@ def recorded(name: str) -> Observation:
 
     def one(i: str) -> Member:
         content = said[i].get("content")
-        raft = {g: metrics.view(m) for g, m in content.items()} if isinstance(content, dict) else None
+        raft = (
+            {g: metrics.parse_group_metrics(m) for g, m in content.items()}
+            if isinstance(content, dict)
+            else None
+        )
         return member(int(i), raft, ready=raft is not None)
 
     return observation(one(i) for i in sorted(said))
@@ -234,7 +238,7 @@ def test_a_half_joined_member_is_named_with_its_group() -> None:
     assert {(r.member, r.group) for r in verdict.reasons if r.code == "not_voter"} == {(2, "metadata_0")}
 
 
-def view(i: int, leader: int | None = 1, **other: t.Any) -> GroupView:
+def view(i: int, leader: int | None = 1, **other: t.Any) -> RaftGroupView:
     state = "Leader" if leader == i else "Follower"
     voters = (frozenset({1, 2, 3}),)
     fields: dict[str, t.Any] = {
@@ -249,7 +253,7 @@ def view(i: int, leader: int | None = 1, **other: t.Any) -> GroupView:
         "quorum_ack_ms": 3 if leader == i else None,
         "running": True,
     }
-    return GroupView(**{**fields, **other})
+    return RaftGroupView(**{**fields, **other})
 
 
 def three(**changed: t.Any) -> Observation:
@@ -315,7 +319,7 @@ def test_a_restart_is_judged_without_the_member_itself() -> None:
 
 def test_a_member_that_calls_itself_unfit_is_not_counted_though_kubernetes_still_says_ready() -> None:
     members = list(three().members)
-    members[2] = dataclasses.replace(members[2], ready=Answer(False, "storage_error", "says so itself"))
+    members[2] = dataclasses.replace(members[2], ready=ProbeResult(False, "storage_error", "says so itself"))
     verdict = cluster_verdict.judge(observation(members), LIMITS)
     assert [r.ordinal for r in verdict.restarts if r.ok] == [3] and codes(verdict) == {"storage_error"}
 
@@ -385,19 +389,19 @@ def test_leaders_apart_say_who_leads_what_and_what_it_forbids() -> None:
 CUT = {"m1": {"purged": 40}}
 # What the server's snapshots carry, what the members say; what is told of them.
 UNSEEN = [
-    ("everything", COMPLETE, three(**CUT), False),
-    ("nothing", EMPTY, three(**CUT), True),
-    ("all but deletions", ADDITIVE, three(**CUT), True),
-    ("recorded: one lacks 2123 of 2511 values", EMPTY, recorded("hollow-follower"), True),
-    ("recorded: a young one, whose logs are whole", EMPTY, recorded("whole"), False),
-    ("nothing, and every log is whole", EMPTY, three(), False),
+    ("everything", SNAPSHOT_COMPLETE, three(**CUT), False),
+    ("nothing", SNAPSHOT_EMPTY, three(**CUT), True),
+    ("all but deletions", SNAPSHOT_KEEPS_DELETED, three(**CUT), True),
+    ("recorded: one lacks 2123 of 2511 values", SNAPSHOT_EMPTY, recorded("hollow-follower"), True),
+    ("recorded: a young one, whose logs are whole", SNAPSHOT_EMPTY, recorded("whole"), False),
+    ("nothing, and every log is whole", SNAPSHOT_EMPTY, three(), False),
     (
         "nothing, and there is one member",
-        EMPTY,
+        SNAPSHOT_EMPTY,
         observation([member(1, {"g": view(1, purged=40, voters=(frozenset({1}),))})]),
         False,
     ),
-    ("nothing, and the one that tells it is silent", EMPTY, without(three(**CUT), 1), False),
+    ("nothing, and the one that tells it is silent", SNAPSHOT_EMPTY, without(three(**CUT), 1), False),
 ]
 
 
@@ -405,7 +409,7 @@ UNSEEN = [
 def test_what_a_snapshot_does_not_carry_is_told_where_one_may_have_been_taken(
     carry: str, seen: Observation, wanted: bool
 ) -> None:
-    seen = dataclasses.replace(seen, snapshots=Snapshots(carry, 1000))
+    seen = dataclasses.replace(seen, snapshots=RaftSnapshotBehavior(carry, 1000))
     verdict = cluster_verdict.judge(seen, Limits(proof=False))
     text = told(verdict).get("content_unknown", "")
     assert mentions(text, 1000, *cluster_content.FAULTS[carry]) if wanted else not text
@@ -413,7 +417,9 @@ def test_what_a_snapshot_does_not_carry_is_told_where_one_may_have_been_taken(
 
 
 def test_it_is_one_line_and_the_last() -> None:
-    seen = dataclasses.replace(three_groups(1, 2), snapshots=Snapshots(EMPTY, 1000), budgets=())
+    seen = dataclasses.replace(
+        three_groups(1, 2), snapshots=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), budgets=()
+    )
     members = tuple(
         dataclasses.replace(
             m, raft={name: dataclasses.replace(v, purged=1) for name, v in (m.raft or {}).items()}
@@ -427,18 +433,22 @@ def test_it_is_one_line_and_the_last() -> None:
 
 
 WINDOWS = [
-    ("everything is carried", Snapshots(), 2500, None),
-    ("away as long as was measured", Snapshots(EMPTY, 1000), 2500, 400),
-    ("away for longer, so fewer", Snapshots(EMPTY, 1000), 10000, 100),
-    ("other words, the same window", Snapshots(ADDITIVE, 1000), 2500, 400),
-    ("no time at all", Snapshots(EMPTY, 1000), 0, 1000000),
+    ("everything is carried", RaftSnapshotBehavior(), 2500, None),
+    ("away as long as was measured", RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), 2500, 400),
+    ("away for longer, so fewer", RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), 10000, 100),
+    ("other words, the same window", RaftSnapshotBehavior(SNAPSHOT_KEEPS_DELETED, 1000), 2500, 400),
+    ("no time at all", RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), 0, 1000000),
 ]
 
 
 @pytest.mark.parametrize("snapshots, away, rate", [c[1:] for c in WINDOWS], ids=[c[0] for c in WINDOWS])
-def test_a_plan_says_how_fast_may_be_written(snapshots: Snapshots, away: int, rate: int | None) -> None:
+def test_a_plan_says_how_fast_may_be_written(
+    snapshots: RaftSnapshotBehavior, away: int, rate: int | None
+) -> None:
     said = cluster_content.window(snapshots, away)
-    assert bool(said) == (rate is not None) and (not said or mentions(said[0], rate, snapshots.window))
+    assert bool(said) == (rate is not None) and (
+        not said or mentions(said[0], rate, snapshots.lag_threshold_entries)
+    )
 
 
 FAULTS: list[dict[str, t.Any]] = [
@@ -464,7 +474,7 @@ def test_adding_faults_or_removing_knowledge_never_makes_it_healthy_nor_frees_a_
         raft = members[i - 1].raft
         worse = None if fault is None or raft is None else {"g": dataclasses.replace(raft["g"], **fault)}
         members[i - 1] = dataclasses.replace(
-            members[i - 1], raft=worse, raft_error=SILENT if worse is None else Answer(None)
+            members[i - 1], raft=worse, raft_error=SILENT if worse is None else ProbeResult(None)
         )
         verdict = cluster_verdict.judge(observation(members), LIMITS)
         assert not verdict.healthy

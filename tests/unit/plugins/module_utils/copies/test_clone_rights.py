@@ -20,7 +20,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.s
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import State
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import Answer
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
@@ -132,7 +132,7 @@ def copying() -> tuple[Recorded, VolumeCopier, State]:
         namespace="n",
         name="pc",
         profile=PROFILES["v0_4"],
-        raft=lambda _pod: (seen.members[2].raft, Answer(True)),
+        raft=lambda _pod: (seen.members[2].raft, ProbeResult(True)),
     )
     mover = Mover("n", {}, {}, {})
     copier = VolumeCopier(t.cast(t.Any, kube), t.cast(t.Any, observer), "", print, Waiter(1.0), mover)

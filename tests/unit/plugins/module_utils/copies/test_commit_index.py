@@ -20,11 +20,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import commit_index
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import Comparison
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import GroupView
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import RaftGroupView
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
-    EMPTY,
-    Snapshots,
+    SNAPSHOT_EMPTY,
+    RaftSnapshotBehavior,
 )
 from hypothesis import given
 from hypothesis import strategies as st
@@ -90,18 +90,18 @@ def test_a_cluster_that_nobody_could_ask_bars() -> None:
 # Whom to copy
 
 # what is found on each member; who is copied, and who if members 1, 2, 3 are asked for
-HOLLOW: list[tuple[str, dict[int, Comparison], int | str, list[int | str]]] = [
-    ("one lacks records", {3: Comparison(9, 2)}, 2, [1, 2, "content_missing"]),
-    ("one could not be compared", {3: Comparison(why="silent")}, 2, [1, 2, "content_unknown"]),
+HOLLOW: list[tuple[str, dict[int, RecordComparison], int | str, list[int | str]]] = [
+    ("one lacks records", {3: RecordComparison(9, 2)}, 2, [1, 2, "content_missing"]),
+    ("one could not be compared", {3: RecordComparison(error="silent")}, 2, [1, 2, "content_unknown"]),
     (
         "all but the leader lack records",
-        {2: Comparison(9, 2), 3: Comparison(9, 4)},
+        {2: RecordComparison(9, 2), 3: RecordComparison(9, 4)},
         1,
         [1, "content_missing", "content_missing"],
     ),
     (
         "nobody is known to hold everything",
-        {i: Comparison(why="silent") for i in (1, 2, 3)},
+        {i: RecordComparison(error="silent") for i in (1, 2, 3)},
         "content_unknown",
         ["content_unknown"] * 3,
     ),
@@ -110,9 +110,9 @@ HOLLOW: list[tuple[str, dict[int, Comparison], int | str, list[int | str]]] = [
 
 @pytest.mark.parametrize("found, wanted, asked", [c[1:] for c in HOLLOW], ids=[c[0] for c in HOLLOW])
 def test_no_copy_is_made_of_a_member_that_may_lack_records(
-    found: dict[int, Comparison], wanted: int | str, asked: list[int | str]
+    found: dict[int, RecordComparison], wanted: int | str, asked: list[int | str]
 ) -> None:
-    seen = replace(three(), snapshots=Snapshots(EMPTY, 1000), content=found)
+    seen = replace(three(), snapshots=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), content=found)
     verdict = cluster_verdict.judge(seen, LIMITS)
     assert chosen(commit_index.voter(seen, verdict, LIMITS)) == wanted
     assert [chosen(commit_index.voter(seen, verdict, LIMITS, ordinal)) for ordinal in (1, 2, 3)] == asked
@@ -318,7 +318,7 @@ def test_what_breaks_the_bracket(changed: Views, facts: tuple[object, ...]) -> N
 def test_two_looks_make_a_bracket_only_if_leader_term_and_voters_agree(one: Views, two: Views) -> None:
     before, after = look(**one), look(**two)
 
-    def told(views: t.Mapping[str, GroupView]) -> dict[str, t.Any]:
+    def told(views: t.Mapping[str, RaftGroupView]) -> dict[str, t.Any]:
         return {name: (v.id, v.term, v.voters) for name, v in views.items()}
 
     if not commit_index.moved(before, after):
@@ -358,4 +358,7 @@ def test_a_live_copy_whose_log_was_discarded_on_opening_is_torn(
     purged: int | None, groups: list[str]
 ) -> None:
     opened = {"g": replace(view(1, 1), snapshot=2000, purged=purged)}
-    assert [reason.group for reason in commit_index.find_torn_logs(opened, Snapshots(EMPTY, 1000))] == groups
+    assert [
+        reason.group
+        for reason in commit_index.find_torn_logs(opened, RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000))
+    ] == groups

@@ -24,7 +24,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.c
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import (
     DISABLED_DNS_SETTINGS,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import GroupView
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import RaftGroupView
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -164,7 +164,7 @@ def test_the_template_that_holds_the_data(names: list[str], wanted: str) -> None
 
 GROUPS = backup_fence.group_facts(*look())
 ALONE = view(3, leader=None, state="Candidate", term=6, applied=95)
-DOUBTS: list[tuple[str, GroupView | None, tuple[object, ...]]] = [
+DOUBTS: list[tuple[str, RaftGroupView | None, tuple[object, ...]]] = [
     ("all that was committed", ALONE, ()),
     ("and more", replace(ALONE, last_log=140), ()),
     ("the term of then", replace(ALONE, term=5), ()),
@@ -179,7 +179,7 @@ DOUBTS: list[tuple[str, GroupView | None, tuple[object, ...]]] = [
 
 
 @pytest.mark.parametrize("found, facts", [c[1:] for c in DOUBTS], ids=[c[0] for c in DOUBTS])
-def test_what_an_opened_copy_must_have(found: GroupView | None, facts: tuple[object, ...]) -> None:
+def test_what_an_opened_copy_must_have(found: RaftGroupView | None, facts: tuple[object, ...]) -> None:
     doubts = backup_fence.doubts({"g": found} if found else {}, {"g": 100}, GROUPS)
     assert [(r.code, r.group) for r in doubts] == ([("copy_short", "g")] if facts else [])
     assert not facts or mentions(doubts[0].message, *facts)

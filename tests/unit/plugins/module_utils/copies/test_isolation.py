@@ -15,7 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.c
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.selectors import matches_selector
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import Answer
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
@@ -72,7 +72,7 @@ def opened(api: Api, groups: Object) -> t.Any:
         namespace="n",
         name="placement-center",
         profile=PROFILES["contract"],
-        raft=lambda _pod: (said, Answer(True)),
+        raft=lambda _pod: (said, ProbeResult(True)),
     )
     opener = Opener(t.cast(t.Any, observer), {}, Waiter(1.0))
     return opener.open(CONTRACT_SET, 0, "claim", "open", groups)

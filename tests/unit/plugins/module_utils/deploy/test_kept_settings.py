@@ -26,9 +26,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import FIELD_MANAGER
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults, toml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.defaults import (
-    ENGINE_PORT,
-    PARTITIONS,
-    REPLICAS,
+    ENGINE_PORT_KEY,
+    TOPIC_PARTITIONS_KEY,
+    TOPIC_REPLICAS_KEY,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import template
@@ -46,7 +46,7 @@ def image(patch: int) -> str:
 
 
 def triple(found: t.Mapping[str, int]) -> tuple[int, int, int]:
-    return found[ENGINE_PORT], found[REPLICAS], found[PARTITIONS]
+    return found[ENGINE_PORT_KEY], found[TOPIC_REPLICAS_KEY], found[TOPIC_PARTITIONS_KEY]
 
 
 def implicit_files(values: t.Any = None) -> dict[str, str]:
@@ -86,19 +86,24 @@ def uses(files: t.Mapping[str, str], patch: int = 11) -> dict[str, int]:
     ],
 )
 def test_defaults_of_each_release(patch: int, with_tables: t.Any, without_tables: t.Any) -> None:
-    assert triple(defaults.effective(PROFILE, TABLES, (0, 4, patch))) == with_tables
-    assert triple(defaults.effective(PROFILE, {}, (0, 4, patch))) == without_tables
+    assert triple(defaults.resolve_effective_settings(PROFILE, TABLES, (0, 4, patch))) == with_tables
+    assert triple(defaults.resolve_effective_settings(PROFILE, {}, (0, 4, patch))) == without_tables
 
 
 def test_a_variable_overrides_only_a_key_that_the_file_has() -> None:
     env = {"ROBUST_MQ_SERVER_STORAGE_RUNTIME_TCP_PORT": "2000"}
-    assert defaults.effective(PROFILE, TABLES, None, env)[ENGINE_PORT] == 1779
-    assert defaults.effective(PROFILE, {"storage_runtime": {"tcp_port": 1}}, None, env)[ENGINE_PORT] == 2000
+    assert defaults.resolve_effective_settings(PROFILE, TABLES, None, env)[ENGINE_PORT_KEY] == 1779
+    assert (
+        defaults.resolve_effective_settings(PROFILE, {"storage_runtime": {"tcp_port": 1}}, None, env)[
+            ENGINE_PORT_KEY
+        ]
+        == 2000
+    )
 
 
 def test_a_new_cluster_has_every_setting_in_its_file() -> None:
-    written = defaults.explicit(PROFILE, toml.parse(deployed(NOTHING)["server.toml"]))
-    assert written == defaults.for_new_cluster(PROFILE) and triple(written) == (1779, 1, 1)
+    written = defaults.read_explicit_settings(PROFILE, toml.parse(deployed(NOTHING)["server.toml"]))
+    assert written == defaults.build_new_cluster_settings(PROFILE) and triple(written) == (1779, 1, 1)
 
 
 @pytest.mark.parametrize("patch", [4, 6, 11])
@@ -121,7 +126,7 @@ def test_deleted_config_maps_are_created_as_they_were(explicit: bool) -> None:
 def test_another_change_writes_the_current_values() -> None:
     before = implicit_files({"storage_runtime": {"tcp_port": 2000}})
     after = deployed(running(before, 6), {"runtime": {"pprof_enable": True}})
-    assert triple(defaults.explicit(PROFILE, toml.parse(after["server.toml"]))) == (2000, 2, 1)
+    assert triple(defaults.read_explicit_settings(PROFILE, toml.parse(after["server.toml"]))) == (2000, 2, 1)
 
 
 def address_of(files):
@@ -130,19 +135,21 @@ def address_of(files):
     env = {
         each["name"]: each.get("value") for each in made["spec"]["template"]["spec"]["containers"][0]["env"]
     }
-    if PROFILE.address_variable in env:
-        assert list(env).index(PROFILE.id_env) < list(env).index(PROFILE.address_variable), (
-            "it refers to the id"
-        )
-    return env.get(PROFILE.address_variable)
+    if PROFILE.advertised_address_env_var in env:
+        assert list(env).index(PROFILE.node_id_env_var) < list(env).index(
+            PROFILE.advertised_address_env_var
+        ), "it refers to the id"
+    return env.get(PROFILE.advertised_address_env_var)
 
 
 def test_members_register_the_names_by_which_raft_knows_them():
     address = address_of(deployed(NOTHING))
-    assert address.replace(f"$({PROFILE.id_env})", "2") == f'"{WHERE.peers()[2].removesuffix(":1228")}"'
+    assert (
+        address.replace(f"$({PROFILE.node_id_env_var})", "2") == f'"{WHERE.peers()[2].removesuffix(":1228")}"'
+    )
 
 
-NEVER = defaults.NO_NODE_TIMEOUT_MS
+NEVER = defaults.DISABLED_NODE_TIMEOUT_MS
 NO_TIMEOUT = {"meta_runtime": {"heartbeat_timeout_ms": NEVER}}
 TIMEOUT = {"meta_runtime": {"heartbeat_timeout_ms": 60_000}}
 REPLICATED = {"runtime": {"default_topic_replica_num": 2}}
@@ -155,7 +162,7 @@ def with_mounted(files, **changes):
 
 
 def named(values=None):
-    return with_mounted(deployed(NOTHING, values), env={PROFILE.address_variable: "x"})
+    return with_mounted(deployed(NOTHING, values), env={PROFILE.advertised_address_env_var: "x"})
 
 
 @pytest.mark.parametrize(
@@ -178,7 +185,7 @@ def named(values=None):
 )
 def test_address_and_node_timeout(facts, values, has_name, timeout_ms):
     files = deployed(facts, values)
-    assert (bool(address_of(files)), uses(files)[defaults.NODE_TIMEOUT]) == (has_name, timeout_ms)
+    assert (bool(address_of(files)), uses(files)[defaults.NODE_TIMEOUT_KEY]) == (has_name, timeout_ms)
 
 
 def test_an_upgrade_rejects_a_timeout_under_which_named_members_reset_shards():
@@ -214,7 +221,11 @@ def kept_pvcs(recorded: t.Mapping[str, int]) -> Facts:
 
 
 def test_deploy_on_kept_pvcs_uses_the_recorded_values_or_the_defaults_of_their_image() -> None:
-    recorded = defaults.for_new_cluster(PROFILE) | {ENGINE_PORT: 2000, PARTITIONS: 4, GROUPS: 2}
+    recorded = defaults.build_new_cluster_settings(PROFILE) | {
+        ENGINE_PORT_KEY: 2000,
+        TOPIC_PARTITIONS_KEY: 4,
+        GROUPS: 2,
+    }
     assert uses(deployed(kept_pvcs(recorded))) == recorded
     assert triple(uses(deployed(kept_pvcs({})))) == (1779, 2, 1)
     assert triple(uses(deployed(kept_pvcs({"junk": 1})))) == (1779, 2, 1)
@@ -226,7 +237,7 @@ def test_deploy_on_kept_pvcs_uses_the_recorded_values_or_the_defaults_of_their_i
         (NOTHING, False),
         (running(implicit_files()), True),
         (running(implicit_files({"meta_runtime": {"data_raft_group_num": 2}})), False),
-        (kept_pvcs(defaults.for_new_cluster(PROFILE)), True),
+        (kept_pvcs(defaults.build_new_cluster_settings(PROFILE)), True),
         (kept_pvcs({}), False),
     ],
     ids=["new", "running", "running with that number", "kept PVCs", "kept PVCs without a record"],
@@ -240,12 +251,12 @@ def test_two_raft_groups(facts: Facts, refused: bool) -> None:
 @pytest.mark.parametrize(
     "text, before, after, values, expected",
     [
-        ("[runtime]\n[storage_runtime]\n", 7, 8, {}, {REPLICAS: 2}),
-        ("[runtime]\n[storage_runtime]\n", 4, 5, {}, {REPLICAS: 1}),
+        ("[runtime]\n[storage_runtime]\n", 7, 8, {}, {TOPIC_REPLICAS_KEY: 2}),
+        ("[runtime]\n[storage_runtime]\n", 4, 5, {}, {TOPIC_REPLICAS_KEY: 1}),
         ("[runtime]\n[storage_runtime]\n", 10, 11, {"runtime": {"pprof_enable": True}}, {}),
         ("[runtime]\n", 7, 8, {"runtime": {"default_topic_replica_num": 3}}, {}),
-        ("", 11, 11, {"runtime": {"pprof_enable": True}}, {REPLICAS: 2, PARTITIONS: 3}),
-        ("", 11, 11, {"storage_runtime": {"io_thread_num": 2}}, {ENGINE_PORT: 1778}),
+        ("", 11, 11, {"runtime": {"pprof_enable": True}}, {TOPIC_REPLICAS_KEY: 2, TOPIC_PARTITIONS_KEY: 3}),
+        ("", 11, 11, {"storage_runtime": {"io_thread_num": 2}}, {ENGINE_PORT_KEY: 1778}),
     ],
 )
 def test_an_upgrade_writes_what_would_change(
@@ -256,7 +267,7 @@ def test_an_upgrade_writes_what_would_change(
 
 
 def test_deploy_accepts_the_files_that_an_upgrade_wrote() -> None:
-    made = template.config_objects(WHERE, implicit_files(), {}, "", (0, 4, 8), {REPLICAS: 2})
+    made = template.config_objects(WHERE, implicit_files(), {}, "", (0, 4, 8), {TOPIC_REPLICAS_KEY: 2})
     assert deployed(running(made[-1]["data"], 8)) == made[-1]["data"]
 
 
@@ -264,7 +275,9 @@ def test_a_release_without_the_topic_keys_accepts_their_neutral_values() -> None
     new = toml.parse(deployed(NOTHING)["server.toml"])
     del new["meta_runtime"]["meta_worker_threads"]
     assert config.of_another_version(PROFILE, new, (0, 4, 4)) == ""
-    assert REPLICAS in config.of_another_version(PROFILE, config.with_settings(new, {REPLICAS: 3}), (0, 4, 4))
+    assert TOPIC_REPLICAS_KEY in config.of_another_version(
+        PROFILE, config.with_settings(new, {TOPIC_REPLICAS_KEY: 3}), (0, 4, 4)
+    )
 
 
 def member(port: int | None, mutable: bool = False) -> MemberConfig:
@@ -289,8 +302,10 @@ def test_engine_ports(in_use: InUse, open_now: list[int], expected: list[int]) -
     assert kept_settings.engine_ports(PROFILES["contract"], in_use, open_now) == []
 
 
-@pytest.mark.parametrize("wrong", [{ENGINE_PORT: 1228}, {ENGINE_PORT: 70000}, {ENGINE_PORT: 0}, {GROUPS: 0}])
+@pytest.mark.parametrize(
+    "wrong", [{ENGINE_PORT_KEY: 1228}, {ENGINE_PORT_KEY: 70000}, {ENGINE_PORT_KEY: 0}, {GROUPS: 0}]
+)
 def test_impossible_values_are_bad_input(wrong: dict[str, int]) -> None:
     with pytest.raises(BadInput) as raised:
-        config.config_data(WHERE, defaults.as_tables(wrong), "", None)
+        config.config_data(WHERE, defaults.to_toml_tables(wrong), "", None)
     assert raised.value.reason == "config_invalid"

@@ -21,7 +21,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.opti
     validate_size,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import parse_quantity
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server import keys as server_keys
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server import (
+    config_keys as server_keys,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from tests.messages import mentions
@@ -204,15 +206,15 @@ def test_every_key_of_a_release_passes_and_every_key_of_another_is_refused_by_na
 def test_the_tables_know_no_key_that_no_release_has() -> None:
     def paths(table: t.Mapping[str, t.Any], at: str = "") -> t.Iterator[str]:
         for name, entry in table.items():
-            key = server_keys.key_of(entry)
-            if not key.read:
+            key = server_keys.to_config_key(entry)
+            if not key.is_read_by_server:
                 continue
-            if isinstance(key.kind, dict):
-                yield from paths(key.kind, f"{at}{name}.")
+            if isinstance(key.value_type, dict):
+                yield from paths(key.value_type, f"{at}{name}.")
             else:
                 yield f"{at}{name}"
 
-    assert set(paths(server_keys.BROKER_SERVER)) == set(RECORDED)
+    assert set(paths(server_keys.BROKER_SERVER_KEYS)) == set(RECORDED)
 
 
 LOGGERS = [
@@ -232,7 +234,7 @@ def test_the_level_of_the_log_stands_where_the_server_looks_for_it(
 ) -> None:
     data = config.config_data(cluster(profile), {}, "warn", None)
     assert line in data[name]
-    if PROFILES[profile].logger_file:
+    if PROFILES[profile].logger_config_file:
         log = tomllib.loads(data[PROFILES[profile].config_file])["log"]
         assert log["log_config"].startswith(PROFILES[profile].config_dir) and log["log_path"].startswith(
             PROFILES[profile].data_dir
@@ -252,7 +254,10 @@ def test_every_profile_renders_its_own_keys_and_every_peer(profile: str) -> None
     made = PROFILES[profile]
     text = config.config_data(where, {}, "", None)[made.config_file]
     config._known(
-        "base", {**made.base_config("c", where.peers()), **made.log_tables()}, server_keys.KEYS[profile], None
+        "base",
+        {**made.build_base_config("c", where.peers()), **made.build_log_config()},
+        server_keys.KEYS_BY_PROFILE[profile],
+        None,
     )
     for address in where.peers().values():
         assert address in text

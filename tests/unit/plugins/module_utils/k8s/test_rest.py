@@ -105,4 +105,4 @@ WORDS = [
 
 @pytest.mark.parametrize("words, status, code", WORDS)
 def test_silence_has_kinds(words: str, status: int | None, code: str) -> None:
-    assert calls._code(words, status) == code
+    assert calls._classify_proxy_error(words, status) == code

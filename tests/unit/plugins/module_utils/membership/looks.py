@@ -32,20 +32,20 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     Times,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import toml
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import GroupView
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import RaftGroupView
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from ..cluster.test_verdict import member, observation, recorded
 
 PROFILE = PROFILES["v0_4"]
-WHOLE = t.cast(dict[str, GroupView], recorded("whole").members[0].raft)["metadata_0"]
+WHOLE = t.cast(dict[str, RaftGroupView], recorded("whole").members[0].raft)["metadata_0"]
 
 
 def addresses(count: int) -> dict[int, str]:
     return {i: f"pc-{i}.headless:1228" for i in range(1, count + 1)}
 
 
-def view(i: int, leader: int = 1, voters: int = 3, end: int = 5000, **more: t.Any) -> GroupView:
+def view(i: int, leader: int = 1, voters: int = 3, end: int = 5000, **more: t.Any) -> RaftGroupView:
     state = "Leader" if i == leader else "Follower" if i <= voters else "Learner"
     known = addresses(voters)
     said = replace(WHOLE, id=i, state=state, leader=leader, voters=(frozenset(known),), nodes=known)
@@ -55,7 +55,7 @@ def view(i: int, leader: int = 1, voters: int = 3, end: int = 5000, **more: t.An
 def well(i: int, leaders: str = "111", **more: t.Any) -> Member:
     """:param leaders: of each group."""
     return member(
-        i, {name: view(i, int(led), **more) for name, led in zip(PROFILE.groups, leaders, strict=True)}
+        i, {name: view(i, int(led), **more) for name, led in zip(PROFILE.raft_groups, leaders, strict=True)}
     )
 
 
@@ -98,10 +98,10 @@ def look(
     seen = observation((every | {m.ordinal: m for m in instead}).values())
     assert seen.set
     sts = replace(seen.set, annotations=noted or {}, config_map="pc-config-0")
-    seen = replace(seen, set=sts, profile=PROFILE.name, snapshots=PROFILE.snapshots, **seen_too)
+    seen = replace(seen, set=sts, profile=PROFILE.name, snapshots=PROFILE.raft_snapshots, **seen_too)
     verdict = without_reasons(judge(seen, Limits()), ("scale_unfinished", "asleep", "member_fenced"))
 
-    config = {PROFILE.config_file: toml.render(PROFILE.base_config("pc", addresses(count or 3)))}
+    config = {PROFILE.config_file: toml.render(PROFILE.build_base_config("pc", addresses(count or 3)))}
     there = [thing("ConfigMap", sts.config_map, data=config), *(o for i in every for o in objects(i)), *more]
     named = {(o["kind"], o["metadata"]["name"]): o for o in there if o["metadata"]["name"] not in gone}
     template = {"spec": {"containers": [{"name": names.MEMBER}]}}

@@ -22,7 +22,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import (
     Look,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import Comparison
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -30,7 +30,7 @@ from tests.messages import mentions
 
 from ..membership.looks import PROFILE, describe, look, silent, thing
 
-GOAL = gather.Goal(Costs(2500, PROFILE.election_ms))
+GOAL = gather.Goal(Costs(2500, PROFILE.election_timeout_range_ms))
 TWO = GOAL._replace(absent=frozenset({3}))
 
 
@@ -45,7 +45,7 @@ TWO = GOAL._replace(absent=frozenset({3}))
         (look(leaders="112", rate=30), GOAL, "Reseed ordinal=2"),
         (look(leaders="112", instead=[silent(3)]), TWO, "Hold writes_would_stop"),
         (look(leaders="112", instead=[silent(3)]), TWO._replace(confirmed=True), "Create ordinal=2"),
-        (look(leaders="112", content={3: Comparison(9, missing=1)}), TWO, "Hold content_missing"),
+        (look(leaders="112", content={3: RecordComparison(9, missing=1)}), TWO, "Hold content_missing"),
         (look(leaders="112", nowhere_to_go={2: "cordoned"}), GOAL, "Hold pause_impossible"),
     ],
 )
@@ -98,7 +98,11 @@ def test_a_hold_that_nobody_ends_ends_within_the_log(rate: float) -> None:
     action = gather.decide(look(leaders="112", rate=rate), GOAL)
     if not isinstance(action, gather.Reseed):
         assert isinstance(action, steps.Create)
-        assert 40 < action.wanted["spec"]["activeDeadlineSeconds"] < PROFILE.snapshots.window / rate
+        assert (
+            40
+            < action.wanted["spec"]["activeDeadlineSeconds"]
+            < PROFILE.raft_snapshots.lag_threshold_entries / rate
+        )
 
 
 def test_members_that_are_all_down_are_not_called_gathered() -> None:
@@ -139,7 +143,7 @@ def test_only_the_cluster_that_has_stopped_wakes(seen: Look, facts: str) -> None
 
 
 def fenced(end: int, *others: Member, gone: str = "") -> Look:
-    noted = {names.FENCED: notes.text(notes.Held(2, "", dict.fromkeys(PROFILE.groups, end)))}
+    noted = {names.FENCED: notes.text(notes.Held(2, "", dict.fromkeys(PROFILE.raft_groups, end)))}
     return look(
         noted=noted, instead=[silent(2), *others], gone=["pc-2", gone], more=[thing("Pod", "pc-fence")]
     )

@@ -24,7 +24,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import (
     Look,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import Comparison
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import (
     build_unregister_call,
 )
@@ -67,7 +67,7 @@ NEXT: dict[str, tuple[Look, int, str]] = {
     "one on our copy is made a voter": (
         look(4, voters=3, noted=SEEDED),
         5,
-        f"Ask leader=1 {PROFILE.join_path}",
+        f"Ask leader=1 {PROFILE.join_cluster_path}",
     ),
     "unless the log has passed it": (
         look(4, voters=3, noted=SEEDED, instead=[well(4, end=3000)]),
@@ -82,12 +82,12 @@ NEXT: dict[str, tuple[Look, int, str]] = {
     ),
     "nor one on a marked volume": (look(4, voters=3, noted=SEEDED, more=marked(4)), 5, JOIN_UNDONE),
     "a voter that lacks records does not count": (
-        look(4, noted=SEEDED, content={4: Comparison(9, missing=1)}, waited=99),
+        look(4, noted=SEEDED, content={4: RecordComparison(9, missing=1)}, waited=99),
         5,
         "Hold content_missing",
     ),
     "who is not wanted leaves again": (look(4, noted=SEEDED), 3, JOIN_UNDONE),
-    "raft is left before the set": (look(5, noted=LEAVES), 3, f"Ask leader=1 {PROFILE.leave_path}"),
+    "raft is left before the set": (look(5, noted=LEAVES), 3, f"Ask leader=1 {PROFILE.leave_cluster_path}"),
     "not by its leader": (look(5, leaders="555", noted=LEAVES), 3, "Wait member_leads"),
     "nor by one that is needed": (
         look(5, noted=LEAVES, instead=[silent(2), silent(3)]),
@@ -95,7 +95,7 @@ NEXT: dict[str, tuple[Look, int, str]] = {
         "Wait would_break_quorum",
     ),
     "nor by one that alone has something": (
-        look(5, noted=LEAVES, content={5: Comparison(9, surplus=1)}),
+        look(5, noted=LEAVES, content={5: RecordComparison(9, surplus=1)}),
         3,
         "Wait content_surplus",
     ),

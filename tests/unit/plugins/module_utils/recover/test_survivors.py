@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 
 from ..membership.looks import PROFILE, addresses, view
 
-GROUP = PROFILE.kv_group
+GROUP = PROFILE.kv_raft_group
 BACKUP = {
     "id": "b",
     "fence": {GROUP: 90},

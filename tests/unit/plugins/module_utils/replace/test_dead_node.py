@@ -21,7 +21,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     Wait,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import dead_node
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import Answer
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
 
 from ..cluster.test_places import Object, pod, volume
 from ..cluster.test_verdict import recorded
@@ -52,7 +52,7 @@ def look(
     assert m.pod
     m = replace(m, pod=replace(m.pod, node=on, terminating=going, trouble=trouble))
     if answer:
-        m = replace(m, raft=None, raft_error=Answer(False, answer))
+        m = replace(m, raft=None, raft_error=ProbeResult(False, answer))
     seen = replace(seen, members=(*others, m))
     roll = Stability(gain=Gain(waited=watched), steady={} if steady is None else {3: steady})
     return dead_node.State(seen, judge(seen, Limits()), places, pod(), roll, watched)

@@ -72,8 +72,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
     progress_lines,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import (
-    Answer,
-    GroupView,
+    ProbeResult,
+    RaftGroupView,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import Volume
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_replace_member
@@ -84,7 +84,7 @@ from ..cluster.test_verdict import LIMITS, SILENT, observation
 from ..cluster.test_verdict import claim as bound
 from ..cluster.test_verdict import pod as running
 
-OK = Answer(True)
+OK = ProbeResult(True)
 WHOLE, TWO = frozenset({1, 2, 3}), frozenset({1, 3})
 LIVE = {"spec": {"volumeClaimTemplates": [{"metadata": {"name": "data"}}]}}
 GOAL = Goal(1, stable_seconds=3, step_timeout=60, stuck_timeout=5, limits=LIMITS)
@@ -100,9 +100,9 @@ RETAINED, DELETED = (
 )
 
 
-def view(member: int, leader: int = 1, voters: frozenset[int] = WHOLE, **other: t.Any) -> GroupView:
+def view(member: int, leader: int = 1, voters: frozenset[int] = WHOLE, **other: t.Any) -> RaftGroupView:
     """What a member says that follows, or leads."""
-    first = GroupView(
+    first = RaftGroupView(
         id=member,
         state="Leader" if member == leader else "Follower",
         term=1,
@@ -113,20 +113,22 @@ def view(member: int, leader: int = 1, voters: frozenset[int] = WHOLE, **other: 
         nodes={i: f"pc-{i - 1}:1228" for i in voters},
         quorum_ack_ms=1 if member == leader else None,
         running=True,
-        members_at=90,
+        membership_log_index=90,
     )
     return replace(first, **other)
 
 
 def member(
-    ordinal: int, raft: dict[str, GroupView] | None, pod: Pod | None = None, claim: Claim | None = None
+    ordinal: int, raft: dict[str, RaftGroupView] | None, pod: Pod | None = None, claim: Claim | None = None
 ) -> Member:
     answer = OK if raft else SILENT
-    return Member(ordinal, ordinal + 1, pod, claim, answer, answer, raft, Answer(None) if raft else SILENT)
+    return Member(
+        ordinal, ordinal + 1, pod, claim, answer, answer, raft, ProbeResult(None) if raft else SILENT
+    )
 
 
 def seen(
-    mine: dict[str, GroupView] | None = None,
+    mine: dict[str, RaftGroupView] | None = None,
     pod: Pod | None = BROKEN,
     claim: Claim | None = OLD,
     note: ReplacementNote | None = None,
@@ -172,7 +174,7 @@ SERVES = {"g0": view(2)}
 EMPTY = {"g0": view(2, voters=frozenset(), nodes={}, applied=None, last_log=None, leader=1, state="Learner")}
 GONE = {"pod": None, "claim": GOING}
 JOINED = {"pod": running(1), "claim": NEW, "note": note(RELEASED)}
-HALF: dict[str, GroupView] = {"g0": view(2), "g1": EMPTY["g0"]}
+HALF: dict[str, RaftGroupView] = {"g0": view(2), "g1": EMPTY["g0"]}
 
 
 def half_joined() -> Observation:
@@ -180,7 +182,7 @@ def half_joined() -> Observation:
     found = seen(HALF, leaders=(1, 1), **JOINED)
     for m in found.members:
         if m.ordinal != 1 and m.raft:
-            t.cast(dict[str, GroupView], m.raft)["g1"] = view(m.id, 1, TWO)
+            t.cast(dict[str, RaftGroupView], m.raft)["g1"] = view(m.id, 1, TWO)
     return found
 
 
@@ -404,7 +406,7 @@ def test_what_the_leader_has_not_yet_settled_is_waited_for() -> None:
     found = seen(note=note(LEFT), voters=TWO, **GONE)
     for m in found.members:
         if m.raft:
-            t.cast(dict[str, GroupView], m.raft)["g0"] = replace(m.raft["g0"], members_at=101)
+            t.cast(dict[str, RaftGroupView], m.raft)["g0"] = replace(m.raft["g0"], membership_log_index=101)
     assert code(decide(look(found), GOAL)) == "membership_changing"
 
 
@@ -433,7 +435,7 @@ def test_a_member_with_data_that_no_group_knows_begins_anew() -> None:
         (None, ""),
     ],
 )
-def test_how_long_a_join_stands_still_is_remembered(mine: dict[str, GroupView] | None, now: str) -> None:
+def test_how_long_a_join_stands_still_is_remembered(mine: dict[str, RaftGroupView] | None, now: str) -> None:
     found = half_joined()
     found = replace(
         found, members=tuple(replace(m, raft=mine) if m.ordinal == 1 else m for m in found.members)

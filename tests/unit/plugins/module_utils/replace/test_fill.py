@@ -42,10 +42,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
     WriteNote,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
-    ADDITIVE,
+    DEFAULT_SNAPSHOT_BEHAVIOR,
     PROFILES,
-    WHOLE,
-    Snapshots,
+    SNAPSHOT_KEEPS_DELETED,
+    RaftSnapshotBehavior,
 )
 
 from .test_decide import LIVE
@@ -68,9 +68,9 @@ def judged(seen: Observation) -> State:
     return State(seen, without_own(verdict.judge(seen, LIMITS)), None)
 
 
-KEEPS = Snapshots(ADDITIVE, 1000)
+KEEPS = RaftSnapshotBehavior(SNAPSHOT_KEEPS_DELETED, 1000)
 # who leads; whether a copy is made: None is where one can be
-CHOSEN: list[tuple[str, Snapshots, int | None, tuple[int, ...], bool | None]] = [
+CHOSEN: list[tuple[str, RaftSnapshotBehavior, int | None, tuple[int, ...], bool | None]] = [
     ("auto", HOLLOW, 4000, (1, 1, 1), True),
     ("auto", HOLLOW, 4000, (1, 3, 1), True),
     ("auto", HOLLOW, None, (1, 1, 1), False),
@@ -78,15 +78,19 @@ CHOSEN: list[tuple[str, Snapshots, int | None, tuple[int, ...], bool | None]] = 
     ("auto", HOLLOW, None, (TARGET, TARGET, TARGET), None),
     ("auto", KEEPS, 4000, (1,), None),
     ("auto", KEEPS, None, (1,), False),
-    ("auto", WHOLE, 4000, (1,), False),
-    ("seed", WHOLE, None, (1,), True),
+    ("auto", DEFAULT_SNAPSHOT_BEHAVIOR, 4000, (1,), False),
+    ("seed", DEFAULT_SNAPSHOT_BEHAVIOR, None, (1,), True),
     ("join", HOLLOW, 4000, (1,), False),
 ]
 
 
 @pytest.mark.parametrize("fill, snapshots, purged, leaders, given", CHOSEN)
 def test_a_copy_is_made_where_the_others_might_not_fill_an_empty_member(
-    fill: str, snapshots: Snapshots, purged: int | None, leaders: tuple[int, ...], given: bool | None
+    fill: str,
+    snapshots: RaftSnapshotBehavior,
+    purged: int | None,
+    leaders: tuple[int, ...],
+    given: bool | None,
 ) -> None:
     seen = said(Hollow([Group(leader) for leader in leaders]).look(), purged=purged)
     state = judged(replace(seen, snapshots=snapshots))
@@ -109,7 +113,7 @@ MADE: list[tuple[str, str, list[Refused], int | None, bool]] = [
 def test_where_no_copy_can_be_made_or_is_not_worth_it_a_member_joins(
     monkeypatch: pytest.MonkeyPatch, profile: str, refusals: list[Refused], much: int | None, copied: bool
 ) -> None:
-    monkeypatch.setattr(act.calls, "weight", lambda *_who: much)
+    monkeypatch.setattr(act.calls, "measure_record_bytes", lambda *_who: much)
     state = judged(replace(said(hollow().look(), purged=4000), snapshots=KEEPS))
     asked: list[int] = []
 

@@ -27,10 +27,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
     Stop,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import (
-    compared,
-    difference,
+    build_member_comparisons,
+    diff_hashes,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import GroupView
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import RaftGroupView
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
@@ -43,7 +43,7 @@ from .test_seed import HOLLOW, Hollow, Seeding
 from .test_simulation import IDS, TARGET, Group, World
 
 BATCH = 20  # entries a second, for which one value stands
-WINDOW = HOLLOW.window // BATCH
+WINDOW = HOLLOW.lag_threshold_entries // BATCH
 ELECTION = 30  # seconds; a leader that is back sooner leads on
 
 
@@ -118,9 +118,14 @@ class Raft(Hollow):
         self.pod, self.starts_at = f"p{self.made}", self.now + 2 + self.late
         self.late = 0
 
-    def _view(self, i: int, n: int, g: Group) -> GroupView:
+    def _view(self, i: int, n: int, g: Group) -> RaftGroupView:
         end = _end(self.disks[i])
-        ends = {"last_log": end, "applied": end, "snapshot": end, "purged": end - HOLLOW.window}
+        ends = {
+            "last_log": end,
+            "applied": end,
+            "snapshot": end,
+            "purged": end - HOLLOW.lag_threshold_entries,
+        }
         return replace(World._view(self, i, n, g), term=self.disks[i].vote[0], **ends)
 
     def look(self) -> Observation:
@@ -129,7 +134,9 @@ class Raft(Hollow):
         head = lists.pop(leader, None)
         found = {}
         if head is not None:
-            found = compared(len(head), leader, {i: difference(head, own) for i, own in lists.items()})
+            found = build_member_comparisons(
+                len(head), leader, {i: diff_hashes(head, own) for i, own in lists.items()}
+            )
 
         seen = replace(super().look(), content={i - 1: each for i, each in found.items()})
         if judged(seen).verdict.healthy:

@@ -22,7 +22,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import messages
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import decide
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import WriteNote
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import Comparison
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 
 from ..cluster.test_shard_loss import shard
 from ..membership import looks
@@ -67,7 +67,7 @@ def test_only_our_finalizers_keep_a_member_stopped(claim: Claim | None, expected
 
 
 def test_the_refusal_says_when_an_intact_volume_cannot_be_repaired() -> None:
-    observation = looks.look(content={1: Comparison(9, missing=1)}).seen
+    observation = looks.look(content={1: RecordComparison(9, missing=1)}).seen
     for m in observation.members[:2]:
         (reason,) = messages.check_loss(Loss((m.ordinal,), ("a",)), m, observation, GOAL)
         assert (messages.NO_REPAIR in reason.message) == (m.ordinal == 1)

@@ -153,7 +153,7 @@ class Ordered(Hollow):
         elif self.source is not None and self.source_pod:
             self.down[self.source], self.source = self.now + 2, None
         if self.volumes and self.pod and self.now == self.starts_at:
-            self.missing = 700 if self.log - self.copy_ends >= HOLLOW.window else 0
+            self.missing = 700 if self.log - self.copy_ends >= HOLLOW.lag_threshold_entries else 0
 
     def _make(self) -> None:
         if self.up(1):

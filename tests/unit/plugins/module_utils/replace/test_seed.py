@@ -33,12 +33,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
     Memory,
     State,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import Comparison
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import GroupView
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import RaftGroupView
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
-    ADDITIVE,
-    EMPTY,
-    Snapshots,
+    SNAPSHOT_EMPTY,
+    SNAPSHOT_KEEPS_DELETED,
+    RaftSnapshotBehavior,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import Volume
 from hypothesis import given, settings
@@ -49,7 +49,7 @@ from tests.unit.examples import count_examples
 from ..cluster.test_verdict import claim as bound
 from .test_simulation import GOAL, IDS, LIMITS, TARGET, Group, Run, World
 
-HOLLOW = Snapshots(EMPTY, 1000)
+HOLLOW = RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000)
 SEEDS = replace(GOAL, by_copy=True)
 COPYING = 12  # seconds
 
@@ -91,18 +91,18 @@ class Hollow(World):
             self.claim = replace(bound(1), uid=f"c{self.made}", volume="seed")
             self.volumes += 1
             behind = self.log + (2 + self.late) * self.rate - self.copy_ends
-            self.missing = 700 if behind >= HOLLOW.window else 0
+            self.missing = 700 if behind >= HOLLOW.lag_threshold_entries else 0
             assert self.late or not self.missing, "the log no longer has what the copy lacks"
         self.pod, self.starts_at = f"p{self.made}", self.now + 2 + self.late
         self.late = 0
 
-    def _view(self, i: int, n: int, g: Group) -> GroupView:
+    def _view(self, i: int, n: int, g: Group) -> RaftGroupView:
         found = super()._view(i, n, g)
         ends = {"last_log": self.log, "applied": self.log, "purged": self.log - 1000, "snapshot": self.log}
         return replace(found, **ends)
 
     def look(self) -> Observation:
-        held = {0: Comparison(900), 1: Comparison(900, self.missing), 2: Comparison(900)}
+        held = {0: RecordComparison(900), 1: RecordComparison(900, self.missing), 2: RecordComparison(900)}
         up = {i - 1: held[i - 1] for i in IDS if self.up(i)}
         return replace(super().look(), snapshots=HOLLOW, content=up)
 
@@ -210,32 +210,45 @@ def test_where_two_sides_disagree_a_person_decides() -> None:
     """One member may hold what its hollow leader and the target have lost."""
     made = hollow()
     seen = replace(
-        made.look(), content={0: Comparison(900), 1: Comparison(900, 5), 2: Comparison(900, 0, 700)}
+        made.look(),
+        content={0: RecordComparison(900), 1: RecordComparison(900, 5), 2: RecordComparison(900, 0, 700)},
     )
     state = State(seen, without_own(verdict.judge(seen, LIMITS)), None)
     assert "content_surplus" in {reason.code for reason in seed.blockers(state, SEEDS)}
 
 
 # the named source; what the members 0 and 2 hold -> why it is none
-NAMED: list[tuple[str, int, Comparison, Comparison, list[str]]] = [
-    ("it is whole", 2, Comparison(900), Comparison(900), []),
-    ("it leads, and is whole", 0, Comparison(900), Comparison(900), []),
-    ("it is hollow itself", 2, Comparison(900), Comparison(900, 7), ["content_missing"]),
-    ("another is hollow", 0, Comparison(900), Comparison(900, 7), []),
-    ("it could not be compared", 2, Comparison(900), Comparison(why="silent"), ["content_unknown"]),
-    ("it is not there", 7, Comparison(900), Comparison(900), ["ordinal_unknown"]),
-    ("it is the target", TARGET - 1, Comparison(900), Comparison(900), ["ordinal_unknown"]),
-    ("a person decides for the one that holds more", 2, Comparison(900), Comparison(900, 0, 7), []),
-    ("a person decides for the leader", 0, Comparison(900), Comparison(900, 0, 7), []),
+NAMED: list[tuple[str, int, RecordComparison, RecordComparison, list[str]]] = [
+    ("it is whole", 2, RecordComparison(900), RecordComparison(900), []),
+    ("it leads, and is whole", 0, RecordComparison(900), RecordComparison(900), []),
+    ("it is hollow itself", 2, RecordComparison(900), RecordComparison(900, 7), ["content_missing"]),
+    ("another is hollow", 0, RecordComparison(900), RecordComparison(900, 7), []),
+    (
+        "it could not be compared",
+        2,
+        RecordComparison(900),
+        RecordComparison(error="silent"),
+        ["content_unknown"],
+    ),
+    ("it is not there", 7, RecordComparison(900), RecordComparison(900), ["ordinal_unknown"]),
+    ("it is the target", TARGET - 1, RecordComparison(900), RecordComparison(900), ["ordinal_unknown"]),
+    (
+        "a person decides for the one that holds more",
+        2,
+        RecordComparison(900),
+        RecordComparison(900, 0, 7),
+        [],
+    ),
+    ("a person decides for the leader", 0, RecordComparison(900), RecordComparison(900, 0, 7), []),
 ]
 
 
 @pytest.mark.parametrize("source, first, last, codes", [c[1:] for c in NAMED], ids=[c[0] for c in NAMED])
 def test_a_source_is_refused_by_its_name(
-    source: int, first: Comparison, last: Comparison, codes: list[str]
+    source: int, first: RecordComparison, last: RecordComparison, codes: list[str]
 ) -> None:
     made = hollow()
-    seen = replace(made.look(), content={0: first, 1: Comparison(900, 5), 2: last})
+    seen = replace(made.look(), content={0: first, 1: RecordComparison(900, 5), 2: last})
     state = State(seen, without_own(verdict.judge(seen, LIMITS)), None)
     goal = replace(SEEDS, source=source)
     assert [reason.code for reason in seed.blockers(state, goal)] == codes
@@ -285,13 +298,13 @@ def test_writers_that_grow_quicker_meanwhile_cost_three_copies_at_most() -> None
 
 @pytest.mark.parametrize(
     "carry, surplus, right",
-    [(EMPTY, 0, False), (EMPTY, 5, True), (ADDITIVE, 5, False)],
+    [(SNAPSHOT_EMPTY, 0, False), (SNAPSHOT_EMPTY, 5, True), (SNAPSHOT_KEEPS_DELETED, 5, False)],
     ids=["lacks records", "may be the only one that has them", "kept what was deleted"],
 )
 def test_who_holds_more_than_its_leader_may_be_the_right_one(carry: str, surplus: int, right: bool) -> None:
     seen = hollow().look()
-    held = Comparison(900, 0 if surplus else 5, surplus)
-    seen = replace(seen, snapshots=Snapshots(carry, 1000), content={1: held})
+    held = RecordComparison(900, 0 if surplus else 5, surplus)
+    seen = replace(seen, snapshots=RaftSnapshotBehavior(carry, 1000), content={1: held})
     assert whole(seen.members[1], seen) is right
 
 
@@ -306,7 +319,7 @@ def test_of_two_that_lack_records_the_first_is_healed_so_that_the_second_can_be(
     class Two(Hollow):
         def look(self) -> Observation:
             seen = super().look()
-            return replace(seen, content={**(seen.content or {}), 2: Comparison(900, 5)})
+            return replace(seen, content={**(seen.content or {}), 2: RecordComparison(900, 5)})
 
     made = Two([Group(1)])
     assert ended(made) == "done" and made.missing == 0

@@ -47,8 +47,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
     WriteNote,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import (
-    Answer,
-    GroupView,
+    ProbeResult,
+    RaftGroupView,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import Volume
 from hypothesis import given, settings
@@ -214,14 +214,14 @@ class World:
             answer,
             answer,
             raft,
-            Answer(None) if up else SILENT,
+            ProbeResult(None) if up else SILENT,
         )
 
-    def _view(self, i: int, n: int, g: Group) -> GroupView:
+    def _view(self, i: int, n: int, g: Group) -> RaftGroupView:
         learns = i in g.learners and i not in g.voters
         if i == TARGET and n not in self.data and not learns:
             if self.waits:
-                return GroupView(
+                return RaftGroupView(
                     i,
                     "Candidate",
                     7,
@@ -232,12 +232,12 @@ class World:
                     dict.fromkeys(IDS, "elsewhere:1"),
                     None,
                     True,
-                    members_at=0,
+                    membership_log_index=0,
                 )
-            return GroupView(i, "Learner", 1, None, None, None, (), {}, None, True)
+            return RaftGroupView(i, "Learner", 1, None, None, None, (), {}, None, True)
         nodes = {v: f"pc-{v - 1}:1228" for v in g.voters | g.learners}
         voters, ack = (frozenset(g.voters),), 1 if self.works(g) else 9999
-        return GroupView(
+        return RaftGroupView(
             i,
             "Leader" if i == g.leader else "Follower",
             1,
@@ -248,7 +248,7 @@ class World:
             nodes,
             ack if i == g.leader else None,
             True,
-            members_at=40,
+            membership_log_index=40,
         )
 
     def act(self, action: Action) -> None:

@@ -18,7 +18,7 @@ from .test_plan import PAPER
 
 Object = dict[str, t.Any]
 CONTRACT = PROFILES["contract"]
-PATH = CONTRACT.identity[1]
+PATH = CONTRACT.identity_files[1]
 TEXT, OWN = "node_id = 2\n", "node_id = 1\n"  # the source is member 2, and ordinal 0 is member 1
 
 

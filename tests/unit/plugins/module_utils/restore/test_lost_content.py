@@ -19,7 +19,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore 
     verify,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import Seal
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import APPLIED, Lists
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import (
+    APPLIED_ENTRIES_KEY,
+    RecordLists,
+)
 
 from tests.messages import mentions
 
@@ -39,7 +42,7 @@ def paper(applied: int = 100) -> dict[str, t.Any]:
 
 # what a member holds; how far the copy had applied its log; what it lacks while others may write, and while
 # nobody can
-MEMBERS: list[tuple[str, Lists, int, int, int]] = [
+MEMBERS: list[tuple[str, RecordLists, int, int, int]] = [
     ("the same", COPY, 100, 0, 0),
     ("the same in another order", lists(w="cab", x="de"), 100, 0, 0),
     ("two records fewer", lists(w="a", x="de"), 100, 2, 2),
@@ -55,7 +58,7 @@ MEMBERS: list[tuple[str, Lists, int, int, int]] = [
 
 @pytest.mark.parametrize("held, applied, open_, alone", [c[1:] for c in MEMBERS], ids=[c[0] for c in MEMBERS])
 def test_a_restored_member_must_have_what_the_copy_had(
-    held: Lists, applied: int, open_: int, alone: int
+    held: RecordLists, applied: int, open_: int, alone: int
 ) -> None:
     for missing, nobody in ((open_, False), (alone, True)):
         found = verify.content(paper(applied), {0: COPY, 1: held}, alone=nobody)
@@ -93,9 +96,11 @@ class Marker:
         return self.written.get(key, "")
 
 
-def restored(monkeypatch: pytest.MonkeyPatch, held: Lists, of: dict[str, t.Any]) -> tuple[list[str], Marker]:
+def restored(
+    monkeypatch: pytest.MonkeyPatch, held: RecordLists, of: dict[str, t.Any]
+) -> tuple[list[str], Marker]:
     """Why the members are not proven, each of which holds this, and what was written to them."""
-    monkeypatch.setattr(observe, "contents", lambda *_who: held)
+    monkeypatch.setattr(observe, "read_member_records", lambda *_who: held)
     paper = {**of, "fence": {"g": 100}, "canary": {"key": "canary", "value": "b"}}
     marker = Marker()
     parts: dict[str, t.Any] = {"kube": None, "observer": Observed(), "marker": marker}
@@ -118,7 +123,7 @@ def test_a_drill_demands_exactly_what_the_copy_had_and_asks_until_it_is_there(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     readings = [{**COPY, **lists(w="abcf")}] * 3 + [COPY] * 3
-    monkeypatch.setattr(drill, "contents", lambda *_who: readings.pop(0))
+    monkeypatch.setattr(drill, "read_member_records", lambda *_who: readings.pop(0))
     journal = objects.Scratch(**{f.name: getattr(WANTED, f.name) for f in fields(WANTED)})
     parts: dict[str, t.Any] = dict.fromkeys(("kube", "profile", "filler", "say", "waiter"))
     driller = drill.Driller(**parts, paper=paper(), journal=journal, limits=LIMITS, stable=1.0)
@@ -126,7 +131,7 @@ def test_a_drill_demands_exactly_what_the_copy_had_and_asks_until_it_is_there(
 
 
 def test_a_restored_member_that_is_missing_sessions_of_the_backup_is_named() -> None:
-    copy = {**COPY, "sessions": lists(s="abc")["s"], APPLIED: lists(a="a")["a"]}
+    copy = {**COPY, "sessions": lists(s="abc")["s"], APPLIED_ENTRIES_KEY: lists(a="a")["a"]}
     with_sessions = {**PAPER, "content": commit_index.content_facts("g", view(3, applied=100), copy)}
     found = verify.content(with_sessions, {0: copy, 1: {**copy, "sessions": lists(s="a")["s"]}}, alone=True)
     assert [(r.code, r.member) for r in found] == [("content_lost", 1)]

@@ -7,7 +7,9 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import container
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
+    find_server_container,
+)
 
 DATA = {"volumeMounts": [{"name": "storage", "mountPath": "/robustmq/data"}]}
 SIDECAR = {"name": "mesh-proxy", "command": ["/usr/bin/envoy"], "volumeMounts": [{"name": "token"}]}
@@ -37,5 +39,5 @@ ROWS: list[tuple[str, list[dict[str, t.Any]], list[dict[str, t.Any]], str]] = [
 def test_which_container_is_the_member(
     containers: list[dict[str, t.Any]], volumes: list[dict[str, t.Any]], wanted: str
 ) -> None:
-    found = container({"containers": containers, "volumes": volumes}, "placement-center")
+    found = find_server_container({"containers": containers, "volumes": volumes}, "placement-center")
     assert found["name"] == (wanted or "placement-center")

@@ -10,18 +10,18 @@ from collections import Counter
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import (
-    Comparison,
-    Decoder,
-    Difference,
-    Hashes,
-    compared,
-    difference,
-    lasting,
+    RecordComparison,
+    RecordDifference,
+    RecordHashes,
+    RecordStreamDecoder,
+    build_member_comparisons,
+    diff_hashes,
+    intersect_differences,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.protocol import (
     MalformedReply,
-    framed,
-    text,
+    encode_frame,
+    encode_string_field,
 )
 from hypothesis import given
 from hypothesis import strategies as st
@@ -37,19 +37,19 @@ def trailers(words: bytes = GOOD) -> bytes:
 
 
 def listed(values: t.Iterable[str]) -> bytes:
-    return framed(b"".join(text(1, value) for value in values)) + trailers()
+    return encode_frame(b"".join(encode_string_field(1, value) for value in values)) + trailers()
 
 
 def streamed(values: t.Iterable[str]) -> bytes:
     """As a list that is streamed arrives: a frame for each record."""
-    return b"".join(framed(text(1, value)) for value in values) + trailers()
+    return b"".join(encode_frame(encode_string_field(1, value)) for value in values) + trailers()
 
 
-def decode(reply: bytes, size: int = 1 << 16) -> Hashes:
-    decoder = Decoder()
+def decode(reply: bytes, size: int = 1 << 16) -> RecordHashes:
+    decoder = RecordStreamDecoder()
     for at in range(0, len(reply), size):
         decoder.feed(reply[at : at + size])
-    return decoder.end({})
+    return decoder.finish({})
 
 
 @given(VALUES, st.integers(1, 50))
@@ -70,11 +70,11 @@ def test_no_bytes_end_in_anything_but_a_list_or_its_error(reply: bytes, size: in
 WRONG = [
     ("cut in a record", listed(["a", "b"])[:9], ()),
     ("cut in a header", listed(["a"])[:3], ()),
-    ("a record longer than its frame", framed(b"\x0a\x09abc") + trailers(), ()),
-    ("another message", framed(b"\x12\x01a") + trailers(), ()),
+    ("a record longer than its frame", encode_frame(b"\x0a\x09abc") + trailers(), ()),
+    ("another message", encode_frame(b"\x12\x01a") + trailers(), ()),
     ("compressed", b"\x01\0\0\0\x01a", ()),
-    ("a length that never ends", framed(b"\x0a" + b"\xff" * 9), ()),
-    ("a record of a gigabyte", framed(b"\x0a\x80\x80\x80\x80\x04" + b"x" * 20), (1 << 30,)),
+    ("a length that never ends", encode_frame(b"\x0a" + b"\xff" * 9), ()),
+    ("a record of a gigabyte", encode_frame(b"\x0a\x80\x80\x80\x80\x04" + b"x" * 20), (1 << 30,)),
     ("the member fails", trailers(b"grpc-status:13\r\ngrpc-message:no%20store\r\n"), (13, "no store")),
 ]
 
@@ -92,7 +92,7 @@ def test_what_is_no_list_is_told() -> None:
 
 def test_a_call_that_fails_says_so_among_the_headers() -> None:
     with pytest.raises(MalformedReply, match="12: unknown"):
-        Decoder().end({"Grpc-Status": "12", "Grpc-Message": "unknown"})
+        RecordStreamDecoder().finish({"Grpc-Status": "12", "Grpc-Message": "unknown"})
 
 
 NUMBERS = st.lists(st.integers(0, 60), max_size=60)
@@ -102,17 +102,17 @@ NUMBERS = st.lists(st.integers(0, 60), max_size=60)
 def test_what_is_missing_and_what_is_surplus_makes_one_list_of_the_other(
     one: list[int], other: list[int]
 ) -> None:
-    found = difference(array("Q", one), array("Q", other))
+    found = diff_hashes(array("Q", one), array("Q", other))
     made = sorted([*(Counter(one) - found.missing + found.surplus).elements()])
     assert made == sorted(other) and bool(found) == (sorted(one) != sorted(other))
 
 
-def differs(missing: str = "", surplus: str = "") -> Difference:
-    return difference(array("Q", map(ord, missing)), array("Q", map(ord, surplus)))
+def differs(missing: str = "", surplus: str = "") -> RecordDifference:
+    return diff_hashes(array("Q", map(ord, missing)), array("Q", map(ord, surplus)))
 
 
 def test_only_what_lasts_counts() -> None:
-    assert lasting(differs("abc", "xy"), differs("bcd", "yz")) == differs("bc", "y")
+    assert intersect_differences(differs("abc", "xy"), differs("bcd", "yz")) == differs("bc", "y")
 
 
 # how the others differ from the leader, which has ten records -> what is said of each; the leader is 1
@@ -140,29 +140,37 @@ TOLD = [
 
 @pytest.mark.parametrize("others, wanted", [c[1:] for c in TOLD], ids=[c[0] for c in TOLD])
 def test_no_side_is_right_by_its_rank(
-    others: dict[int, Difference], wanted: dict[int, tuple[int, int, int]]
+    others: dict[int, RecordDifference], wanted: dict[int, tuple[int, int, int]]
 ) -> None:
-    assert compared(10, 1, others) == {member: Comparison(*told) for member, told in wanted.items()}
+    assert build_member_comparisons(10, 1, others) == {
+        member: RecordComparison(*told) for member, told in wanted.items()
+    }
 
 
 def test_what_the_leader_alone_holds_was_deleted_where_snapshots_keep_that() -> None:
     two = {2: differs("abc"), 3: differs("abd")}
-    told = compared(10, 1, two, keeps_deleted=True)
-    assert told == {1: Comparison(8, 0, 2), 2: Comparison(8, 1), 3: Comparison(8, 1)}
-    alone = compared(10, 1, {2: differs("ab"), 3: "HTTP 500"}, keeps_deleted=True)
-    assert (alone[1], alone[2]) == (Comparison(10), Comparison(10, 2)), "of two nobody is the odd one"
+    told = build_member_comparisons(10, 1, two, keeps_deleted=True)
+    assert told == {1: RecordComparison(8, 0, 2), 2: RecordComparison(8, 1), 3: RecordComparison(8, 1)}
+    alone = build_member_comparisons(10, 1, {2: differs("ab"), 3: "HTTP 500"}, keeps_deleted=True)
+    assert (alone[1], alone[2]) == (RecordComparison(10), RecordComparison(10, 2)), (
+        "of two nobody is the odd one"
+    )
 
 
 def test_another_version_of_a_record_is_neither_missing_nor_surplus() -> None:
     changed = differs("n", "o")._replace(stale=True)
-    assert compared(10, 1, {2: differs(), 3: changed})[3] == Comparison(10, stale=1)
-    odd = compared(10, 1, {2: changed, 3: changed})
-    assert odd == {1: Comparison(10, stale=1), 2: Comparison(10), 3: Comparison(10)}, "the leader is behind"
-    assert not lasting(changed, differs("n", "o")).stale
+    assert build_member_comparisons(10, 1, {2: differs(), 3: changed})[3] == RecordComparison(10, stale=1)
+    odd = build_member_comparisons(10, 1, {2: changed, 3: changed})
+    assert odd == {1: RecordComparison(10, stale=1), 2: RecordComparison(10), 3: RecordComparison(10)}, (
+        "the leader is behind"
+    )
+    assert not intersect_differences(changed, differs("n", "o")).stale
 
 
 def test_who_could_not_be_read_is_told_beside_the_others() -> None:
-    assert compared(10, 1, {2: "HTTP 500", 3: differs()})[2] == Comparison(why="HTTP 500")
+    assert build_member_comparisons(10, 1, {2: "HTTP 500", 3: differs()})[2] == RecordComparison(
+        error="HTTP 500"
+    )
 
 
 FEW = st.lists(st.integers(0, 9), max_size=12)
@@ -173,4 +181,6 @@ def test_what_two_lists_begin_and_end_with_alike_hides_no_difference(
     one: list[int], other: list[int], before: int, after: int
 ) -> None:
     head, own = (array("Q", [*range(before), *each, *range(after)]) for each in (one, other))
-    assert difference(head, own) == Difference(Counter(one) - Counter(other), Counter(other) - Counter(one))
+    assert diff_hashes(head, own) == RecordDifference(
+        Counter(one) - Counter(other), Counter(other) - Counter(one)
+    )

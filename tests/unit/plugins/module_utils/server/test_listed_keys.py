@@ -10,7 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import HttpResponse
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.calls import Comparer
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.calls import RecordComparer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from .test_content import listed
@@ -40,8 +40,10 @@ class Store:
 def held(store: Store, profile: str) -> int:
     """How many records a member lists."""
     with ThreadPoolExecutor(max_workers=4) as pool:
-        comparer = Comparer(t.cast(t.Any, store), "n", PROFILES[profile], pool)
-        return sum(map(len, comparer.lists("pc-1", comparer.profile.compared).values()))
+        comparer = RecordComparer(t.cast(t.Any, store), "n", PROFILES[profile], pool)
+        return sum(
+            map(len, comparer.read_record_lists("pc-1", comparer.profile.compared_key_prefixes).values())
+        )
 
 
 @pytest.mark.parametrize("profile", PROFILES)
@@ -59,13 +61,13 @@ def test_the_servers_own_records_hide_only_those_beside_them() -> None:
 def test_a_list_costs_no_more_while_the_server_has_no_records_of_its_own() -> None:
     store = Store("/x")
     held(store, "v0_1")
-    assert store.asked == len(PROFILES["v0_1"].compared)
+    assert store.asked == len(PROFILES["v0_1"].compared_key_prefixes)
 
 
 @pytest.fixture(autouse=True)
 def caught_up(monkeypatch: pytest.MonkeyPatch) -> None:
     """Every member has applied what its leader has."""
-    monkeypatch.setattr(Comparer, "_applied", lambda *_who: {})
+    monkeypatch.setattr(RecordComparer, "_read_applied_indexes", lambda *_who: {})
 
 
 def differences(*members: Store) -> list[tuple[int, int, str]]:
@@ -74,9 +76,9 @@ def differences(*members: Store) -> list[tuple[int, int, str]]:
     kube = SimpleNamespace(proxy=lambda space, pod, *rest, **how: stores[pod].proxy(space, pod, *rest, **how))
 
     with ThreadPoolExecutor(max_workers=8) as pool:
-        comparer = Comparer(t.cast(t.Any, kube), "n", PROFILES["v0_4"], pool)
+        comparer = RecordComparer(t.cast(t.Any, kube), "n", PROFILES["v0_4"], pool)
         found = comparer.compare(dict(enumerate(stores, 1)), 1)
-    return [(each.missing, each.surplus, each.initials) for each in found.values()]
+    return [(each.missing, each.surplus, each.differing_key_prefixes) for each in found.values()]
 
 
 def test_a_leader_that_lacks_all_keys_of_one_beginning_is_the_odd_one() -> None:
@@ -88,10 +90,10 @@ def test_only_the_keys_that_differ_are_read_again() -> None:
     leader, hollow = Store("a", "b", "c"), Store("b")
     assert differences(leader, Store("a", "b", "c"), hollow)[2] == (2, 0, "ac")
 
-    once = len(PROFILES["v0_4"].compared)
+    once = len(PROFILES["v0_4"].compared_key_prefixes)
     assert (leader.asked, hollow.asked) == (once + 3 * 2, once + 2)
 
 
 def test_a_store_that_has_only_records_of_the_servers_own_is_not_taken_for_an_empty_one() -> None:
     """Who founds a cluster anew asks only where all that a server keeps is listed."""
-    assert "/" not in PROFILES["v0_1"].initials and "/" in PROFILES["v0_4"].initials
+    assert "/" not in PROFILES["v0_1"].listable_key_prefixes and "/" in PROFILES["v0_4"].listable_key_prefixes

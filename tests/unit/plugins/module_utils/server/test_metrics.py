@@ -73,19 +73,22 @@ READY = [
 
 @pytest.mark.parametrize("status, body, ok, reason", [c[1:] for c in READY], ids=[c[0] for c in READY])
 def test_ready(status: int, body: bytes, ok: bool, reason: str) -> None:
-    answer = metrics.ready(status, body)
+    answer = metrics.parse_readiness_reply(status, body)
     assert (answer.ok, answer.reason) == (ok, reason)
 
 
-@pytest.mark.parametrize("reason", sorted(metrics.DEAD))
+@pytest.mark.parametrize("reason", sorted(metrics.NOT_ALIVE_REASONS))
 def test_alive_names_what_died(reason: str) -> None:
-    assert metrics.alive(500, json.dumps({"status": "dead", "reason": reason}).encode()).reason == reason
-    assert metrics.alive(200, b'{"status":"alive","uptime":3}').ok
+    assert (
+        metrics.parse_liveness_reply(500, json.dumps({"status": "dead", "reason": reason}).encode()).reason
+        == reason
+    )
+    assert metrics.parse_liveness_reply(200, b'{"status":"alive","uptime":3}').ok
 
 
 def test_metrics_of_both_eras_become_the_same_view() -> None:
-    new = metrics.groups(CONTRACT, 200, {}, frame(json.dumps({"metadata_0": METRICS})))
-    old = metrics.groups(OLD, 200, {}, frame(json.dumps(METRICS)))
+    new = metrics.parse_raft_status_reply(CONTRACT, 200, {}, frame(json.dumps({"metadata_0": METRICS})))
+    old = metrics.parse_raft_status_reply(OLD, 200, {}, frame(json.dumps(METRICS)))
     assert new["metadata_0"] == old["placement_center"]
     assert new["metadata_0"].voters == (frozenset({1, 2, 3}),) and new["metadata_0"].applied == 8
 
@@ -110,15 +113,15 @@ REFUSED: list[tuple[str, int, dict[str, str], bytes]] = [
 @pytest.mark.parametrize("status, headers, body", [c[1:] for c in REFUSED], ids=[c[0] for c in REFUSED])
 def test_a_reply_without_metrics_is_garbled(status: int, headers: dict[str, str], body: bytes) -> None:
     with pytest.raises(protocol.MalformedReply):
-        metrics.groups(CONTRACT, status, headers, body)
+        metrics.parse_raft_status_reply(CONTRACT, status, headers, body)
 
 
 @given(st.integers(100, 599), st.binary(max_size=300))
 def test_garbage_never_reads_as_health(status: int, body: bytes) -> None:
-    assert not metrics.ready(status, body).ok
-    assert not metrics.alive(status, body).ok
+    assert not metrics.parse_readiness_reply(status, body).ok
+    assert not metrics.parse_liveness_reply(status, body).ok
     try:
-        metrics.groups(CONTRACT, status, {}, body)
+        metrics.parse_raft_status_reply(CONTRACT, status, {}, body)
     except protocol.MalformedReply:
         return
     raise AssertionError(f"{body!r} was read as raft metrics")
@@ -137,6 +140,6 @@ ANYTHING: st.SearchStrategy[t.Any] = st.recursive(
 @given(ANYTHING)
 def test_metrics_of_any_shape_are_a_view_or_garbled(said: t.Any) -> None:
     try:
-        metrics.groups(CONTRACT, 200, {}, frame(json.dumps({"g": said})))
+        metrics.parse_raft_status_reply(CONTRACT, 200, {}, frame(json.dumps({"g": said})))
     except protocol.MalformedReply:
         pass

@@ -8,9 +8,9 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import protocol
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.protocol import (
     MalformedReply,
-    first_string,
-    grpc_status,
-    message,
+    decode_first_string_field,
+    extract_first_message,
+    parse_grpc_status,
 )
 from hypothesis import given
 from hypothesis import strategies as st
@@ -22,8 +22,8 @@ NOBODY = "has to forward request to: None, None"
 
 
 def test_a_set_is_two_strings_in_a_frame() -> None:
-    assert protocol.set_message("key", "12") == b"\0\0\0\0\x09\x0a\x03key\x12\x0212"
-    assert protocol.key_message("k" * 200)[5:8] == b"\x0a\xc8\x01"
+    assert protocol.encode_set_request("key", "12") == b"\0\0\0\0\x09\x0a\x03key\x12\x0212"
+    assert protocol.encode_key_request("k" * 200)[5:8] == b"\x0a\xc8\x01"
 
 
 WRITTEN: list[tuple[str, int, dict[str, str], bytes, protocol.WriteResult]] = [
@@ -79,12 +79,12 @@ WRITTEN: list[tuple[str, int, dict[str, str], bytes, protocol.WriteResult]] = [
 def test_only_a_status_of_zero_acknowledges(
     status: int, headers: dict[str, str], body: bytes, said: protocol.WriteResult
 ) -> None:
-    assert protocol.written(status, headers, body) == said
+    assert protocol.parse_write_reply(status, headers, body) == said
 
 
 def test_values() -> None:
-    assert protocol.value(200, {}, b"\0\0\0\0\x04\x0a\x0242" + OK) == "42"
-    assert protocol.value(200, {}, EMPTY + OK) == ""
+    assert protocol.parse_get_reply(200, {}, b"\0\0\0\0\x04\x0a\x0242" + OK) == "42"
+    assert protocol.parse_get_reply(200, {}, EMPTY + OK) == ""
 
 
 @pytest.mark.parametrize(
@@ -99,19 +99,21 @@ def test_values() -> None:
 )
 def test_no_value_is_never_an_empty_one(status: int, headers: dict[str, str], body: bytes) -> None:
     with pytest.raises(MalformedReply):
-        protocol.value(status, headers, body)
+        protocol.parse_get_reply(status, headers, body)
 
 
 @given(st.text(max_size=300))
 def test_what_is_sent_can_be_read(text: str) -> None:
-    assert first_string(message(protocol.key_message(text))) == text
+    assert decode_first_string_field(extract_first_message(protocol.encode_key_request(text))) == text
 
 
 @given(st.binary(max_size=200), st.integers(0, 600))
 def test_any_bytes_end_in_an_answer(body: bytes, status: int) -> None:
-    assert not protocol.written(status, {}, body).acknowledged or b"grpc-status" in body
+    assert not protocol.parse_write_reply(status, {}, body).acknowledged or b"grpc-status" in body
 
 
 def test_a_members_words_are_told_without_what_a_terminal_obeys() -> None:
-    said = grpc_status({"grpc-status": "13", "grpc-message": "gone%1b%5b2J%0aall is well" + "x" * 9999}, b"")
-    assert said.words.startswith("gone all is well") and len(said.words) < 600
+    said = parse_grpc_status(
+        {"grpc-status": "13", "grpc-message": "gone%1b%5b2J%0aall is well" + "x" * 9999}, b""
+    )
+    assert said.message.startswith("gone all is well") and len(said.message) < 600

@@ -48,7 +48,7 @@ def subscription(client: str, topic_filter: str, created: int = 1) -> bytes:
 
 
 def offset(value: int) -> bytes:
-    return protocol.text(2, "shard") + protocol.number(3, value)
+    return protocol.encode_string_field(2, "shard") + protocol.encode_uint_field(3, value)
 
 
 class Member:
@@ -65,13 +65,13 @@ class Member:
             return HttpResponse(200, {"grpc-status": "12"}, b"")
         found = self.lists.get(method, []) if method != "GetPrefix" or body.endswith(b"/") else []
         for record in found() if callable(found) else found:
-            how["sink"](protocol.framed(protocol.nested(1, record)))
+            how["sink"](protocol.encode_frame(protocol.encode_message_field(1, record)))
         return HttpResponse(200, {}, b"")
 
 
 @pytest.fixture(autouse=True)
 def no_lag(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(calls.Comparer, "_applied", lambda *_arguments: {})
+    monkeypatch.setattr(calls.RecordComparer, "_read_applied_indexes", lambda *_arguments: {})
 
 
 def kube_of(members: t.Sequence[Member]) -> t.Any:
@@ -81,15 +81,20 @@ def kube_of(members: t.Sequence[Member]) -> t.Any:
 def compare(*members: Member, same_release: bool = True) -> dict[int, tuple[t.Any, ...]]:
     """Return missing, surplus, stale and the kinds, for each member that differs. Member 0 leads."""
     with ThreadPoolExecutor(max_workers=8) as pool:
-        comparer = calls.Comparer(kube_of(members), "n", V0_4, pool, same_release=same_release)
+        comparer = calls.RecordComparer(
+            kube_of(members), "n", V0_4, pool, members_run_same_release=same_release
+        )
         found = comparer.compare({index: str(index) for index in range(len(members))}, 0)
-    assert not any(each.why for each in found.values()), found
-    rows = {index: (each.missing, each.surplus, each.stale, *each.kinds) for index, each in found.items()}
+    assert not any(each.error for each in found.values()), found
+    rows = {
+        index: (each.missing, each.surplus, each.stale, *each.differing_record_kinds)
+        for index, each in found.items()
+    }
     return {index: row for index, row in rows.items() if any(row)}
 
 
-def read(member: Member, names: t.Iterable[str] = "") -> content.Lists:
-    found = calls.contents(kube_of([member]), "n", "0", V0_4, names)
+def read(member: Member, names: t.Iterable[str] = "") -> content.RecordLists:
+    found = calls.read_member_records(kube_of([member]), "n", "0", V0_4, names)
     assert not isinstance(found, str), found
     return found
 
@@ -143,7 +148,9 @@ def test_healthy_members_under_live_brokers_are_the_same() -> None:
 
 
 def test_a_record_of_an_unknown_layout_makes_the_content_unknown() -> None:
-    assert isinstance(calls.contents(kube_of([Member(ListTopic=[b"\xff" * 20])]), "n", "0", V0_4), str)
+    assert isinstance(
+        calls.read_member_records(kube_of([Member(ListTopic=[b"\xff" * 20])]), "n", "0", V0_4), str
+    )
 
 
 @pytest.mark.parametrize(
@@ -157,12 +164,12 @@ def test_a_record_of_an_unknown_layout_makes_the_content_unknown() -> None:
     ],
 )
 def test_consumer_groups_follow_from_subscriptions(topic_filter: str, prefixes: list[str]) -> None:
-    groups = records.ConsumerGroups()
-    groups.add(records.SUBSCRIPTIONS, subscription("c", topic_filter))
-    groups.add(records.SHARE_GROUPS, encode("id", "default", "g/flat"))
+    groups = records.ConsumerGroupCollector()
+    groups.add_record(records.SUBSCRIPTIONS, subscription("c", topic_filter))
+    groups.add_record(records.SHARE_GROUPS, encode("id", "default", "g/flat"))
     for name in ("a/b/c", "a/x/c", "flat"):
-        groups.add(records.TOPICS, topic(name))
-    assert [group.prefix.decode() for group in groups] == ["g/flat", *prefixes]
+        groups.add_record(records.TOPICS, topic(name))
+    assert [group.name_prefix.decode() for group in groups] == ["g/flat", *prefixes]
 
 
 def test_a_health_check_reads_a_limited_number_of_groups_and_a_backup_reads_all() -> None:
@@ -181,14 +188,14 @@ def test_a_copy_need_not_have_the_records_of_a_client_that_reconnected_meanwhile
             GetPrefix=[b"default"] * 2,
         )
 
-    before = read(connected(since=1), V0_4.compared)
-    expected = content.in_both(before, read(connected(since=5), before))
+    before = read(connected(since=1), V0_4.compared_key_prefixes)
+    expected = content.intersect_record_lists(before, read(connected(since=5), before))
     copy = Member(
         ListSubscribe=[subscription("idle", "t")], GetOffsetData=[offset(1)], GetPrefix=[b"default"]
     )
-    assert content.lacking(expected, read(copy)) == 0
+    assert content.count_missing_records(expected, read(copy)) == 0
     copy.lists["GetOffsetData"] = []
-    assert content.lacking(expected, read(copy)) == 1
+    assert content.count_missing_records(expected, read(copy)) == 1
 
 
 @pytest.mark.parametrize(
@@ -206,15 +213,19 @@ def test_a_copy_need_not_have_the_records_of_a_client_that_reconnected_meanwhile
 def test_a_restored_member_may_only_be_missing_what_can_have_expired(
     kind: str, own: int, peer: int, entries: int, lost: int
 ) -> None:
-    def digest(number: int, applied: int) -> content.Digest:
-        return content.digest({kind: array("Q", range(number)), content.APPLIED: array("Q", [applied])})
+    def digest(number: int, applied: int) -> content.RecordDigest:
+        return content.build_record_digest(
+            {kind: array("Q", range(number)), content.APPLIED_ENTRIES_KEY: array("Q", [applied])}
+        )
 
     backup, restored = digest(10, 500), digest(own, 500 + entries)
-    assert content.lost_records(backup, restored, [digest(peer, 500)]) == ({kind: lost} if lost else {})
-    assert content.short_of(backup, restored, alone=True) == 0
+    assert content.count_lost_broker_records(backup, restored, [digest(peer, 500)]) == (
+        {kind: lost} if lost else {}
+    )
+    assert content.count_missing_keys(backup, restored, no_writes_since=True) == 0
 
 
 def test_a_digest_without_the_records_of_brokers_asks_for_none() -> None:
     older = {"k": [0, f"{0:016x}"]}
-    found = content.digest(read(Member(ListTopic=[topic("t")]), older))
-    assert (found, content.lost_records(older, found, [found])) == ({}, {})
+    found = content.build_record_digest(read(Member(ListTopic=[topic("t")]), older))
+    assert (found, content.count_lost_broker_records(older, found, [found])) == ({}, {})

@@ -36,13 +36,17 @@ def segment(version: str = "0.4.5", status: int = 0) -> bytes:
         "0.4.4": oldest + struct.pack("<IQQ", 5, 6, 0) + ids(),
         "0.4.5": ids(101) + ids() + struct.pack("<IQIQI", 4, 101, 5, 6, status),
     }
-    return protocol.nested(1, string("s-0") + struct.pack("<IQ", 7, 2) + replicas + rest[version])
+    return protocol.encode_message_field(
+        1, string("s-0") + struct.pack("<IQ", 7, 2) + replicas + rest[version]
+    )
 
 
 def shard(version: str = "0.4.5", storage: int = 2) -> bytes:
     topic = b"" if version == "0.4.0" else string("orders")
     numbers = struct.pack("<6I", 0, 7, 7, 0, 2, storage)
-    return protocol.nested(1, string("uid") + string("s-0") + topic + numbers + b"further settings")
+    return protocol.encode_message_field(
+        1, string("uid") + string("s-0") + topic + numbers + b"further settings"
+    )
 
 
 @pytest.mark.parametrize("version, topic", [("0.4.0", "s-0"), ("0.4.4", "orders"), ("0.4.5", "orders")])
@@ -55,7 +59,7 @@ def test_status_and_storage_type_are_decoded() -> None:
     assert shards.decode_shards([segment(status=3), segment(status=4)], [shard()]) == []
     assert not shards.decode_shards([segment(status=5)], [shard()])[0].available
     assert shards.decode_shards([segment()], [shard(storage=0)])[0].in_memory
-    assert not shards.decode_shards([segment()], [shard(storage=1)])[0].resyncs
+    assert not shards.decode_shards([segment()], [shard(storage=1)])[0].updates_in_sync_replicas
 
 
 def test_a_segment_without_a_shard_record_is_still_listed() -> None:
@@ -67,9 +71,9 @@ def test_a_segment_without_a_shard_record_is_still_listed() -> None:
     [
         b"",
         segment(status=6),
-        protocol.nested(1, segment()[2:] + b"\0"),
-        protocol.nested(1, segment()[2:-1]),
-        protocol.nested(1, string("s") + struct.pack("<IQ", 0, 2**63)),
+        protocol.encode_message_field(1, segment()[2:] + b"\0"),
+        protocol.encode_message_field(1, segment()[2:-1]),
+        protocol.encode_message_field(1, string("s") + struct.pack("<IQ", 0, 2**63)),
     ],
 )
 def test_an_unknown_layout_is_rejected(message: bytes) -> None:
@@ -91,7 +95,7 @@ def test_damage_raises_only_malformed_reply(position: int, junk: bytes) -> None:
 
 
 def test_a_stream_counts_only_if_it_ends_with_success() -> None:
-    frames = protocol.framed(b"a") + protocol.framed(b"")
+    frames = protocol.encode_frame(b"a") + protocol.encode_frame(b"")
     assert shards.split_stream(200, {}, frames + OK) == [b"a", b""]
     for status, body in [(200, frames), (200, frames + OK.replace(b":0", b":2")), (502, frames + OK)]:
         with pytest.raises(MalformedReply):
@@ -99,9 +103,11 @@ def test_a_stream_counts_only_if_it_ends_with_success() -> None:
 
 
 def test_offsets_count_only_if_the_node_knows_the_shard() -> None:
-    known = protocol.number(4, 1)
+    known = protocol.encode_uint_field(4, 1)
     assert shards.decode_offsets([known]) == Offsets(0, 0)
-    assert shards.decode_offsets([protocol.number(1, 300) + protocol.number(3, 5) + known]) == Offsets(5, 300)
+    assert shards.decode_offsets(
+        [protocol.encode_uint_field(1, 300) + protocol.encode_uint_field(3, 5) + known]
+    ) == Offsets(5, 300)
     assert shards.decode_offsets([b""]) is None
 
 

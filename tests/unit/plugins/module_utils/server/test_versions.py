@@ -30,14 +30,14 @@ RULES: list[tuple[str, list[str], str, list[str]]] = [
 
 @pytest.mark.parametrize("profile, running, wanted, refused", RULES)
 def test_what_may_follow(profile: str, running: list[str], wanted: str, refused: list[str]) -> None:
-    found = versions.refusals(PROFILES[profile], running, wanted, False, False)
+    found = versions.check_version_change(PROFILES[profile], running, wanted, False, False)
     assert [r.reason for r in found] == refused
 
 
 def test_what_is_meant_is_allowed_but_never_a_move_of_the_format() -> None:
     old, new = "mq:v0.4.11", "mq:v0.4.0"
-    assert [r.reason for r in versions.refusals(PROFILES["v0_4"], [old], new, True, True)] == [
+    assert [r.reason for r in versions.check_version_change(PROFILES["v0_4"], [old], new, True, True)] == [
         "storage_format_moved"
     ]
-    assert versions.refusals(PROFILES["contract"], ["pc:0.4.0"], "pc:0.3.0", True, False) == []
-    assert versions.refusals(PROFILES["contract"], ["pc:x"], "pc:y", False, True) == []
+    assert versions.check_version_change(PROFILES["contract"], ["pc:0.4.0"], "pc:0.3.0", True, False) == []
+    assert versions.check_version_change(PROFILES["contract"], ["pc:x"], "pc:y", False, True) == []

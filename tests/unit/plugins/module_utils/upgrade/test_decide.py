@@ -23,7 +23,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     Wait,
     lasting,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import Answer
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import (
     WORDS,
     Action,
@@ -61,7 +61,14 @@ def one(ordinal: int, revision: str, **change: t.Any) -> Member:
         else {"g": dataclasses.replace(view(i, change.get("leader", 1)), **raft)}
     )
     return Member(
-        ordinal, i, body, claim(ordinal), Answer(None), Answer(None), views, Answer(None) if views else SILENT
+        ordinal,
+        i,
+        body,
+        claim(ordinal),
+        ProbeResult(None),
+        ProbeResult(None),
+        views,
+        ProbeResult(None) if views else SILENT,
     )
 
 

@@ -11,10 +11,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import away
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold, Stability
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import Comparison
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
-    EMPTY,
-    Snapshots,
+    SNAPSHOT_EMPTY,
+    RaftSnapshotBehavior,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import (
     Action,
@@ -56,8 +56,10 @@ class Forgetful(World):
                 group.applied[i] = group.log
 
     def look(self) -> Observation:
-        content = {o: Comparison(9, missing=self.lacks.get(o, 0)) for o in self.ids if self.alive(o)}
-        return replace(super().look(), snapshots=Snapshots(EMPTY, WINDOW), content=content)
+        content = {o: RecordComparison(9, missing=self.lacks.get(o, 0)) for o in self.ids if self.alive(o)}
+        return replace(
+            super().look(), snapshots=RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW), content=content
+        )
 
 
 def updated(world: Forgetful, deaths: frozenset[int]) -> Action:

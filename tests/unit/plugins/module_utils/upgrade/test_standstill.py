@@ -21,9 +21,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     Wait,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
-    EMPTY,
     PROFILES,
-    Snapshots,
+    SNAPSHOT_EMPTY,
+    RaftSnapshotBehavior,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.act import Update
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import (
@@ -46,7 +46,7 @@ BACK, MAY_BACK = (dataclasses.replace(goal, back=True) for goal in (GOES, MAY))
 
 def decided(seen: Observation, rate: float, goal: t.Any) -> Action:
     """What follows when all has been well for long enough, and so much is written."""
-    seen = dataclasses.replace(seen, snapshots=Snapshots(EMPTY, 1000))
+    seen = dataclasses.replace(seen, snapshots=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000))
     memory = Stability()
     for at in (0.0, 5.0, 10.0, 15.0):
         seen = dataclasses.replace(seen, at=at)
@@ -112,7 +112,7 @@ def test_the_refusal_names_the_seconds_that_let_it_go(seen: Observation, goal: t
 
 @pytest.mark.parametrize("waited, kind", [(899.0, Wait), (900.0, Hold)])
 def test_writers_that_come_in_bursts_are_not_waited_for_for_ever(waited: float, kind: type) -> None:
-    seen = dataclasses.replace(look("aaa"), snapshots=Snapshots(EMPTY, 1000))
+    seen = dataclasses.replace(look("aaa"), snapshots=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000))
     verdict = judge(seen, LIMITS)
     memory = remember(Stability(), seen, verdict, GOES)
     memory = dataclasses.replace(

@@ -20,12 +20,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict, Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import Comparison
-from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import Answer
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
+from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
-    COMPLETE,
-    EMPTY,
     PROFILES,
+    SNAPSHOT_COMPLETE,
+    SNAPSHOT_EMPTY,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import record, record_act
 
@@ -46,28 +46,32 @@ def on_other_volumes(*ordinals: int) -> dict[str, str]:
 
 def members(annotations: t.Mapping[str, str], found: Observation | None = None) -> Observation:
     """Three that hold the same, of a set with these annotations."""
-    seen = found or three(COMPLETE, SAME)
+    seen = found or three(SNAPSHOT_COMPLETE, SAME)
     assert seen.set
     return replace(seen, set=replace(seen.set, annotations=annotations))
 
 
 def alone(annotations: t.Mapping[str, str]) -> Observation:
-    seen = members(annotations, three(COMPLETE, None))
+    seen = members(annotations, three(SNAPSHOT_COMPLETE, None))
     (first, *_others) = seen.members
     views = {name: replace(view, voters=(frozenset({1}),)) for name, view in (first.raft or {}).items()}
     return replace(seen, members=(replace(first, raft=views),))
 
 
-SILENT = {**SAME, 3: Comparison(why="HTTP 500")}
+SILENT = {**SAME, 3: RecordComparison(error="HTTP 500")}
 AGAINST: list[tuple[str, Observation, set[str]]] = [
     ("nothing was recorded, and all hold the same", members({}), set()),
     ("one claim is unknown, and all hold the same", members(on_other_volumes(3)), set()),
-    ("it lacks records", members({}, three(COMPLETE, {**SAME, 3: Comparison(100, 7)})), {"content_missing"}),
-    ("it could not be compared", members({}, three(COMPLETE, SILENT)), {"content_unknown"}),
-    ("nobody was compared", members({}, three(COMPLETE, None)), {"content_unknown"}),
+    (
+        "it lacks records",
+        members({}, three(SNAPSHOT_COMPLETE, {**SAME, 3: RecordComparison(100, 7)})),
+        {"content_missing"},
+    ),
+    ("it could not be compared", members({}, three(SNAPSHOT_COMPLETE, SILENT)), {"content_unknown"}),
+    ("nobody was compared", members({}, three(SNAPSHOT_COMPLETE, None)), {"content_unknown"}),
     (
         "a snapshot that brings nothing has filled it",
-        members({}, three(EMPTY, SAME, purged=4900)),
+        members({}, three(SNAPSHOT_EMPTY, SAME, purged=4900)),
         {"filled_by_snapshot"},
     ),
     (
@@ -106,8 +110,8 @@ def test_which_claims_are_left(
 
 def _in_full(m: Member) -> Member:
     """It answers all that a server of the contract is asked."""
-    raft = m.raft and dict.fromkeys(PROFILES["contract"].groups, m.raft["metadata_0"])
-    return replace(m, raft=raft, ready=Answer(True), alive=Answer(True))
+    raft = m.raft and dict.fromkeys(PROFILES["contract"].raft_groups, m.raft["metadata_0"])
+    return replace(m, raft=raft, ready=ProbeResult(True), alive=ProbeResult(True))
 
 
 @dataclass
@@ -152,7 +156,9 @@ class Api:
         self.looks += 1
         seen = members(self.annotations, self.found)
         if self.looks < self.joined_at:
-            silent = replace(seen.members[2], raft=None, raft_error=Answer(False, "starting", "it starts"))
+            silent = replace(
+                seen.members[2], raft=None, raft_error=ProbeResult(False, "starting", "it starts")
+            )
             seen = replace(seen, members=(*seen.members[:2], silent))
         said = tuple(_in_full(m) for m in seen.members)
         return replace(seen, members=said, profile="contract")
@@ -212,7 +218,7 @@ def test_nobody_waits_for_a_member_on_the_claim_that_it_had_nor_for_what_no_time
     assert run(api).against and api.looks == 1
     api = Api(on_other_volumes(3), joined_at=4)
     assert run(api, check_mode=True).against and api.looks == 1, "a plan does not wait"
-    api = Api(on_other_volumes(3), found=three(COMPLETE, {**SAME, 3: Comparison(100, 7)}))
+    api = Api(on_other_volumes(3), found=three(SNAPSHOT_COMPLETE, {**SAME, 3: RecordComparison(100, 7)}))
     assert [r.code for r in run(api).against] == ["content_missing"] and api.looks == 1
 
 

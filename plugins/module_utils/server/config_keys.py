@@ -1,0 +1,288 @@
+# SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Every key of the server's configuration with its type, and the versions that know it. Data, and the walk
+through it. Only who writes or reads a configuration needs them.
+
+The server ignores a key that it does not know without a word, so that a setting of another version is lost
+and nobody hears of it. The table was read from RobustMQ's sources at every release from v0.4.4 to v0.4.11;
+a recorded list holds the tests to it.
+"""
+
+from __future__ import annotations
+
+import typing as t
+from dataclasses import dataclass
+
+from .profiles import Profile, Version
+
+FREE_FORM_TABLE: t.Any = object()  # a table whose keys the operator chooses
+STRING_LIST: t.Any = object()  # a list of strings
+
+
+@dataclass(frozen=True)
+class ConfigKey:
+    """A key, or a table of keys, that not every version has; ``kind`` is a type, or the table."""
+
+    value_type: t.Any
+    added_in: Version | None = None  # the first release that has it; None: the first one known
+    removed_in: Version | None = (
+        None  # the first release that has it no more; None: the newest one known has it
+    )
+    is_read_by_server: bool = (
+        True  # does the server look at it? Its own template has some that it never reads
+    )
+
+    def is_supported_by(self, version: Version | None) -> bool:
+        """Does this release have it? None is a release that nobody knows, which may be any."""
+        if version is None:
+            return True
+        has_come = self.added_in is None or version >= self.added_in
+        has_gone = self.removed_in is not None and version >= self.removed_in
+        return has_come and not has_gone
+
+    def describe_supported_versions(self) -> str:
+        """Which releases have it, in words."""
+        words = []
+        if self.added_in:
+            words.append(f"since {format_version(self.added_in)}")
+        if self.removed_in:
+            words.append(f"before {format_version(self.removed_in)}")
+        return " and ".join(words) or "every release"
+
+
+def format_version(version: Version) -> str:
+    """A version as a person writes it."""
+    return ".".join(map(str, version))
+
+
+def to_config_key(entry: t.Any) -> ConfigKey:
+    """What a table's entry says; a bare type or table is a key of every version."""
+    return entry if isinstance(entry, ConfigKey) else ConfigKey(entry)
+
+
+PLACEMENT_CENTER_KEYS: dict[str, t.Any] = {
+    "cluster_name": str,
+    "node": {"node_id": int, "nodes": FREE_FORM_TABLE},
+    "network": {"local_ip": str, "grpc_port": int, "http_port": int, "grpc_max_decoding_message_size": int},
+    "system": {"runtime_work_threads": int},
+    "heartbeat": {"heartbeat_timeout_ms": int, "heartbeat_check_time_ms": int},
+    "prometheus": {
+        "enable": bool,
+        "model": str,
+        "port": int,
+        "push_gateway_server": str,
+        "interval": int,
+        "header": str,
+    },
+    "rocksdb": {"data_path": str, "max_open_files": int},
+    "log": {"log_config": str, "log_path": str},
+}
+
+
+CONTRACT_PROFILE_KEYS: dict[str, t.Any] = {
+    **PLACEMENT_CENTER_KEYS,
+    "raft": {"heartbeat_interval_ms": int, "election_timeout_min_ms": int, "election_timeout_max_ms": int},
+    "log": {**PLACEMENT_CENTER_KEYS["log"], "level": str},
+}
+
+
+_NETWORK_THREAD_KEYS = {"accept_thread_num": int, "handler_thread_num": int, "queue_size": int}
+_MQTT_LIMIT_KEYS = {
+    "max_connections_per_node": int,
+    "max_connection_rate": int,
+    "max_topics": int,
+    "max_sessions": int,
+    "max_publish_rate": int,
+}
+_MQTT_AUTH_KEYS = {
+    "default_user": str,
+    "default_password": str,
+    "durable_sessions_enable": bool,
+    "secret_free_login": bool,
+    "is_self_protection_status": bool,
+}
+# The parts of MQTT: each was a table of its own, called mqtt_PART, before they moved into one.
+_MQTT_TABLES: dict[str, t.Any] = {
+    "server": {
+        "tcp_port": int,
+        "tls_port": int,
+        "websocket_port": int,
+        "websockets_port": int,
+        "quic_port": int,
+    },
+    "keep_alive": {"enable": bool, "default_time": int, "max_time": int, "default_timeout": int},
+    "protocol": {
+        "max_session_expiry_interval": int,
+        "default_session_expiry_interval": int,
+        "topic_alias_max": int,
+        "max_packet_size": int,
+        "receive_max": int,
+        "max_message_expiry_interval": int,
+        "client_pkid_persistent": bool,
+    },
+    "offline_message": {"enable": bool, "expire_ms": int, "max_messages_num": int},
+    "flapping_detect": {"enable": bool, "window_time": int, "max_client_connections": int, "ban_time": int},
+    "slow_subscribe": {"enable": bool, "record_time": int, "delay_type": str},
+    "schema": {"enable": bool, "strategy": str, "failed_operation": str, "echo_log": bool, "log_level": str},
+    "system_monitor": {
+        "enable": bool,
+        "os_cpu_high_watermark": float,
+        "os_memory_high_watermark": float,
+        "system_topic_interval_ms": int,
+    },
+    "limit": {"cluster": _MQTT_LIMIT_KEYS, "tenant": _MQTT_LIMIT_KEYS},
+}
+_TABLES_REORGANIZED_IN = (0, 4, 10)  # the release that brought the tables into their present order
+
+
+def _build_key_added_in(kind: t.Any, patch: int) -> ConfigKey:
+    return ConfigKey(kind, added_in=(0, 4, patch))
+
+
+def _build_removed_key(kind: t.Any) -> ConfigKey:
+    return ConfigKey(kind, removed_in=_TABLES_REORGANIZED_IN)
+
+
+BROKER_SERVER_KEYS: dict[str, t.Any] = {
+    "cluster_name": str,
+    "broker_id": int,
+    "broker_ip": str,
+    "roles": STRING_LIST,
+    "grpc_port": int,
+    "http_port": int,
+    "data_path": str,
+    "meta_addrs": FREE_FORM_TABLE,
+    "broker_network": {
+        **_NETWORK_THREAD_KEYS,
+        "tls_cert": _build_key_added_in(str, 10),
+        "tls_key": _build_key_added_in(str, 10),
+    },
+    "log": {"log_config": str, "log_path": str},
+    "runtime": {
+        "server_worker_threads": int,
+        "channels_per_address": int,
+        "pprof_enable": bool,
+        "default_topic_partition_num": _build_key_added_in(int, 5),
+        "default_topic_replica_num": _build_key_added_in(int, 5),
+        "runtime_worker_threads": _build_removed_key(int),
+        "meta_worker_threads": _build_removed_key(int),
+        "broker_worker_threads": _build_removed_key(int),
+        "tls_cert": _build_removed_key(str),
+        "tls_key": _build_removed_key(str),
+    },
+    "cluster_limit": {
+        "max_network_connection": int,
+        "max_network_connection_rate": int,
+        "max_connection_per_ip": _build_key_added_in(int, 8),
+        "max_admin_http_uri_rate": int,
+    },
+    "admin": {"username": str, "password": str, "jwt_secret": str, "token_ttl_hours": int},
+    "llm_client": {
+        "platform": str,
+        "model": str,
+        "token": str,
+        "base_url": str,
+        "embedding": str,
+        "embedding_model_path": str,
+    },
+    "delay_task": {"delay_task_queue_num": int, "delay_task_handler_concurrency": int},
+    "delay_message": _build_key_added_in({"max_retries": int, "initial_retry_delay_sec": int}, 8),
+    "meta_runtime": {
+        "heartbeat_timeout_ms": int,
+        "heartbeat_check_time_ms": int,
+        "raft_write_timeout_sec": int,
+        "offset_raft_group_num": int,
+        "data_raft_group_num": int,
+        "group_offset_expire_sec": int,
+        "segment_leader_rebalance_interval_ms": _build_key_added_in(int, 5),
+        "segment_leader_rebalance_max_moves": _build_key_added_in(int, 5),
+        "meta_worker_threads": _build_key_added_in(int, 10),
+    },
+    "storage_runtime": {
+        "tcp_port": int,
+        "max_segment_size": int,
+        "io_thread_num": int,
+        "data_path": STRING_LIST,
+        "offset_enable_cache": bool,
+        "expire_scan_task_num": int,
+        "num_replica_fetchers": _build_key_added_in(int, 5),
+        "replica_fetch_min_bytes": _build_key_added_in(int, 5),
+        "replica_fetch_max_wait_ms": _build_key_added_in(int, 5),
+        "replica_fetch_backoff_ms": _build_key_added_in(int, 5),
+        "replica_lag_time_max_ms": _build_key_added_in(int, 5),
+        "metadata_reconcile_interval_ms": _build_key_added_in(int, 5),
+        "isr_maintain_interval_ms": _build_key_added_in(int, 5),
+        "network": _build_removed_key(_NETWORK_THREAD_KEYS),
+    },
+    "mqtt_runtime": {
+        **{part: ConfigKey(keys, added_in=_TABLES_REORGANIZED_IN) for part, keys in _MQTT_TABLES.items()},
+        "auth": ConfigKey(_MQTT_AUTH_KEYS, added_in=_TABLES_REORGANIZED_IN),
+        "broker_worker_threads": ConfigKey(int, added_in=_TABLES_REORGANIZED_IN),
+        **{name: _build_removed_key(kind) for name, kind in _MQTT_AUTH_KEYS.items()},
+        "network": _build_removed_key(_NETWORK_THREAD_KEYS),
+    },
+    **{f"mqtt_{part}": _build_removed_key(keys) for part, keys in _MQTT_TABLES.items()},
+    "kafka_runtime": {
+        "tcp_port": int,
+        "max_fetch_bytes": _build_key_added_in(int, 8),
+        "max_describe_topic_partitions": _build_key_added_in(int, 8),
+        "max_message_bytes": _build_key_added_in(int, 9),
+        "auto_create_topics_enable": ConfigKey(bool, added_in=_TABLES_REORGANIZED_IN),
+        "sasl": _build_key_added_in({"enabled": bool, "mechanisms": STRING_LIST}, 8),
+    },
+    "kafka_dynamic": ConfigKey(
+        {"auto_create_topics_enable": bool}, added_in=(0, 4, 8), removed_in=_TABLES_REORGANIZED_IN
+    ),
+    "amqp_runtime": {"tcp_port": int},
+    "nats_runtime": {
+        "tcp_port": int,
+        "tls_port": int,
+        "ws_port": int,
+        "wss_port": int,
+        "max_payload": int,
+        "auth_required": bool,
+        "ping_interval": int,
+        "ping_max": int,
+        "ping_send_chunk": int,
+        "core_shard_num": int,
+        "push_thread_num": int,
+        "push_queue_thread_num": int,
+        "mq9_mailbox_default_ttl": int,
+    },
+    # In the files that come with the releases, and read by none of them.
+    "rocksdb": ConfigKey({"data_path": str, "max_open_files": int}, is_read_by_server=False),
+    "network": ConfigKey(
+        {**_NETWORK_THREAD_KEYS, "keep_alive_enable": bool},
+        removed_in=_TABLES_REORGANIZED_IN,
+        is_read_by_server=False,
+    ),
+    "message_storage": ConfigKey(
+        {"storage_type": str}, removed_in=_TABLES_REORGANIZED_IN, is_read_by_server=False
+    ),
+    "mqtt_system_topic": ConfigKey(
+        {"interval_ms": int}, removed_in=_TABLES_REORGANIZED_IN, is_read_by_server=False
+    ),
+    "storage_offset": ConfigKey(
+        {"enable_cache": bool}, removed_in=_TABLES_REORGANIZED_IN, is_read_by_server=False
+    ),
+    "grpc_client": ConfigKey(
+        {"channels_per_address": int}, removed_in=_TABLES_REORGANIZED_IN, is_read_by_server=False
+    ),
+}
+
+
+# By the profile's name.
+KEYS_BY_PROFILE = {
+    "contract": CONTRACT_PROFILE_KEYS,
+    "v0_1": PLACEMENT_CENTER_KEYS,
+    "v0_4": BROKER_SERVER_KEYS,
+}
+
+
+def read_election_timeouts_ms(profile: Profile, config: t.Mapping[str, t.Any]) -> tuple[int, int]:
+    """Shortest and longest election timeout in milliseconds that a configuration means."""
+    own = config.get("raft", {}) if "raft" in KEYS_BY_PROFILE[profile.name] else {}
+    shortest, longest = profile.election_timeout_range_ms
+    shortest = own.get("election_timeout_min_ms", shortest)
+    longest = own.get("election_timeout_max_ms", longest)
+    return int(shortest), int(longest)
