@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from .aliases import Object, Options
-from .cluster.names import controller_refusals
+from .cluster.names import check_no_controller_owner
 from .errors import raise_first
 from .k8s.client import Kube
 
@@ -51,7 +51,7 @@ def connect(params: Options, read_only: bool) -> Kube:
     def reject_controlled(kind: str, obj: Object) -> None:
         meta = obj["metadata"]
         if (kind, meta.get("namespace"), meta["name"]) == managed:
-            raise_first(controller_refusals(obj))
+            raise_first(check_no_controller_owner(obj))
 
     if not read_only:
         kube.on_object_read = reject_controlled

@@ -9,11 +9,11 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from .aliases import Object
-from .cluster.dress import LABELS_SPEC
-from .cluster.inheritance import DefaultsInjector
-from .cluster.names import AUTO, choose_profile
+from .cluster.defaults_injector import DefaultsInjector
+from .cluster.names import AUTO_PROFILE, choose_profile
+from .cluster.object_defaults import LABELS_SPEC
 from .cluster.observe import Observer
-from .cluster.raft import Limits
+from .cluster.raft import HealthLimits
 from .connection import connect
 from .k8s.client import Kube
 from .progress import Progress
@@ -22,7 +22,7 @@ from .server.profiles import PROFILES, Profile
 CLUSTER_SPEC: dict[str, t.Any] = {
     "namespace": {"type": "str", "default": "robustmq"},
     "name": {"type": "str", "default": "placement-center"},
-    "profile": {"type": "str", "default": AUTO, "choices": [AUTO, *sorted(PROFILES)]},
+    "profile": {"type": "str", "default": AUTO_PROFILE, "choices": [AUTO_PROFILE, *sorted(PROFILES)]},
     "request_timeout": {"type": "int", "default": 5},
 }
 
@@ -87,8 +87,8 @@ class ModuleContext:
         settings.setdefault("measure", False)
         return Observer(self.kube, self.namespace, self.name, profile or self.profile, **settings)
 
-    def health_limits(self, profile: Profile | None = None) -> Limits:
+    def health_limits(self, profile: Profile | None = None) -> HealthLimits:
         """Return the limits from ``max_lag`` and ``min_free_percent``, if the module has them."""
-        max_lag = self.params.get("max_lag", Limits.max_lag)
+        max_lag = self.params.get("max_lag", HealthLimits.max_lag)
         min_free_percent = self.params.get("min_free_percent") or 0
-        return Limits(max_lag, (profile or self.profile).quorum_ack_stale_ms, min_free_percent)
+        return HealthLimits(max_lag, (profile or self.profile).quorum_ack_stale_ms, min_free_percent)

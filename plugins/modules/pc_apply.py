@@ -171,7 +171,7 @@ refusals:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import dress
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import object_defaults
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
     bootstrap_run,
     settings,
@@ -191,7 +191,7 @@ SPEC: dict[str, t.Any] = {
     "record_claims": {"type": "bool", "default": False},
     **bootstrap_run.SPEC,
     **settings.PARTS_SPEC,
-    **dress.LABELS_SPEC,
+    **object_defaults.LABELS_SPEC,
 }
 
 

@@ -210,7 +210,9 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import plan
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.methods import METHODS
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.run import back_up
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import DRESS_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
+    OBJECT_DEFAULTS_SPEC,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import MOVER_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
@@ -226,7 +228,7 @@ SPEC: dict[str, t.Any] = {
     "keep_daily": {"type": "int", "default": 0},
     "keep_weekly": {"type": "int", "default": 0},
     **MOVER_SPEC,
-    **DRESS_SPEC,
+    **OBJECT_DEFAULTS_SPEC,
 }
 
 

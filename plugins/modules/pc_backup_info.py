@@ -97,13 +97,15 @@ reason:
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.listing import (
     list_backups,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import DRESS_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
+    OBJECT_DEFAULTS_SPEC,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import (
     MOVER_SPEC,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
-SPEC = {**MOVER_SPEC, **DRESS_SPEC}
+SPEC = {**MOVER_SPEC, **OBJECT_DEFAULTS_SPEC}
 
 
 def main() -> None:

@@ -105,7 +105,9 @@ reason:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import DRESS_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
+    OBJECT_DEFAULTS_SPEC,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import MOVER_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.drill_run import run_drill
@@ -116,7 +118,7 @@ SPEC: dict[str, t.Any] = {
     **STABLE_SECONDS_SPEC,
     "scratch": {"type": "str", "default": ""},
     **MOVER_SPEC,
-    **DRESS_SPEC,
+    **OBJECT_DEFAULTS_SPEC,
 }
 
 

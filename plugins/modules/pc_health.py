@@ -250,23 +250,23 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils import c
 compat.avoid_double_compilation()  # most of the time of a look is that of its imports
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import (
-    AUTO,
-    FULL,
-    OFF,
+    COMPARE_AUTO,
+    COMPARE_FULL,
+    COMPARE_OFF,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import LAG_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import MAX_LAG_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.status.health import check_health
 from ansible_collections.robustmq.placement_center.plugins.module_utils.timing import STUCK_TIMEOUT_SPEC
 
 SPEC: dict[str, t.Any] = {
-    **LAG_SPEC,
+    **MAX_LAG_SPEC,
     "stable_seconds": {"type": "int", "default": 0},
     "wait_timeout": {"type": "int", "default": 0},
     "measure_timeout": {"type": "int", "default": 0},
     **STUCK_TIMEOUT_SPEC,
     "min_free_percent": {"type": "int"},
-    "content": {"type": "str", "choices": [AUTO, FULL, OFF], "default": AUTO},
+    "content": {"type": "str", "choices": [COMPARE_AUTO, COMPARE_FULL, COMPARE_OFF], "default": COMPARE_AUTO},
     "checks": {
         "type": "list",
         "elements": "dict",

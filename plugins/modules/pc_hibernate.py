@@ -78,7 +78,9 @@ served:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import LABELS_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
+    LABELS_SPEC,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.sleep_run import (
     hibernate_or_wake,
 )

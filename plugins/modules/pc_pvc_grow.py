@@ -151,7 +151,9 @@ refusals:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import LABELS_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
+    LABELS_SPEC,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.expand.run import expand_volumes
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.run_context import WAIT_SPEC

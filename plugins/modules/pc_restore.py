@@ -197,7 +197,9 @@ refusals:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import DRESS_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
+    OBJECT_DEFAULTS_SPEC,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import MOVER_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.run import restore_cluster
@@ -217,7 +219,7 @@ SPEC: dict[str, t.Any] = {
     **STABLE_SECONDS_SPEC,
     "receipt_dest": {"type": "path"},
     **MOVER_SPEC,
-    **DRESS_SPEC,
+    **OBJECT_DEFAULTS_SPEC,
 }
 
 

@@ -107,7 +107,9 @@ reason:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import LABELS_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
+    LABELS_SPEC,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.rollback_run import roll_back
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.run import (

@@ -165,8 +165,10 @@ refusals:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.dress import DRESS_SPEC
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import LAG_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
+    OBJECT_DEFAULTS_SPEC,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import MAX_LAG_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.stage_run import (
     stage_template,
@@ -188,13 +190,13 @@ SPEC: dict[str, t.Any] = {
     "force": {"type": "bool", "default": False},
     "bring_image": {"type": "bool", "default": True},
     "image_timeout": {"type": "int", "default": 300},
-    **LAG_SPEC,
+    **MAX_LAG_SPEC,
     "min_free_percent": {"type": "int", "default": 0},
     "backup_max_age": {"type": "int", "default": 0},
     "proof_max_age": {"type": "int", "default": 0},
     "signing_key_file": {"type": "path", "no_log": False},  # its name
     "progress_file": {"type": "path"},
-    **DRESS_SPEC,
+    **OBJECT_DEFAULTS_SPEC,
 }
 
 

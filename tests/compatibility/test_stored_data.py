@@ -12,10 +12,10 @@ import json
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, manifest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
-    claim_findings,
     history,
     members,
     names,
+    pvc_findings,
     views,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
@@ -128,21 +128,23 @@ def test_a_restore_test_still_counts(release, time):
 )
 def test_the_state_of_an_upgrade(release, step, state, is_unfinished):
     statefulset = load(release, step, "StatefulSet")[-1]
-    profile = names.choose_profile(statefulset, names.AUTO)
-    view = views.set_view(statefulset, profile)
+    profile = names.choose_profile(statefulset, names.AUTO_PROFILE)
+    view = views.parse_statefulset(statefulset, profile)
     assert profile.name == "contract"
-    assert view.annotations[names.STATE] == state
-    assert view.annotations[names.STAGED] == view.template  # or the template counts as another tool's
-    assert view.annotations[names.PREVIOUS] == view.current_revision
-    assert view.annotations.get(names.PAUSED) == ("true" if step == "pause" else None)
-    assert history.unfinished(statefulset) is is_unfinished
+    assert view.annotations[names.STATE_ANNOTATION] == state
+    assert (
+        view.annotations[names.STAGED_ANNOTATION] == view.template_hash
+    )  # or the template counts as another tool's
+    assert view.annotations[names.PREVIOUS_REVISION_ANNOTATION] == view.current_revision
+    assert view.annotations.get(names.PAUSED_ANNOTATION) == ("true" if step == "pause" else None)
+    assert history.has_unfinished_rollout(statefulset) is is_unfinished
 
 
 @each_release
 def test_an_interrupted_rollback_names_its_target(release):
     statefulset = load(release, "rollback", "StatefulSet")[0]
-    assert history.unfinished(statefulset)
-    assert annotations_of(statefulset)[names.RETURNING] == statefulset["status"]["currentRevision"]
+    assert history.has_unfinished_rollout(statefulset)
+    assert annotations_of(statefulset)[names.ROLLBACK_ANNOTATION] == statefulset["status"]["currentRevision"]
 
 
 @each_release
@@ -164,8 +166,10 @@ def test_upgrade_changes_the_probes_only_if_the_variable_changed(release):
 
 def test_a_pod_disruption_budget_that_blocks_evictions_has_its_earlier_limit():
     (blocking,) = load(SECOND, "canary", "PodDisruptionBudget")
-    assert views.is_closed(blocking)
-    assert budget._allowed(annotations_of(blocking)[names.CLOSED]) == {"maxUnavailable": 1}
+    assert views.is_blocking_evictions(blocking)
+    assert budget._allowed(annotations_of(blocking)[names.EVICTIONS_BLOCKED_ANNOTATION]) == {
+        "maxUnavailable": 1
+    }
 
 
 # Receipts
@@ -200,7 +204,7 @@ def test_the_receipt_of_a_rollback(release):
 
 
 def test_the_statefulset_records_the_pvc_of_each_member():
-    recorded = claim_findings.read_claims(annotations_of(load(SECOND, "deploy", "StatefulSet")[-1]))
+    recorded = pvc_findings.read_pvc_record(annotations_of(load(SECOND, "deploy", "StatefulSet")[-1]))
     pvcs = load(SECOND, "deploy", "PersistentVolumeClaim")
     assert sorted(recorded) == PVC_NAMES
     assert recorded == {p["metadata"]["name"]: (p["metadata"]["uid"], p["spec"]["volumeName"]) for p in pvcs}
@@ -210,7 +214,7 @@ def test_the_statefulset_records_the_pvc_of_each_member():
 def test_a_pvc_records_the_image_that_wrote_its_data(step, image):
     (pvc,) = load(SECOND, step, "PersistentVolumeClaim", "-2")
     assert data_note.read(pvc) == (image, 3)
-    assert names.guarded(pvc)
+    assert names.has_guard_finalizer(pvc)
 
 
 @pytest.mark.parametrize(
@@ -250,7 +254,7 @@ def test_every_state_of_a_restore_journal(release, newest_index):
     assert progress[-3:] == [(3, True, False, ""), (3, True, True, ""), (3, True, True, journal.DONE)]
     assert {(each.backup, each.replicas, each.before) for each in journals} == {(BACKUP_IDS[release], 3, 3)}
     assert journals[-1].newest == {"metadata_0": newest_index}
-    unfinished = [names.unfinished_restore(config_map) for config_map in config_maps]
+    unfinished = [names.get_unfinished_restore_backup(config_map) for config_map in config_maps]
     assert unfinished == [BACKUP_IDS[release]] * (len(config_maps) - 1) + [""]
 
 
@@ -278,7 +282,7 @@ def test_an_unsigned_journal_needs_confirmation_only_while_it_is_unfinished():
     with pytest.raises(Refused) as error:
         journal.Seal(*identity).read(unfinished)
     assert error.value.reason == "journal_unproven"
-    confirmed = journal.Seal(*identity, accepted=unfinished["data"][names.JOURNAL])
+    confirmed = journal.Seal(*identity, accepted=unfinished["data"][names.JOURNAL_KEY])
     assert confirmed.read(unfinished).backup == BACKUP_IDS[FIRST]
 
 
@@ -295,30 +299,37 @@ def test_an_unsigned_journal_needs_confirmation_only_while_it_is_unfinished():
 def test_every_phase_of_a_replacement(release, old_volume):
     versions = [annotations_of(statefulset) for statefulset in load(release, "replace", "StatefulSet")]
     loaded = [names.read_replacement(annotations) for annotations in versions]
-    assert [each.phase for each in loaded] == [names.HELD, names.LEFT, names.RELEASED, names.DONE]
+    assert [each.phase for each in loaded] == [
+        names.PHASE_HELD,
+        names.PHASE_LEFT,
+        names.PHASE_RELEASED,
+        names.PHASE_DONE,
+    ]
     assert {(each.ordinal, each.volumes, each.rounds, each.by_copy) for each in loaded} == {
         (2, (old_volume,), 1, False)
     }
-    assert [bool(names.replacement_under_way(each)) for each in versions] == [True, True, True, False]
+    assert [bool(names.read_unfinished_replacement(each)) for each in versions] == [True, True, True, False]
 
 
 def test_a_fenced_member():
     annotations = annotations_of(load(SECOND, "fence", "StatefulSet")[0])
-    fenced = notes.read(notes.Held, annotations, names.FENCED)
+    fenced = notes.read(notes.Held, annotations, names.FENCED_ANNOTATION)
     assert fenced == (2, "a0353793-ab2e-41e7-a225-616734620606", {"metadata_0": 14})
-    assert [reason.code for reason in members.unsettled(annotations)] == ["member_fenced"]
+    assert [reason.code for reason in members.check_unfinished_operations(annotations)] == ["member_fenced"]
 
 
 def test_every_phase_of_scaling_to_five_members():
     versions = [annotations_of(statefulset) for statefulset in load(SECOND, "scale", "StatefulSet")]
-    *running, finished = [notes.read(notes.Scaling, annotations, names.SCALING) for annotations in versions]
+    *running, finished = [
+        notes.read(notes.Scaling, annotations, names.SCALING_ANNOTATION) for annotations in versions
+    ]
     assert [each.joining for each in running] == [notes.NOBODY, 3, notes.NOBODY, 4, notes.NOBODY]
     assert finished is None
 
 
 def test_an_interrupted_restart_is_continued():
     observations = [
-        Observation(0, 0, 0, views.set_view(statefulset, PROFILES["contract"]), members=())
+        Observation(0, 0, 0, views.parse_statefulset(statefulset, PROFILES["contract"]), members=())
         for statefulset in load(SECOND, "restart", "StatefulSet")
     ]
     assert [restart.begin(each, "all", range(3)).begun for each in observations] == [True, False]
@@ -327,10 +338,12 @@ def test_an_interrupted_restart_is_continued():
 
 def test_a_hibernating_cluster():
     statefulset = load(SECOND, "hibernate", "StatefulSet")[0]
-    asleep = notes.read(notes.Asleep, annotations_of(statefulset), names.ASLEEP)
+    asleep = notes.read(notes.Asleep, annotations_of(statefulset), names.HIBERNATION_ANNOTATION)
     assert (asleep.ordinals, asleep.leader, asleep.applied) == (range(3), 0, [{"metadata_0": 14}] * 3)
-    assert asleep.template == views.digest(statefulset["spec"]["template"])
-    assert [reason.code for reason in members.unsettled(annotations_of(statefulset))] == ["asleep"]
+    assert asleep.template == views.hash_pod_template(statefulset["spec"]["template"])
+    assert [reason.code for reason in members.check_unfinished_operations(annotations_of(statefulset))] == [
+        "asleep"
+    ]
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import dress
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import object_defaults
 
 
 @pytest.mark.parametrize("value, text", [(True, "true"), (1, "1"), ("true", "true")])
@@ -15,5 +15,10 @@ def test_a_toleration_is_what_the_taint_is(value: t.Any, text: str) -> None:
     """https://github.com/istio/istio/issues/16661: ``kubectl taint`` takes ``dedicated=true``, and Kubernetes
     refuses the truth value that YAML makes of the same words.
     """
-    told = dress.told({"tolerations": [{"key": "dedicated", "value": value}, {"operator": "Exists"}]})
-    assert told.told["tolerations"] == [{"key": "dedicated", "value": text}, {"operator": "Exists"}]
+    told = object_defaults.defaults_from_options(
+        {"tolerations": [{"key": "dedicated", "value": value}, {"operator": "Exists"}]}
+    )
+    assert told.configured_pod_spec["tolerations"] == [
+        {"key": "dedicated", "value": text},
+        {"operator": "Exists"},
+    ]

@@ -4,7 +4,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.views import measurable
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.views import has_kubelet_stats
 
 
 def test_nobody_waits_for_the_statistics_of_a_folder() -> None:
@@ -12,5 +12,5 @@ def test_nobody_waits_for_the_statistics_of_a_folder() -> None:
     kubelets measure none of them.
     """
     path = {"path": "/var/lib/rancher/k3s/storage/pvc-1", "type": "DirectoryOrCreate"}
-    assert not measurable({"spec": {"hostPath": path}})
-    assert measurable({"spec": {"csi": {"driver": "ebs.csi.aws.com"}}})
+    assert not has_kubelet_stats({"spec": {"hostPath": path}})
+    assert has_kubelet_stats({"spec": {"csi": {"driver": "ebs.csi.aws.com"}}})

@@ -12,7 +12,7 @@ import re
 
 import pytest
 import yaml
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import report, verdict
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation, report
 from ansible_collections.robustmq.placement_center.plugins.plugin_utils import variables as checking
 
 from tests.documented import PAGES, ROOT, RST, commands
@@ -140,5 +140,7 @@ def test_every_role_of_permissions_is_shown_once() -> None:
 def test_a_screen_of_status_is_what_the_code_prints(name: str, state: str) -> None:
     block = re.search(rf":name: {name}\n\n((?:    .*\n)+)", (RST / "status.rst").read_text())
     seen = recorded(state)
-    printed = [line["text"] for line in report.screen(seen, verdict.judge(seen, LIMITS))]
+    printed = [
+        line["text"] for line in report.build_status_screen(seen, evaluation.evaluate_health(seen, LIMITS))
+    ]
     assert block and [line.removeprefix("    ") for line in block[1].splitlines()] == printed

@@ -47,7 +47,9 @@ class Captured:
         observation, _verdict = self.main.before
         donors = tuple(o for o, volume in self.volumes.items() if o in logs and volume.is_caught_up)
         ordinals = tuple(member.ordinal for member in observation.members)
-        return CopySet(ordinals, self.leaders, logs, donors, observation.snapshots.lag_threshold_entries)
+        return CopySet(
+            ordinals, self.leaders, logs, donors, observation.snapshot_behavior.lag_threshold_entries
+        )
 
     def observed_logs(self, ordinal: int) -> dict[str, LogEnd]:
         """Return the log ends of a copy, provided that the disk had all that its member had written."""
@@ -179,7 +181,7 @@ def _read_log_indexes(run: BackupRun, ordinals: t.Iterable[int]) -> LogIndexes:
     observer = run.raft.observer
     indexes = {}
     for ordinal in ordinals:
-        views, _failure = observer.raft(f"{observer.name}-{ordinal}")
+        views, _failure = observer.read_raft_status(f"{observer.name}-{ordinal}")
         if views:
             indexes[ordinal] = {group: view.last_log or 0 for group, view in views.items()}
     return indexes

@@ -11,7 +11,13 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ..aliases import Object
-from ..cluster.content import Pace, log_ends, matters, measure_pace, too_fast
+from ..cluster.content import (
+    WriteRate,
+    check_write_rate,
+    get_leader_log_indexes,
+    has_incomplete_snapshots,
+    measure_write_rate,
+)
 from ..copies.commit_index import Marks
 from ..errors import Conflict, Refused, TimedOut, Unreachable
 from ..k8s.client import Kube, require_statefulset
@@ -35,7 +41,7 @@ class Absence:
     """Watches what is written while a member is away."""
 
     raft: Fencing
-    pace: Pace = field(default_factory=Pace)
+    pace: WriteRate = field(default_factory=WriteRate)
     since: Marks = field(default_factory=dict)  # where the logs ended when it went
     _return_seconds: float = 0.0  # from the end of the copy until it follows again
     _next: float = 0.0  # when to look again
@@ -45,7 +51,7 @@ class Absence:
         return self.raft.observer.profile.raft_snapshots
 
     def _measured(self, look: Look) -> Look:
-        self.pace = measure_pace(self.pace, *look)
+        self.pace = measure_write_rate(self.pace, *look)
         return look
 
     def refusals(self, ordinal: int) -> list[Refused]:
@@ -53,19 +59,19 @@ class Absence:
 
         :raises TimedOut: nobody tells how fast is written.
         """
-        if not matters(self._snapshots):
+        if not has_incomplete_snapshots(self._snapshots):
             return []
 
         for _attempt in self.raft.waiter.poll(PAUSE_SECONDS):
             seen, verdict = self._measured(self.raft.calm())
-            if self.pace.rates:
+            if self.pace.entries_per_second:
                 break
         else:
             raise TimedOut("how fast is written could not be measured", "see what ``status`` says")
-        self.since = log_ends(seen, verdict)
+        self.since = get_leader_log_indexes(seen, verdict)
         expected = away.restart(self.raft.observer.profile.restart_downtime_ms, [m.pod for m in seen.members])
         self._return_seconds = away.limits(expected).at_most
-        reason = too_fast(self.pace, self._snapshots, ordinal, COPY_SECONDS + self._return_seconds)
+        reason = check_write_rate(self.pace, self._snapshots, ordinal, COPY_SECONDS + self._return_seconds)
         return [Refused(reason.code, reason.message, WAY_OUT)] if reason else []
 
     def check(self) -> None:
@@ -73,13 +79,13 @@ class Absence:
 
         :raises Refused: it has to come back now.
         """
-        if not matters(self._snapshots) or time.monotonic() < self._next:
+        if not has_incomplete_snapshots(self._snapshots) or time.monotonic() < self._next:
             return
         seen, verdict = self._measured(self.raft.look())
         self._next = time.monotonic() + CHECK_SECONDS
 
-        written = most_written(self.since, log_ends(seen, verdict))
-        coming = max(self.pace.rates, default=0.0) * self._return_seconds
+        written = most_written(self.since, get_leader_log_indexes(seen, verdict))
+        coming = max(self.pace.entries_per_second, default=0.0) * self._return_seconds
         if written + coming >= self._snapshots.lag_threshold_entries:
             text = (
                 f"the copy was given up, so that its member is back in time: {written} entries were written"

@@ -12,9 +12,9 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 
 from ..aliases import Object
-from ..cluster.content import matters
+from ..cluster.content import has_incomplete_snapshots
 from ..cluster.model import Member, Reason
-from ..cluster.observe import OFF
+from ..cluster.observe import COMPARE_OFF
 from ..copies import commit_index, copy
 from ..copies.copy import Opener
 from ..copies.output import File
@@ -128,7 +128,7 @@ class BackupRun:
     @cached_property
     def absence(self) -> Absence:
         """Watches the log while a member is away; what the others hold is compared when it is back."""
-        return Absence(replace(self.raft, observer=replace(self.raft.observer, content=OFF)))
+        return Absence(replace(self.raft, observer=replace(self.raft.observer, content=COMPARE_OFF)))
 
     @contextlib.contextmanager
     def needing(self, check: t.Callable[[], object]) -> t.Iterator[None]:
@@ -234,7 +234,7 @@ class BackupRun:
         if self.witness.held is None or isinstance(own, str):
             text = f"the copy's records were not compared: {own or self.witness.why}"
             self.say(text)
-            if matters(profile.raft_snapshots):
+            if has_incomplete_snapshots(profile.raft_snapshots):
                 self.concerns.append(Reason("content_unknown", text))
             return
 
@@ -306,7 +306,7 @@ def _cluster(maker: BackupRun, live: Object, copied: Copy) -> Object:
     )
 
     seen, _verdict = copied.before
-    sts = seen.set
+    sts = seen.sts
     return {
         "kubernetes": kube.read_server_version().get("gitVersion", ""),
         "uid": uid,

@@ -18,7 +18,7 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from ..aliases import Object
-from ..cluster.names import PREFIX
+from ..cluster.names import KEY_PREFIX
 from ..copies.output import File
 from ..k8s.volume_specs import ReadySnapshot
 from ..server.content import RecordDigest
@@ -31,8 +31,8 @@ from .layout import Layout
 # Schema 1 describes the copy of one volume. Schema 2 has the same keys for its main copy, and adds the other
 # members' volumes (``others``), the way to restore them (``layout``) and the message shards (``shards``).
 SCHEMA_ONE_VOLUME, SCHEMA_ALL_VOLUMES = 1, 2
-SET, BACKUP, STATE = f"{PREFIX}set", f"{PREFIX}backup", f"{PREFIX}backup-state"
-BESIDE = f"{PREFIX}manifest"  # the annotation that carries it on the storage's side
+SET, BACKUP, STATE = f"{KEY_PREFIX}set", f"{KEY_PREFIX}backup", f"{KEY_PREFIX}backup-state"
+BESIDE = f"{KEY_PREFIX}manifest"  # the annotation that carries it on the storage's side
 UNFINISHED, COMPLETE = "unfinished", "complete"
 ID = re.compile(r"[0-9]{8}-[0-9]{6}-[0-9a-f]{4}")
 SURVIVOR = "survivor"  # part of a paper that a recovery has made: the ordinal

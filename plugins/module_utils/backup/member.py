@@ -10,10 +10,10 @@ import time
 import typing as t
 from dataclasses import dataclass
 
-from ..cluster import verdict as cluster_verdict
-from ..cluster.model import Member, Observation, Reason, Verdict
+from ..cluster import evaluation as cluster_verdict
+from ..cluster.model import Health, Member, Observation, Reason
 from ..cluster.observe import Observer
-from ..cluster.raft import Limits
+from ..cluster.raft import HealthLimits
 from ..copies import commit_index
 from ..errors import Refused, TimedOut
 from ..reasons import get_hint, get_rule
@@ -23,7 +23,7 @@ from ..wait import Waiter
 from . import plan
 from .plan import BackupOptions
 
-Look = tuple[Observation, Verdict]
+Look = tuple[Observation, Health]
 
 
 LOOK_SECONDS = 0.3
@@ -35,15 +35,15 @@ class Fencing:
     """Looks at raft around a copy; elections are waited for."""
 
     observer: Observer
-    limits: Limits
+    limits: HealthLimits
     wish: BackupOptions
     say: t.Callable[[str], None]
     waiter: Waiter
 
     def look(self) -> Look:
         """One look, judged."""
-        seen = self.waiter.retry(self.observer.look)
-        return seen, cluster_verdict.judge(seen, self.limits)
+        seen = self.waiter.retry(self.observer.observe)
+        return seen, cluster_verdict.evaluate_health(seen, self.limits)
 
     def settle(self) -> None:
         """Wait until the member that was away is one of them again.

@@ -9,10 +9,10 @@ import typing as t
 from dataclasses import dataclass
 
 from ..aliases import Object
-from ..cluster.claim_findings import growth
-from ..cluster.model import Claim, Member, Observation, Reason, Verdict
-from ..cluster.names import PREFIX, PROFILE
-from ..cluster.raft import Limits
+from ..cluster.model import Health, Member, Observation, Pvc, Reason
+from ..cluster.names import KEY_PREFIX, PROFILE_ANNOTATION
+from ..cluster.pvc_findings import check_resize
+from ..cluster.raft import HealthLimits
 from ..copies import commit_index
 from ..copies.output import File
 from ..errors import Refused
@@ -22,7 +22,7 @@ from ..volumes import model
 from ..volumes.model import Facts
 
 # on a StatefulSet that is one member short: how many it is to have again
-COLD = f"{PREFIX}cold-replicas"
+COLD = f"{KEY_PREFIX}cold-replicas"
 CANARY = "placement-center-backup"
 SOURCES = ("auto", "snapshot", "cold", "live")
 GRADES = {"cold": "A", "snapshot": "B", "live": "C"}  # by source
@@ -49,7 +49,7 @@ class BackupOptions:
         return profile.disk_flush_delay_seconds if self.source == "snapshot" else 0
 
 
-def member(seen: Observation, verdict: Verdict, limits: Limits, want: BackupOptions) -> Member | Reason:
+def member(seen: Observation, verdict: Health, limits: HealthLimits, want: BackupOptions) -> Member | Reason:
     """Whom to copy. A cold copy takes the highest ordinal: a StatefulSet can do without no other."""
     if want.source != "cold":
         return commit_index.voter(seen, verdict, limits, want.ordinal)
@@ -62,15 +62,15 @@ def member(seen: Observation, verdict: Verdict, limits: Limits, want: BackupOpti
     if isinstance(found, Reason):
         return found
 
-    restart = next(r for r in verdict.restarts if r.ordinal == found.ordinal)
-    if not restart.ok:
+    restart = next(r for r in verdict.restart_safety if r.ordinal == found.ordinal)
+    if not restart.is_safe:
         text = f"member {found.ordinal} cannot be spared: {restart.reason}"
         return Reason("not_safe_to_stop", text, found.ordinal)
     return found
 
 
 def refusals(
-    seen: Observation, verdict: Verdict, claims: Facts, limits: Limits, want: BackupOptions
+    seen: Observation, verdict: Health, claims: Facts, limits: HealthLimits, want: BackupOptions
 ) -> list[Refused]:
     """Every reason against it; none is a go."""
     found = [Refused(r.code, r.message) for r in commit_index.blockers(verdict)]
@@ -91,13 +91,13 @@ def refusals(
     ]
 
 
-def claim_of(claims: Facts, chosen: Member) -> Claim | None:
+def claim_of(claims: Facts, chosen: Member) -> Pvc | None:
     """The claim facts of a member's own claim."""
-    return claims.claims.get(chosen.claim.name) if chosen.claim else None
+    return claims.claims.get(chosen.pvc.name) if chosen.pvc else None
 
 
 def _rolling(seen: Observation) -> t.Iterator[Refused]:
-    sts = seen.set
+    sts = seen.sts
     if sts is None:
         return
     old = [str(m.ordinal) for m in seen.members if m.pod and m.pod.revision != sts.update_revision]
@@ -106,12 +106,12 @@ def _rolling(seen: Observation) -> t.Iterator[Refused]:
         yield Refused("revisions_differ", text)
 
 
-def _growing(claim: Claim) -> t.Iterator[Refused]:
-    for finding in growth(claim):
+def _growing(claim: Pvc) -> t.Iterator[Refused]:
+    for finding in check_resize(claim):
         yield Refused(finding.code, finding.message)
 
 
-def _snapshot(claim: Claim, claims: Facts, want: BackupOptions) -> t.Iterator[Refused]:
+def _snapshot(claim: Pvc, claims: Facts, want: BackupOptions) -> t.Iterator[Refused]:
     if want.source != "snapshot":
         return
     able = model.snapshot_capable(claim, claims)
@@ -146,9 +146,9 @@ def suspicious(files: t.Sequence[File], before: int | None, want: BackupOptions)
 
 
 _KEPT = ("name", "namespace", "labels", "annotations")
-_OWN = (PREFIX, "kubectl.kubernetes.io/")
+_OWN = (KEY_PREFIX, "kubectl.kubernetes.io/")
 _DESCRIBING = (
-    PROFILE,
+    PROFILE_ANNOTATION,
     API_SERVERS_ANNOTATION,
 )  # our own that are no operation's notes: a deployment writes them
 
@@ -177,7 +177,7 @@ def without_server_fields(live: Object, kind: str, version: str) -> Object:
     return found
 
 
-def source(chosen: Member, claim: Claim, driver: str, handle: str) -> Object:
+def source(chosen: Member, claim: Pvc, driver: str, handle: str) -> Object:
     """The claim that was copied, as a paper tells it."""
     modes = sorted(claim.modes - {"Filesystem", "Block"})
     return {
@@ -185,7 +185,7 @@ def source(chosen: Member, claim: Claim, driver: str, handle: str) -> Object:
         "id": chosen.id,
         "claim": claim.name,
         "claim_uid": claim.uid,
-        "size": claim.size,
+        "size": claim.requested_size,
         "capacity": claim.capacity,
         "class": claim.storage_class or "",
         "mode": modes[0] if modes else "",

@@ -165,7 +165,7 @@ def preview(maker: BackupRun, main: int) -> Object:
         "summary": f"{name_members(ordinals)} would be copied",
         "members": ordinals,
         "shards": shards,
-        "concerns": [warning.row("code", "message") for warning in gaps.warn_about_shards(shards)],
+        "concerns": [warning.to_dict("code", "message") for warning in gaps.warn_about_shards(shards)],
     }
 
 
@@ -207,7 +207,7 @@ def result(job: ModuleContext, maker: BackupRun, facts: Object) -> Object:
         "files": manifest.count_files(paper),
         "seconds": {**maker.seconds, "whole": round(time.monotonic() - start, 1)},
         "removed": removed,
-        "concerns": [r.row("code", "message") for r in concerns],
+        "concerns": [r.to_dict("code", "message") for r in concerns],
     }
 
 

@@ -8,7 +8,7 @@ import time
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
-from ..cluster.model import Claim, Member
+from ..cluster.model import Member, Pvc
 from ..copies import copy
 from ..copies.output import File
 from ..errors import Refused, raise_first
@@ -78,7 +78,7 @@ class VolumeCopy:
         """Return the manifest's keys that describe this volume, apart from its files."""
         return {"data": self.data, "source": self.pvc, "opened": self.opened}
 
-    def _find_pvc(self) -> Claim:
+    def _find_pvc(self) -> Pvc:
         store = self.run.store
         found = plan.claim_of(Storage(self.run.kube, store.namespace, store.name).look(), self.member)
         if found is None:
@@ -88,8 +88,8 @@ class VolumeCopy:
     def _take_snapshot(self, attempt: int) -> None:
         run = self.run
         self._snapshot = run.ref.named(f"s{attempt}")
-        pvc = self.member.claim.name if self.member.claim else ""
-        is_running = bool(self.member.pod and self.member.pod.started)
+        pvc = self.member.pvc.name if self.member.pvc else ""
+        is_running = bool(self.member.pod and self.member.pod.container_running)
         settling = run.settling if is_running else 0
         with copy.on_disk(run.runner, run.ref.named(f"sync{attempt}"), self.member, settling):
             self._requested_at = time.monotonic()

@@ -13,7 +13,7 @@ from ..errors import BadInput
 from .model import Reason
 
 
-class Checks:
+class CustomChecks:
     """Expressions, compiled before anything is read."""
 
     def __init__(self, wanted: t.Sequence[t.Mapping[str, str]]) -> None:
@@ -22,13 +22,17 @@ class Checks:
         :raises BadInput: an expression cannot be parsed.
         :raises MissingLibrary: there are expressions, and no jmespath.
         """
-        self._compiled = [(_compile(check["that"]), check["that"], check["says"]) for check in wanted]
+        self._compiled_checks = [
+            (_compile_expression(check["that"]), check["that"], check["says"]) for check in wanted
+        ]
 
-    def failures(self, result: dict[str, t.Any]) -> list[Reason]:
+    def find_failures(self, result: dict[str, t.Any]) -> list[Reason]:
         """One reason for each expression that is not true of the result (JMESPath: false, null or empty)."""
-        return [r for r in (self._failure(*check, result) for check in self._compiled) if r]
+        return [r for r in (self._evaluate_check(*check, result) for check in self._compiled_checks) if r]
 
-    def _failure(self, expression: t.Any, text: str, message: str, result: dict[str, t.Any]) -> Reason | None:
+    def _evaluate_check(
+        self, expression: t.Any, text: str, message: str, result: dict[str, t.Any]
+    ) -> Reason | None:
         try:
             said = expression.search(result)
         except ValueError as exc:  # a function that does not fit a type, or is unknown
@@ -37,7 +41,7 @@ class Checks:
         return None if passed else Reason("check_failed", f"{message}: {text} is {said!r}")
 
 
-def _compile(text: str) -> t.Any:
+def _compile_expression(text: str) -> t.Any:
     try:
         import jmespath
     except ImportError as exc:

@@ -9,20 +9,20 @@ import typing as t
 
 from ..aliases import Object
 from ..errors import Refused
-from .model import Member, Observation, Pod, Reason, SetView
-from .names import ASLEEP, BOOTSTRAP, FENCED, SCALING
+from .model import Member, Observation, Pod, Reason, StatefulSetView
+from .names import BOOTSTRAP_ANNOTATION, FENCED_ANNOTATION, HIBERNATION_ANNOTATION, SCALING_ANNOTATION
 
 
-def index(m: Member, sts: SetView) -> int:
+def get_partition_index(m: Member, sts: StatefulSetView) -> int:
     """What the partition is compared with."""
     return m.ordinal - sts.first_ordinal
 
 
-def serves(m: Member) -> bool:
+def is_serving(m: Member) -> bool:
     return m.pod is not None and m.pod.ready and not m.pod.terminating
 
 
-def stage(m: Member) -> str:
+def describe_pod_stage(m: Member) -> str:
     """How far a pod is, in words that are few."""
     if m.pod is None:
         return "gone"
@@ -30,59 +30,59 @@ def stage(m: Member) -> str:
         return "stops"
     if m.pod.ready:
         return "ready"
-    return "answers" if m.raft else "runs" if m.pod.started else "waits"
+    return "answers" if m.raft else "runs" if m.pod.container_running else "waits"
 
 
-def returning(sts: SetView) -> bool:
+def targets_current_revision(sts: StatefulSetView) -> bool:
     """The wanted revision is the one that the update began from: pods that are made anew come back on it
     whatever the partition.
     """
     return bool(sts.update_revision) and sts.current_revision == sts.update_revision
 
 
-def on_delete(sts: SetView) -> bool:
+def can_update_in_any_order(sts: StatefulSetView) -> bool:
     """A deleted pod comes back on the wanted revision whatever its ordinal, so any order can be had by
     deleting.
     """
-    return sts.strategy != "RollingUpdate" or returning(sts)
+    return sts.strategy != "RollingUpdate" or targets_current_revision(sts)
 
 
-def updated(m: Member, sts: SetView) -> bool:
+def is_up_to_date(m: Member, sts: StatefulSetView) -> bool:
     """Its pod has the wanted revision, and is none that is to be made anew as it is."""
-    return _as_wanted(m, sts) and m.pod is not None and m.pod.uid not in sts.restarting
+    return _has_update_revision(m, sts) and m.pod is not None and m.pod.uid not in sts.restart_pod_uids
 
 
-def _as_wanted(m: Member, sts: SetView) -> bool:
+def _has_update_revision(m: Member, sts: StatefulSetView) -> bool:
     return m.pod is not None and m.pod.revision == sts.update_revision
 
 
-def outdated(seen: Observation, sts: SetView) -> list[Member]:
+def list_outdated_members(seen: Observation, sts: StatefulSetView) -> list[Member]:
     """Members whose pod is to go, in the order of their ordinals."""
-    return [m for m in seen.members if m.pod is not None and not updated(m, sts)]
+    return [m for m in seen.members if m.pod is not None and not is_up_to_date(m, sts)]
 
 
-def released(m: Member, sts: SetView) -> bool:
+def is_released_for_update(m: Member, sts: StatefulSetView) -> bool:
     """The partition lets the controller take it, which it does for another revision alone."""
-    return not _as_wanted(m, sts) and reached(m.ordinal, sts)
+    return not _has_update_revision(m, sts) and is_at_or_above_partition(m.ordinal, sts)
 
 
-def reached(ordinal: int, sts: SetView) -> bool:
+def is_at_or_above_partition(ordinal: int, sts: StatefulSetView) -> bool:
     """The partition leaves this ordinal to the wanted revision."""
     return sts.strategy == "RollingUpdate" and ordinal - sts.first_ordinal >= sts.partition
 
 
-def next_revision(ordinal: int, sts: SetView) -> str:
+def predict_pod_revision(ordinal: int, sts: StatefulSetView) -> str:
     """The revision of the pod that the controller would make for this ordinal now."""
-    wanted = on_delete(sts) or reached(ordinal, sts)
+    wanted = can_update_in_any_order(sts) or is_at_or_above_partition(ordinal, sts)
     return sts.update_revision if wanted else sts.current_revision
 
 
-def leaving(ordinal: int, pod: Pod, sts: SetView) -> bool:
+def is_about_to_terminate(ordinal: int, pod: Pod, sts: StatefulSetView) -> bool:
     """Its pod is on the way out, or may be at any moment."""
-    return pod.terminating or (pod.revision != sts.update_revision and reached(ordinal, sts))
+    return pod.terminating or (pod.revision != sts.update_revision and is_at_or_above_partition(ordinal, sts))
 
 
-def orphans(pods: t.Iterable[Object], name: str) -> dict[int, Object]:
+def find_orphaned_pods(pods: t.Iterable[Object], name: str) -> dict[int, Object]:
     """The pods that a set of this name has left behind when it was deleted without them, by ordinal: they
     have a member's name, mount that member's claim, and belong to nobody.
     """
@@ -102,53 +102,53 @@ def orphans(pods: t.Iterable[Object], name: str) -> dict[int, Object]:
     return found
 
 
-def find(seen: Observation, ordinal: int) -> Member | None:
+def find_member(seen: Observation, ordinal: int) -> Member | None:
     """The member of this ordinal."""
     return next((m for m in seen.members if m.ordinal == ordinal), None)
 
 
-def serving(seen: Observation, ordinal: int) -> bool:
+def is_ordinal_serving(seen: Observation, ordinal: int) -> bool:
     """Is its pod Ready and meant to stay?"""
-    m = find(seen, ordinal)
-    return m is not None and serves(m)
+    m = find_member(seen, ordinal)
+    return m is not None and is_serving(m)
 
 
-def runs(seen: Observation, ordinal: int) -> bool:
+def is_ordinal_running(seen: Observation, ordinal: int) -> bool:
     """Does a container of its own run, so that it may be asked?"""
-    m = find(seen, ordinal)
-    return m is not None and m.pod is not None and m.pod.started and not m.pod.terminating
+    m = find_member(seen, ordinal)
+    return m is not None and m.pod is not None and m.pod.container_running and not m.pod.terminating
 
 
-def unsettled(annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
+def check_unfinished_operations(annotations: t.Mapping[str, str]) -> t.Iterator[Reason]:
     """Why the set has other members than usual by our own doing; nothing else changes it meanwhile."""
-    if BOOTSTRAP in annotations:
+    if BOOTSTRAP_ANNOTATION in annotations:
         yield Reason("bootstrap_unfinished", "the first deployment has not started all members yet")
-    if ASLEEP in annotations:
+    if HIBERNATION_ANNOTATION in annotations:
         yield Reason("asleep", "the cluster hibernates, or has not ended to wake")
-    if SCALING in annotations:
+    if SCALING_ANNOTATION in annotations:
         yield Reason("scale_unfinished", "a change of the number of members was begun and has not ended")
-    if FENCED in annotations:
+    if FENCED_ANNOTATION in annotations:
         yield Reason("member_fenced", "a member is kept from starting: the others cannot lose one more")
 
 
-def stays_away(m: Member, seen: Observation) -> str:
+def find_restart_obstacle(m: Member, seen: Observation) -> str:
     """Why a member that is stopped would not come back as it is; empty where it would."""
-    if m.pod is None or seen.set is None:
+    if m.pod is None or seen.sts is None:
         return f"member {m.ordinal} has no pod"
-    if m.claim is None or m.claim.terminating:
+    if m.pvc is None or m.pvc.terminating:
         return f"the claim of member {m.ordinal} is being deleted"
-    if seen.missing:
-        return f"member {m.ordinal} would wait for ConfigMap {seen.missing[0]}"
-    if m.ordinal in seen.nowhere_to_go:
-        return seen.nowhere_to_go[m.ordinal]
-    if not seen.set.observed or m.pod.revision != next_revision(m.ordinal, seen.set):
+    if seen.missing_config_maps:
+        return f"member {m.ordinal} would wait for ConfigMap {seen.missing_config_maps[0]}"
+    if m.ordinal in seen.unschedulable_reasons:
+        return seen.unschedulable_reasons[m.ordinal]
+    if not seen.sts.generation_observed or m.pod.revision != predict_pod_revision(m.ordinal, seen.sts):
         return f"member {m.ordinal} would come back on another revision"
     return ""
 
 
-def update_under_way(seen: Observation) -> t.Iterator[Refused]:
+def check_no_update_in_progress(seen: Observation) -> t.Iterator[Refused]:
     """A pod that is made anew now may come back on another revision than it had."""
-    sts = seen.set
+    sts = seen.sts
     if sts is None:
         return
     old = [str(m.ordinal) for m in seen.members if m.pod and m.pod.revision != sts.update_revision]

@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from ..server.content import RecordComparison
 from ..server.metrics import ProbeResult, RaftGroupView
 from ..server.profiles import DEFAULT_SNAPSHOT_BEHAVIOR, RaftSnapshotBehavior
-from .names import TEMPLATE, claim_name
+from .names import DEFAULT_PVC_TEMPLATE, format_pvc_name
 
 
 @dataclass(frozen=True)
@@ -25,76 +25,82 @@ class Pod:
     phase: str
     ready: bool
     terminating: bool
-    restarts: int
+    restart_count: int
     image: str
     revision: str
     node: str
     ip: str
-    created: str  # RFC 3339
-    started: bool  # the container runs
-    trouble: str = ""  # stable code of what keeps it from running
+    created_at: str  # RFC 3339
+    container_running: bool  # the container runs
+    problem_code: str = ""  # stable code of what keeps it from running
     message: str = ""  # Kubernetes' own words for it
     started_at: str = ""  # RFC 3339, of the container that runs now
     last_exit: str = ""  # how the container ended before
-    grace: int = 0  # seconds that its probes give it to start
-    prepared: int | None = None  # seconds from its place on a node until its volumes and network were there
-    ready_after: int | None = None  # seconds from its container's start; None where probes look too seldom
+    startup_grace_seconds: int = 0  # seconds that its probes give it to start
+    sandbox_setup_seconds: int | None = (
+        None  # seconds from its place on a node until its volumes and network were there
+    )
+    seconds_to_ready: int | None = (
+        None  # seconds from its container's start; None where probes look too seldom
+    )
 
 
-class Usage(t.NamedTuple):
+class VolumeUsage(t.NamedTuple):
     """What a mounted volume's file system has, as the kubelet measured it; bytes, and numbers of inodes."""
 
-    capacity: int
-    free: int
+    capacity_bytes: int
+    free_bytes: int
     inodes: int
     inodes_free: int
-    measured: str = ""  # RFC 3339
+    measured_at: str = ""  # RFC 3339
 
     @property
     def free_percent(self) -> float:
         """Share that is free, of bytes or of inodes: the smaller."""
         shares = [
             100 * free / whole
-            for free, whole in ((self.free, self.capacity), (self.inodes_free, self.inodes))
+            for free, whole in ((self.free_bytes, self.capacity_bytes), (self.inodes_free, self.inodes))
             if whole
         ]
         return min(shares, default=0.0)
 
 
-class Mount(t.NamedTuple):
+class PvcMount(t.NamedTuple):
     """A pod that mounts a claim; ``ordinal`` is None where the pod is not one of the set."""
 
     pod: str
     node: str
     ordinal: int | None
-    since: str = ""  # RFC 3339, when its node took the pod
-    reads: bool = False  # and can write nothing
+    pod_started_at: str = ""  # RFC 3339, when its node took the pod
+    read_only: bool = False  # and can write nothing
 
 
 @dataclass(frozen=True)
-class Claim:
+class Pvc:
     """A claim, under a name that gives an ordinal."""
 
     name: str
     ordinal: int
     uid: str
     phase: str
-    size: str  # asked for
+    requested_size: str  # asked for
     capacity: str  # that it has; empty where that is not known
     volume: str
     storage_class: str | None = None
     modes: frozenset[str] = frozenset()  # access modes, and the volume mode
     labels: t.Mapping[str, str] = field(default_factory=dict)
     owners: t.Mapping[str, str] = field(default_factory=dict)  # uid -> kind and name
-    version: str = ""  # resourceVersion: the precondition of a write
+    resource_version: str = ""  # resourceVersion: the precondition of a write
     terminating: bool = False
     finalizers: tuple[str, ...] = ()  # what keeps it while it is being deleted
     conditions: t.Mapping[str, str] = field(default_factory=dict)  # type -> message, of those that are true
-    resize: str = ""  # how far a growth is, in Kubernetes' word
-    mounts: tuple[Mount, ...] = ()
-    usage: Usage | Reason | None = None  # None: not measured yet; a Reason says why it could not be learned
-    words: str = ""  # of the newest event about it, where it was asked for
-    heard: float | None = None  # when that was said, in Unix seconds
+    resize_status: str = ""  # how far a growth is, in Kubernetes' word
+    mounts: tuple[PvcMount, ...] = ()
+    usage: VolumeUsage | Reason | None = (
+        None  # None: not measured yet; a Reason says why it could not be learned
+    )
+    event_message: str = ""  # of the newest event about it, where it was asked for
+    event_timestamp: float | None = None  # when that was said, in Unix seconds
 
 
 class Node(t.NamedTuple):
@@ -102,26 +108,26 @@ class Node(t.NamedTuple):
 
     name: str
     ready: bool | None
-    pressures: tuple[str, ...] = ()  # DiskPressure, MemoryPressure, PIDPressure
+    pressure_conditions: tuple[str, ...] = ()  # DiskPressure, MemoryPressure, PIDPressure
 
 
-class Budget(t.NamedTuple):
+class DisruptionBudget(t.NamedTuple):
     """A PodDisruptionBudget that covers the members."""
 
     name: str
-    allowed: int  # disruptions that would be granted now
-    closed: bool = False  # by an operation of ours
+    disruptions_allowed: int  # disruptions that would be granted now
+    evictions_blocked: bool = False  # by an operation of ours
 
 
 @dataclass(frozen=True)
 class Event:
     """One warning of the last minutes about the set, its pods or its claims."""
 
-    object: str  # kind/name
+    involved_object: str  # kind/name
     reason: str
     message: str
     count: int
-    at: str  # RFC 3339
+    timestamp: str  # RFC 3339
 
 
 @dataclass(frozen=True)
@@ -131,7 +137,7 @@ class Member:
     ordinal: int
     id: int
     pod: Pod | None
-    claim: Claim | None
+    pvc: Pvc | None
     ready: ProbeResult
     alive: ProbeResult
     raft: t.Mapping[str, RaftGroupView] | None  # None: could not learn
@@ -139,34 +145,34 @@ class Member:
 
 
 @dataclass(frozen=True)
-class SetView:
+class StatefulSetView:
     """The StatefulSet itself."""
 
     name: str
     uid: str
     replicas: int
     first_ordinal: int
-    observed: bool  # the controller has seen the newest generation
+    generation_observed: bool  # the controller has seen the newest generation
     partition: int
     current_revision: str
     update_revision: str
     image: str
     strategy: str = "RollingUpdate"  # or OnDelete
-    template: str = ""  # digest of the pod template
+    template_hash: str = ""  # digest of the pod template
     annotations: t.Mapping[str, str] = field(default_factory=dict)
-    version: str = ""  # resourceVersion: the precondition of a write
-    create_failure: str = ""  # the controller's words when its last attempt to create a pod failed
+    resource_version: str = ""  # resourceVersion: the precondition of a write
+    pod_create_error: str = ""  # the controller's words when its last attempt to create a pod failed
     config_map: str = ""  # the one that the template mounts
-    claim_template: str = TEMPLATE  # the one that holds the data
-    has_claims: bool = True  # it has a claim template at all
-    deletes: tuple[str, ...] = ()  # when it deletes claims by itself
+    pvc_template: str = DEFAULT_PVC_TEMPLATE  # the one that holds the data
+    has_pvc_template: bool = True  # it has a claim template at all
+    pvc_deletion_triggers: tuple[str, ...] = ()  # when it deletes claims by itself
     terminating: bool = False
-    service: str = ""  # the one by which members have names
-    restarting: frozenset[str] = frozenset()  # UIDs of pods that are to be made anew as they are
+    service_name: str = ""  # the one by which members have names
+    restart_pod_uids: frozenset[str] = frozenset()  # UIDs of pods that are to be made anew as they are
 
-    def claim(self, ordinal: int) -> str:
+    def pvc_name(self, ordinal: int) -> str:
         """The name of the claim that a member has its data on."""
-        return claim_name(self.name, ordinal, self.claim_template)
+        return format_pvc_name(self.name, ordinal, self.pvc_template)
 
 
 @dataclass(frozen=True)
@@ -179,9 +185,9 @@ class Reason:
     message: str
     member: int | None = None
     group: str | None = None
-    claim: str | None = None
+    pvc: str | None = None
 
-    def row(self, *fields: str) -> dict[str, t.Any]:
+    def to_dict(self, *fields: str) -> dict[str, t.Any]:
         """It as results have it: these fields in this order, or those that all of them share."""
         return {name: getattr(self, name) for name in fields or ("code", "member", "group", "message")}
 
@@ -190,42 +196,42 @@ class Reason:
 class Observation:
     """One pass, read concurrently; ``at`` is Unix seconds, ``took_ms`` the whole pass."""
 
-    at: float
-    took_ms: int
-    requests: int
-    set: SetView | None
+    timestamp: float
+    duration_ms: int
+    request_count: int
+    sts: StatefulSetView | None
     members: tuple[Member, ...]
-    version: str = ""  # of the pods' list; a watch goes on from here
+    pods_resource_version: str = ""  # of the pods' list; a watch goes on from here
     profile: str = ""  # by which it was looked at
     # the set's, but none of its ordinals; where it is gone, those it has left
     foreign_pods: tuple[str, ...] = ()
-    missing: tuple[str, ...] = ()  # ConfigMaps that the pod template needs, and that do not exist
+    missing_config_maps: tuple[str, ...] = ()  # ConfigMaps that the pod template needs, and that do not exist
     # a pod that mounts a member's claim without being it, and whose
-    intruders: tuple[tuple[str, int], ...] = ()
+    foreign_pvc_writers: tuple[tuple[str, int], ...] = ()
     nodes: t.Mapping[str, Node] = field(default_factory=dict)  # those that run members
     # ordinal -> why no node takes its pod again
-    nowhere_to_go: t.Mapping[int, str] = field(default_factory=dict)
-    budgets: tuple[Budget, ...] | None = None  # None: could not learn
+    unschedulable_reasons: t.Mapping[int, str] = field(default_factory=dict)
+    pdbs: tuple[DisruptionBudget, ...] | None = None  # None: could not learn
     # service -> UIDs of pods that it sends traffic to (None: could not learn), and of others that it selects
-    served: t.Mapping[str, frozenset[str]] | None = None
-    withheld: t.Mapping[str, frozenset[str]] = field(default_factory=dict)
+    ready_endpoints: t.Mapping[str, frozenset[str]] | None = None
+    unready_endpoints: t.Mapping[str, frozenset[str]] = field(default_factory=dict)
     events: tuple[Event, ...] = ()
-    claims_known: bool = True
-    unknown: tuple[Reason, ...] = ()  # what was asked of Kubernetes and could not be learned
-    snapshots: RaftSnapshotBehavior = (
+    pvcs_readable: bool = True
+    read_errors: tuple[Reason, ...] = ()  # what was asked of Kubernetes and could not be learned
+    snapshot_behavior: RaftSnapshotBehavior = (
         DEFAULT_SNAPSHOT_BEHAVIOR  # of the server that runs there, as far as its profile knows
     )
-    content: t.Mapping[int, RecordComparison] | None = (
+    content_comparisons: t.Mapping[int, RecordComparison] | None = (
         None  # ordinal -> what it holds; None: nobody was asked
     )
 
     @property
-    def budget_closed(self) -> bool:
+    def evictions_blocked(self) -> bool:
         """An operation has closed the disruption budget: it is at work, or was killed."""
-        return any(budget.closed for budget in self.budgets or ())
+        return any(budget.evictions_blocked for budget in self.pdbs or ())
 
 
-class GroupVerdict(t.NamedTuple):
+class GroupHealth(t.NamedTuple):
     """One raft group judged over all its members."""
 
     name: str
@@ -236,23 +242,23 @@ class GroupVerdict(t.NamedTuple):
     reasons: tuple[Reason, ...]
 
 
-class RestartVerdict(t.NamedTuple):
+class RestartSafety(t.NamedTuple):
     """Would every group keep a majority of caught-up voters without this ordinal, and would it come back?"""
 
     ordinal: int
-    ok: bool
+    is_safe: bool
     reason: str
     code: str = "would_break_quorum"  # of that, where it may not go
 
 
 @dataclass(frozen=True)
-class Verdict:
+class Health:
     """The answer of one pass."""
 
     healthy: bool
     reasons: tuple[Reason, ...]
-    groups: tuple[GroupVerdict, ...]
-    restarts: tuple[RestartVerdict, ...]
+    groups: tuple[GroupHealth, ...]
+    restart_safety: tuple[RestartSafety, ...]
     concerns: tuple[Reason, ...] = ()  # worth knowing; does not speak against health
 
 
@@ -260,9 +266,9 @@ class EvaluatedState(t.Protocol):
     """An observation with its health result. The state of every operation has both."""
 
     @property
-    def seen(self) -> Observation:
+    def observation(self) -> Observation:
         """The cluster at one moment."""
 
     @property
-    def verdict(self) -> Verdict:
+    def health(self) -> Health:
         """The health result for that observation."""

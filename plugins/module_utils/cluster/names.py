@@ -15,42 +15,63 @@ from ..server import profiles, versions
 from ..server.profiles import PROFILES, Profile, find_server_container
 from ..untrusted import has_typed_keys, parse_json_object, parse_non_negative_int
 
-PREFIX = "placement-center.robustmq.io/"
-STAGED, PREVIOUS, STATE, WHY, PAUSED, RETURNING = (
-    PREFIX + word for word in ("staged", "previous", "state", "reason", "paused", "returning")
+KEY_PREFIX = "placement-center.robustmq.io/"
+(
+    STAGED_ANNOTATION,
+    PREVIOUS_REVISION_ANNOTATION,
+    STATE_ANNOTATION,
+    REASON_ANNOTATION,
+    PAUSED_ANNOTATION,
+    ROLLBACK_ANNOTATION,
+) = (KEY_PREFIX + word for word in ("staged", "previous", "state", "reason", "paused", "returning"))
+FINISHED_ANNOTATION = (
+    f"{KEY_PREFIX}finished"  # the staged template that all have proven; STATE may be a later hold's
 )
-FINISHED = f"{PREFIX}finished"  # the staged template that all have proven; STATE may be a later hold's
-RESTARTING = f"{PREFIX}restarting"  # what is being restarted, and the UIDs of the pods that it had
-SCALING, ASLEEP, FENCED = (PREFIX + word for word in ("scaling", "asleep", "fenced"))
-CLOSED = f"{PREFIX}closed"  # on the disruption budget: what it allowed before an operation closed it
-CLAIMS = f"{PREFIX}claims"  # which claim each member stands on
-PROFILE = f"{PREFIX}profile"  # which generation of the server the set has
-SETTINGS = f"{PREFIX}settings"  # on the PVCs of a destroyed cluster: the settings that it must keep
-BOOTSTRAP = f"{PREFIX}bootstrap"  # during the first start: the final number of members
-FIRST_ORDINAL = f"{PREFIX}first-ordinal"  # the ordinal of raft id 1, if it is not the profile's
-FIRST_POD = f"{PREFIX}first-pod"  # on a PVC: the UID of a pod before which no server has run on the volume
-INDEX = "apps.kubernetes.io/pod-index"  # Kubernetes' label with a pod's ordinal
+RESTARTING_ANNOTATION = (
+    f"{KEY_PREFIX}restarting"  # what is being restarted, and the UIDs of the pods that it had
+)
+SCALING_ANNOTATION, HIBERNATION_ANNOTATION, FENCED_ANNOTATION = (
+    KEY_PREFIX + word for word in ("scaling", "asleep", "fenced")
+)
+EVICTIONS_BLOCKED_ANNOTATION = (
+    f"{KEY_PREFIX}closed"  # on the disruption budget: what it allowed before an operation closed it
+)
+PVC_RECORD_ANNOTATION = f"{KEY_PREFIX}claims"  # which claim each member stands on
+PROFILE_ANNOTATION = f"{KEY_PREFIX}profile"  # which generation of the server the set has
+SETTINGS_ANNOTATION = (
+    f"{KEY_PREFIX}settings"  # on the PVCs of a destroyed cluster: the settings that it must keep
+)
+BOOTSTRAP_ANNOTATION = f"{KEY_PREFIX}bootstrap"  # during the first start: the final number of members
+FIRST_ORDINAL_ANNOTATION = (
+    f"{KEY_PREFIX}first-ordinal"  # the ordinal of raft id 1, if it is not the profile's
+)
+FIRST_POD_ANNOTATION = (
+    f"{KEY_PREFIX}first-pod"  # on a PVC: the UID of a pod before which no server has run on the volume
+)
+POD_INDEX_LABEL = "apps.kubernetes.io/pod-index"  # Kubernetes' label with a pod's ordinal
 
 
-def labels(name: str) -> dict[str, str]:
+def build_selector_labels(name: str) -> dict[str, str]:
     """The pair by which a cluster's objects are found, its members too."""
     return {"app": "robustmq", "component": name}
 
 
-def note(set_object: Object, name: str) -> str:
+def get_annotation(set_object: Object, name: str) -> str:
     """What an operation has left on the set under this name; empty where nothing."""
-    return str((set_object["metadata"].get("annotations") or {}).get(PREFIX + name, ""))
+    return str((set_object["metadata"].get("annotations") or {}).get(KEY_PREFIX + name, ""))
 
 
-def bootstrap_target(set_object: Object) -> int:
+def get_bootstrap_replicas(set_object: Object) -> int:
     """Return the final number of members of a StatefulSet in its first start; 0 for any other."""
     return (
-        parse_non_negative_int((set_object.get("metadata", {}).get("annotations") or {}).get(BOOTSTRAP, ""))
+        parse_non_negative_int(
+            (set_object.get("metadata", {}).get("annotations") or {}).get(BOOTSTRAP_ANNOTATION, "")
+        )
         or 0
     )
 
 
-def controller_refusals(set_object: Object) -> list[Refused]:
+def check_no_controller_owner(set_object: Object) -> list[Refused]:
     """Reject a StatefulSet that another controller owns. Labels of Helm or Argo CD do not count."""
     meta = set_object["metadata"]
     return [
@@ -64,26 +85,26 @@ def controller_refusals(set_object: Object) -> list[Refused]:
     ]
 
 
-def recreate_note(name: str) -> str:
+def recreate_config_map_name(name: str) -> str:
     """The ConfigMap with the note of a set that is to be made again."""
     return f"{name}-recreate"
 
 
-JOURNAL = "journal.json"
+JOURNAL_KEY = "journal.json"
 UNREADABLE_RESTORE = "(its note cannot be read)"  # in place of a backup
 
 
-def restore_note(name: str) -> str:
+def restore_config_map_name(name: str) -> str:
     """The ConfigMap with the journal of a restore."""
     return f"{name}-restore"
 
 
-def unfinished_restore(found: Object | None) -> str:
+def get_unfinished_restore_backup(found: Object | None) -> str:
     """The backup of a restore that is under way; empty where none is. What cannot be read may be one."""
     if not found:
         return ""
     try:
-        said = parse_json_object((found.get("data") or {}).get(JOURNAL))
+        said = parse_json_object((found.get("data") or {}).get(JOURNAL_KEY))
     except ValueError:
         return UNREADABLE_RESTORE
     if not has_typed_keys(said, {"ended": str, "backup": str}):
@@ -91,44 +112,44 @@ def unfinished_restore(found: Object | None) -> str:
     return "" if said["ended"] else str(said["backup"])
 
 
-TEMPLATE = "data"
-MEMBER = PROFILES["contract"].container_name  # all generations call it so
+DEFAULT_PVC_TEMPLATE = "data"
+MEMBER_CONTAINER = PROFILES["contract"].container_name  # all generations call it so
 
 
-def data_template(sts: Object) -> str:
+def find_data_pvc_template(sts: Object) -> str:
     """The name of the claim template that holds the data: that which is mounted where the server has it, else
     ours, else the first that its container mounts, else the first.
     """
     templates = sts["spec"].get("volumeClaimTemplates") or []
     names = [str(each["metadata"]["name"]) for each in templates]
     if len(names) < 2:
-        return next(iter(names), TEMPLATE)
+        return next(iter(names), DEFAULT_PVC_TEMPLATE)
 
-    member = find_server_container(sts["spec"]["template"]["spec"], MEMBER)
+    member = find_server_container(sts["spec"]["template"]["spec"], MEMBER_CONTAINER)
     mounts = member.get("volumeMounts") or ()
     paths = {mount["name"]: mount.get("mountPath", "") for mount in mounts}
     homes = {profile.data_dir for profile in PROFILES.values()}
 
     def rank(name: str) -> tuple[bool, bool, bool]:
         has_data = paths.get(name) in homes
-        return has_data, name == TEMPLATE, name in paths
+        return has_data, name == DEFAULT_PVC_TEMPLATE, name in paths
 
     return max(names, key=rank)
 
 
-def claims_deleted_when(stateful_set: Object) -> tuple[str, ...]:
+def list_pvc_deletion_triggers(stateful_set: Object) -> tuple[str, ...]:
     """When Kubernetes deletes a set's claims by itself: ``deleted`` or ``scaled in``, as the set is."""
     policy = stateful_set["spec"].get("persistentVolumeClaimRetentionPolicy") or {}
     events = {"whenDeleted": "deleted", "whenScaled": "scaled in"}
     return tuple(event for field, event in events.items() if policy.get(field) == "Delete")
 
 
-def claim_name(name: str, ordinal: int, template: str = TEMPLATE) -> str:
+def format_pvc_name(name: str, ordinal: int, template: str = DEFAULT_PVC_TEMPLATE) -> str:
     """The claim that StatefulSet ``name`` mounts in its pod ``ordinal``."""
     return f"{template}-{name}-{ordinal}"
 
 
-def claim_ordinal(claim: str, name: str, template: str) -> int | None:
+def parse_pvc_ordinal(claim: str, name: str, template: str) -> int | None:
     """The ordinal of StatefulSet ``name`` that a claim's name gives, if it gives one; the reverse of
     ``claim_name``.
     """
@@ -136,7 +157,7 @@ def claim_ordinal(claim: str, name: str, template: str) -> int | None:
     return int(match[1]) if match else None
 
 
-def claims_of(
+def filter_cluster_pvcs(
     claims: t.Iterable[Object], name: str, set_object: Object | None, pods: t.Iterable[Object]
 ) -> list[Object]:
     """The claims of StatefulSet ``name``, whatever its claim templates are called.
@@ -148,7 +169,7 @@ def claims_of(
     """
     spec = set_object["spec"] if set_object else {}
     templates = spec.get("volumeClaimTemplates") or ()
-    known = {TEMPLATE, *(each["metadata"]["name"] for each in templates)}
+    known = {DEFAULT_PVC_TEMPLATE, *(each["metadata"]["name"] for each in templates)}
 
     mounted = set()
     member_name = re.compile(rf"{re.escape(name)}-[0-9]+")
@@ -159,7 +180,7 @@ def claims_of(
 
     def ours(claim: Object) -> bool:
         meta = claim["metadata"]
-        template, ordinal = claim_parts(meta["name"], name)
+        template, ordinal = split_pvc_name(meta["name"], name)
         if not ordinal:
             return False
         labelled = (meta.get("labels") or {}).get("component") == name
@@ -168,7 +189,7 @@ def claims_of(
     return [claim for claim in claims if ours(claim)]
 
 
-def claim_parts(claim: str, name: str) -> tuple[str, str]:
+def split_pvc_name(claim: str, name: str) -> tuple[str, str]:
     """Template and ordinal of a claim's name; empty where it is none of that set's."""
     match = re.fullmatch(rf"(.+)-{re.escape(name)}-(0|[1-9][0-9]*)", claim)
     return (match[1], match[2]) if match else ("", "")
@@ -176,24 +197,24 @@ def claim_parts(claim: str, name: str) -> tuple[str, str]:
 
 # The administrator's login, and the copies that a revision names
 
-ADMIN_HASH = 10  # hexadecimal digits
+ADMIN_HASH_LENGTH = 10  # hexadecimal digits
 
 
-def admin_source(cluster: str, given: str = "") -> str:
+def admin_secret_name(cluster: str, given: str = "") -> str:
     """The Secret that an administrator looks after."""
     return given or f"{cluster}-admin"
 
 
-def is_admin_copy(name: str, cluster: str) -> bool:
+def is_admin_secret_copy(name: str, cluster: str) -> bool:
     """Is it the name of a copy of that Secret?"""
-    return bool(re.fullmatch(rf"{re.escape(cluster)}-admin-[0-9a-f]{{{ADMIN_HASH}}}", name))
+    return bool(re.fullmatch(rf"{re.escape(cluster)}-admin-[0-9a-f]{{{ADMIN_HASH_LENGTH}}}", name))
 
 
-def is_copy(obj: Object, cluster: str) -> bool:
+def is_revision_config_copy(obj: Object, cluster: str) -> bool:
     """Is it a copy that this collection has made for a revision?"""
     name = obj["metadata"]["name"]
     if obj["kind"] == "Secret":
-        return is_admin_copy(name, cluster)
+        return is_admin_secret_copy(name, cluster)
     return bool(re.fullmatch(rf"{re.escape(cluster)}-config-[0-9a-f]{{10}}", name))
 
 
@@ -201,95 +222,107 @@ def is_copy(obj: Object, cluster: str) -> bool:
 # claim that somebody deletes would be gone, the controller would make an empty one, and a member that starts
 # on it while its peers are down founds a cluster of its own.
 
-GUARD = f"{PREFIX}guard"
-HOLD = f"{PREFIX}replacing"  # while its member's volume is replaced
-GIVEN_UP = f"{PREFIX}given-up"  # annotation of a volume: UID of its claim that was deleted on purpose
+GUARD_FINALIZER = f"{KEY_PREFIX}guard"
+REPLACING_FINALIZER = f"{KEY_PREFIX}replacing"  # while its member's volume is replaced
+RETIRED_VOLUME_ANNOTATION = (
+    f"{KEY_PREFIX}given-up"  # annotation of a volume: UID of its claim that was deleted on purpose
+)
 
-LEFT_RAFT = f"{PREFIX}left"  # annotation of a volume: its member has left, and nobody votes from it again
-COPY_OF = f"{PREFIX}copy-of"  # label of a pod in which the server opens a copy: the cluster's name
+LEFT_RAFT_ANNOTATION = (
+    f"{KEY_PREFIX}left"  # annotation of a volume: its member has left, and nobody votes from it again
+)
+COPY_OF_LABEL = f"{KEY_PREFIX}copy-of"  # label of a pod in which the server opens a copy: the cluster's name
 
 
-def copies_policy(name: str) -> str:
+def copy_network_policy_name(name: str) -> str:
     """The network policy of those pods."""
     return f"{name}-copies"
 
 
 # On all that is made for a copy of one member's volume for another; the set's name.
-SEED = f"{PREFIX}seed"
+SEED_LABEL = f"{KEY_PREFIX}seed"
 SEED_KINDS = ("Pod", "PersistentVolumeClaim", "VolumeSnapshot")  # in the order in which they go
 
 
-def hold_pod(name: str) -> str:
+def seed_blocker_pod_name(name: str) -> str:
     """The pod that keeps the source of such a copy from starting."""
     return f"{name}-seed-hold"
 
 
-def fence_pod(name: str) -> str:
+def fence_pod_name(name: str) -> str:
     """The pod that keeps a fenced member from starting, and reads its volume."""
     return f"{name}-fence"
 
 
-def is_seed(obj: Object, name: str) -> bool:
+def is_seed_object(obj: Object, name: str) -> bool:
     """Was it made for such a copy? A label alone anybody may give."""
     meta = obj["metadata"]
     labels = meta.get("labels") or {}
-    return labels.get(SEED) == name and meta["name"].startswith(f"{name}-seed-")
+    return labels.get(SEED_LABEL) == name and meta["name"].startswith(f"{name}-seed-")
 
 
-def going(claim: Object) -> bool:
+def is_pvc_terminating(claim: Object) -> bool:
     """Somebody has deleted it."""
     return "deletionTimestamp" in claim["metadata"]
 
 
-def guarded(claim: Object) -> bool:
+def has_guard_finalizer(claim: Object) -> bool:
     """It has the guard."""
-    return GUARD in claim["metadata"].get("finalizers", ())
+    return GUARD_FINALIZER in claim["metadata"].get("finalizers", ())
 
 
-def guard_patch(claim: Object, on: bool) -> Object | None:
+def build_guard_finalizer_patch(claim: Object, on: bool) -> Object | None:
     """The merge patch that gives a deployment's claim the guard or takes it off; None where nothing is to be
     written.
 
     One that is being deleted is left alone: it takes no finalizer any more, and to let it go is no
     deployment's decision.
     """
-    if going(claim) or guarded(claim) == on:
+    if is_pvc_terminating(claim) or has_guard_finalizer(claim) == on:
         return None
-    return _finalizers_patch(claim, (GUARD,), on)
+    return _build_finalizers_patch(claim, (GUARD_FINALIZER,), on)
 
 
-def held(finalizers: t.Container[str]) -> bool:
+def has_collection_finalizer(finalizers: t.Container[str]) -> bool:
     """The claim that has these stays until we take one off: the guard, or that of a replacement, which may
     have been given up half-way.
     """
-    return GUARD in finalizers or HOLD in finalizers
+    return GUARD_FINALIZER in finalizers or REPLACING_FINALIZER in finalizers
 
 
-def let_go(claim: Object) -> Object | None:
+def build_finalizer_removal_patch(claim: Object) -> Object | None:
     """The merge patch by which whoever deletes a claim on purpose takes our finalizers off; None where it has
     none.
     """
-    ours = held(claim["metadata"].get("finalizers", ()))
-    return _finalizers_patch(claim, (GUARD, HOLD), False) if ours else None
+    ours = has_collection_finalizer(claim["metadata"].get("finalizers", ()))
+    return _build_finalizers_patch(claim, (GUARD_FINALIZER, REPLACING_FINALIZER), False) if ours else None
 
 
-def _finalizers_patch(claim: Object, off: t.Container[str], guard: bool) -> Object:
+def _build_finalizers_patch(claim: Object, off: t.Container[str], guard: bool) -> Object:
     """Without the finalizers of ``off``, and with the guard where that is wanted."""
     meta = claim["metadata"]
     left = [finalizer for finalizer in meta.get("finalizers", ()) if finalizer not in off]
     if guard:
-        left.append(GUARD)
+        left.append(GUARD_FINALIZER)
     return {"metadata": {"resourceVersion": meta["resourceVersion"], "finalizers": left or None}}
 
 
 # All that cannot be seen otherwise of a member whose volume is being replaced
 
-REPLACING = f"{PREFIX}replacing"  # the annotation about the member whose volume is being replaced
-HELD, LEFT, SEEDED, RELEASED, DONE = "held", "left", "seeded", "released", "done"
-PHASES = (HELD, LEFT, SEEDED, RELEASED, DONE)
+REPLACING_ANNOTATION = (
+    f"{KEY_PREFIX}replacing"  # the annotation about the member whose volume is being replaced
+)
+PHASE_HELD, PHASE_LEFT, PHASE_SEEDED, PHASE_RELEASED, PHASE_DONE = (
+    "held",
+    "left",
+    "seeded",
+    "released",
+    "done",
+)
+REPLACEMENT_PHASES = (PHASE_HELD, PHASE_LEFT, PHASE_SEEDED, PHASE_RELEASED, PHASE_DONE)
 
 
-class ReplacementNote(t.NamedTuple):
+class ReplacementRecord(t.NamedTuple):
     """How far a replacement is.
 
     ``held``: the claim is set aside; ``left``: the member votes nowhere; ``seeded``: it still votes, and a
@@ -301,7 +334,7 @@ class ReplacementNote(t.NamedTuple):
     # UID of the claim that is set aside, or (done) that it has now; empty where there was none
     claim: str = ""
     volumes: tuple[str, ...] = ()  # what stays of claims that were set aside
-    phase: str = HELD
+    phase: str = PHASE_HELD
     rounds: int = 1  # how often it has begun, this time included
     by_copy: bool = False  # it keeps its vote, and gets a copy of another's volume
     node: str = ""  # where its pod was
@@ -311,18 +344,18 @@ class ReplacementNote(t.NamedTuple):
     source: int | None = None  # the ordinal that was stopped to be copied, until it follows again
 
 
-UNREADABLE = ReplacementNote(-1)  # no ordinal is this one, so nobody goes on with it
+UNREADABLE_REPLACEMENT = ReplacementRecord(-1)  # no ordinal is this one, so nobody goes on with it
 
 
-def read_replacement(annotations: t.Mapping[str, str]) -> ReplacementNote | None:
+def read_replacement(annotations: t.Mapping[str, str]) -> ReplacementRecord | None:
     """The note; one that somebody else has written over is ``UNREADABLE``."""
-    text = annotations.get(REPLACING)
+    text = annotations.get(REPLACING_ANNOTATION)
     if text is None:
         return None
     try:
         found = parse_json_object(text)
         volumes = tuple(map(str, found["volumes"]))
-        note = ReplacementNote(
+        note = ReplacementRecord(
             int(found["ordinal"]),
             str(found["claim"]),
             volumes,
@@ -336,27 +369,27 @@ def read_replacement(annotations: t.Mapping[str, str]) -> ReplacementNote | None
             None if found.get("source") is None else int(found["source"]),
         )
     except (ValueError, TypeError, KeyError, AttributeError):
-        return UNREADABLE
-    return note if note.phase in PHASES else UNREADABLE
+        return UNREADABLE_REPLACEMENT
+    return note if note.phase in REPLACEMENT_PHASES else UNREADABLE_REPLACEMENT
 
 
-def replacement_patch(version: str, note: ReplacementNote | None) -> dict[str, t.Any]:
+def build_replacement_patch(version: str, note: ReplacementRecord | None) -> dict[str, t.Any]:
     """The merge patch that writes it, or takes it away; ``version`` is the precondition."""
     text = None if note is None else json.dumps({**note._asdict(), "volumes": list(note.volumes)})
-    return {"metadata": {"resourceVersion": version, "annotations": {REPLACING: text}}}
+    return {"metadata": {"resourceVersion": version, "annotations": {REPLACING_ANNOTATION: text}}}
 
 
-def replacement_under_way(annotations: t.Mapping[str, str]) -> ReplacementNote | None:
+def read_unfinished_replacement(annotations: t.Mapping[str, str]) -> ReplacementRecord | None:
     """The note of a replacement that has not ended."""
     note = read_replacement(annotations)
-    return None if note is None or note.phase == DONE else note
+    return None if note is None or note.phase == PHASE_DONE else note
 
 
 # Which generation of the server a set has: an annotation says it, or the command of its members.
 
-AUTO = "auto"  # the option's value that leaves it to the set
-FIRST = "contract"  # of a set that is to be made, and of one that does not tell
-SHOWN = 40  # characters of an annotation, which anybody may have written
+AUTO_PROFILE = "auto"  # the option's value that leaves it to the set
+DEFAULT_PROFILE = "contract"  # of a set that is to be made, and of one that does not tell
+MAX_SHOWN_ANNOTATION_CHARS = 40  # characters of an annotation, which anybody may have written
 
 
 def choose_profile(set_object: Object | None, asked: str) -> Profile:
@@ -365,13 +398,15 @@ def choose_profile(set_object: Object | None, asked: str) -> Profile:
     :raises Refused: the set has another than that, or one that nobody knows.
     """
     if not set_object:
-        return PROFILES[FIRST if asked == AUTO else asked]
-    raise_first(list(profile_refusals(set_object, asked)))
-    name = next(iter(profile_statements(set_object).values()), asked)
-    if name == AUTO:
-        image = find_server_container(set_object["spec"]["template"]["spec"], MEMBER).get("image", "")
-        name = profile_for_image(image).name if versions.is_official_image(image) else FIRST
-    return with_own_ordinals(PROFILES[name], set_object)
+        return PROFILES[DEFAULT_PROFILE if asked == AUTO_PROFILE else asked]
+    raise_first(list(check_profile_matches(set_object, asked)))
+    name = next(iter(find_declared_profiles(set_object).values()), asked)
+    if name == AUTO_PROFILE:
+        image = find_server_container(set_object["spec"]["template"]["spec"], MEMBER_CONTAINER).get(
+            "image", ""
+        )
+        name = profile_for_image(image).name if versions.is_official_image(image) else DEFAULT_PROFILE
+    return apply_first_ordinal(PROFILES[name], set_object)
 
 
 def profile_for_image(image: str) -> Profile:
@@ -390,58 +425,70 @@ def profile_for_image(image: str) -> Profile:
     )
 
 
-def with_own_ordinals(profile: Profile, set_object: Object) -> Profile:
+def apply_first_ordinal(profile: Profile, set_object: Object) -> Profile:
     """Return the profile with the ordinal that has raft id 1 in this StatefulSet.
 
     ``hibernate`` and some recovery steps move ``ordinals.start`` for a while, which must not change an id. So
     that field only counts for a StatefulSet that says nothing else about its ids.
     """
     annotations = set_object["metadata"].get("annotations") or {}
-    first = parse_non_negative_int(annotations.get(FIRST_ORDINAL, ""))
-    if first is None and PROFILE not in annotations and not _takes_id_from_ordinal(profile, set_object):
+    first = parse_non_negative_int(annotations.get(FIRST_ORDINAL_ANNOTATION, ""))
+    if (
+        first is None
+        and PROFILE_ANNOTATION not in annotations
+        and not _takes_id_from_ordinal(profile, set_object)
+    ):
         try:
-            first = parse_non_negative_int(parse_json_object(annotations.get(ASLEEP, "")).get("first"))
+            first = parse_non_negative_int(
+                parse_json_object(annotations.get(HIBERNATION_ANNOTATION, "")).get("first")
+            )
         except ValueError:
             first = (set_object["spec"].get("ordinals") or {}).get("start", 0)
     return profile if first is None else replace(profile, first_ordinal=first)
 
 
 def _takes_id_from_ordinal(profile: Profile, set_object: Object) -> bool:
-    for variable in find_server_container(set_object["spec"]["template"]["spec"], MEMBER).get("env") or ():
+    for variable in (
+        find_server_container(set_object["spec"]["template"]["spec"], MEMBER_CONTAINER).get("env") or ()
+    ):
         field = ((variable.get("valueFrom") or {}).get("fieldRef") or {}).get("fieldPath", "")
-        if variable["name"] == profile.node_id_env_var and INDEX in field:
+        if variable["name"] == profile.node_id_env_var and POD_INDEX_LABEL in field:
             return True
     return False
 
 
-def profile_refusals(set_object: Object, asked: str) -> t.Iterator[Refused]:
+def check_profile_matches(set_object: Object, asked: str) -> t.Iterator[Refused]:
     """Why a set is not treated by the profile that is asked for."""
-    said = profile_statements(set_object)
-    told = " and ".join(f"{where} says {value[:SHOWN]!r}" for where, value in said.items())
+    said = find_declared_profiles(set_object)
+    told = " and ".join(
+        f"{where} says {value[:MAX_SHOWN_ANNOTATION_CHARS]!r}" for where, value in said.items()
+    )
     text = f"StatefulSet {set_object['metadata']['name']}: {told}"
 
     named = set(said.values())
-    if asked != AUTO:
+    if asked != AUTO_PROFILE:
         named.add(asked)
 
     if not named <= PROFILES.keys():
         known = ", ".join(sorted(PROFILES))
         yield Refused("profile_unknown", f"{text}, and this release knows {known}")
     elif len(named) > 1:
-        wish = "" if asked == AUTO else f", asked for is {asked!r}"
+        wish = "" if asked == AUTO_PROFILE else f", asked for is {asked!r}"
         yield Refused("profile_differs", f"{text}{wish}")
 
 
-def profile_statements(set_object: Object) -> dict[str, str]:
+def find_declared_profiles(set_object: Object) -> dict[str, str]:
     """Where a set tells its profile -> what it says there; empty where nothing tells it without doubt."""
     found = {}
-    if noted := note(set_object, "profile"):
-        found[f"its annotation {PROFILE}"] = noted
-    member = find_server_container(set_object["spec"]["template"]["spec"], PROFILES[FIRST].container_name)
+    if noted := get_annotation(set_object, "profile"):
+        found[f"its annotation {PROFILE_ANNOTATION}"] = noted
+    member = find_server_container(
+        set_object["spec"]["template"]["spec"], PROFILES[DEFAULT_PROFILE].container_name
+    )
     if running := profiles.detect_profile_from_container(member):
         found["its members' command"] = running.name
     return found
 
 
 # label of all that a restore makes, and of the volumes that it keeps; the backup's id
-RESTORE = f"{PREFIX}restore"
+RESTORE_LABEL = f"{KEY_PREFIX}restore"

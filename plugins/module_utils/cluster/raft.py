@@ -8,27 +8,29 @@ import typing as t
 from dataclasses import dataclass
 
 from ..server.metrics import RaftGroupView
-from .model import GroupVerdict, Observation, Reason, Verdict
+from .model import GroupHealth, Health, Observation, Reason
 
-Views = t.Mapping[int, RaftGroupView]  # raft id expected there -> what that member says
+GroupViewsById = t.Mapping[int, RaftGroupView]  # raft id expected there -> what that member says
 
 
 @dataclass(frozen=True)
-class Limits:
+class HealthLimits:
     """What still counts as healthy: entries behind the leader, age of the leader's last quorum in
     milliseconds, free space.
     """
 
     max_lag: int = 100
-    quorum_ack_ms: int = 2000
+    max_quorum_ack_ms: int = 2000
     min_free_percent: int = 10  # 0: nothing is asked of the volumes
-    proof: bool = True  # a member that is not proven to hold everything is not healthy either
+    require_verified_content: bool = (
+        True  # a member that is not proven to hold everything is not healthy either
+    )
 
 
-LAG_SPEC: dict[str, t.Any] = {"max_lag": {"type": "int", "default": Limits.max_lag}}
+MAX_LAG_SPEC: dict[str, t.Any] = {"max_lag": {"type": "int", "default": HealthLimits.max_lag}}
 
 
-def heads(seen: Observation, verdict: Verdict) -> dict[str, RaftGroupView]:
+def get_leader_views(seen: Observation, verdict: Health) -> dict[str, RaftGroupView]:
     """Every group's leader, as it describes itself."""
     said = {m.id: m.raft or {} for m in seen.members}
     found = {}
@@ -41,17 +43,19 @@ def heads(seen: Observation, verdict: Verdict) -> dict[str, RaftGroupView]:
     return found
 
 
-def judge_group(name: str, views: Views, ids: set[int], limits: Limits) -> GroupVerdict:
+def evaluate_group_health(
+    name: str, views: GroupViewsById, ids: set[int], limits: HealthLimits
+) -> GroupHealth:
     """One group over the members that answered; ``ids`` are those that the set's ordinals demand.
 
     ``member`` of the reasons is a raft id here.
     """
     claims = [i for i, v in views.items() if v.state == "Leader"]
-    deposed = _deposed(views, claims, limits)
+    deposed = _find_deposed_leaders(views, claims, limits)
     leaders = [i for i in claims if i not in deposed]
-    split = list(_split_brain(name, views, leaders))
+    split = list(_check_split_brain(name, views, leaders))
 
-    reasons = [*split, *_identities(name, views)]
+    reasons = [*split, *_check_member_ids_and_data(name, views)]
     for i in deposed:
         old_term = views[i].term
         text = (
@@ -61,30 +65,30 @@ def judge_group(name: str, views: Views, ids: set[int], limits: Limits) -> Group
         reasons.append(Reason("leader_deposed", text, i, name))
 
     if not leaders:
-        reasons.append(_leaderless(name, views))
+        reasons.append(_build_no_leader_reason(name, views))
     if len(leaders) != 1:
-        return GroupVerdict(name, None, None, (), False, tuple(reasons))
+        return GroupHealth(name, None, None, (), False, tuple(reasons))
 
     lead = leaders[0]
     head = views[lead]
-    reasons += _membership(name, head, ids)
+    reasons += _check_voters(name, head, ids)
     for i, v in sorted(views.items()):
-        reasons += _member(name, i, v, lead, head)
-        reasons += _behind(name, i, v, head, limits)
+        reasons += _check_agreement_with_leader(name, i, v, lead, head)
+        reasons += _check_lag(name, i, v, head, limits)
 
-    fresh = _heard(head, limits)
+    fresh = _has_recent_quorum_ack(head, limits)
     if not fresh:
         age = "never" if head.quorum_ack_ms is None else f"{head.quorum_ack_ms} ms ago"
         text = f"{name}: a majority last acknowledged leader {lead} {age}"
         reasons.append(Reason("quorum_stale", text, group=name))
 
-    followers = {i for i, v in views.items() if follows(i, v, lead, head)}
-    writes_possible = fresh and not split and majorities(head.voters, followers)
+    followers = {i for i, v in views.items() if is_following_leader(i, v, lead, head)}
+    writes_possible = fresh and not split and has_quorum(head.voters, followers)
     voters = tuple(sorted(head.voters[-1])) if head.voters else ()
-    return GroupVerdict(name, lead, head.term, voters, writes_possible, tuple(reasons))
+    return GroupHealth(name, lead, head.term, voters, writes_possible, tuple(reasons))
 
 
-def _leaderless(name: str, views: Views) -> Reason:
+def _build_no_leader_reason(name: str, views: GroupViewsById) -> Reason:
     named = sorted({v.leader for v in views.values() if v.leader is not None})
     text = f"no member that answers leads {name}"
     if named:
@@ -92,14 +96,14 @@ def _leaderless(name: str, views: Views) -> Reason:
     return Reason("no_leader", text, group=name)
 
 
-def lag(view: RaftGroupView | None, head: RaftGroupView | None) -> int | None:
+def compute_lag(view: RaftGroupView | None, head: RaftGroupView | None) -> int | None:
     """Entries that a member has still to apply, measured against its leader's log; None is unknown."""
     if view is None or head is None or view.applied is None or head.last_log is None:
         return None
     return max(0, head.last_log - view.applied)
 
 
-def follows(i: int, v: RaftGroupView, leader: int | None, head: RaftGroupView) -> bool:
+def is_following_leader(i: int, v: RaftGroupView, leader: int | None, head: RaftGroupView) -> bool:
     """It is who it should be, and follows that leader in that term; the leader follows itself."""
     if v.id != i or not v.running:
         return False
@@ -107,32 +111,32 @@ def follows(i: int, v: RaftGroupView, leader: int | None, head: RaftGroupView) -
     return same_term and v.leader == leader
 
 
-def empty(view: RaftGroupView) -> bool:
+def has_empty_log(view: RaftGroupView) -> bool:
     """It has no entry, or none that anybody would know: v0.1.28 begins its log with an entry of its own, and
     names voters out of its configuration.
     """
     return not view.applied and not (view.last_log and view.voters)
 
 
-def caught_up(
-    i: int, view: RaftGroupView | None, leader: int | None, head: RaftGroupView, limits: Limits
+def is_caught_up(
+    i: int, view: RaftGroupView | None, leader: int | None, head: RaftGroupView, limits: HealthLimits
 ) -> bool:
-    if view is None or not follows(i, view, leader, head):
+    if view is None or not is_following_leader(i, view, leader, head):
         return False
-    behind = lag(view, head)
+    behind = compute_lag(view, head)
     return behind is not None and behind <= limits.max_lag
 
 
-def majorities(configs: tuple[frozenset[int], ...], have: set[int]) -> bool:
+def has_quorum(configs: tuple[frozenset[int], ...], have: set[int]) -> bool:
     """A majority of every configuration in force (two while membership changes); none known is none."""
-    return bool(configs) and all(_majority(config, have) for config in configs)
+    return bool(configs) and all(_has_majority(config, have) for config in configs)
 
 
-def _majority(config: frozenset[int], have: t.AbstractSet[int]) -> bool:
+def _has_majority(config: frozenset[int], have: t.AbstractSet[int]) -> bool:
     return len(config & have) > len(config) // 2
 
 
-def _deposed(views: Views, claims: list[int], limits: Limits) -> list[int]:
+def _find_deposed_leaders(views: GroupViewsById, claims: list[int], limits: HealthLimits) -> list[int]:
     """Leaders of an older term whom no majority hears any more, beside the one of the newest: they can
     acknowledge nothing.
     """
@@ -145,17 +149,17 @@ def _deposed(views: Views, claims: list[int], limits: Limits) -> list[int]:
 
     for _term, i in older:
         same_voters = views[i].voters == views[newest].voters
-        if not same_voters or _heard(views[i], limits):
+        if not same_voters or _has_recent_quorum_ack(views[i], limits):
             return []
     return [i for _term, i in older]
 
 
-def _heard(head: RaftGroupView, limits: Limits) -> bool:
+def _has_recent_quorum_ack(head: RaftGroupView, limits: HealthLimits) -> bool:
     """A majority has acknowledged this leader lately."""
-    return head.quorum_ack_ms is not None and head.quorum_ack_ms <= limits.quorum_ack_ms
+    return head.quorum_ack_ms is not None and head.quorum_ack_ms <= limits.max_quorum_ack_ms
 
 
-def _split_brain(name: str, views: Views, leaders: list[int]) -> t.Iterator[Reason]:
+def _check_split_brain(name: str, views: GroupViewsById, leaders: list[int]) -> t.Iterator[Reason]:
     if len(leaders) > 1:
         said = ", ".join(f"raft id {i} in term {views[i].term}" for i in leaders)
         yield Reason("split_brain", f"{name} has {len(leaders)} leaders: {said}", group=name)
@@ -165,7 +169,7 @@ def _split_brain(name: str, views: Views, leaders: list[int]) -> t.Iterator[Reas
         for i, v in views.items():
             if i == lead or v.applied is None:
                 continue
-            lost = [c for c in v.voters if not _majority(c, rule)]
+            lost = [c for c in v.voters if not _has_majority(c, rule)]
             if lost:
                 text = (
                     f"{name}: raft id {lead} leads with voters {sorted(rule)} while {i} holds voters"
@@ -175,7 +179,7 @@ def _split_brain(name: str, views: Views, leaders: list[int]) -> t.Iterator[Reas
                 return
 
 
-def _identities(name: str, views: Views) -> t.Iterator[Reason]:
+def _check_member_ids_and_data(name: str, views: GroupViewsById) -> t.Iterator[Reason]:
     for said in sorted({v.id for v in views.values() if v.id is not None}):
         same = sorted(i for i, v in views.items() if v.id == said)
         if len(same) > 1:
@@ -187,7 +191,7 @@ def _identities(name: str, views: Views) -> t.Iterator[Reason]:
 
     settled = [i for i, v in views.items() if v.voters and v.applied]
     for i, v in sorted(views.items()):
-        if settled and empty(v):
+        if settled and has_empty_log(v):
             text = (
                 f"{name}: raft id {i} has no data while {sorted(settled)} have some: its volume is empty, or"
                 " it has not joined"
@@ -199,7 +203,7 @@ def _identities(name: str, views: Views) -> t.Iterator[Reason]:
             yield Reason("raft_stopped", f"{name}: raft of member {i} has stopped", i, name)
 
 
-def _membership(name: str, head: RaftGroupView, ids: set[int]) -> t.Iterator[Reason]:
+def _check_voters(name: str, head: RaftGroupView, ids: set[int]) -> t.Iterator[Reason]:
     if len(head.voters) != 1:
         yield Reason(
             "membership_changing", f"{name}: {len(head.voters)} voter configurations are in force", group=name
@@ -213,7 +217,9 @@ def _membership(name: str, head: RaftGroupView, ids: set[int]) -> t.Iterator[Rea
         yield Reason("voter_unexpected", f"{name}: voter {i} belongs to no ordinal", group=name)
 
 
-def _member(name: str, i: int, v: RaftGroupView, lead: int, head: RaftGroupView) -> t.Iterator[Reason]:
+def _check_agreement_with_leader(
+    name: str, i: int, v: RaftGroupView, lead: int, head: RaftGroupView
+) -> t.Iterator[Reason]:
     who = f"{name}: raft id {i}"
     if v.state == "Learner" or v.state is None:
         state = v.state or "in an unknown state"
@@ -226,12 +232,16 @@ def _member(name: str, i: int, v: RaftGroupView, lead: int, head: RaftGroupView)
         yield Reason("term_behind", f"{who} is in term {v.term}, the leader in {head.term}", i, name)
 
     if v.voters != head.voters:
-        text = f"{who} knows voters {_sets(v.voters)}, the leader {_sets(head.voters)}"
+        text = (
+            f"{who} knows voters {_format_voter_sets(v.voters)}, the leader {_format_voter_sets(head.voters)}"
+        )
         yield Reason("membership_differs", text, i, name)
 
 
-def _behind(name: str, i: int, v: RaftGroupView, head: RaftGroupView, limits: Limits) -> t.Iterator[Reason]:
-    behind = lag(v, head)
+def _check_lag(
+    name: str, i: int, v: RaftGroupView, head: RaftGroupView, limits: HealthLimits
+) -> t.Iterator[Reason]:
+    behind = compute_lag(v, head)
     if behind is None:
         yield Reason("lag_unknown", f"{name}: how far raft id {i} is behind is unknown", i, name)
     elif behind > limits.max_lag:
@@ -243,5 +253,5 @@ def _behind(name: str, i: int, v: RaftGroupView, head: RaftGroupView, limits: Li
         )
 
 
-def _sets(configs: tuple[frozenset[int], ...]) -> str:
+def _format_voter_sets(configs: tuple[frozenset[int], ...]) -> str:
     return " + ".join(str(sorted(c)) for c in configs) or "none"

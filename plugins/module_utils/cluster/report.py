@@ -11,24 +11,24 @@ from ..redact import sanitize_line
 from ..server.content import RecordComparison
 from ..server.profiles import DEFAULT_SNAPSHOT_BEHAVIOR, PROFILES
 from ..server.versions import parse_image_tag
-from .content import purged
-from .model import Event, Member, Observation, Pod, Reason, Usage, Verdict
-from .raft import heads, lag
-from .views import seconds
+from .content import has_purged_log
+from .model import Event, Health, Member, Observation, Pod, Reason, VolumeUsage
+from .raft import compute_lag, get_leader_views
+from .views import parse_timestamp
 
 
-def result(seen: Observation, verdict: Verdict) -> dict[str, t.Any]:
+def build_health_result(seen: Observation, verdict: Health) -> dict[str, t.Any]:
     """The return value of ``pc_health``."""
     return {
         "healthy": verdict.healthy,
         "writes_possible": bool(verdict.groups) and all(g.writes_possible for g in verdict.groups),
-        "reasons": [with_next(r) for r in verdict.reasons],
-        "concerns": [with_next(r) for r in verdict.concerns],
-        "members": [_member(m, seen, verdict) for m in seen.members],
+        "reasons": [build_reason_result(r) for r in verdict.reasons],
+        "concerns": [build_reason_result(r) for r in verdict.concerns],
+        "members": [_build_member_result(m, seen, verdict) for m in seen.members],
         "groups": [
             {
                 "name": g.name,
-                "leader": _ordinal(seen, g.leader),
+                "leader": _find_ordinal_by_raft_id(seen, g.leader),
                 "term": g.term,
                 "voters": list(g.voters),
                 "writes_possible": g.writes_possible,
@@ -36,47 +36,52 @@ def result(seen: Observation, verdict: Verdict) -> dict[str, t.Any]:
             for g in verdict.groups
         ],
         "profile": seen.profile,
-        "rollout": _rollout(seen),
-        "budgets": [{"name": b.name, "disruptions_allowed": b.allowed} for b in seen.budgets or ()],
-        "events": [_event(e) for e in seen.events],
-        "restart_safe": [r.ordinal for r in verdict.restarts if r.ok],
-        "restart": [{"ordinal": r.ordinal, "safe": r.ok, "reason": r.reason} for r in verdict.restarts],
-        "observed_in_ms": seen.took_ms,
-        "requests": seen.requests,
+        "rollout": _build_rollout_result(seen),
+        "budgets": [{"name": b.name, "disruptions_allowed": b.disruptions_allowed} for b in seen.pdbs or ()],
+        "events": [_build_event_result(e) for e in seen.events],
+        "restart_safe": [r.ordinal for r in verdict.restart_safety if r.is_safe],
+        "restart": [
+            {"ordinal": r.ordinal, "safe": r.is_safe, "reason": r.reason} for r in verdict.restart_safety
+        ],
+        "observed_in_ms": seen.duration_ms,
+        "requests": seen.request_count,
     }
 
 
-def lines(seen: Observation, verdict: Verdict) -> list[str]:
+def format_member_lines(seen: Observation, verdict: Health) -> list[str]:
     """One line a member, for live progress; only what changes when something happens."""
-    return [f"{_name(m, seen)}  {_state(m)}{_raft(m, verdict)}" for m in seen.members]
+    return [
+        f"{_format_member_name(m, seen)}  {_format_pod_state(m)}{_format_raft_role(m, verdict)}"
+        for m in seen.members
+    ]
 
 
-def screen(seen: Observation, verdict: Verdict) -> list[dict[str, str]]:
+def build_status_screen(seen: Observation, verdict: Health) -> list[dict[str, str]]:
     """What a person reads in five seconds: the verdict, a row a member, what is wrong and what to do next."""
-    heading, *rows = _table(seen, verdict)
-    lines = [(summary(seen, verdict), "good" if verdict.healthy else "bad"), (heading, "note")]
+    heading, *rows = _format_member_table(seen, verdict)
+    lines = [(format_health_summary(seen, verdict), "good" if verdict.healthy else "bad"), (heading, "note")]
 
     hurt = {r.member for r in verdict.reasons}
     for m, row in zip(seen.members, rows):
         lines.append((row, "bad" if m.ordinal in hurt else "good"))
 
-    for text in advice(verdict.reasons):
+    for text in format_reasons_with_hints(verdict.reasons):
         hint = text.startswith(" ")
         lines.append((text, "note" if hint else "bad"))
-    for text in advice(verdict.concerns):
+    for text in format_reasons_with_hints(verdict.concerns):
         lines.append((text, "note"))
 
     profile = PROFILES.get(seen.profile)
-    if seen.content and profile and profile.uncompared_data_description:
+    if seen.content_comparisons and profile and profile.uncompared_data_description:
         lines.append((f"not compared: {profile.uncompared_data_description}", "note"))
 
     return [{"text": sanitize_line(text), "state": state} for text, state in lines]
 
 
-def _table(seen: Observation, verdict: Verdict) -> list[str]:
+def _format_member_table(seen: Observation, verdict: Health) -> list[str]:
     """A row a member under a heading."""
     content = (
-        seen.content is not None or seen.snapshots != DEFAULT_SNAPSHOT_BEHAVIOR
+        seen.content_comparisons is not None or seen.snapshot_behavior != DEFAULT_SNAPSHOT_BEHAVIOR
     )  # elsewhere the lag says it
     heading = ["NAME", "READY", "AGE", "VERSION", "ROLE", "TERM", "LAG", "DISK", "RESTARTS", "STATE"]
     if content:
@@ -84,7 +89,7 @@ def _table(seen: Observation, verdict: Verdict) -> list[str]:
 
     rows = [heading]
     for m in seen.members:
-        row = _member(m, seen, verdict)
+        row = _build_member_result(m, seen, verdict)
         roles = sorted(set(row["roles"].values()))
         rows.append(
             [
@@ -93,18 +98,18 @@ def _table(seen: Observation, verdict: Verdict) -> list[str]:
                 row["age"] or "-",
                 row["version"] or "-",
                 "+".join(roles) or "-",
-                _range(row["terms"].values()),
-                _range(row["lags"].values()),
-                *([_content(m, seen, row["lags"].values())] if content else []),
+                _format_distinct_values(row["terms"].values()),
+                _format_distinct_values(row["lags"].values()),
+                *([_format_content_difference(m, seen, row["lags"].values())] if content else []),
                 "-" if row["disk"] is None else f"{row['disk']['free_percent']:.0f}% free",
                 str(row["restarts"]),
-                _state(m),
+                _format_pod_state(m),
             ]
         )
-    return aligned(rows)
+    return align_columns(rows)
 
 
-def aligned(rows: t.Sequence[t.Sequence[str]]) -> list[str]:
+def align_columns(rows: t.Sequence[t.Sequence[str]]) -> list[str]:
     """A line a row; every column is as wide as its widest cell."""
     told = [list(map(sanitize_line, row)) for row in rows]
     widths = [max(map(len, column)) for column in zip(*told)]
@@ -115,13 +120,13 @@ def aligned(rows: t.Sequence[t.Sequence[str]]) -> list[str]:
     return lines
 
 
-def _content(m: Member, seen: Observation, lags: t.Collection[int | None]) -> str:
+def _format_content_difference(m: Member, seen: Observation, lags: t.Collection[int | None]) -> str:
     """How a member's records differ from what it should hold: ``same``, ``-2,776``, ``+3``, ``~1``, ``?``.
 
     Where every log reaches back to its beginning, whoever has applied all of it holds the same.
     """
-    found = (seen.content or {}).get(m.ordinal)
-    if found is None and set(lags) == {0} and not purged(seen.members):
+    found = (seen.content_comparisons or {}).get(m.ordinal)
+    if found is None and set(lags) == {0} and not has_purged_log(seen.members):
         return "same"
     if found is None or found.error:
         return "?"
@@ -135,12 +140,12 @@ def _content(m: Member, seen: Observation, lags: t.Collection[int | None]) -> st
     return " ".join(parts) or "same"
 
 
-def summary(seen: Observation, verdict: Verdict) -> str:
+def format_health_summary(seen: Observation, verdict: Health) -> str:
     """The verdict in one sentence."""
     if verdict.healthy:
         led = []
         for group in verdict.groups:
-            leader = _ordinal(seen, group.leader)
+            leader = _find_ordinal_by_raft_id(seen, group.leader)
             led.append(f"{group.name} led by {leader} in term {group.term}")
         return f"healthy: {len(seen.members)} members, {', '.join(led)}"
 
@@ -149,7 +154,7 @@ def summary(seen: Observation, verdict: Verdict) -> str:
     return f"not healthy: {first.code}: {first.message}{more}"
 
 
-def advice(found: tuple[Reason, ...]) -> list[str]:
+def format_reasons_with_hints(found: tuple[Reason, ...]) -> list[str]:
     """Each finding, and once for each code what to do next."""
     lines: list[str] = []
     for code in dict.fromkeys(r.code for r in found):
@@ -160,28 +165,28 @@ def advice(found: tuple[Reason, ...]) -> list[str]:
     return lines
 
 
-def _member(m: Member, seen: Observation, verdict: Verdict) -> dict[str, t.Any]:
+def _build_member_result(m: Member, seen: Observation, verdict: Health) -> dict[str, t.Any]:
     raft = m.raft or {}
-    leaders = heads(seen, verdict)
-    usage = m.claim.usage if m.claim else None
+    leaders = get_leader_views(seen, verdict)
+    usage = m.pvc.usage if m.pvc else None
 
     return {
         "ordinal": m.ordinal,
         "id": m.id,
-        "name": _name(m, seen),
-        **_pod(m.pod, seen),
-        "claim": m.claim.name if m.claim else None,
-        "disk": _disk(usage) if isinstance(usage, Usage) else None,
+        "name": _format_member_name(m, seen),
+        **_build_pod_result(m.pod, seen),
+        "claim": m.pvc.name if m.pvc else None,
+        "disk": _build_disk_result(usage) if isinstance(usage, VolumeUsage) else None,
         "roles": {name: v.state for name, v in raft.items() if v.state},
         "terms": {name: v.term for name, v in raft.items()},
         "votes": {name: v.vote for name, v in raft.items()},
         "applied": {name: v.applied for name, v in raft.items()},
-        "lags": {name: lag(v, leaders.get(name)) for name, v in raft.items()},
-        "content": _records((seen.content or {}).get(m.ordinal)),
+        "lags": {name: compute_lag(v, leaders.get(name)) for name, v in raft.items()},
+        "content": _build_content_result((seen.content_comparisons or {}).get(m.ordinal)),
     }
 
 
-def _pod(pod: Pod | None, seen: Observation) -> dict[str, t.Any]:
+def _build_pod_result(pod: Pod | None, seen: Observation) -> dict[str, t.Any]:
     if pod is None:
         unknown = ("age", "version", "image", "revision", "node", "node_ready")
         return {
@@ -197,19 +202,19 @@ def _pod(pod: Pod | None, seen: Observation) -> dict[str, t.Any]:
     return {
         "ready": pod.ready,
         "phase": pod.phase,
-        "age": age(pod.created, seen.at),
+        "age": format_age(pod.created_at, seen.timestamp),
         "version": parse_image_tag(pod.image),
         "image": pod.image,
         "revision": pod.revision,
         "node": pod.node,
         "node_ready": node.ready if node else None,
-        "restarts": pod.restarts,
+        "restarts": pod.restart_count,
         "last_exit": pod.last_exit,
         "uid": pod.uid,
     }
 
 
-def _records(found: RecordComparison | None) -> dict[str, t.Any] | None:
+def _build_content_result(found: RecordComparison | None) -> dict[str, t.Any] | None:
     if found is None or found.error:
         return None
     return {
@@ -220,33 +225,39 @@ def _records(found: RecordComparison | None) -> dict[str, t.Any] | None:
     }
 
 
-def with_next(r: Reason) -> dict[str, t.Any]:
+def build_reason_result(r: Reason) -> dict[str, t.Any]:
     """A finding as results have it, with what to do about it."""
-    return {**r.row(), "next": get_rule(r.code).next}
+    return {**r.to_dict(), "next": get_rule(r.code).next}
 
 
-def _event(e: Event) -> dict[str, t.Any]:
-    return {"object": e.object, "reason": e.reason, "message": e.message, "count": e.count, "at": e.at}
-
-
-def _disk(u: Usage) -> dict[str, t.Any]:
+def _build_event_result(e: Event) -> dict[str, t.Any]:
     return {
-        "capacity_bytes": u.capacity,
-        "free_bytes": u.free,
-        "inodes": u.inodes,
-        "inodes_free": u.inodes_free,
-        "free_percent": round(u.free_percent, 1),
-        "measured": u.measured,
+        "object": e.involved_object,
+        "reason": e.reason,
+        "message": e.message,
+        "count": e.count,
+        "at": e.timestamp,
     }
 
 
-def _rollout(seen: Observation) -> dict[str, t.Any] | None:
-    s = seen.set
+def _build_disk_result(u: VolumeUsage) -> dict[str, t.Any]:
+    return {
+        "capacity_bytes": u.capacity_bytes,
+        "free_bytes": u.free_bytes,
+        "inodes": u.inodes,
+        "inodes_free": u.inodes_free,
+        "free_percent": round(u.free_percent, 1),
+        "measured": u.measured_at,
+    }
+
+
+def _build_rollout_result(seen: Observation) -> dict[str, t.Any] | None:
+    s = seen.sts
     if s is None:
         return None
     return {
         "replicas": s.replicas,
-        "observed": s.observed,
+        "observed": s.generation_observed,
         "partition": s.partition,
         "current_revision": s.current_revision,
         "update_revision": s.update_revision,
@@ -254,11 +265,11 @@ def _rollout(seen: Observation) -> dict[str, t.Any] | None:
     }
 
 
-def _name(m: Member, seen: Observation) -> str:
-    return f"{seen.set.name}-{m.ordinal}" if seen.set else str(m.ordinal)
+def _format_member_name(m: Member, seen: Observation) -> str:
+    return f"{seen.sts.name}-{m.ordinal}" if seen.sts else str(m.ordinal)
 
 
-def _state(m: Member) -> str:
+def _format_pod_state(m: Member) -> str:
     if m.pod is None:
         return "waits for its turn"
     if m.pod.terminating:
@@ -268,7 +279,7 @@ def _state(m: Member) -> str:
     return f"{m.pod.phase}{f' ({m.pod.message})' if m.pod.message else ''}, not Ready"
 
 
-def _raft(m: Member, verdict: Verdict) -> str:
+def _format_raft_role(m: Member, verdict: Health) -> str:
     if not m.raft:
         return ""
 
@@ -280,23 +291,23 @@ def _raft(m: Member, verdict: Verdict) -> str:
     else:
         role = "not yet a voter"
 
-    terms = _range(v.term for v in m.raft.values())
+    terms = _format_distinct_values(v.term for v in m.raft.values())
     return f", {role}, term {terms}"
 
 
-def _range(values: t.Iterable[int | None]) -> str:
+def _format_distinct_values(values: t.Iterable[int | None]) -> str:
     known = sorted({-1 if v is None else v for v in values})
     said = ["?" if v < 0 else str(v) for v in known]
     return "/".join(said) or "-"
 
 
-def _ordinal(seen: Observation, raft_id: int | None) -> int | None:
+def _find_ordinal_by_raft_id(seen: Observation, raft_id: int | None) -> int | None:
     return next((m.ordinal for m in seen.members if m.id == raft_id), None)
 
 
-def age(created: str, now: float) -> str:
+def format_age(created: str, now: float) -> str:
     """How long ago that was, in one unit; ``?`` where it cannot be told."""
-    since = seconds(created)
+    since = parse_timestamp(created)
     if since is None:
         return "?"
     passed = max(0, int(now - since))

@@ -15,18 +15,18 @@ from ..aliases import Object
 from ..server.shards import Offsets, Shard, format_topics
 from . import content
 from .model import Member, Observation, Reason
-from .raft import empty
+from .raft import has_empty_log
 
 MAX_TOPICS_RETURNED = 100  # a plan is stored in a receipt, which has to fit into a ConfigMap
 
 
-class Placement(t.NamedTuple):
+class ShardPlacement(t.NamedTuple):
     """All shards of a cluster, and the offsets that members reported for their own copies."""
 
     shards: t.Sequence[Shard]
     offsets: t.Mapping[tuple[int, Shard], Offsets] = {}  # by node id and shard; an absent entry is unknown
 
-    def good_copies(self, shard: Shard) -> frozenset[int]:
+    def nodes_with_good_copy(self, shard: Shard) -> frozenset[int]:
         """Return the ids of the leader and the in-sync followers, except followers seen to lack messages."""
         leader = self.offsets.get((shard.leader, shard))
         followers = set(shard.in_sync_replicas)
@@ -42,27 +42,27 @@ class Placement(t.NamedTuple):
         return offsets is not None and offsets.end <= offsets.start
 
 
-NO_SHARDS = Placement(())
+NO_SHARDS = ShardPlacement(())
 
 
-class Loss(t.NamedTuple):
+class MessageLoss(t.NamedTuple):
     """What an operation would lose. False if it loses nothing."""
 
     ordinals: tuple[int, ...] = ()  # the members that the loss is on
-    only_copy: tuple[str, ...] = ()  # topics with a shard that has no good copy elsewhere
-    truncated: tuple[str, ...] = ()  # topics whose followers would truncate their copies
+    only_copy_topics: tuple[str, ...] = ()  # topics with a shard that has no good copy elsewhere
+    truncated_topics: tuple[str, ...] = ()  # topics whose followers would truncate their copies
     unknown: bool = False  # no member could list the shards
 
     def __bool__(self) -> bool:
-        return bool(self.only_copy or self.truncated or self.unknown)
+        return bool(self.only_copy_topics or self.truncated_topics or self.unknown)
 
     @property
     def topics(self) -> list[str]:
         """The affected topics, sorted, up to ``MAX_TOPICS_RETURNED``."""
-        return sorted({*self.only_copy, *self.truncated})[:MAX_TOPICS_RETURNED]
+        return sorted({*self.only_copy_topics, *self.truncated_topics})[:MAX_TOPICS_RETURNED]
 
 
-def rank_sources(seen: Observation, group: str, excluded: t.Container[int] = ()) -> list[Member]:
+def rank_shard_list_sources(seen: Observation, group: str, excluded: t.Container[int] = ()) -> list[Member]:
     """Return the members whose list of shards can be trusted, the leader of the raft group first.
 
     A member that lacks raft records lists too few shards, which would make a loss look harmless.
@@ -75,8 +75,8 @@ def rank_sources(seen: Observation, group: str, excluded: t.Container[int] = ())
         for m in seen.members
         if m.ordinal in views
         and m.ordinal not in excluded
-        and not empty(views[m.ordinal])
-        and content.whole(m, seen) is not False
+        and not has_empty_log(views[m.ordinal])
+        and content.has_all_records(m, seen) is not False
     ]
 
     def rank(m: Member) -> tuple[int, bool, int]:
@@ -87,27 +87,29 @@ def rank_sources(seen: Observation, group: str, excluded: t.Container[int] = ())
     return sorted(usable, key=rank, reverse=True)
 
 
-def find_replacement_loss(placement: Placement | None, nodes: t.Mapping[int, int], hands_over: bool) -> Loss:
+def find_replacement_loss(
+    placement: ShardPlacement | None, nodes: t.Mapping[int, int], hands_over: bool
+) -> MessageLoss:
     """Return what is lost if these members start without the shards that they store now.
 
     :param nodes: node id -> ordinal.
     :param hands_over: the members stay stopped until the server has moved the leadership of their shards.
     """
     if placement is None:
-        return Loss(tuple(sorted(nodes.values())), unknown=True)
+        return MessageLoss(tuple(sorted(nodes.values())), unknown=True)
 
     only_copy, truncated = [], []
     for shard in placement.shards:
         if shard.leader not in nodes or placement.is_empty(shard):
             continue
-        if placement.good_copies(shard) <= nodes.keys():
+        if placement.nodes_with_good_copy(shard) <= nodes.keys():
             only_copy.append(shard)
         elif not hands_over:
             truncated.append(shard)
     return _build_loss(placement, nodes, only_copy, truncated)
 
 
-def find_removal_loss(placement: Placement | None, nodes: t.Mapping[int, int]) -> Loss:
+def find_removal_loss(placement: ShardPlacement | None, nodes: t.Mapping[int, int]) -> MessageLoss:
     """Return what is lost if these members leave for good, one after the other.
 
     An empty shard counts too: without a copy it stays unavailable, so its topic cannot be written. A shard
@@ -117,27 +119,29 @@ def find_removal_loss(placement: Placement | None, nodes: t.Mapping[int, int]) -
     :param nodes: node id -> ordinal.
     """
     if placement is None:
-        return Loss(tuple(sorted(nodes.values())), unknown=True)
+        return MessageLoss(tuple(sorted(nodes.values())), unknown=True)
 
-    stranded = [shard for shard in placement.shards if placement.good_copies(shard) <= nodes.keys()]
-    if all(len(placement.good_copies(shard)) > 1 for shard in stranded):
+    stranded = [shard for shard in placement.shards if placement.nodes_with_good_copy(shard) <= nodes.keys()]
+    if all(len(placement.nodes_with_good_copy(shard)) > 1 for shard in stranded):
         stranded = [shard for shard in stranded if not shard.updates_in_sync_replicas]
     return _build_loss(placement, nodes, stranded, [])
 
 
 def _build_loss(
-    placement: Placement, nodes: t.Mapping[int, int], only_copy: list[Shard], truncated: list[Shard]
-) -> Loss:
-    affected = {node for shard in only_copy for node in placement.good_copies(shard)}
+    placement: ShardPlacement, nodes: t.Mapping[int, int], only_copy: list[Shard], truncated: list[Shard]
+) -> MessageLoss:
+    affected = {node for shard in only_copy for node in placement.nodes_with_good_copy(shard)}
     affected |= {shard.leader for shard in truncated}
-    return Loss(tuple(sorted(nodes[node] for node in affected)), _topics(only_copy), _topics(truncated))
+    return MessageLoss(
+        tuple(sorted(nodes[node] for node in affected)), _list_topics(only_copy), _list_topics(truncated)
+    )
 
 
-def _topics(shards: t.Iterable[Shard]) -> tuple[str, ...]:
+def _list_topics(shards: t.Iterable[Shard]) -> tuple[str, ...]:
     return tuple(sorted({shard.topic for shard in shards}))
 
 
-def find_pending_handovers(placement: Placement, node: int) -> list[Shard]:
+def find_pending_handovers(placement: ShardPlacement, node: int) -> list[Shard]:
     """Return the shards whose other copies would be truncated if this node started now without its messages.
 
     The first replica counts like the leader while it is in sync, because the server moves the leadership
@@ -158,34 +162,36 @@ def format_pods(name: str, ordinals: t.Iterable[int]) -> str:
     return ",".join(f"{name}-{ordinal}" for ordinal in ordinals)
 
 
-def describe_loss(loss: Loss, name: str) -> str:
+def describe_loss(loss: MessageLoss, name: str) -> str:
     """Return the loss as text for a message or a plan. :param name: the StatefulSet's."""
     pods = format_pods(name, loss.ordinals)
     if loss.unknown:
         return f"it is unknown which topics lose messages with {pods}, because no member can list the shards"
 
     parts = []
-    if loss.only_copy:
-        parts.append(f"the only good copy of shards of {_count(loss.only_copy)} is on {pods}")
-    if loss.truncated:
+    if loss.only_copy_topics:
         parts.append(
-            f"followers would truncate their copies of {_count(loss.truncated)}, because the shard leader"
+            f"the only good copy of shards of {_format_topic_count(loss.only_copy_topics)} is on {pods}"
+        )
+    if loss.truncated_topics:
+        parts.append(
+            f"followers would truncate their copies of {_format_topic_count(loss.truncated_topics)}, because the shard leader"
             f" ({pods}) would start without its messages"
         )
     return "; ".join(parts)
 
 
-def format_plan_lines(loss: Loss, name: str) -> list[str]:
+def format_plan_lines(loss: MessageLoss, name: str) -> list[str]:
     """Return the line about the loss for a plan or a result, or nothing if there is no loss."""
     return [f"message data is given up: {describe_loss(loss, name)}"] if loss else []
 
 
-def _count(topics: t.Sequence[str]) -> str:
+def _format_topic_count(topics: t.Sequence[str]) -> str:
     return f"{len(topics)} topic{'' if len(topics) == 1 else 's'} ({format_topics(topics)})"
 
 
 def check_confirmation(
-    loss: Loss, name: str, confirmed: t.Collection[int], action: str, remark: str = ""
+    loss: MessageLoss, name: str, confirmed: t.Collection[int], action: str, remark: str = ""
 ) -> list[Reason]:
     """Return the reason to refuse, or nothing if there is no loss or the user has confirmed all of it.
 
@@ -204,18 +210,18 @@ def check_confirmation(
     return [Reason("messages_at_risk", " ".join(filter(None, sentences)), loss.ordinals[0])]
 
 
-def find_single_copies(placement: Placement, seen: Observation) -> list[Loss]:
+def find_single_copies(placement: ShardPlacement, seen: Observation) -> list[MessageLoss]:
     """Return what the loss of each member's volume would cost, for the members where it costs anything."""
     losses = [find_replacement_loss(placement, {m.id: m.ordinal}, hands_over=True) for m in seen.members]
     return [loss for loss in losses if loss]
 
 
-def build_warning(loss: Loss, name: str) -> Reason:
+def build_single_copy_warning(loss: MessageLoss, name: str) -> Reason:
     """Return the warning of ``status`` about one member."""
     text = f"{describe_loss(loss, name)}: losing or replacing that volume loses the messages in those shards"
     return Reason("single_copy_topics", text, loss.ordinals[0])
 
 
-def build_row(loss: Loss) -> Object:
+def build_single_copy_row(loss: MessageLoss) -> Object:
     """Return one member's entry in the result of ``pc_health``."""
-    return {"member": loss.ordinals[0], "count": len(loss.only_copy), "topics": loss.topics}
+    return {"member": loss.ordinals[0], "count": len(loss.only_copy_topics), "topics": loss.topics}

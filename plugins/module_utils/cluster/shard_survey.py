@@ -15,18 +15,18 @@ from ..server.shard_calls import read_offsets, read_shards
 from ..server.shards import Offsets, Shard, stores_messages
 from .model import Observation
 from .observe import Observer
-from .shard_loss import NO_SHARDS, Placement, rank_sources
+from .shard_loss import NO_SHARDS, ShardPlacement, rank_shard_list_sources
 
 # Each copy takes one request. A shard beyond the limit counts as one that contains messages.
 MAX_SHARDS_MEASURED = 200
 FOLLOWER_LAG_SECONDS = 1.0
 
-_Copy: t.TypeAlias = tuple[int, Shard]  # node id and shard
+_ShardCopy: t.TypeAlias = tuple[int, Shard]  # node id and shard
 
 
 def read_placement(
     observer: Observer, seen: Observation, distrusted: t.Container[int] = ()
-) -> Placement | None:
+) -> ShardPlacement | None:
     """Return the shards without offsets, or None if no member with complete raft data lists them.
 
     :param distrusted: ordinals that are not asked.
@@ -34,10 +34,10 @@ def read_placement(
     profile = observer.profile
     if not stores_messages(profile):
         return NO_SHARDS
-    for m in rank_sources(seen, profile.kv_raft_group, distrusted):
+    for m in rank_shard_list_sources(seen, profile.kv_raft_group, distrusted):
         shards = read_shards(observer.kube, observer.namespace, f"{observer.name}-{m.ordinal}", profile)
         if shards is not None:
-            return Placement(shards)
+            return ShardPlacement(shards)
     return None
 
 
@@ -47,7 +47,7 @@ def survey_shards(
     nodes: t.Container[int],
     distrusted: t.Container[int] = (),
     limit: int = MAX_SHARDS_MEASURED,
-) -> Placement | None:
+) -> ShardPlacement | None:
     """Return the shards, with the offsets of those that these nodes lead. None: see ``read_placement``."""
     placement = read_placement(observer, seen, distrusted)
     if placement is None:
@@ -61,23 +61,27 @@ def survey_shards(
     led = sorted(led, key=lambda shard: (len(shard.in_sync_replicas) > 1, shard.topic))[:limit]
 
     # Leaders are read first, so a follower that keeps up has reached at least the same offset.
-    offsets = _read_copies(observer, pods, [(shard.leader, shard) for shard in led])
+    offsets = _read_copy_offsets(observer, pods, [(shard.leader, shard) for shard in led])
     followers = [(node, shard) for shard in led for node in shard.in_sync_replicas if node != shard.leader]
-    offsets |= _read_copies(observer, pods, followers)
+    offsets |= _read_copy_offsets(observer, pods, followers)
 
-    placement = Placement(placement.shards, offsets)
-    lagging = [(node, shard) for node, shard in followers if node not in placement.good_copies(shard)]
+    placement = ShardPlacement(placement.shards, offsets)
+    lagging = [
+        (node, shard) for node, shard in followers if node not in placement.nodes_with_good_copy(shard)
+    ]
     if lagging:
         time.sleep(FOLLOWER_LAG_SECONDS)
-        placement = Placement(placement.shards, offsets | _read_copies(observer, pods, lagging))
+        placement = ShardPlacement(placement.shards, offsets | _read_copy_offsets(observer, pods, lagging))
     return placement
 
 
-def _read_copies(observer: Observer, pods: t.Mapping[int, str], copies: list[_Copy]) -> dict[_Copy, Offsets]:
+def _read_copy_offsets(
+    observer: Observer, pods: t.Mapping[int, str], copies: list[_ShardCopy]
+) -> dict[_ShardCopy, Offsets]:
     """Return the offsets of the copies that are on these pods. A pod that fails is not asked again."""
     failed: set[int] = set()
 
-    def read(copy: _Copy) -> Offsets | None:
+    def read(copy: _ShardCopy) -> Offsets | None:
         node, shard = copy
         if node not in pods or node in failed:
             return None

@@ -19,39 +19,45 @@ from ..k8s.event_messages import get_event_timestamp
 from ..k8s.objects import get_container_status, get_owner_uids, get_true_conditions
 from ..k8s.selectors import matches_selector
 from ..server.profiles import Profile, find_server_container
-from .model import Budget, Claim, Event, Mount, Node, Pod, Reason, SetView, Usage
-from .names import CLOSED, FINISHED, STAGED, claims_deleted_when, data_template
+from .model import DisruptionBudget, Event, Node, Pod, Pvc, PvcMount, Reason, StatefulSetView, VolumeUsage
+from .names import (
+    EVICTIONS_BLOCKED_ANNOTATION,
+    FINISHED_ANNOTATION,
+    STAGED_ANNOTATION,
+    find_data_pvc_template,
+    list_pvc_deletion_triggers,
+)
 
-_FIGURES = ("capacityBytes", "availableBytes", "inodes", "inodesFree")
+_VOLUME_STATS_FIELDS = ("capacityBytes", "availableBytes", "inodes", "inodesFree")
 
 
-def usages(summary: t.Mapping[str, t.Any], namespace: str) -> dict[str, Usage]:
+def parse_volume_stats(summary: t.Mapping[str, t.Any], namespace: str) -> dict[str, VolumeUsage]:
     """Claim name -> what its volume has, from one kubelet's ``/stats/summary``; a claim without whole figures
     is left out.
     """
-    found: dict[str, Usage] = {}
-    for pod in _list(summary.get("pods")):
-        for volume in _list(pod.get("volume")):
+    found: dict[str, VolumeUsage] = {}
+    for pod in _as_dict_list(summary.get("pods")):
+        for volume in _as_dict_list(pod.get("volume")):
             claim = volume.get("pvcRef")
-            figures = [n for n in map(volume.get, _FIGURES) if isinstance(n, int) and n >= 0]
+            figures = [n for n in map(volume.get, _VOLUME_STATS_FIELDS) if isinstance(n, int) and n >= 0]
             if not isinstance(claim, dict) or claim.get("namespace") != namespace:
                 continue
-            if len(figures) == len(_FIGURES):
+            if len(figures) == len(_VOLUME_STATS_FIELDS):
                 capacity, free, inodes, inodes_free = figures
                 measured = str(volume.get("time", ""))
-                found[str(claim.get("name"))] = Usage(capacity, free, inodes, inodes_free, measured)
+                found[str(claim.get("name"))] = VolumeUsage(capacity, free, inodes, inodes_free, measured)
     return found
 
 
-def _list(value: object) -> list[dict[str, t.Any]]:
+def _as_dict_list(value: object) -> list[dict[str, t.Any]]:
     return [item for item in value if isinstance(item, dict)] if isinstance(value, list) else []
 
 
-RECENT_SECONDS = 600
-PRESSURES = ("DiskPressure", "MemoryPressure", "PIDPressure")
+RECENT_EVENT_SECONDS = 600
+NODE_PRESSURE_CONDITIONS = ("DiskPressure", "MemoryPressure", "PIDPressure")
 
 
-def seconds(text: str) -> float | None:
+def parse_timestamp(text: str) -> float | None:
     """RFC 3339 in UTC, with or without a fraction, as Unix seconds; None where it is none."""
     try:
         moment = datetime.fromisoformat(re.sub(r"\.\d+|Z$", "", text or ""))
@@ -60,12 +66,12 @@ def seconds(text: str) -> float | None:
     return moment.replace(tzinfo=UTC).timestamp()
 
 
-def ordinals(view: SetView | None) -> range:
+def list_desired_ordinals(view: StatefulSetView | None) -> range:
     """The ordinals that the set is to have."""
     return range(view.first_ordinal, view.first_ordinal + view.replicas) if view else range(0)
 
 
-def owned(pods: list[Object], sts: Object | None) -> dict[int, Object]:
+def find_owned_pods(pods: list[Object], sts: Object | None) -> dict[int, Object]:
     """The set's pods by ordinal, known by owner and name."""
     if not sts:
         return {}
@@ -79,33 +85,33 @@ def owned(pods: list[Object], sts: Object | None) -> dict[int, Object]:
     return found
 
 
-def set_view(sts: Object, profile: Profile) -> SetView:
+def parse_statefulset(sts: Object, profile: Profile) -> StatefulSetView:
     """A StatefulSet as the model has it; absent counters mean zero."""
     spec, status = sts["spec"], sts.get("status", {})
-    return SetView(
+    return StatefulSetView(
         name=sts["metadata"]["name"],
         uid=sts["metadata"]["uid"],
         replicas=spec.get("replicas", 1),
         first_ordinal=spec.get("ordinals", {}).get("start", 0),
-        observed=status.get("observedGeneration", 0) >= sts["metadata"].get("generation", 1),
+        generation_observed=status.get("observedGeneration", 0) >= sts["metadata"].get("generation", 1),
         partition=spec.get("updateStrategy", {}).get("rollingUpdate", {}).get("partition", 0),
         current_revision=status.get("currentRevision", ""),
         update_revision=status.get("updateRevision", ""),
         image=find_server_container(spec["template"]["spec"], profile.container_name)["image"],
         strategy=spec.get("updateStrategy", {}).get("type", "RollingUpdate"),
-        template=digest(spec["template"]),
-        annotations=annotations_of(sts),
-        version=sts["metadata"].get("resourceVersion", ""),
-        config_map=config_volume(spec["template"])["configMap"].get("name", ""),
-        claim_template=data_template(sts),
-        has_claims=bool(spec.get("volumeClaimTemplates")),
-        deletes=claims_deleted_when(sts),
+        template_hash=hash_pod_template(spec["template"]),
+        annotations=read_statefulset_annotations(sts),
+        resource_version=sts["metadata"].get("resourceVersion", ""),
+        config_map=find_config_volume(spec["template"])["configMap"].get("name", ""),
+        pvc_template=find_data_pvc_template(sts),
+        has_pvc_template=bool(spec.get("volumeClaimTemplates")),
+        pvc_deletion_triggers=list_pvc_deletion_triggers(sts),
         terminating="deletionTimestamp" in sts["metadata"],
-        service=spec.get("serviceName", ""),
+        service_name=spec.get("serviceName", ""),
     )
 
 
-def config_volume(template: Object) -> Object:
+def find_config_volume(template: Object) -> Object:
     """The volume with the configuration; one that names no ConfigMap where there is none."""
     volumes = [v for v in template["spec"].get("volumes", []) if "configMap" in v]
     found: Object = next(
@@ -114,39 +120,41 @@ def config_volume(template: Object) -> Object:
     return found
 
 
-def digest(template: Object) -> str:
+def hash_pod_template(template: Object) -> str:
     """Return a short hash of a pod template, the same on every Kubernetes version.
 
     Before 1.34 the API server adds ``creationTimestamp: null`` to the template's metadata. The hash omits it.
     """
     metadata = {key: value for key, value in template.get("metadata", {}).items() if value is not None}
-    return _hash({**template, "metadata": metadata})
+    return _hash_json({**template, "metadata": metadata})
 
 
-def legacy_digest(template: Object) -> str:
+def hash_pod_template_legacy(template: Object) -> str:
     """Return the hash that earlier releases of this collection stored on Kubernetes before 1.34."""
-    return _hash({**template, "metadata": {**template.get("metadata", {}), "creationTimestamp": None}})
+    return _hash_json({**template, "metadata": {**template.get("metadata", {}), "creationTimestamp": None}})
 
 
-def _hash(template: Object) -> str:
+def _hash_json(template: Object) -> str:
     return hashlib.sha256(json.dumps(template, sort_keys=True).encode()).hexdigest()[:16]
 
 
-def annotations_of(sts: Object) -> dict[str, str]:
+def read_statefulset_annotations(sts: Object) -> dict[str, str]:
     """Return a StatefulSet's annotations, with a legacy hash of its template replaced by ``digest``."""
     found = dict(sts["metadata"].get("annotations") or {})
-    for key in found.keys() & {STAGED, FINISHED}:
-        if found[key] == legacy_digest(sts["spec"]["template"]):
-            found[key] = digest(sts["spec"]["template"])
+    for key in found.keys() & {STAGED_ANNOTATION, FINISHED_ANNOTATION}:
+        if found[key] == hash_pod_template_legacy(sts["spec"]["template"]):
+            found[key] = hash_pod_template(sts["spec"]["template"])
     return found
 
 
-def is_staged(sts: Object) -> bool:
+def is_template_staged(sts: Object) -> bool:
     """Check whether the StatefulSet's pod template is the one that an upgrade or a rollback has staged."""
-    return annotations_of(sts).get(STAGED) == digest(sts["spec"]["template"])
+    return read_statefulset_annotations(sts).get(STAGED_ANNOTATION) == hash_pod_template(
+        sts["spec"]["template"]
+    )
 
 
-def pod_view(pod: Object, name: str) -> Pod:
+def parse_pod(pod: Object, name: str) -> Pod:
     """A pod as the model has it, with what keeps it from running in Kubernetes' own words."""
     meta, spec, status = pod["metadata"], pod["spec"], pod.get("status", {})
     conditions = {c["type"]: c for c in status.get("conditions", [])}
@@ -160,24 +168,26 @@ def pod_view(pod: Object, name: str) -> Pod:
         phase=status.get("phase", "Unknown"),
         ready=ready,
         terminating="deletionTimestamp" in meta,
-        restarts=mine.get("restartCount", 0),
+        restart_count=mine.get("restartCount", 0),
         image=described["image"],
         revision=meta.get("labels", {}).get("controller-revision-hash", ""),
         node=spec.get("nodeName", ""),
         ip=status.get("podIP", ""),
-        created=meta.get("creationTimestamp", ""),
-        started="running" in mine.get("state", {}),
-        trouble=trouble,
+        created_at=meta.get("creationTimestamp", ""),
+        container_running="running" in mine.get("state", {}),
+        problem_code=trouble,
         message=message,
         started_at=mine.get("state", {}).get("running", {}).get("startedAt", ""),
         last_exit=pod_diagnosis.format_termination(mine.get("lastState", {}).get("terminated")),
-        grace=_grace(described, mine),
-        prepared=_between(conditions, "PodScheduled", "PodReadyToStartContainers"),
-        ready_after=_ready_after(described, mine, conditions.get("Ready", {})),
+        startup_grace_seconds=_compute_startup_grace_seconds(described, mine),
+        sandbox_setup_seconds=_compute_seconds_between_conditions(
+            conditions, "PodScheduled", "PodReadyToStartContainers"
+        ),
+        seconds_to_ready=_compute_seconds_to_ready(described, mine, conditions.get("Ready", {})),
     )
 
 
-def _ready_after(described: Object, status: Object, ready: Object) -> int | None:
+def _compute_seconds_to_ready(described: Object, status: Object, ready: Object) -> int | None:
     """Whole seconds from a container's start until it was ready; None where it is not, or where its probes
     look less often than each second.
     """
@@ -188,12 +198,14 @@ def _ready_after(described: Object, status: Object, ready: Object) -> int | None
         if probe.get("initialDelaySeconds", 0) > 1 or probe.get("periodSeconds") != 1:
             return None
 
-    begun = seconds(status.get("state", {}).get("running", {}).get("startedAt", ""))
-    end = seconds(ready.get("lastTransitionTime", ""))
+    begun = parse_timestamp(status.get("state", {}).get("running", {}).get("startedAt", ""))
+    end = parse_timestamp(ready.get("lastTransitionTime", ""))
     return None if begun is None or end is None else max(0, int(end - begun))
 
 
-def _between(conditions: t.Mapping[str, Object], first: str, then: str) -> int | None:
+def _compute_seconds_between_conditions(
+    conditions: t.Mapping[str, Object], first: str, then: str
+) -> int | None:
     """Whole seconds from one condition of a pod to another; None where either does not hold, or is not told
     by this Kubernetes.
     """
@@ -202,12 +214,12 @@ def _between(conditions: t.Mapping[str, Object], first: str, then: str) -> int |
         condition = conditions.get(kind, {})
         if condition.get("status") != "True":
             return None
-        times.append(seconds(condition.get("lastTransitionTime", "")))
+        times.append(parse_timestamp(condition.get("lastTransitionTime", "")))
     begin, end = times
     return None if begin is None or end is None else max(0, int(end - begin))
 
 
-def _grace(described: Object, status: Object) -> int:
+def _compute_startup_grace_seconds(described: Object, status: Object) -> int:
     """Seconds that Kubernetes gives a container to start before it acts; 0 once its startup probe passed."""
     startup = described.get("startupProbe")
     if startup and status.get("started"):
@@ -217,47 +229,49 @@ def _grace(described: Object, status: Object) -> int:
     return int(probe.get("initialDelaySeconds", 0)) + periods
 
 
-Measured: t.TypeAlias = t.Mapping[str, t.Mapping[str, Usage] | Reason]  # node -> ``usages``, or why not
+VolumeUsageByNode: t.TypeAlias = t.Mapping[
+    str, t.Mapping[str, VolumeUsage] | Reason
+]  # node -> ``usages``, or why not
 
 
-def claim_view(
-    claim: Object, ordinal: int, mounted: tuple[Mount, ...] = (), measured: Measured | None = None
-) -> Claim:
+def parse_pvc(
+    claim: Object, ordinal: int, mounted: tuple[PvcMount, ...] = (), measured: VolumeUsageByNode | None = None
+) -> Pvc:
     """A claim as the model has it."""
     meta, spec, status = claim["metadata"], claim["spec"], claim.get("status", {})
     conditions = [c for c in status.get("conditions", []) if c.get("status") != "False"]
 
-    return Claim(
+    return Pvc(
         name=meta["name"],
         ordinal=ordinal,
         uid=meta["uid"],
         phase=status.get("phase", "Unknown"),
-        size=spec["resources"]["requests"]["storage"],
+        requested_size=spec["resources"]["requests"]["storage"],
         capacity=status.get("capacity", {}).get("storage", ""),
         volume=spec.get("volumeName", ""),
         storage_class=spec.get("storageClassName"),
-        modes=modes(spec),
+        modes=get_pvc_modes(spec),
         labels=meta.get("labels", {}),
         owners={o["uid"]: f"{o['kind']} {o['name']}" for o in meta.get("ownerReferences", [])},
-        version=meta.get("resourceVersion", ""),
+        resource_version=meta.get("resourceVersion", ""),
         terminating="deletionTimestamp" in meta,
         finalizers=tuple(meta.get("finalizers", ())),
         conditions={c["type"]: c.get("message", "") for c in conditions},
-        resize=status.get("allocatedResourceStatuses", {}).get("storage", ""),
+        resize_status=status.get("allocatedResourceStatuses", {}).get("storage", ""),
         mounts=mounted,
-        usage=usage(meta["name"], mounted, measured or {}),
+        usage=find_pvc_usage(meta["name"], mounted, measured or {}),
     )
 
 
-def modes(spec: Object) -> frozenset[str]:
+def get_pvc_modes(spec: Object) -> frozenset[str]:
     """Access modes and volume mode of a claim or its template."""
     return frozenset([*spec.get("accessModes", []), spec.get("volumeMode", "Filesystem")])
 
 
-def mounts(pods: list[Object], sts: Object | None) -> dict[str, tuple[Mount, ...]]:
+def find_pvc_mounts(pods: list[Object], sts: Object | None) -> dict[str, tuple[PvcMount, ...]]:
     """Claim name -> the pods that mount it; a pod that has ended mounts nothing."""
-    ordinals = {pod["metadata"]["name"]: ordinal for ordinal, pod in owned(pods, sts).items()}
-    found: dict[str, tuple[Mount, ...]] = {}
+    ordinals = {pod["metadata"]["name"]: ordinal for ordinal, pod in find_owned_pods(pods, sts).items()}
+    found: dict[str, tuple[PvcMount, ...]] = {}
     for pod in pods:
         phase = pod.get("status", {}).get("phase")
         if phase in ("Succeeded", "Failed"):
@@ -268,13 +282,13 @@ def mounts(pods: list[Object], sts: Object | None) -> dict[str, tuple[Mount, ...
         for volume in spec.get("volumes", []):
             claim = volume.get("persistentVolumeClaim", {}).get("claimName")
             if claim:
-                reads = _only_reads(spec, volume)
-                mount = Mount(name, spec.get("nodeName", ""), ordinals.get(name), since, reads)
+                reads = _is_mounted_read_only(spec, volume)
+                mount = PvcMount(name, spec.get("nodeName", ""), ordinals.get(name), since, reads)
                 found[claim] = (*found.get(claim, ()), mount)
     return found
 
 
-def _only_reads(spec: Object, volume: Object) -> bool:
+def _is_mounted_read_only(spec: Object, volume: Object) -> bool:
     """Can a pod write nothing to a volume, as one that backs it up?"""
     if volume["persistentVolumeClaim"].get("readOnly"):
         return True
@@ -285,12 +299,14 @@ def _only_reads(spec: Object, volume: Object) -> bool:
     return bool(mounted) and all(mount.get("readOnly") for mount in mounted)
 
 
-def intruders(mounted: t.Iterable[Mount], ordinal: int) -> tuple[str, ...]:
+def list_foreign_writers(mounted: t.Iterable[PvcMount], ordinal: int) -> tuple[str, ...]:
     """The pods that can write to a member's claim without being that member."""
-    return tuple(mount.pod for mount in mounted if mount.ordinal != ordinal and not mount.reads)
+    return tuple(mount.pod for mount in mounted if mount.ordinal != ordinal and not mount.read_only)
 
 
-def usage(claim: str, mounted: t.Iterable[Mount], measured: Measured) -> Usage | Reason | None:
+def find_pvc_usage(
+    claim: str, mounted: t.Iterable[PvcMount], measured: VolumeUsageByNode
+) -> VolumeUsage | Reason | None:
     """What the nodes on which a claim is mounted say of its volume."""
     answers = [measured[mount.node] for mount in mounted if mount.node in measured]
     for answer in answers:
@@ -299,48 +315,50 @@ def usage(claim: str, mounted: t.Iterable[Mount], measured: Measured) -> Usage |
     return next((answer for answer in answers if isinstance(answer, Reason)), None)
 
 
-UNMEASURABLE = Reason(
+HOST_PATH_HAS_NO_STATS = Reason(
     "space_unmeasurable",
     "its volume is a hostPath, of which a kubelet has no statistics: what it has left is unknown",
 )
 
 
-def measurable(volume: Object) -> bool:
+def has_kubelet_stats(volume: Object) -> bool:
     """Does a kubelet measure volumes of this kind?"""
     return "hostPath" not in volume["spec"]
 
 
-def node_view(name: str, node: Object | None) -> Node:
+def parse_node(name: str, node: Object | None) -> Node:
     """A node as the model has it; one that does not exist is not ready."""
     if node is None:
         return Node(name, False)
 
     true = get_true_conditions(node)
-    return Node(name, "Ready" in true, tuple(pressure for pressure in PRESSURES if pressure in true))
+    return Node(
+        name, "Ready" in true, tuple(pressure for pressure in NODE_PRESSURE_CONDITIONS if pressure in true)
+    )
 
 
-def budgets(objects: list[Object], labels: t.Mapping[str, str]) -> tuple[Budget, ...]:
+def parse_matching_pdbs(objects: list[Object], labels: t.Mapping[str, str]) -> tuple[DisruptionBudget, ...]:
     """The budgets whose selector takes in pods with these labels."""
     covering = [b for b in objects if matches_selector(b["spec"].get("selector"), labels)]
     return tuple(
-        Budget(
+        DisruptionBudget(
             b["metadata"]["name"],
             b.get("status", {}).get("disruptionsAllowed", 0),
-            is_closed(b),
+            is_blocking_evictions(b),
         )
         for b in covering
     )
 
 
-def is_closed(budget: Object) -> bool:
+def is_blocking_evictions(budget: Object) -> bool:
     """Has an operation of ours closed it, and has nobody opened it since, as a tool does that keeps what it
     has once applied?
     """
     notes = budget["metadata"].get("annotations") or {}
-    return CLOSED in notes and budget["spec"].get("maxUnavailable") == 0
+    return EVICTIONS_BLOCKED_ANNOTATION in notes and budget["spec"].get("maxUnavailable") == 0
 
 
-def endpoints(slices: list[Object], ready: bool) -> dict[str, frozenset[str]]:
+def parse_endpoint_slices(slices: list[Object], ready: bool) -> dict[str, frozenset[str]]:
     """Service -> UIDs of the pods that it sends traffic to; or of those that it selects and sends none to."""
     found: dict[str, set[str]] = {}
     for piece in slices:
@@ -355,12 +373,12 @@ def endpoints(slices: list[Object], ready: bool) -> dict[str, frozenset[str]]:
     return {service: frozenset(uids) for service, uids in found.items()}
 
 
-def events(objects: list[Object], names: t.Collection[str], now: float) -> tuple[Event, ...]:
+def parse_recent_events(objects: list[Object], names: t.Collection[str], now: float) -> tuple[Event, ...]:
     """Warnings of the last minutes about these names, the oldest first."""
     found = []
     for e in objects:
-        about, at = e["involvedObject"], seconds(get_event_timestamp(e))
-        if about.get("name") in names and (at is None or now - at <= RECENT_SECONDS):
+        about, at = e["involvedObject"], parse_timestamp(get_event_timestamp(e))
+        if about.get("name") in names and (at is None or now - at <= RECENT_EVENT_SECONDS):
             count = int(e.get("count") or (e.get("series") or {}).get("count") or 1)
             found.append(
                 Event(
@@ -371,4 +389,4 @@ def events(objects: list[Object], names: t.Collection[str], now: float) -> tuple
                     get_event_timestamp(e),
                 )
             )
-    return tuple(sorted(found, key=lambda e: e.at))
+    return tuple(sorted(found, key=lambda e: e.timestamp))

@@ -8,8 +8,8 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import content
-from ..cluster.model import Member, Observation, Reason, Verdict
-from ..cluster.raft import Limits, caught_up, heads
+from ..cluster.model import Health, Member, Observation, Reason
+from ..cluster.raft import HealthLimits, get_leader_views, is_caught_up
 from ..reasons import get_rule
 from ..server.content import RecordLists, build_record_digest
 from ..server.metrics import RaftGroupView
@@ -18,7 +18,7 @@ from ..server.profiles import SNAPSHOT_EMPTY, RaftSnapshotBehavior
 Marks = t.Mapping[str, int]  # group -> log index
 
 
-def blockers(verdict: Verdict) -> tuple[Reason, ...]:
+def blockers(verdict: Health) -> tuple[Reason, ...]:
     """Why no copy would be worth anything now; where nothing bars, every group has one leader and one
     membership.
     """
@@ -28,19 +28,21 @@ def blockers(verdict: Verdict) -> tuple[Reason, ...]:
     return found
 
 
-def index(seen: Observation, verdict: Verdict) -> dict[str, int]:
+def index(seen: Observation, verdict: Health) -> dict[str, int]:
     """What is committed in every group at least: what its leader has applied."""
-    return {name: head.applied or 0 for name, head in heads(seen, verdict).items()}
+    return {name: head.applied or 0 for name, head in get_leader_views(seen, verdict).items()}
 
 
-def voter(seen: Observation, verdict: Verdict, limits: Limits, wanted: int | None = None) -> Member | Reason:
+def voter(
+    seen: Observation, verdict: Health, limits: HealthLimits, wanted: int | None = None
+) -> Member | Reason:
     """Whom to copy: a voter of every group that is caught up, holds everything and serves; rather one that
     leads nothing; of these the highest ordinal.
 
     Where two sides disagree, and neither is known to lack anything, a person says which is right, by
     ``wanted``.
     """
-    disputed = content.disputed(seen)
+    disputed = content.find_ambiguous_surplus(seen)
     if disputed and wanted is None:
         return disputed
     incomplete = incomplete_members(seen, wanted)
@@ -71,10 +73,12 @@ def _going(seen: Observation) -> list[int]:
     """Members whose claim somebody has deleted: no snapshot is taken of it, and once its pod has stopped
     nobody mounts it any more.
     """
-    return [m.ordinal for m in seen.members if m.claim and m.claim.terminating]
+    return [m.ordinal for m in seen.members if m.pvc and m.pvc.terminating]
 
 
-def witness(seen: Observation, verdict: Verdict, limits: Limits, source: Member | Reason) -> Member | None:
+def witness(
+    seen: Observation, verdict: Health, limits: HealthLimits, source: Member | Reason
+) -> Member | None:
     """Whose records are held against a copy of ``source``: another's that holds everything, if one does."""
     fit = _ranked(seen, verdict, limits, incomplete_members(seen))
     others = fit
@@ -87,15 +91,17 @@ def incomplete_members(seen: Observation, wanted: int | None = None) -> dict[int
     """Members that lack something, or may; not the one that only holds more, where a person has ``wanted``
     it.
     """
-    found = {r.member: r for r in (*content.differences(seen), *content.doubts(seen))}
-    disputed = content.disputed(seen)
+    found = {
+        r.member: r for r in (*content.find_content_differences(seen), *content.find_unverified_content(seen))
+    }
+    disputed = content.find_ambiguous_surplus(seen)
     if disputed and disputed.member == wanted:
         found.pop(wanted)
     return found
 
 
 def _ranked(
-    seen: Observation, verdict: Verdict, limits: Limits, incomplete: t.Container[int | None]
+    seen: Observation, verdict: Health, limits: HealthLimits, incomplete: t.Container[int | None]
 ) -> list[Member]:
     """Whoever can be copied, the best first."""
     leaders = [group.leader for group in verdict.groups]
@@ -108,29 +114,29 @@ def _ranked(
     return sorted(fit, key=rank)
 
 
-def caught_up_ordinals(seen: Observation, verdict: Verdict, limits: Limits) -> set[int]:
+def caught_up_ordinals(seen: Observation, verdict: Health, limits: HealthLimits) -> set[int]:
     """Return the members that vote in every group, are caught up, and have all records."""
     return {m.ordinal for m in _ranked(seen, verdict, limits, incomplete_members(seen))}
 
 
 def has_usable_pvc(member: Member) -> bool:
     """Return whether the member has a bound PVC that is not being deleted."""
-    return member.claim is not None and member.claim.phase == "Bound" and not member.claim.terminating
+    return member.pvc is not None and member.pvc.phase == "Bound" and not member.pvc.terminating
 
 
-def _fit(m: Member, seen: Observation, verdict: Verdict, limits: Limits) -> bool:
+def _fit(m: Member, seen: Observation, verdict: Health, limits: HealthLimits) -> bool:
     if m.pod is None or m.pod.terminating or not m.raft:
         return False
     if not has_usable_pvc(m):
         return False
-    leads = heads(seen, verdict)
+    leads = get_leader_views(seen, verdict)
 
     for group in verdict.groups:
         head = leads.get(group.name)
         if head is None or head.applied is None:  # there is no fence to be behind
             return False
         view = m.raft.get(group.name)
-        if m.id not in group.voters or not caught_up(m.id, view, group.leader, head, limits):
+        if m.id not in group.voters or not is_caught_up(m.id, view, group.leader, head, limits):
             return False
         if m.raft[group.name].state not in ("Leader", "Follower"):
             return False
@@ -151,12 +157,12 @@ def short(m: Member, fence: Marks) -> list[Reason]:
     return found
 
 
-def moved(before: tuple[Observation, Verdict], after: tuple[Observation, Verdict]) -> tuple[Reason, ...]:
+def moved(before: tuple[Observation, Health], after: tuple[Observation, Health]) -> tuple[Reason, ...]:
     """What was not the same after a copy as before it; a copy between two looks that agree lies in one term
     of one leader.
     """
-    one = heads(*before)
-    two = heads(*after)
+    one = get_leader_views(*before)
+    two = get_leader_views(*after)
     found = []
     for name in sorted(one.keys() - two.keys()):
         found.append(Reason("bracket_broken", f"{name} could not be read after the copy", group=name))
@@ -178,10 +184,10 @@ def _bracket(head: RaftGroupView) -> dict[str, object]:
     return {"leader": head.id, "term": head.term, "voters": _sets(head)}
 
 
-def group_facts(seen: Observation, verdict: Verdict) -> Object:
+def group_facts(seen: Observation, verdict: Health) -> Object:
     """Every group as a manifest tells it."""
     told = {}
-    for name, head in sorted(heads(seen, verdict).items()):
+    for name, head in sorted(get_leader_views(seen, verdict).items()):
         members = {}
         for m in seen.members:
             view = (m.raft or {}).get(name)
@@ -233,7 +239,7 @@ def find_torn_logs(
     return tuple(
         Reason("copy_short", f"{name}: the copy's log is older than its records", group=name)
         for name, view in sorted(opened.items())
-        if snapshots.completeness == SNAPSHOT_EMPTY and content.was_filled(view, snapshots)
+        if snapshots.completeness == SNAPSHOT_EMPTY and content.has_installed_leader_snapshot(view, snapshots)
     )
 
 

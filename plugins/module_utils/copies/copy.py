@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from ..aliases import Log, Object
 from ..cluster import views
 from ..cluster.model import Member
-from ..cluster.names import COPY_OF, INDEX, data_template
+from ..cluster.names import COPY_OF_LABEL, POD_INDEX_LABEL, find_data_pvc_template
 from ..cluster.observe import Observer
 from ..errors import Forbidden, InvalidObject, PcError, Refused
 from ..k8s.api_server_peers import find_api_server_peers
@@ -65,9 +65,9 @@ def on_disk(runner: Runner, name: str, source: Member, settling: float) -> t.Ite
     written = time.monotonic() + settling
     with contextlib.ExitStack() as stack:
         try:
-            if settling and source.claim and source.pod:
+            if settling and source.pvc and source.pod:
                 task = jobs.syncing(
-                    name, source.claim.name, source.pod.node, round(settling + runner.waiter.timeout_seconds)
+                    name, source.pvc.name, source.pod.node, round(settling + runner.waiter.timeout_seconds)
                 )
                 stack.enter_context(runner.beside(task, jobs.SYNCED, settling))
         except PcError as exc:
@@ -103,7 +103,7 @@ def pod(sts: Object, ordinal: int, claim: str, name: str, labels: t.Mapping[str,
     it knows no DNS, and it carries none of the labels that services and the StatefulSet select by.
     """
     spec = isolation.server_alone(sts["spec"]["template"]["spec"])
-    template = data_template(sts)
+    template = find_data_pvc_template(sts)
     volumes = [v for v in spec["volumes"] if v["name"] != template]
     volumes += isolation.in_place_of_claims(sts, template)
     spec["volumes"] = [*volumes, {"name": template, "persistentVolumeClaim": {"claimName": claim}}]
@@ -125,7 +125,7 @@ def pod(sts: Object, ordinal: int, claim: str, name: str, labels: t.Mapping[str,
     meta = {
         "name": name,
         "namespace": sts["metadata"]["namespace"],
-        "labels": {**labels, INDEX: str(ordinal), COPY_OF: sts["metadata"]["name"]},
+        "labels": {**labels, POD_INDEX_LABEL: str(ordinal), COPY_OF_LABEL: sts["metadata"]["name"]},
     }
     return {
         "apiVersion": "v1",
@@ -226,9 +226,9 @@ class Opener:
             if found is None:
                 raise Refused("mover_killed", f"pod {name} was deleted by somebody")
 
-            view = views.pod_view(found, self.observer.profile.container_name)
-            if view.started:
-                said, failed = self.observer.raft(name)
+            view = views.parse_pod(found, self.observer.profile.container_name)
+            if view.container_running:
+                said, failed = self.observer.read_raft_status(name)
                 if said:
                     return said
                 why = failed.detail or failed.reason
@@ -243,12 +243,12 @@ class Opener:
                 text = f"the server ended on the copy: {words[-MAX_EXCERPT_LENGTH:]}"
                 raise Refused("copy_does_not_open", text)
 
-            stuck = "" if view.started else kept(found, member, [])
+            stuck = "" if view.container_running else kept(found, member, [])
             waited = time.monotonic() - start
             if stuck and waited > min(patience_with(stuck), ROOM_SECONDS):
                 return self._words(found, member)
             if waited > self.waiter.timeout_seconds:
-                if not view.started:
+                if not view.container_running:
                     return self._words(found, member)
                 text = f"the server runs on the copy and does not answer: {why}"
                 raise Refused("copy_does_not_open", text)

@@ -13,7 +13,7 @@ import ipaddress
 import typing as t
 
 from ..aliases import Object
-from ..cluster.names import COPY_OF, MEMBER, copies_policy
+from ..cluster.names import COPY_OF_LABEL, MEMBER_CONTAINER, copy_network_policy_name
 from ..cluster.views import find_server_container
 from ..operation.pods import owner
 
@@ -37,7 +37,7 @@ def server_alone(spec: Object) -> Object:
     prepares = [each for each in found.pop("initContainers", ()) if each.get("restartPolicy") != "Always"]
     if prepares:
         found["initContainers"] = prepares
-    found["containers"] = [find_server_container(found, MEMBER)]
+    found["containers"] = [find_server_container(found, MEMBER_CONTAINER)]
 
     mounted = set()
     for each in (*prepares, *found["containers"]):
@@ -81,8 +81,8 @@ def policy(namespace: str, name: str, asking: t.Sequence[Object]) -> Object:
     return {
         "apiVersion": "networking.k8s.io/v1",
         "kind": "NetworkPolicy",
-        "metadata": {"name": copies_policy(name), "namespace": namespace},
-        "spec": spec({COPY_OF: name}, (), asking),
+        "metadata": {"name": copy_network_policy_name(name), "namespace": namespace},
+        "spec": spec({COPY_OF_LABEL: name}, (), asking),
     }
 
 

@@ -14,7 +14,7 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ..aliases import Object
-from ..cluster.names import PREFIX
+from ..cluster.names import KEY_PREFIX
 from ..errors import BadInput
 from ..k8s.security import CONTAINER_SECURITY_CONTEXT
 
@@ -23,7 +23,7 @@ SOURCE = "/source"  # and another, of which that one gets the files
 REPOSITORY = "/repository"  # where a claim is that serves as repository
 PAPERS = "/papers"  # where a ConfigMap is that goes with the data
 # A certificate is no secret: it comes with the pod, as a note that is mounted as a file.
-CA, CA_NOTE, CA_FILE = "/ca", f"{PREFIX}ca", "ca.crt"
+CA, CA_NOTE, CA_FILE = "/ca", f"{KEY_PREFIX}ca", "ca.crt"
 LONGEST_CA = 200_000  # characters; a pod's annotations have 256 KiB together
 FILES = ("manifest.json", "seal.json")
 LOST = "lost+found"  # ext4's own, which only root may read

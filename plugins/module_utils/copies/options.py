@@ -11,7 +11,7 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..cluster import names, views
-from ..cluster.raft import LAG_SPEC
+from ..cluster.raft import MAX_LAG_SPEC
 from ..context import ModuleContext
 from ..errors import BadInput, PcError
 from ..k8s.option_validation import validate_pinned_image, validate_resources
@@ -33,7 +33,7 @@ MOVER_SPEC: dict[str, t.Any] = {
     "restic_image": {"type": "str", "default": RESTIC},
     **RCLONE_SPEC,
     "signing_key_file": {"type": "path", "no_log": False},  # its name
-    **LAG_SPEC,
+    **MAX_LAG_SPEC,
     **STEP_TIMEOUT_SPEC,
     "progress_file": {"type": "path"},
 }
@@ -46,7 +46,7 @@ def rclone_mover(job: ModuleContext, labels: t.Mapping[str, str], template: Obje
         gives the members one.
     """
     want = job.params
-    member = views.find_server_container(template, names.MEMBER) if template else {}
+    member = views.find_server_container(template, names.MEMBER_CONTAINER) if template else {}
     user = None
     with contextlib.suppress(PcError):
         user = get_openshift_project_uid(job.kube.get("Namespace", job.namespace))

@@ -38,9 +38,9 @@ class Holder:
 
     def hold(self) -> Pod | None:
         """The pod that holds them."""
-        live = self._pod(names.hold_pod(self.observer.name))
-        ours = live is not None and names.is_seed(live, self.observer.name)
-        return views.pod_view(live, pods.HOLD) if live and ours else None
+        live = self._pod(names.seed_blocker_pod_name(self.observer.name))
+        ours = live is not None and names.is_seed_object(live, self.observer.name)
+        return views.parse_pod(live, pods.HOLD) if live and ours else None
 
     def rehearse(self, source: Member) -> None:
         """:raises PcError: it could not be held, or not be given its pod again."""
@@ -70,7 +70,7 @@ class Holder:
                 live = self._pod(name)
                 if live is None:
                     self.make_pod(ordinal)
-                if live is None or not names.going(live):
+                if live is None or not names.is_pvc_terminating(live):
                     return
         raise TimedOut(
             f"pod {name} does not end, or is not made again", "look after its node; then run again"
@@ -115,7 +115,7 @@ class Holder:
         for ordinal in (source, self.ordinal):
             live = self._pod(f"{self.observer.name}-{ordinal}")
             if live and not live["spec"].get("nodeName"):
-                found[ordinal] = views.pod_view(live, self.observer.profile.container_name)
+                found[ordinal] = views.parse_pod(live, self.observer.profile.container_name)
         return found
 
     def make_pod(self, ordinal: int) -> None:
@@ -125,16 +125,16 @@ class Holder:
     def lift_fence(self) -> None:
         """That of the member which is replaced; its claim keeps it from starting by now."""
         name = self.observer.name
-        if live := self._pod(names.fence_pod(name)):
+        if live := self._pod(names.fence_pod_name(name)):
             self.kube.delete(live)
-        patch = {"metadata": {"annotations": {names.FENCED: None}}}
+        patch = {"metadata": {"annotations": {names.FENCED_ANNOTATION: None}}}
         self.kube.merge_patch("StatefulSet", self.observer.namespace, name, patch)
 
     def make_claim(self) -> None:
         """That of the member which is replaced. :raises Conflict: the controller was first."""
         live = self._set()
         (template,) = live["spec"]["volumeClaimTemplates"]
-        name = names.claim_name(self.observer.name, self.ordinal, template["metadata"]["name"])
+        name = names.format_pvc_name(self.observer.name, self.ordinal, template["metadata"]["name"])
         self.kube.create(pods.member_claim(live, template, {"name": name}))
 
     def _taken(self, hold: Object, seconds: float) -> None:
@@ -142,11 +142,11 @@ class Holder:
         name = hold["metadata"]["name"]
         for _attempt in poll_until_timeout(seconds, LOOK_SECONDS):
             hold = self._pod(name) or hold
-            if views.pod_view(hold, pods.HOLD).trouble == "pod_config":
+            if views.parse_pod(hold, pods.HOLD).problem_code == "pod_config":
                 return
 
         events = list_object_events(self.kube, self.observer.namespace, hold["metadata"]["uid"])
-        why = kept(hold, pods.HOLD, events) or views.pod_view(hold, pods.HOLD).message or "nobody says why"
+        why = kept(hold, pods.HOLD, events) or views.parse_pod(hold, pods.HOLD).message or "nobody says why"
         raise Refused("pause_impossible", f"its node does not take pod {name}, so nobody is held: {why}")
 
     def _rehearse_return(self, source: Member) -> None:
@@ -157,7 +157,10 @@ class Holder:
         live = self._set()
         pod = t.cast(Pod, source.pod)
         held = (source.ordinal, self.ordinal)
-        meta = {"name": names.hold_pod(self.observer.name), "labels": {names.SEED: self.observer.name}}
+        meta = {
+            "name": names.seed_blocker_pod_name(self.observer.name),
+            "labels": {names.SEED_LABEL: self.observer.name},
+        }
         return beside_members(live, meta, pods.hold_spec(live, self.observer.profile, held, pod, seconds))
 
     def _member(self, ordinal: int) -> Object:
@@ -169,7 +172,7 @@ class Holder:
         except Conflict as taken:
             if self.hold():
                 raise
-            text = f"the name of pod {names.hold_pod(self.observer.name)} is taken by somebody else's"
+            text = f"the name of pod {names.seed_blocker_pod_name(self.observer.name)} is taken by somebody else's"
             raise Refused("pause_impossible", text) from taken
 
     def _set(self) -> Object:

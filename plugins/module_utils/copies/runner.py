@@ -238,7 +238,9 @@ class Runner:
         words = self._log(name, task.program, TAIL) if phase in ("Running", "Failed") else ""
         code = get_exit_code(newest, task.program)
         taken = describe_abnormal_termination(newest, task.program)
-        if code == 1 and names.going(newest):  # restic may exit with 1 on SIGTERM, and its log may be gone
+        if code == 1 and names.is_pvc_terminating(
+            newest
+        ):  # restic may exit with 1 on SIGTERM, and its log may be gone
             taken = taken or "its pod was deleted"
 
         ended = get_true_conditions(job)
@@ -257,7 +259,7 @@ class Runner:
         stuck = self._kept(newest, task.program) if newest else self._not_made(job)
         running = phase == "Running" and not over
         held = None
-        if over and phase == "Running" and not names.going(newest):
+        if over and phase == "Running" and not names.is_pvc_terminating(newest):
             held = newest
         return Seen(name, pods.resource_version, False, code, running, words, stuck, held, taken)
 

@@ -8,7 +8,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import names
-from ..cluster.dress import DRESS_SPEC
+from ..cluster.object_defaults import OBJECT_DEFAULTS_SPEC
 from ..context import ModuleContext
 from ..errors import BadInput
 from ..operation.run_context import WAIT_SPEC, RunContext
@@ -22,7 +22,7 @@ SEED_SPEC: dict[str, t.Any] = {
     "discard_messages": {"type": "list", "elements": "str", "default": []},
     **RCLONE_SPEC,
     **WAIT_SPEC,
-    **DRESS_SPEC,
+    **OBJECT_DEFAULTS_SPEC,
 }
 
 
@@ -47,5 +47,5 @@ def copier_of(run: RunContext, live: Object | None) -> VolumeCopier:
     :param live: the StatefulSet.
     """
     job = run.module
-    mover = rclone_mover(job, {names.SEED: job.name}, live["spec"]["template"]["spec"] if live else {})
+    mover = rclone_mover(job, {names.SEED_LABEL: job.name}, live["spec"]["template"]["spec"] if live else {})
     return VolumeCopier(run.kube, run.observer, job.params["snapshot_class"], run.log, run.waiter, mover)

@@ -12,11 +12,17 @@ from copy import deepcopy
 from dataclasses import dataclass
 
 from ..aliases import Log, Object
-from ..cluster.content import log_ends
-from ..cluster.model import Claim, EvaluatedState, Member
-from ..cluster.names import SEED, SEED_KINDS, ReplacementNote, data_template, hold_pod
+from ..cluster.content import get_leader_log_indexes
+from ..cluster.model import EvaluatedState, Member, Pvc
+from ..cluster.names import (
+    SEED_KINDS,
+    SEED_LABEL,
+    ReplacementRecord,
+    find_data_pvc_template,
+    seed_blocker_pod_name,
+)
 from ..cluster.observe import Observer
-from ..cluster.places import out_of_service
+from ..cluster.scheduling import is_out_of_service
 from ..errors import PcError, Refused, TimedOut, Unreachable
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.event_messages import format_relevant_event
@@ -78,9 +84,9 @@ class VolumeCopier:
     @property
     def labels(self) -> dict[str, str]:
         """What all carries that is made on the way."""
-        return {SEED: self.observer.name}
+        return {SEED_LABEL: self.observer.name}
 
-    def make(self, source: Member, look: EvaluatedState, note: ReplacementNote) -> Seed:
+    def make(self, source: Member, look: EvaluatedState, note: ReplacementRecord) -> Seed:
         """A copy of ``source``'s volume for the member that has stopped.
 
         :raises Refused: it could not be made, or lacks what was committed; nothing of it is left.
@@ -93,7 +99,7 @@ class VolumeCopier:
 
         return copy.when_written(attempt, self.observer.profile.disk_flush_delay_seconds, self.say)
 
-    def of_stopped(self, source: Member, look: EvaluatedState, note: ReplacementNote) -> Seed:
+    def of_stopped(self, source: Member, look: EvaluatedState, note: ReplacementRecord) -> Seed:
         """The same of a source that was prepared, and has stopped since."""
 
         def attempt(settling: int) -> Seed:
@@ -103,17 +109,17 @@ class VolumeCopier:
 
         return copy.when_written(attempt, UNMOUNT_SECONDS, self.say)
 
-    def prepare(self, source: Member, look: EvaluatedState, note: ReplacementNote) -> None:
+    def prepare(self, source: Member, look: EvaluatedState, note: ReplacementRecord) -> None:
         """Back when the source has all that the member may have acknowledged.
 
         :raises Refused: nobody knows that the member has stopped. :raises TimedOut: the source stays behind.
         """
         self.stopped_for_good(note.node)
         self.clean()
-        self._reached(source, log_ends(look.seen, look.verdict))
+        self._reached(source, get_leader_log_indexes(look.observation, look.health))
 
     @contextlib.contextmanager
-    def making(self, note: ReplacementNote) -> t.Iterator[str]:
+    def making(self, note: ReplacementRecord) -> t.Iterator[str]:
         """The name of a copy's claim; nothing else that is made on the way stays, nor a copy that fails."""
         name = f"{self.observer.name}-seed-{note.ordinal}-{secrets.token_hex(3)}"
         keep = ""
@@ -133,7 +139,7 @@ class VolumeCopier:
         live = self.kube.get("Node", node) if node else None
         if live is None or "Ready" in get_true_conditions(live):
             return
-        if not out_of_service(live):
+        if not is_out_of_service(live):
             text = f"node {node} is not Ready: nobody knows whether the member's process there has ended"
             raise Refused(
                 "node_not_ready", text, f"bring it back; or switch it off, and say ``pc_node_off={node}``"
@@ -142,10 +148,10 @@ class VolumeCopier:
     def _made(self, name: str, source: Member, look: EvaluatedState, node: str) -> Seed:
         """Two claims of one snapshot: one to be opened, and one that nobody has ever started on."""
         began = time.monotonic()
-        wanted = log_ends(look.seen, look.verdict)
+        wanted = get_leader_log_indexes(look.observation, look.health)
 
         sts = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
-        origin = t.cast(Claim, source.claim)
+        origin = t.cast(Pvc, source.pvc)
         taken = self.snapshots.create_and_wait_until_ready(
             name, origin.name, self.class_of(origin), self.labels
         )
@@ -156,7 +162,7 @@ class VolumeCopier:
         if place:
             self.kube.create(self.claim(name, sts, origin, taken, place))
 
-        groups = commit_index.group_facts(look.seen, look.verdict)
+        groups = commit_index.group_facts(look.observation, look.health)
         found = self._opened(sts, source, twin, f"{name}-open", groups)
         doubts = commit_index.doubts(found, wanted, groups)
         if doubts:
@@ -189,9 +195,9 @@ class VolumeCopier:
     def rehearse(self, look: EvaluatedState, m: Member) -> list[Refused]:
         """Why no copy could be made once the member has stopped: what is made for one is tried now."""
         sts = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
-        origins = [o.claim for o in look.seen.members if o.claim and o.ordinal != m.ordinal]
+        origins = [o.pvc for o in look.observation.members if o.pvc and o.ordinal != m.ordinal]
         name = f"{self.observer.name}-seed-{m.ordinal}"
-        doubt = isolation.reachable(commit_index.group_facts(look.seen, look.verdict))
+        doubt = isolation.reachable(commit_index.group_facts(look.observation, look.health))
         if doubt:
             return [Refused("not_opened", f"no copy could be proven: {doubt}")]
         if not origins:
@@ -216,7 +222,7 @@ class VolumeCopier:
             return [Refused(exc.reason, str(exc), exc.hint or None)]
         return []
 
-    def class_of(self, origin: Claim) -> str:
+    def class_of(self, origin: Pvc) -> str:
         """The snapshot class for a claim's volume. :raises Refused: there is none."""
         found = self.kube.get("PersistentVolume", origin.volume) or {"spec": {}}
         csi = found["spec"].get("csi", {})
@@ -227,7 +233,7 @@ class VolumeCopier:
         """Wait until a member's log has all that its leaders had. :raises TimedOut: it does not get there."""
         pod = source.pod.name if source.pod else ""
         for _attempt in self.waiter.poll(LOOK_SECONDS):
-            views, _why = self.observer.raft(pod)
+            views, _why = self.observer.read_raft_status(pod)
             has = {group: view.last_log or 0 for group, view in (views or {}).items()}
             if all(has.get(group, -1) >= mark for group, mark in wanted.items()):
                 return
@@ -252,20 +258,20 @@ class VolumeCopier:
         self,
         name: str,
         sts: Object,
-        origin: Claim,
+        origin: Pvc,
         taken: ReadySnapshot | None = None,
         annotations: t.Mapping[str, str] | None = None,
     ) -> Object:
         """A claim, empty or of a snapshot, that is what the set's template asks for: only then its volume
         fits the claim that the controller makes. No smaller than the volume that is copied.
         """
-        template = data_template(sts)
+        template = find_data_pvc_template(sts)
         templates = {each["metadata"]["name"]: each["spec"] for each in sts["spec"]["volumeClaimTemplates"]}
         spec = deepcopy(templates[template])
         requests = spec["resources"]["requests"]
         sizes = [
             requests["storage"],
-            origin.capacity or origin.size,
+            origin.capacity or origin.requested_size,
             str(taken.restore_size_bytes if taken else 0),
         ]
         requests["storage"] = max(sizes, key=parse_quantity)
@@ -307,12 +313,12 @@ class VolumeCopier:
 
     def clean(self, keep: str = "") -> None:
         """Remove what was made on the way, with its volumes. :param keep: a claim that stays."""
-        selector = f"{SEED}={self.observer.name}"
+        selector = f"{SEED_LABEL}={self.observer.name}"
         for kind in SEED_KINDS:
             for each in self.kube.list_objects(kind, self.observer.namespace, selector).items:
                 if kind == "VolumeSnapshot":
                     self.snapshots.delete_snapshot(each)
-                elif each["metadata"]["name"] not in (keep, hold_pod(self.observer.name)):
+                elif each["metadata"]["name"] not in (keep, seed_blocker_pod_name(self.observer.name)):
                     self._remove({**each, "kind": kind})
 
     def _remove(self, each: Object) -> None:
@@ -374,7 +380,7 @@ class VolumeCopier:
         claim: Object = {}
         for _attempt in self.waiter.poll(LOOK_SECONDS):
             live = self.kube.get("PersistentVolumeClaim", name, self.observer.namespace) if name else None
-            if live is None or live["metadata"].get("labels", {}).get(SEED) != self.observer.name:
+            if live is None or live["metadata"].get("labels", {}).get(SEED_LABEL) != self.observer.name:
                 return
             claim = {**live, "kind": "PersistentVolumeClaim"}
             if "deletionTimestamp" not in live["metadata"]:

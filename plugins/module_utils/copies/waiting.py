@@ -50,13 +50,13 @@ def kept(pod: Object, program: str, events: list[Object]) -> str:
 
     :param events: of its namespace, or its own: the pod does not tell why a volume or a network is not there.
     """
-    view = views.pod_view(pod, program)
+    view = views.parse_pod(pod, program)
     if view.phase != "Pending":
         return ""
     said = format_relevant_event(events, view.uid)
-    if view.trouble and not (BACK_OFF in view.message and said):
-        return f"{view.trouble}: {view.message}"
-    return f"{view.trouble}: {said}" if view.trouble else said
+    if view.problem_code and not (BACK_OFF in view.message and said):
+        return f"{view.problem_code}: {view.message}"
+    return f"{view.problem_code}: {said}" if view.problem_code else said
 
 
 def patience_with(stuck: str) -> float:

@@ -18,7 +18,7 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ..aliases import Object
-from ..cluster.names import ADMIN_HASH, admin_source, is_admin_copy
+from ..cluster.names import ADMIN_HASH_LENGTH, admin_secret_name, is_admin_secret_copy
 from ..errors import BadInput, Refused
 from ..server import toml
 from ..server.profiles import Profile
@@ -65,7 +65,7 @@ def check(where: Cluster, given: str) -> None:
             "leave it away, or correct the profile",
         )
         raise BadInput("statefulset.admin_secret", given, problem, way, "admin_unknown")
-    if is_admin_copy(given, where.name):
+    if is_admin_secret_copy(given, where.name):
         way = "name the Secret that it was made of, or leave it away"
         raise BadInput(
             "statefulset.admin_secret", given, "is a copy that this collection makes", way, "admin_unknown"
@@ -161,7 +161,9 @@ def missing(where: Cluster, name: str) -> Refused:
 def made(where: Cluster, password: str, jwt_secret: str) -> Object:
     """The Secret of a first deployment that named none. :param password: random, as the other."""
     return _secret(
-        where, admin_source(where.name), {"username": "admin", "password": password, "jwt_secret": jwt_secret}
+        where,
+        admin_secret_name(where.name),
+        {"username": "admin", "password": password, "jwt_secret": jwt_secret},
     )
 
 
@@ -172,7 +174,7 @@ def copy_name(where: Cluster, login: Login) -> str:
     key = login.jwt_secret.encode()
     text = "\0".join((login.username, login.password, login.jwt_secret))
     digest = hmac.new(key, text.encode(), hashlib.sha256).hexdigest()
-    return f"{where.name}-admin-{digest[:ADMIN_HASH]}"
+    return f"{where.name}-admin-{digest[:ADMIN_HASH_LENGTH]}"
 
 
 def copy_of(where: Cluster, login: Login) -> Object:
@@ -188,7 +190,7 @@ def original(where: Cluster, copy: Object) -> Object | None:
         for key in KEYS:
             text = base64.b64decode(copy["data"][key], validate=True).decode()
             texts[key] = toml.parse(f"it = {text}")["it"]
-        made = _secret(where, admin_source(where.name), texts)
+        made = _secret(where, admin_secret_name(where.name), texts)
     except (KeyError, TypeError, ValueError, AttributeError):
         return None
     return made if copy_name(where, Login(**texts)) == copy["metadata"]["name"] else None

@@ -26,7 +26,7 @@ def source(kube: Kube, where: Cluster, given: str) -> Source | None:
     """
     if not where.profile.admin_credential_env_vars:
         return None
-    name = names.admin_source(where.name, given)
+    name = names.admin_secret_name(where.name, given)
     live = kube.get("Secret", name, where.namespace)
     if live is not None:
         return Source(live)

@@ -9,9 +9,9 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import replace
 
 from ..aliases import Object, Options
-from ..cluster import dress, names
 from ..cluster import members as cluster_members
-from ..cluster.views import is_closed
+from ..cluster import names, object_defaults
+from ..cluster.views import is_blocking_evictions
 from ..errors import Forbidden, Refused, raise_first
 from ..k8s.client import Kube
 from ..k8s.connections import MAX_POOL_CONNECTIONS
@@ -65,8 +65,8 @@ def gather(kube: Kube, where: Cluster, params: Options) -> Facts:
         namespace = ask(inside, kube.get, "Namespace", space)
         stateful_set = ask(inside, kube.get, "StatefulSet", where.name, space)
         config_map = ask(inside, kube.get, "ConfigMap", where.config_map, space)
-        recreate = ask(members, kube.get, "ConfigMap", names.recreate_note(where.name), space)
-        restore = ask(members, kube.get, "ConfigMap", names.restore_note(where.name), space)
+        recreate = ask(members, kube.get, "ConfigMap", names.recreate_config_map_name(where.name), space)
+        restore = ask(members, kube.get, "ConfigMap", names.restore_config_map_name(where.name), space)
         admin = ask(members, lambda: admin_secret.source(kube, where, members["admin_secret"]))
         storage_class = ask(class_name, kube.get, "StorageClass", class_name)
         drivers = ask(storage, kube.list_objects, "CSIDriver")
@@ -111,7 +111,7 @@ def gather(kube: Kube, where: Cluster, params: Options) -> Facts:
             storage_class=live_class,
             config_map=_result(config_map),
             recreating=_result(recreate) is not None,
-            restoring=names.unfinished_restore(_result(restore)),
+            restoring=names.get_unfinished_restore_backup(_result(restore)),
             drivers=driver_names,
             claims=claims,
             quotas=tuple(_items(quotas)),
@@ -174,7 +174,7 @@ def _stateful_set(
         made["spec"]["updateStrategy"] = live["spec"]["updateStrategy"]
     if live is not None and facts.scaled_in:  # ``bring_back`` does it, whoever has scaled it
         made["spec"]["replicas"] = live["spec"]["replicas"]
-    made = dress.members(made, dress.told(params), live)
+    made = object_defaults.apply_to_statefulset(made, object_defaults.defaults_from_options(params), live)
     return bootstrap.starting(made, live) if facts.bootstrap else made
 
 
@@ -264,7 +264,7 @@ def guards(kube: Kube, where: Cluster, on: bool, facts: Facts) -> list[Step]:
         meta = claim["metadata"]
         named = {"name": meta["name"], "namespace": meta["namespace"]}
 
-        patch = names.guard_patch(claim, on)
+        patch = names.build_guard_finalizer_patch(claim, on)
         would_be = live
         if patch is not None:
             named |= patch["metadata"]
@@ -304,7 +304,7 @@ def _rehearse_one(kube: Kube, where: Cluster, obj: Object, facts: Facts, force: 
     if kind == "Secret":
         return _rehearse_secret(kube, obj)
     live = kube.get(kind, meta["name"], space)
-    if live and is_closed(live):  # a budget, by an operation: not to be opened by the way
+    if live and is_blocking_evictions(live):  # a budget, by an operation: not to be opened by the way
         return Step(obj, live, live)
     if live and facts.bootstrap and bootstrap.is_unlocked(where.profile, live, obj):
         return Step(obj, live, live)
@@ -330,7 +330,7 @@ def _rehearse_secret(kube: Kube, wanted: Object) -> Step:
 
 def _has_never_run(kube: Kube, where: Cluster, live: Object, claims: t.Mapping[str, Object]) -> bool:
     """Check the PVCs that the StatefulSet uses now, and those that it would use with the desired profile."""
-    used = {names.claim_name(where.name, ordinal) for ordinal in get_desired_ordinals(live)} | set(
+    used = {names.format_pvc_name(where.name, ordinal) for ordinal in get_desired_ordinals(live)} | set(
         where.claims
     )
     try:
@@ -359,7 +359,9 @@ def _read_in_use(kube: Kube, where: Cluster, live: Object | None, orphans: t.Map
 def _left(kube: Kube, where: Cluster) -> tuple[dict[int, Object], tuple[Object, ...]]:
     """The pods that a deleted set has left behind, and the revisions that may be theirs."""
     try:
-        orphans = cluster_members.orphans(kube.list_objects("Pod", where.namespace).items, where.name)
+        orphans = cluster_members.find_orphaned_pods(
+            kube.list_objects("Pod", where.namespace).items, where.name
+        )
         return orphans, tuple(
             kube.list_objects("ControllerRevision", where.namespace).items
         ) if orphans else ()

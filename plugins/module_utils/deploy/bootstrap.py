@@ -21,9 +21,9 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import members
-from ..cluster.model import GroupVerdict, Member, Observation, Reason, Verdict
-from ..cluster.names import BOOTSTRAP, bootstrap_target
-from ..cluster.raft import majorities
+from ..cluster.model import GroupHealth, Health, Member, Observation, Reason
+from ..cluster.names import BOOTSTRAP_ANNOTATION, get_bootstrap_replicas
+from ..cluster.raft import has_quorum
 from ..server import toml, versions
 from ..server.profiles import Profile
 from . import config
@@ -62,10 +62,10 @@ class Wait(t.NamedTuple):
 Action: t.TypeAlias = Scale | FinishJoin | Finish | Wait
 
 
-def decide(observation: Observation, verdict: Verdict, target: int) -> Action:
+def decide(observation: Observation, verdict: Health, target: int) -> Action:
     """Return the next step of a bootstrap to ``target`` members."""
-    statefulset, started = observation.set, observation.members
-    if statefulset is None or not statefulset.observed:
+    statefulset, started = observation.sts, observation.members
+    if statefulset is None or not statefulset.generation_observed:
         return Wait(Reason("set_not_observed", "the controller has not yet observed the StatefulSet"))
     if not started:
         return Scale(1)
@@ -99,18 +99,18 @@ def _has_raft_data(member: Member) -> bool:
 
 def _cannot_repeat_join(earlier: t.Sequence[Member], newest: Member) -> bool:
     """Detect a membership change that needs the newest member, which crashes before it receives any data."""
-    if newest.pod is None or newest.pod.trouble != "pod_crashing" or _has_raft_data(newest):
+    if newest.pod is None or newest.pod.problem_code != "pod_crashing" or _has_raft_data(newest):
         return False
     ids = {member.id for member in earlier}
     views = (view for member in earlier for view in (member.raft or {}).values())
-    return any(len(view.voters) > 1 and not majorities(view.voters, ids) for view in views)
+    return any(len(view.voters) > 1 and not has_quorum(view.voters, ids) for view in views)
 
 
-def _first_problem(observation: Observation, verdict: Verdict) -> Reason | None:
+def _first_problem(observation: Observation, verdict: Health) -> Reason | None:
     """Return why the started members are not all working voters; None if they are."""
-    outdated = members.outdated(observation, observation.set) if observation.set else []
+    outdated = members.list_outdated_members(observation, observation.sts) if observation.sts else []
     for member in observation.members:
-        if member.raft is None or not members.serves(member):
+        if member.raft is None or not members.is_serving(member):
             own = (each for each in verdict.reasons if each.member == member.ordinal)
             return next(own, Reason("pod_not_ready", f"member {member.ordinal} is not Ready", member.ordinal))
         if member in outdated:
@@ -124,7 +124,7 @@ def _first_problem(observation: Observation, verdict: Verdict) -> Reason | None:
     return next(iter(reasons), None)
 
 
-def _needs_more_voters(started: t.Sequence[Member], group: GroupVerdict) -> bool:
+def _needs_more_voters(started: t.Sequence[Member], group: GroupHealth) -> bool:
     """Check whether the started members are voters of one group that has no majority without later members.
 
     RobustMQ 0.1 counts all configured members from the start, and so does a cluster on existing volumes.
@@ -135,10 +135,10 @@ def _needs_more_voters(started: t.Sequence[Member], group: GroupVerdict) -> bool
     if len(configurations) != 1:
         return False
     (voters,) = configurations
-    return ids <= frozenset().union(*voters) and not majorities(voters, ids)
+    return ids <= frozenset().union(*voters) and not has_quorum(voters, ids)
 
 
-def _unfinished_join(observation: Observation, verdict: Verdict, against: Reason) -> FinishJoin | None:
+def _unfinished_join(observation: Observation, verdict: Health, against: Reason) -> FinishJoin | None:
     """Detect a member that only some groups count as a voter: with data, it does not ask to join again."""
     newest = observation.members[-1]
     leaders = {group.leader for group in verdict.groups}
@@ -155,23 +155,23 @@ def _unfinished_join(observation: Observation, verdict: Verdict, against: Reason
 def starting(desired: Object, live: Object | None) -> Object:
     """Return the StatefulSet as it is written during the bootstrap: with the members started so far."""
     found = copy.deepcopy(desired)
-    found["metadata"]["annotations"][BOOTSTRAP] = str(desired["spec"]["replicas"])
+    found["metadata"]["annotations"][BOOTSTRAP_ANNOTATION] = str(desired["spec"]["replicas"])
     found["spec"]["replicas"] = started_members(live)
     return found
 
 
 def started_members(live: Object | None) -> int:
     """Return the number of replicas with which a bootstrap begins or continues."""
-    return max(1, live["spec"].get("replicas", 1)) if live and bootstrap_target(live) else 1
+    return max(1, live["spec"].get("replicas", 1)) if live and get_bootstrap_replicas(live) else 1
 
 
 def finished(obj: Object) -> Object:
     """Return a StatefulSet as it will be after its bootstrap; any other object is returned unchanged."""
-    target = bootstrap_target(obj) if obj.get("kind") == "StatefulSet" else 0
+    target = get_bootstrap_replicas(obj) if obj.get("kind") == "StatefulSet" else 0
     if not target:
         return obj
     found = copy.deepcopy(obj)
-    del found["metadata"]["annotations"][BOOTSTRAP]
+    del found["metadata"]["annotations"][BOOTSTRAP_ANNOTATION]
     found["spec"]["replicas"] = target
     return found
 

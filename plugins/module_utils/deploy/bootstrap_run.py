@@ -9,9 +9,9 @@ import time
 import typing as t
 
 from ..aliases import Object, Options
+from ..cluster import evaluation as cluster_verdict
 from ..cluster import names, report
-from ..cluster import verdict as cluster_verdict
-from ..cluster.model import Observation, Reason, SetView, Verdict
+from ..cluster.model import Health, Observation, Reason, StatefulSetView
 from ..context import ModuleContext
 from ..errors import Conflict, PcError, Refused, Unreachable, retry_on_conflict
 from ..k8s.client import Kube
@@ -62,7 +62,7 @@ def _write_guard(kube: Kube, profile: Profile, namespace: str, cluster: str, nam
             return
         files = bootstrap.with_guard(profile, live.get("data") or {}, on)
         patch: Object = {} if files == (live.get("data") or {}) else {"data": files}
-        if not on and names.is_copy({**live, "kind": "ConfigMap"}, cluster):
+        if not on and names.is_revision_config_copy({**live, "kind": "ConfigMap"}, cluster):
             patch["immutable"] = True
         if patch:
             version = {"resourceVersion": live["metadata"]["resourceVersion"]}
@@ -75,7 +75,7 @@ class State(t.NamedTuple):
     """One observation and what follows from it; ``action`` is None once the bootstrap is over."""
 
     observation: Observation
-    verdict: Verdict
+    verdict: Health
     action: Action | None
 
 
@@ -85,7 +85,7 @@ def start_members(job: ModuleContext) -> bool:
     :raises Refused: a member is stuck, or the timeout has passed. The next run continues from there.
     """
     live = job.kube.get("StatefulSet", job.name, job.namespace)
-    if live is None or not names.bootstrap_target(live):
+    if live is None or not names.get_bootstrap_replicas(live):
         return False
     run = Bootstrap(job, job.profile_for_statefulset(live))
     try:
@@ -133,16 +133,16 @@ class Bootstrap:
     def _step(self) -> State:
         if self._progress.abandoned:
             raise Refused("abandoned", "Stopped starting members: ansible-playbook has ended")
-        observation = self._observer.look()
-        self._pods_version = observation.version
-        verdict = cluster_verdict.judge(observation, self._limits)
+        observation = self._observer.observe()
+        self._pods_version = observation.pods_resource_version
+        verdict = cluster_verdict.evaluate_health(observation, self._limits)
         verdict = cluster_verdict.without_reasons(verdict, {"bootstrap_unfinished"})
-        self._progress.log_changes(report.lines(observation, verdict))
+        self._progress.log_changes(report.format_member_lines(observation, verdict))
 
-        statefulset = observation.set
+        statefulset = observation.sts
         if statefulset is None or statefulset.terminating:
             raise Refused("set_missing", f"StatefulSet {self._job.name} was deleted during its first start")
-        target = names.bootstrap_target({"metadata": {"annotations": statefulset.annotations}})
+        target = names.get_bootstrap_replicas({"metadata": {"annotations": statefulset.annotations}})
         state = State(
             observation, verdict, bootstrap.decide(observation, verdict, target) if target else None
         )
@@ -155,11 +155,11 @@ class Bootstrap:
                 self._finish_join(state.action)
             elif isinstance(state.action, Finish):
                 self._set_guard(statefulset, on=False)
-                self._patch(statefulset, {names.BOOTSTRAP: None}, {})
+                self._patch(statefulset, {names.BOOTSTRAP_ANNOTATION: None}, {})
                 return state._replace(action=None)
         return state
 
-    def _scale(self, statefulset: SetView, replicas: int) -> None:
+    def _scale(self, statefulset: StatefulSetView, replicas: int) -> None:
         if replicas > 1:
             self._set_guard(statefulset, on=True)
         self._patch(statefulset, {}, {"replicas": replicas})
@@ -178,14 +178,14 @@ class Bootstrap:
             )
         self.wrote = True
 
-    def _set_guard(self, statefulset: SetView, on: bool) -> None:
+    def _set_guard(self, statefulset: StatefulSetView, on: bool) -> None:
         job = self._job
         if bootstrap.supports_guard(self._profile, statefulset.image):
             _write_guard(job.kube, self._profile, job.namespace, job.name, statefulset.config_map, on)
 
-    def _patch(self, statefulset: SetView, annotations: Object, spec: Object) -> None:
+    def _patch(self, statefulset: StatefulSetView, annotations: Object, spec: Object) -> None:
         patch = {
-            "metadata": {"resourceVersion": statefulset.version, "annotations": annotations},
+            "metadata": {"resourceVersion": statefulset.resource_version, "annotations": annotations},
             "spec": spec,
         }
         self._job.kube.merge_patch("StatefulSet", self._job.namespace, self._job.name, patch)
@@ -197,7 +197,7 @@ def _stuck_code(state: State) -> str:
     if isinstance(state.action, Wait) and state.action.blocked:
         return state.action.reason.code
     split = (each.code for each in state.verdict.reasons if each.code == "split_brain")
-    return cluster_verdict.stuck(state.verdict) or next(split, "")
+    return cluster_verdict.find_stuck_reason_code(state.verdict) or next(split, "")
 
 
 def _unfinished_join_code(state: State) -> str:
@@ -206,9 +206,13 @@ def _unfinished_join_code(state: State) -> str:
 
 def _default_image_code(state: State) -> str:
     """Return ``pod_image`` if the default image cannot be pulled, else an empty string."""
-    statefulset = state.observation.set
+    statefulset = state.observation.sts
     is_default = statefulset is not None and settings.is_default_image(statefulset.image)
-    return "pod_image" if is_default and cluster_verdict.stuck(state.verdict) == "pod_image" else ""
+    return (
+        "pod_image"
+        if is_default and cluster_verdict.find_stuck_reason_code(state.verdict) == "pod_image"
+        else ""
+    )
 
 
 def _failure(state: State, seconds: float, options: Options) -> Refused:
@@ -226,10 +230,10 @@ def _failure(state: State, seconds: float, options: Options) -> Refused:
         hint = START_AGAIN
     verdict = cluster_verdict.with_reasons(verdict, [] if verdict.reasons else [reason])
     facts = {
-        "summary": report.summary(observation, verdict),
-        "screen": report.screen(observation, verdict),
+        "summary": report.format_health_summary(observation, verdict),
+        "screen": report.build_status_screen(observation, verdict),
         "waited_seconds": round(seconds, 1),
-        **report.result(observation, verdict),
+        **report.build_health_result(observation, verdict),
     }
     text = f"the cluster has not started after {seconds:.0f} s: {reason.code}: {reason.message}"
     return Refused(reason.code, text, hint, facts)

@@ -8,7 +8,7 @@ import difflib
 import typing as t
 
 from ..aliases import Object, Options
-from ..cluster.names import is_copy
+from ..cluster.names import is_revision_config_copy
 from ..errors import BadInput
 from ..k8s.pod_references import KindAndName, find_config_references
 from ..server import config_keys as server_keys
@@ -385,7 +385,7 @@ def unnamed_copies(
     return [
         each
         for each in there
-        if is_copy(each, cluster)
+        if is_revision_config_copy(each, cluster)
         and (each["kind"], each["metadata"]["name"]) not in kept
         and (each["kind"], each["metadata"]["name"]) not in current
     ]

@@ -15,7 +15,7 @@ from dataclasses import dataclass, field
 
 from ..aliases import Object
 from ..cluster import members, names
-from ..cluster.names import TEMPLATE
+from ..cluster.names import DEFAULT_PVC_TEMPLATE
 from ..context import ModuleContext
 from ..errors import (
     Conflict,
@@ -63,10 +63,12 @@ def find(kube: Kube, namespace: str, name: str) -> Found:
     objects = _named(kube, namespace, name)
     objects += _config_maps(kube, namespace, name) + protection.known(kube, namespace, name)
     logins = _logins(kube, namespace, name)
-    objects += [each for each in logins if names.is_copy(each, name)]
+    objects += [each for each in logins if names.is_revision_config_copy(each, name)]
 
-    restore = kube.get("ConfigMap", names.restore_note(name), namespace)
-    if restore and not names.unfinished_restore(restore):  # else it alone knows the volumes of before
+    restore = kube.get("ConfigMap", names.restore_config_map_name(name), namespace)
+    if restore and not names.get_unfinished_restore_backup(
+        restore
+    ):  # else it alone knows the volumes of before
         objects.append({**restore, "kind": "ConfigMap"})
 
     every = kube.list_objects("Pod", namespace).items
@@ -75,27 +77,27 @@ def find(kube: Kube, namespace: str, name: str) -> Found:
         uid = live["metadata"]["uid"]
         pods = [pod for pod in every if uid in get_owner_uids(pod)]
     else:  # somebody has deleted the set without its pods
-        pods = list(members.orphans(every, name).values())
+        pods = list(members.find_orphaned_pods(every, name).values())
         objects += [{**pod, "kind": "Pod"} for pod in pods]
     uids = frozenset(pod["metadata"]["uid"] for pod in pods)
 
     all_claims = kube.list_objects("PersistentVolumeClaim", namespace).items
-    claims = names.claims_of(all_claims, name, live, every)
-    templates = {TEMPLATE}
+    claims = names.filter_cluster_pvcs(all_claims, name, live, every)
+    templates = {DEFAULT_PVC_TEMPLATE}
     for claim in claims:
-        template, _ordinal = names.claim_parts(claim["metadata"]["name"], name)
+        template, _ordinal = names.split_pvc_name(claim["metadata"]["name"], name)
         templates.add(template)
-    wrote = data_note.of_pods(pods, claims, PROFILES[names.FIRST], live)
-    if live and names.bootstrap_target(live):  # the cluster was never complete
+    wrote = data_note.of_pods(pods, claims, PROFILES[names.DEFAULT_PROFILE], live)
+    if live and names.get_bootstrap_replicas(live):  # the cluster was never complete
         wrote = {name: note._replace(members=0) for name, note in wrote.items()}
 
-    source = names.admin_source(name)
+    source = names.admin_secret_name(name)
     stay = tuple(source for each in logins if each["metadata"]["name"] == source)
     left = tuple(_copies(kube, namespace, name))
 
     described = (live["spec"].get("template") if live else next(iter(pods), None)) or {}
     labels = (described.get("metadata") or {}).get("labels") or {"app": "robustmq", "component": name}
-    labels = {**labels, names.COPY_OF: name}  # as the pods have that open a copy
+    labels = {**labels, names.COPY_OF_LABEL: name}  # as the pods have that open a copy
     others = [each for each in objects if selects_other_pods(each, labels)]
     objects = [each for each in objects if each not in others]
     told = tuple(f"{each['kind']} {each['metadata']['name']} (it selects other pods)" for each in others)
@@ -107,7 +109,7 @@ def _named(kube: Kube, namespace: str, name: str) -> list[Object]:
     named = [
         ("StatefulSet", name),
         ("NetworkPolicy", name),
-        ("NetworkPolicy", names.copies_policy(name)),
+        ("NetworkPolicy", names.copy_network_policy_name(name)),
         ("PodDisruptionBudget", name),
         ("Service", name),
         ("Service", f"{name}-headless"),
@@ -132,11 +134,13 @@ def _copies(kube: Kube, namespace: str, name: str) -> t.Iterator[Object]:
     be listed.
     """
     for kind in names.SEED_KINDS:
-        found = call_or_describe_error(Refused, kube.list_objects, kind, namespace, f"{names.SEED}={name}")
+        found = call_or_describe_error(
+            Refused, kube.list_objects, kind, namespace, f"{names.SEED_LABEL}={name}"
+        )
         if isinstance(found, Refused):
             continue
         for each in found.items:
-            if names.is_seed(each, name):
+            if names.is_seed_object(each, name):
                 yield {**each, "kind": kind}
 
 
@@ -159,7 +163,7 @@ def left_behind(kube: Kube, namespace: str, name: str, templates: t.Container[st
     found = call_or_describe_error(Refused, lambda: kube.list_objects("PersistentVolume").items)
     if isinstance(found, Refused):
         return {}
-    return released(found, namespace, lambda claim: names.claim_parts(claim, name)[0] in templates)
+    return released(found, namespace, lambda claim: names.split_pvc_name(claim, name)[0] in templates)
 
 
 def released(
@@ -210,7 +214,7 @@ def endangered(found: Found) -> Object | None:
     they have it, or its pods, as their owner still.
     """
     live = next((each for each in found.objects if each["kind"] == "StatefulSet"), None)
-    if live is None or "deleted" in names.claims_deleted_when(live):
+    if live is None or "deleted" in names.list_pvc_deletion_triggers(live):
         return live
     ours = found.pods | {live["metadata"]["uid"]}
     owned = any(get_owner_uids(claim) & ours for claim in found.claims)
@@ -224,7 +228,11 @@ def doomed(kube: Kube, claims: t.Iterable[Object]) -> t.Iterator[Refused]:
     for claim in claims:
         meta = claim["metadata"]
         volume = claim["spec"].get("volumeName", "")
-        if not volume or not names.going(claim) or names.held(meta.get("finalizers", ())):
+        if (
+            not volume
+            or not names.is_pvc_terminating(claim)
+            or names.has_collection_finalizer(meta.get("finalizers", ()))
+        ):
             continue
         live = call_or_describe_error(Refused, kube.get, "PersistentVolume", volume)
         if live is None or _stays(live):
@@ -305,9 +313,9 @@ def give_up(kube: Kube, namespace: str, volumes: t.Mapping[str, str], dry_run: b
             if live is None:
                 continue
             uid = get_claim_ref(live).uid  # it may be bound again one day
-            if (live["metadata"].get("annotations") or {}).get(names.GIVEN_UP) == uid:
+            if (live["metadata"].get("annotations") or {}).get(names.RETIRED_VOLUME_ANNOTATION) == uid:
                 continue
-            patch = {"metadata": {"annotations": {names.GIVEN_UP: uid}}}
+            patch = {"metadata": {"annotations": {names.RETIRED_VOLUME_ANNOTATION: uid}}}
             retry_on_conflict(functools.partial(patch_owned_pv, kube, volume, patch, ours, dry_run))
             marked.append(volume)
     return marked
@@ -388,7 +396,8 @@ def _record_settings(job: ModuleContext, found: Found) -> None:
     if not pods:
         return
     profile = (
-        detect_profile_from_container(find_server_container(pods[0]["spec"], names.MEMBER)) or job.profile
+        detect_profile_from_container(find_server_container(pods[0]["spec"], names.MEMBER_CONTAINER))
+        or job.profile
     )
     if profile.engine_port is None:
         return

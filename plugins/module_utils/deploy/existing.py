@@ -9,7 +9,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import history
-from ..cluster.names import TEMPLATE
+from ..cluster.names import DEFAULT_PVC_TEMPLATE
 from ..errors import Refused
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.quantities import parse_quantity
@@ -63,8 +63,10 @@ def own_template_refusal(profile: Profile) -> Refused:
 def _claim_template(live: Object, claim: Object, claims: t.Iterable[Object]) -> t.Iterator[Refused]:
     templates = live["spec"].get("volumeClaimTemplates") or []
     called = [each["metadata"]["name"] for each in templates]
-    if called != [TEMPLATE]:
-        text = f"the set's claim templates are {', '.join(called) or 'none'}, wanted is {TEMPLATE}"
+    if called != [DEFAULT_PVC_TEMPLATE]:
+        text = (
+            f"the set's claim templates are {', '.join(called) or 'none'}, wanted is {DEFAULT_PVC_TEMPLATE}"
+        )
         hint = "they are for life: look after this set with all playbooks but ``deploy``"
         yield Refused("claim_template_changed", text, hint)
         return
@@ -145,7 +147,7 @@ def half_way(live: Object, claims: t.Iterable[Object], image: str) -> Refused | 
     """
     notes = [data_note.read(claim) for claim in claims]
     others = sorted({note.image for note in notes if note} - {image})
-    if not others or not history.unfinished(live):
+    if not others or not history.has_unfinished_rollout(live):
         return None
     text = f"an update from {', '.join(others)} to {image} is not finished, and no image is named"
     hint = (

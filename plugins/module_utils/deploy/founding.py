@@ -16,8 +16,15 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..cluster import names, views
-from ..cluster.history import template_of, without
-from ..cluster.names import AUTO, FIRST, TEMPLATE, claim_name, claim_ordinal, going
+from ..cluster.history import drop_fields_with_values, get_revision_template
+from ..cluster.names import (
+    AUTO_PROFILE,
+    DEFAULT_PROFILE,
+    DEFAULT_PVC_TEMPLATE,
+    format_pvc_name,
+    is_pvc_terminating,
+    parse_pvc_ordinal,
+)
 from ..context import ModuleContext
 from ..errors import Conflict, Refused, TimedOut
 from ..k8s.client import Kube
@@ -41,7 +48,7 @@ def cluster_of(job: ModuleContext) -> Cluster:
     The profile can differ from the StatefulSet's; the plan rejects that unless no member has ever run.
     """
     want, asked = job.params, job.params["profile"]
-    where = settings.cluster(want, PROFILES[FIRST if asked == AUTO else asked])
+    where = settings.cluster(want, PROFILES[DEFAULT_PROFILE if asked == AUTO_PROFILE else asked])
     if not (want["config"] or want["statefulset"]):  # a StorageClass needs no right to see the set
         return where
 
@@ -60,13 +67,15 @@ def desired_profile(live: Object | None, asked: str, image: str) -> Profile:
     """
     if live is None:
         return (
-            names.profile_for_image(image) if image and asked == AUTO else names.choose_profile(None, asked)
+            names.profile_for_image(image)
+            if image and asked == AUTO_PROFILE
+            else names.choose_profile(None, asked)
         )
-    if asked != AUTO:
-        differs = any(names.profile_refusals(live, asked))
+    if asked != AUTO_PROFILE:
+        differs = any(names.check_profile_matches(live, asked))
         return PROFILES[asked] if differs else names.choose_profile(live, asked)
 
-    own = names.choose_profile(live, AUTO)
+    own = names.choose_profile(live, AUTO_PROFILE)
     current_image = find_server_container(live["spec"]["template"]["spec"], own.container_name)["image"]
     named = versions.detect_profile_from_image(image)
     is_another_server = named not in ("", own.name, versions.detect_profile_from_image(current_image))
@@ -74,7 +83,7 @@ def desired_profile(live: Object | None, asked: str, image: str) -> Profile:
 
 
 def _members(job: ModuleContext, live: Object | None) -> int | None:
-    if target := names.bootstrap_target(live or {}):
+    if target := names.get_bootstrap_replicas(live or {}):
         return target
     return data_note.members_of(
         job.name, live, job.kube.list_objects("PersistentVolumeClaim", job.namespace).items
@@ -96,7 +105,7 @@ def renew(kube: Kube, where: Cluster, facts: Facts, changed: bool, check_mode: b
     :raises TimedOut: the controller takes no notice of the set.
     """
     revision = "" if check_mode and changed else _revision(kube, where, check_mode)
-    pods = views.owned(kube.list_objects("Pod", where.namespace).items, facts.stateful_set)
+    pods = views.find_owned_pods(kube.list_objects("Pod", where.namespace).items, facts.stateful_set)
     old = {ordinal: pod for ordinal, pod in pods.items() if stale(pod, revision)}
     for ordinal, pod in () if check_mode else old.items():
         kube.delete({**pod, "kind": "Pod"})
@@ -124,7 +133,7 @@ def deleted(live: Object | None) -> list[Refused]:
     """Why nothing is written on a set that somebody has deleted: it goes with its pods, or waits for whoever
     has a finalizer on it.
     """
-    if live is None or not going(live):
+    if live is None or not is_pvc_terminating(live):
         return []
     meta = live["metadata"]
     kept = ", ".join(meta.get("finalizers") or ()) or "nothing"
@@ -157,7 +166,7 @@ def taken_over(where: Cluster, facts: Facts, steps: list[Step], older: t.Callabl
     ours = next(step for step in steps if step.desired["kind"] == "StatefulSet")
     _same_number(where, facts)
 
-    revisions = {each["metadata"]["name"]: template_of(each) for each in facts.revisions}
+    revisions = {each["metadata"]["name"]: get_revision_template(each) for each in facts.revisions}
     running = []
     for pod in facts.orphans.values():
         labels = pod["metadata"].get("labels", {})
@@ -166,10 +175,10 @@ def taken_over(where: Cluster, facts: Facts, steps: list[Step], older: t.Callabl
     fields: list[str] = []
     for made in (lambda: ours, older):
         step = made()
-        wanted = without(step.would_be["spec"]["template"], NULL)
+        wanted = drop_fields_with_values(step.would_be["spec"]["template"], NULL)
         differ: set[str] = set()
         for template in running:
-            differ.update(changed_paths("", without(template or {}, NULL), wanted))
+            differ.update(changed_paths("", drop_fields_with_values(template or {}, NULL), wanted))
 
         if not differ:
             return [step if each is ours else each for each in steps]
@@ -184,7 +193,7 @@ def _same_number(where: Cluster, facts: Facts) -> None:
     """:raises Refused: the set would make members, or take some away."""
     there = set(facts.orphans)
     for name in facts.claims:
-        ordinal = claim_ordinal(name, where.name, TEMPLATE)
+        ordinal = parse_pvc_ordinal(name, where.name, DEFAULT_PVC_TEMPLATE)
         if ordinal is not None:
             there.add(ordinal)
 
@@ -226,7 +235,7 @@ def scaled_in(where: Cluster, live: Object | None, claims: t.Mapping[str, Object
         return False
 
     theirs = [claims[name] for name in where.claims if name in claims]
-    whole = [claim for claim in theirs if claim["spec"].get("volumeName") and not going(claim)]
+    whole = [claim for claim in theirs if claim["spec"].get("volumeName") and not is_pvc_terminating(claim)]
     if len(whole) < len(where.claims):
         return False
 
@@ -234,7 +243,7 @@ def scaled_in(where: Cluster, live: Object | None, claims: t.Mapping[str, Object
     had = {note.members for note in notes if note and note.members}
     if had:
         return had == {where.replicas}
-    one_more = claim_name(where.name, where.ordinals[-1] + 1)
+    one_more = format_pvc_name(where.name, where.ordinals[-1] + 1)
     return not replicas and one_more not in claims
 
 

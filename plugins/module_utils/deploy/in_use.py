@@ -29,7 +29,7 @@ def read_configs(
     known: dict[str, Object | None] = {"": None, **{each["metadata"]["name"]: each for each in coming}}
     found = []
     for pod in pods:
-        name = views.config_volume(pod)["configMap"].get("name", "")
+        name = views.find_config_volume(pod)["configMap"].get("name", "")
         if name not in known:
             known[name] = kube.get("ConfigMap", name, namespace)
         found.append(kept_settings.member_config(profile, pod["spec"], name, known[name]))
@@ -43,7 +43,7 @@ def read_in_use(kube: Kube, profile: Profile, statefulset: Object) -> InUse:
     namespace, spec = statefulset["metadata"]["namespace"], statefulset["spec"]
     pods: list[Object] = []
     with contextlib.suppress(Forbidden):
-        pods = list(views.owned(kube.list_objects("Pod", namespace).items, statefulset).values())
+        pods = list(views.find_owned_pods(kube.list_objects("Pod", namespace).items, statefulset).values())
     configs = read_configs(kube, profile, namespace, [spec["template"], *pods])
     return InUse(configs, len(pods) >= spec.get("replicas", 1))
 

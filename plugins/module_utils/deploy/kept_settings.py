@@ -8,7 +8,7 @@ import json
 import typing as t
 
 from ..aliases import Object
-from ..cluster.names import SETTINGS
+from ..cluster.names import SETTINGS_ANNOTATION
 from ..errors import Refused
 from ..server import defaults, toml, versions
 from ..server.defaults import (
@@ -85,7 +85,9 @@ def settings_on_volumes(profile: Profile, pvcs: t.Iterable[Object], image: str) 
     known = defaults.build_new_cluster_settings(profile)
     for pvc in pvcs:
         try:
-            recorded = parse_json_object((pvc["metadata"].get("annotations") or {}).get(SETTINGS, ""))
+            recorded = parse_json_object(
+                (pvc["metadata"].get("annotations") or {}).get(SETTINGS_ANNOTATION, "")
+            )
         except ValueError:
             continue
         if (
@@ -104,9 +106,11 @@ def record_patch(pvc: Object, settings: Settings) -> Object | None:
     """Return the merge patch that records the settings on a PVC; None if there is nothing to write."""
     text = json.dumps(settings, sort_keys=True)
     meta = pvc["metadata"]
-    if not settings or (meta.get("annotations") or {}).get(SETTINGS) == text:
+    if not settings or (meta.get("annotations") or {}).get(SETTINGS_ANNOTATION) == text:
         return None
-    return {"metadata": {"resourceVersion": meta["resourceVersion"], "annotations": {SETTINGS: text}}}
+    return {
+        "metadata": {"resourceVersion": meta["resourceVersion"], "annotations": {SETTINGS_ANNOTATION: text}}
+    }
 
 
 def has_same_content(profile: Profile, existing: Files, desired: Files) -> bool:

@@ -12,8 +12,8 @@ import typing as t
 
 from .. import errors
 from ..aliases import Object, Options
-from ..cluster import dress
-from ..cluster.names import FIRST_ORDINAL, PROFILE, TEMPLATE
+from ..cluster import object_defaults
+from ..cluster.names import DEFAULT_PVC_TEMPLATE, FIRST_ORDINAL_ANNOTATION, PROFILE_ANNOTATION
 from ..k8s.option_validation import stringify_values, validate_resources, validate_size
 from ..k8s.security import CONTAINER_SECURITY_CONTEXT, DEFAULT_RUN_AS_USER, build_pod_security_context
 from ..nodes import spread
@@ -53,7 +53,9 @@ def check(where: Cluster, params: Options, image_named: bool = True) -> None:
     storage = params["storage"]
     config = params["config"]
     members = params["statefulset"]
-    dress.refuse_taken(where.labels, dress.told(params))
+    object_defaults.reject_selector_label_override(
+        where.labels, object_defaults.defaults_from_options(params)
+    )
 
     if storage:
         provisioner = storage["provisioner"] or model.EBS[0]
@@ -184,14 +186,16 @@ def stateful_set(
         "updateStrategy": {"type": "RollingUpdate", "rollingUpdate": {"partition": 0}},
         "selector": {"matchLabels": where.labels},
         "template": template,
-        "volumeClaimTemplates": [{"metadata": {"name": TEMPLATE}, "spec": claim}],
+        "volumeClaimTemplates": [{"metadata": {"name": DEFAULT_PVC_TEMPLATE}, "spec": claim}],
     }
     if profile.first_ordinal:
         spec["ordinals"] = {"start": profile.first_ordinal}
     made = _object(where, "apps/v1", "StatefulSet", where.name, spec=spec)
-    made["metadata"]["annotations"] = {PROFILE: profile.name}  # the template's would restart the members
+    made["metadata"]["annotations"] = {
+        PROFILE_ANNOTATION: profile.name
+    }  # the template's would restart the members
     if profile.first_ordinal != PROFILES[profile.name].first_ordinal:
-        made["metadata"]["annotations"][FIRST_ORDINAL] = str(profile.first_ordinal)
+        made["metadata"]["annotations"][FIRST_ORDINAL_ANNOTATION] = str(profile.first_ordinal)
     return made
 
 
@@ -218,7 +222,7 @@ def _pod_spec(
         "ports": network.ports_of(profile),
         "resources": validate_resources("statefulset.resources", options["resources"] or RESOURCES),
         "volumeMounts": [
-            {"name": TEMPLATE, "mountPath": profile.data_dir},
+            {"name": DEFAULT_PVC_TEMPLATE, "mountPath": profile.data_dir},
             {"name": "config", "mountPath": profile.config_dir},
         ],
         "securityContext": container_security(profile, data, generation),
@@ -242,7 +246,9 @@ def _pod_spec(
         **_some(
             imagePullSecrets=[{"name": n} for n in options["pull_secrets"]],
             nodeSelector=stringify_values("statefulset.node_selector", options["node_selector"]),
-            tolerations=dress.tolerations("statefulset.tolerations", options["tolerations"]),
+            tolerations=object_defaults.normalize_tolerations(
+                "statefulset.tolerations", options["tolerations"]
+            ),
             priorityClassName=options["priority_class"],
         ),
     }

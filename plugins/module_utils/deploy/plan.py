@@ -10,8 +10,13 @@ from dataclasses import dataclass, field
 from fractions import Fraction
 
 from ..aliases import Object, Options
-from ..cluster.members import unsettled
-from ..cluster.names import CLAIMS, bootstrap_target, claim_name, profile_refusals
+from ..cluster.members import check_unfinished_operations
+from ..cluster.names import (
+    PVC_RECORD_ANNOTATION,
+    check_profile_matches,
+    format_pvc_name,
+    get_bootstrap_replicas,
+)
 from ..errors import Refused
 from ..k8s import rest
 from ..k8s.namespace_limits import compute_pvc_quota_demand, find_exceeded_quotas
@@ -116,7 +121,7 @@ def refusals(where: Cluster, facts: Facts, wanted: t.Sequence[Object], require_d
         found += _namespace(facts)
 
     if facts.stateful_set:
-        noted = unsettled(facts.stateful_set.get("metadata", {}).get("annotations") or {})
+        noted = check_unfinished_operations(facts.stateful_set.get("metadata", {}).get("annotations") or {})
         found += [Refused(each.code, each.message) for each in noted if each.code != "bootstrap_unfinished"]
 
     by_kind = {o["kind"]: o for o in wanted}
@@ -173,20 +178,22 @@ def founding(where: Cluster, live: Object | None, claims: t.Container[str]) -> b
     Without the annotation of a bootstrap, that means: no member is Ready, only the first has a PVC, and no
     PVCs were ever recorded.
     """
-    if live is not None and bootstrap_target(live):
+    if live is not None and get_bootstrap_replicas(live):
         return True
     if live is None or live.get("status", {}).get("readyReplicas"):
         return False
-    served = where.replicas > 1 and CLAIMS in (live.get("metadata", {}).get("annotations") or {})
+    served = where.replicas > 1 and PVC_RECORD_ANNOTATION in (
+        live.get("metadata", {}).get("annotations") or {}
+    )
     first = (live.get("spec", {}).get("ordinals") or {}).get("start", 0)
-    later = (claim_name(where.name, first + index) for index in range(1, where.replicas))
+    later = (format_pvc_name(where.name, first + index) for index in range(1, where.replicas))
     return not served and not any(name in claims for name in later)
 
 
 def needs_bootstrap(where: Cluster, facts: Facts, deploys_members: bool) -> bool:
     """Check whether the members are to be started one by one: only a cluster that was never complete is."""
     live = facts.stateful_set
-    if live is not None and bootstrap_target(live):
+    if live is not None and get_bootstrap_replicas(live):
         return True
     was_complete = any(note and note.members for note in map(data_note.read, facts.met(where)))
     if not deploys_members or facts.orphans or was_complete:
@@ -199,7 +206,7 @@ def needs_bootstrap(where: Cluster, facts: Facts, deploys_members: bool) -> bool
 def leftover_warnings(where: Cluster, facts: Facts) -> list[str]:
     """Name the PVCs that a corrected first deployment no longer uses, because its first ordinal changes."""
     before = get_desired_ordinals(facts.stateful_set) if facts.stateful_set and facts.never_ran else ()
-    unused = [claim_name(where.name, ordinal) for ordinal in before if ordinal not in where.ordinals]
+    unused = [format_pvc_name(where.name, ordinal) for ordinal in before if ordinal not in where.ordinals]
     return [
         f"PVC {name} is no longer used, because the members of profile {where.profile.name} start at ordinal"
         f" {where.ordinals[0]}. No server has run on it, so you can delete it."
@@ -225,7 +232,7 @@ def _namespace(facts: Facts) -> t.Iterator[Refused]:
 
 def _profile(where: Cluster, live: Object, unfinished: bool) -> t.Iterator[Refused]:
     """Reject another profile than the StatefulSet's, because its volumes can hold that server's data."""
-    for each in profile_refusals(live, where.profile.name):
+    for each in check_profile_matches(live, where.profile.name):
         if each.reason == "profile_differs" and unfinished:
             text = f"{each}; a member has run on its volumes, or that cannot be ruled out"
             yield Refused(
@@ -272,7 +279,7 @@ def _set(where: Cluster, wanted: Object, facts: Facts, makes_class: bool) -> t.I
         yield from too_large(resources.get("requests", {}), facts.nodes or ())
         return
 
-    replicas = bootstrap_target(live) or live["spec"].get("replicas")
+    replicas = get_bootstrap_replicas(live) or live["spec"].get("replicas")
     if replicas != where.replicas and not facts.scaled_in:
         yield from remains.scaled(where, replicas, facts.claims, facts.left)
     yield from existing.refusals(live, wanted, facts.own_claims(where))

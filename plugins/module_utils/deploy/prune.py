@@ -37,11 +37,13 @@ def spare(
         there = [each for kind in kinds for each in kube.list_objects(kind, where.namespace, selector).items]
         if not any(_is_old(each, where, current) for each in there):
             return []
-        revisions = history.owned(kube.list_objects("ControllerRevision", where.namespace).items, live)
+        revisions = history.list_owned_revisions(
+            kube.list_objects("ControllerRevision", where.namespace).items, live
+        )
     except Forbidden:
         return []
 
-    templates = [live["spec"]["template"], *map(history.template_of, revisions)]
+    templates = [live["spec"]["template"], *map(history.get_revision_template, revisions)]
     if coming:
         templates.append(coming)
     return config.unnamed_copies(there, where.name, templates, current)
@@ -50,7 +52,7 @@ def spare(
 def _is_old(obj: Object, where: Cluster, current: t.Container[KindAndName]) -> bool:
     """Is it a copy, and not of what holds now?"""
     named = (obj["kind"], obj["metadata"]["name"])
-    return names.is_copy(obj, where.name) and named not in current
+    return names.is_revision_config_copy(obj, where.name) and named not in current
 
 
 def prune(

@@ -41,7 +41,7 @@ def left(where: Cluster, claims: t.Container[str], volumes: t.Iterable[Object]) 
         seen = volume_view(volume)
         ours = seen.namespace == where.namespace and seen.claim in where.claims and seen.claim not in claims
         waits = not seen.claim_uid
-        stays = seen.reclaim == "Retain" and notes.get(names.GIVEN_UP) != seen.claim_uid
+        stays = seen.reclaim == "Retain" and notes.get(names.RETIRED_VOLUME_ANNOTATION) != seen.claim_uid
         if ours and (USED & notes.keys() if waits else stays) and not seen.terminating:
             found.append((waits, meta.get("creationTimestamp", ""), meta["name"], seen.claim))
     return {claim: Left(name, waits) for waits, _created, name, claim in sorted(found)}
@@ -75,12 +75,12 @@ def refusals(where: Cluster, claims: t.Mapping[str, Object], gone: t.Mapping[str
 
 def _deleted(claims: t.Iterable[Object]) -> t.Iterator[Refused]:
     """The controller makes no pod on such a claim."""
-    for claim in filter(names.going, claims):
+    for claim in filter(names.is_pvc_terminating, claims):
         meta = claim["metadata"]
         kept = meta.get("finalizers", ())
         text = f"claim {meta['name']} is being deleted, and kept by {', '.join(kept) or 'nobody'}"
         hint = "wait until it is gone, then run again"
-        if names.held(kept):
+        if names.has_collection_finalizer(kept):
             hint = f"``restore`` a backup, which takes its place; or begin anew: {ANEW}"
         yield Refused("claim_terminating", f"{text}: no member starts on it", hint)
 

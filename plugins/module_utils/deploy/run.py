@@ -8,9 +8,9 @@ import contextlib
 import typing as t
 from dataclasses import dataclass, replace
 
-from ..cluster import dress, names
-from ..cluster.observe import PURGED
-from ..cluster.views import is_closed
+from ..cluster import names, object_defaults
+from ..cluster.observe import COMPARE_IF_LOG_PURGED
+from ..cluster.views import is_blocking_evictions
 from ..context import ModuleContext
 from ..errors import Forbidden, PcError, raise_first, report_changed_on_error
 from ..k8s.lookups import ignore_node_size_if_autoscaled
@@ -125,11 +125,11 @@ def _write(job: ModuleContext, planned: Planned) -> None:
             job.kube, where, name, files, bootstrap.started_members(facts.stateful_set)
         )
     apply.perform(job.kube, statefulsets, planned.force)
-    if any(step.live and is_closed(step.live) for step in planned.steps):
+    if any(step.live and is_blocking_evictions(step.live) for step in planned.steps):
         # Taking the Lease allows evictions again after a killed operation. A running one does that itself.
         with contextlib.suppress(PcError), leased(job, "deploy"):
             pass
-    if moved and moved.live and (patch := dress.remarked(moved.live, moved.would_be)):
+    if moved and moved.live and (patch := object_defaults.build_metadata_patch(moved.live, moved.would_be)):
         job.kube.merge_patch("StatefulSet", job.namespace, job.name, patch)  # the rest of it is staged
 
 
@@ -216,7 +216,9 @@ def _recorded(job: ModuleContext, planned: Planned, starting: bool) -> tuple[Rec
     if starting or (not job.params["statefulset"] and _is_starting(job)):
         return Recorded(wrote=job.check_mode, left=tuple(planned.where.claims)), [], []
     observer = job.new_observer(
-        job.profile_for_statefulset(None), content=PURGED, profile_of=job.profile_for_statefulset
+        job.profile_for_statefulset(None),
+        content=COMPARE_IF_LOG_PURGED,
+        profile_of=job.profile_for_statefulset,
     )
     return record_act.record_claims(observer, job.check_mode), *data_note_act.note_members(
         observer, job.check_mode
@@ -224,7 +226,7 @@ def _recorded(job: ModuleContext, planned: Planned, starting: bool) -> tuple[Rec
 
 
 def _is_starting(job: ModuleContext) -> bool:
-    return bool(names.bootstrap_target(job.kube.get("StatefulSet", job.name, job.namespace) or {}))
+    return bool(names.get_bootstrap_replicas(job.kube.get("StatefulSet", job.name, job.namespace) or {}))
 
 
 def _pruned(

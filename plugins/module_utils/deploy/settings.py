@@ -11,7 +11,7 @@ import typing as t
 from dataclasses import dataclass
 
 from ..aliases import Options
-from ..cluster.names import claim_name, labels
+from ..cluster.names import build_selector_labels, format_pvc_name
 from ..errors import BadInput
 from ..k8s.option_validation import validate_pinned_image
 from ..server.profiles import Profile
@@ -96,12 +96,12 @@ class Cluster:
     @property
     def claims(self) -> list[str]:
         """The names of the members' claims, by ordinal."""
-        return [claim_name(self.name, ordinal) for ordinal in self.ordinals]
+        return [format_pvc_name(self.name, ordinal) for ordinal in self.ordinals]
 
     @property
     def labels(self) -> dict[str, str]:
         """The pair that selects the members."""
-        return labels(self.name)
+        return build_selector_labels(self.name)
 
     @property
     def headless(self) -> str:

@@ -8,7 +8,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import names
-from ..cluster.views import seconds
+from ..cluster.views import parse_timestamp
 from ..k8s import pod_diagnosis
 from ..k8s.objects import get_container_status
 from ..server.profiles import find_server_container
@@ -34,7 +34,7 @@ def pod_of(pvc: Object, pods: t.Iterable[Object]) -> Object | None:
 
 def first_pod_patch(pvc: Object, pod: Object) -> Object:
     """Return the merge patch which records that no pod before this one has run a server on the PVC."""
-    annotations = {names.FIRST_POD: pod["metadata"]["uid"]}
+    annotations = {names.FIRST_POD_ANNOTATION: pod["metadata"]["uid"]}
     return {"metadata": {"resourceVersion": pvc["metadata"]["resourceVersion"], "annotations": annotations}}
 
 
@@ -53,9 +53,11 @@ def _is_unused(pvc: Object, pod: Object | None) -> bool:
 
 
 def _is_first_pod(pvc: Object, pod: Object) -> bool:
-    if (pvc["metadata"].get("annotations") or {}).get(names.FIRST_POD) == pod["metadata"]["uid"]:
+    if (pvc["metadata"].get("annotations") or {}).get(names.FIRST_POD_ANNOTATION) == pod["metadata"]["uid"]:
         return True
-    pvc_created, pod_created = (seconds(each["metadata"].get("creationTimestamp")) for each in (pvc, pod))
+    pvc_created, pod_created = (
+        parse_timestamp(each["metadata"].get("creationTimestamp")) for each in (pvc, pod)
+    )
     if pvc_created is None or pod_created is None:
         return False
     return abs(pod_created - pvc_created) <= CREATED_TOGETHER_SECONDS
@@ -65,7 +67,7 @@ def never_started(pod: Object) -> bool:
     """Check that the pod has no node, or that the kubelet reports that it could not start the server."""
     if not pod["spec"].get("nodeName"):
         return True
-    status = get_container_status(pod, find_server_container(pod["spec"], names.MEMBER)["name"])
+    status = get_container_status(pod, find_server_container(pod["spec"], names.MEMBER_CONTAINER)["name"])
     state = status.get("state") or {}
     endings = [each["terminated"] for each in (state, status.get("lastState") or {}) if "terminated" in each]
     if "running" in state:

@@ -14,10 +14,10 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from ..aliases import Object
+from ..cluster import evaluation as cluster_verdict
 from ..cluster import history, report
-from ..cluster import verdict as cluster_verdict
 from ..cluster.observe import Observer
-from ..cluster.raft import Limits
+from ..cluster.raft import HealthLimits
 from ..context import ModuleContext
 from ..errors import BadInput, Unreachable
 from ..untrusted import parse_json
@@ -72,7 +72,15 @@ def collect(job: ModuleContext, client: Client, tail: int) -> Collected:
         if (receipts := selection.receipts(maps, job.name)) is not None:
             basket.found["receipts.json"] = receipts
         if sets:
-            basket.put("history.json", history.result, sets[0], pods, revisions, job.profile, time.time())
+            basket.put(
+                "history.json",
+                history.build_history_result,
+                sets[0],
+                pods,
+                revisions,
+                job.profile,
+                time.time(),
+            )
 
     return basket
 
@@ -96,14 +104,14 @@ def _log(client: Client, log: selection.Log, tail: int) -> str:
 
 
 def _health(job: ModuleContext) -> Object:
-    seen = Observer(job.kube, job.namespace, job.name, job.profile).look()
-    limits = Limits(MAX_LAG, job.profile.quorum_ack_stale_ms, MIN_FREE_PERCENT)
-    verdict = cluster_verdict.judge(seen, limits)
+    seen = Observer(job.kube, job.namespace, job.name, job.profile).observe()
+    limits = HealthLimits(MAX_LAG, job.profile.quorum_ack_stale_ms, MIN_FREE_PERCENT)
+    verdict = cluster_verdict.evaluate_health(seen, limits)
 
     return {
-        "summary": report.summary(seen, verdict),
-        "screen": [line["text"] for line in report.screen(seen, verdict)],
-        **report.result(seen, verdict),
+        "summary": report.format_health_summary(seen, verdict),
+        "screen": [line["text"] for line in report.build_status_screen(seen, verdict)],
+        **report.build_health_result(seen, verdict),
     }
 
 

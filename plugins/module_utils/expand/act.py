@@ -10,9 +10,9 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Log, Object
-from ..cluster import names, verdict
+from ..cluster import evaluation, names
 from ..cluster.observe import Observer
-from ..cluster.raft import Limits
+from ..cluster.raft import HealthLimits
 from ..errors import Conflict, PcError, Refused, retry_on_conflict
 from ..k8s.client import Kube, require_statefulset
 from ..operation.reconcile import Operation, Pass
@@ -32,7 +32,7 @@ class Expansion(Operation[State]):
     kube: Kube
     storage: Storage
     observer: Observer
-    limits: Limits
+    limits: HealthLimits
     goal: Goal
     say: Log
     waiter: Waiter
@@ -52,8 +52,8 @@ class Expansion(Operation[State]):
     def look(self, memory: Memory, wrote: bool) -> State:
         """One look after another that left ``memory``."""
         claims = self.storage.look()
-        seen = self.observer.look()
-        judged = verdict.judge(seen, self.limits)
+        seen = self.observer.observe()
+        judged = evaluation.evaluate_health(seen, self.limits)
         state = State(claims, seen, judged, memory)
         return replace(state, memory=remember(memory, state, self.goal, wrote))
 
@@ -81,7 +81,7 @@ class Expansion(Operation[State]):
         """One write, under the version that was observed."""
         if isinstance(action, Ask):
             patch = {
-                "metadata": {"resourceVersion": action.claim.version},
+                "metadata": {"resourceVersion": action.claim.resource_version},
                 "spec": {"resources": {"requests": {"storage": self.goal.size}}},
             }
             self.kube.merge_patch("PersistentVolumeClaim", self.observer.namespace, action.claim.name, patch)
@@ -93,7 +93,7 @@ class Expansion(Operation[State]):
     def _recreate(self, state: State) -> None:
         template = chosen(state.claims)
         live = require_statefulset(self.kube, self.observer.namespace, self.observer.name)
-        if state.seen.set is None or live["metadata"]["resourceVersion"] != state.seen.set.version:
+        if state.seen.sts is None or live["metadata"]["resourceVersion"] != state.seen.sts.resource_version:
             raise Conflict("the StatefulSet was changed since it was looked at")
         try:
             recreate(
@@ -138,7 +138,7 @@ def recreate(kube: Kube, live: Object, template: str, size: str, say: Log, waite
 
 def pending(kube: Kube, namespace: str, name: str) -> Object | None:
     """The note of a set that is to be made again."""
-    return kube.get("ConfigMap", names.recreate_note(name), namespace)
+    return kube.get("ConfigMap", names.recreate_config_map_name(name), namespace)
 
 
 def repair(kube: Kube, namespace: str, name: str, say: Log, waiter: Waiter) -> bool:

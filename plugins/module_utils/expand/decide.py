@@ -9,8 +9,13 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field, replace
 
-from ..cluster.claim_findings import awaits_node, forgone, growth, unmeasurable
-from ..cluster.model import Claim, Observation, Reason, Usage, Verdict
+from ..cluster.model import Health, Observation, Pvc, Reason, VolumeUsage
+from ..cluster.pvc_findings import (
+    check_resize,
+    check_space_measurable,
+    mark_usage_unavailable,
+    needs_remount_to_resize,
+)
 from ..k8s.quantities import parse_quantity
 from ..operation import model
 from ..operation.model import Hold, Wait
@@ -52,7 +57,7 @@ class State:
 
     claims: Facts
     seen: Observation
-    verdict: Verdict
+    verdict: Health
     memory: Memory = Memory()
 
     @property
@@ -65,7 +70,7 @@ class State:
 class Ask:
     """Ask for the new size of one claim."""
 
-    claim: Claim
+    claim: Pvc
 
 
 @dataclass(frozen=True)
@@ -138,7 +143,7 @@ def whole(seen: Facts) -> bool:
     return bool(names) and all(name in seen.claims for name in names)
 
 
-def ordered(seen: Facts) -> list[Claim]:
+def ordered(seen: Facts) -> list[Pvc]:
     """The claims that grow, those first whose volume is full, then the highest ordinal."""
     names = expected(seen)
     mine = [seen.claims[name] for name in names if name in seen.claims]
@@ -151,7 +156,7 @@ def full(seen: Facts) -> set[int]:
     return {
         c.ordinal
         for c in seen.claims.values()
-        if isinstance(c.usage, Usage) and c.usage.free_percent < FULL_PERCENT
+        if isinstance(c.usage, VolumeUsage) and c.usage.free_percent < FULL_PERCENT
     }
 
 
@@ -167,52 +172,52 @@ def blockers(look: State) -> tuple[Reason, ...]:
     )
 
 
-def place(claim: Claim, look: State, goal: Goal) -> str:
+def place(claim: Pvc, look: State, goal: Goal) -> str:
     """How far a claim is."""
-    if parse_quantity(claim.size) != parse_quantity(goal.size):
+    if parse_quantity(claim.requested_size) != parse_quantity(goal.size):
         return SMALL
     now = look.claims.at
-    codes = {reason.code for reason in growth(claim)}
+    codes = {reason.code for reason in check_resize(claim)}
     if codes:
         failed = "resize_failed" in codes or _warned(claim, now)
         return FAILED if failed else GROWING
 
-    believed = not goal.measure or any(unmeasurable(forgone(claim, now)))
+    believed = not goal.measure or any(check_space_measurable(mark_usage_unavailable(claim, now)))
     return GROWN if believed or _measured(claim, look) else UNMEASURED
 
 
-def _warned(claim: Claim, now: float) -> bool:
+def _warned(claim: Pvc, now: float) -> bool:
     """A driver that says it may yet succeed leaves no condition on the claim, only a warning at each
     attempt.
     """
-    if claim.resize.startswith("Node") or "FileSystemResizePending" in claim.conditions:
+    if claim.resize_status.startswith("Node") or "FileSystemResizePending" in claim.conditions:
         return False  # the volume has grown since; a node's failure is a condition
-    lately = claim.heard is not None and now - claim.heard <= FRESH_SECONDS
-    return lately and claim.words.startswith(("VolumeResizeFailed", "FileSystemResizeFailed"))
+    lately = claim.event_timestamp is not None and now - claim.event_timestamp <= FRESH_SECONDS
+    return lately and claim.event_message.startswith(("VolumeResizeFailed", "FileSystemResizeFailed"))
 
 
-def _measured(claim: Claim, look: State) -> bool:
+def _measured(claim: Pvc, look: State) -> bool:
     """Has the file system itself the size? It keeps a part for itself, the same before and after as far as is
     known.
     """
     used = claim.usage
     before = look.memory.before.get(claim.name)
-    if not isinstance(used, Usage):
+    if not isinstance(used, VolumeUsage):
         return False
-    size = parse_quantity(claim.size)
+    size = parse_quantity(claim.requested_size)
     if before is None:  # asked by a run before this one
-        return used.capacity >= size * 85 / 100
-    return used.capacity > before and used.capacity >= size * 85 / 100
+        return used.capacity_bytes >= size * 85 / 100
+    return used.capacity_bytes > before and used.capacity_bytes >= size * 85 / 100
 
 
-def _under_way(claim: Claim, where: str, look: State, goal: Goal) -> Action:
+def _under_way(claim: Pvc, where: str, look: State, goal: Goal) -> Action:
     if where == UNMEASURED:
         return _patiently((_unmeasured(claim),), look, goal)
 
-    if awaits_node(claim) and claim.ordinal not in goal.restarted:
+    if needs_remount_to_resize(claim) and claim.ordinal not in goal.restarted:
         return _mounted(claim, look, goal)
 
-    reasons = tuple(growth(claim))
+    reasons = tuple(check_resize(claim))
     if where == FAILED:
         reasons = tuple(replace(r, code="resize_failed") for r in reasons)
         if look.memory.failed_for >= goal.stuck_timeout:
@@ -220,21 +225,21 @@ def _under_way(claim: Claim, where: str, look: State, goal: Goal) -> Action:
     return _patiently(reasons, look, goal)
 
 
-def _mounted(claim: Claim, look: State, goal: Goal) -> Wait | Hold:
+def _mounted(claim: Pvc, look: State, goal: Goal) -> Wait | Hold:
     """Its node is given time to grow the file system under the member."""
-    begun = claim.resize == "NodeResizeInProgress"
+    begun = claim.resize_status == "NodeResizeInProgress"
     if look.memory.gain.waited < max(goal.stuck_timeout, 0 if begun else KUBELET_SECONDS):
-        return _patiently(tuple(growth(claim)), look, goal)
+        return _patiently(tuple(check_resize(claim)), look, goal)
     text = f"the file system of {claim.name} does not grow while it is mounted"
-    return Hold.of(Reason("resize_offline", text, claim.ordinal), *growth(claim))
+    return Hold.of(Reason("resize_offline", text, claim.ordinal), *check_resize(claim))
 
 
-def _unmeasured(claim: Claim) -> Reason:
+def _unmeasured(claim: Pvc) -> Reason:
     """It has grown, and its file system is not known to have."""
     used = claim.usage
     code, has = "resize_pending", "not measured yet"
-    if isinstance(used, Usage):
-        has = f"{used.capacity} bytes"
+    if isinstance(used, VolumeUsage):
+        has = f"{used.capacity_bytes} bytes"
     elif used is not None:
         code, has = used.code, used.message
     return Reason(code, f"{claim.name} has {claim.capacity}; its file system: {has}", claim.ordinal)
@@ -254,8 +259,8 @@ def remember(before: Memory, look: State, goal: Goal, wrote: bool = False) -> Me
     failing = FAILED in places.values()
     sizes = dict(before.before)
     for claim in claims:
-        if places[claim.name] == SMALL and isinstance(claim.usage, Usage):
-            sizes[claim.name] = claim.usage.capacity
+        if places[claim.name] == SMALL and isinstance(claim.usage, VolumeUsage):
+            sizes[claim.name] = claim.usage.capacity_bytes
 
     well = not blockers(look)
     healthy_for = model.watched(before.healthy_for, passed) if well and not wrote else 0.0
@@ -287,4 +292,4 @@ def _facts(
         yield "well", done, stable
 
     for claim in ordered(look.claims):
-        yield "claim", claim.name, places[claim.name], claim.resize, claim.capacity
+        yield "claim", claim.name, places[claim.name], claim.resize_status, claim.capacity

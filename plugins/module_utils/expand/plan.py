@@ -15,10 +15,10 @@ import typing as t
 from fractions import Fraction
 
 from ..aliases import Object
-from ..cluster.claim_findings import growth
-from ..cluster.history import template_of, without
-from ..cluster.model import Claim, Usage
-from ..cluster.names import labels, recreate_note
+from ..cluster.history import drop_fields_with_values, get_revision_template
+from ..cluster.model import Pvc, VolumeUsage
+from ..cluster.names import build_selector_labels, recreate_config_map_name
+from ..cluster.pvc_findings import check_resize
 from ..errors import Refused
 from ..k8s.namespace_limits import QuotaDemand, find_exceeded_quotas
 from ..k8s.objects import get_desired_ordinals
@@ -68,7 +68,13 @@ def plan(look: State, goal: Goal) -> list[Object]:
     """The claims in the order in which they grow, those that have the size already left out."""
     mine = [(c, place(c, look, goal)) for c in ordered(look.claims)]
     return [
-        {"claim": c.name, "ordinal": c.ordinal, "from": c.capacity or c.size, "to": goal.size, "now": p}
+        {
+            "claim": c.name,
+            "ordinal": c.ordinal,
+            "from": c.capacity or c.requested_size,
+            "to": goal.size,
+            "now": p,
+        }
         for c, p in mine
         if p != GROWN
     ]
@@ -87,15 +93,15 @@ def _shrink(seen: Facts, goal: Goal) -> t.Iterator[Refused]:
         yield Refused("claim_shrink", f"the claim template has {template.size}, {goal.size} is smaller", hint)
 
     for claim in ordered(seen):
-        failed = any(f.code == "resize_failed" for f in growth(claim))
-        has = claim.capacity if failed and claim.capacity else claim.size
-        asked_in_vain = failed and parse_quantity(claim.size) > want
+        failed = any(f.code == "resize_failed" for f in check_resize(claim))
+        has = claim.capacity if failed and claim.capacity else claim.requested_size
+        asked_in_vain = failed and parse_quantity(claim.requested_size) > want
         nothing_gained = asked_in_vain and parse_quantity(has) == want
         if parse_quantity(has) > want or nothing_gained:
             yield Refused("claim_shrink", f"{claim.name} has {has}, {goal.size} is not more", hint)
 
 
-def _small(look: State, goal: Goal) -> list[Claim]:
+def _small(look: State, goal: Goal) -> list[Pvc]:
     return [c for c in ordered(look.claims) if place(c, look, goal) == SMALL]
 
 
@@ -123,7 +129,7 @@ def _classes(look: State, goal: Goal) -> t.Iterator[Refused]:
 def _quota(look: State, goal: Goal, quotas: t.Sequence[Object]) -> t.Iterator[Refused]:
     need: QuotaDemand = {}
     for claim in _small(look, goal):
-        more = parse_quantity(goal.size) - parse_quantity(claim.size)
+        more = parse_quantity(goal.size) - parse_quantity(claim.requested_size)
         if more <= 0:  # it was asked for before
             continue
         of_class = f"{claim.storage_class}.storageclass.storage.k8s.io/requests.storage"
@@ -156,7 +162,7 @@ def _retention(seen: Facts) -> t.Iterator[Refused]:
 
 def _rolling(look: State) -> t.Iterator[Refused]:
     """A set that is made again has forgotten where an update came from."""
-    sts = look.seen.set
+    sts = look.seen.sts
     if sts is None:
         return
     old = [m.ordinal for m in look.seen.members if m.pod and m.pod.revision != sts.update_revision]
@@ -211,28 +217,28 @@ def progress_lines(
     return now, lines
 
 
-def _size(claim: Claim, goal: Goal) -> str:
+def _size(claim: Pvc, goal: Goal) -> str:
     if claim.capacity == goal.size:
         return goal.size
     return f"{claim.capacity or '?'} -> {goal.size}"
 
 
-def _phase(claim: Claim, look: State, goal: Goal) -> tuple[str, str]:
+def _phase(claim: Pvc, look: State, goal: Goal) -> tuple[str, str]:
     """A stable word for where a claim is, and the same for people."""
     where = place(claim, look, goal)
     if where == SMALL:
         return where, "to be grown"
     if where == FAILED:
-        said = "; ".join(f.message for f in growth(claim))
+        said = "; ".join(f.message for f in check_resize(claim))
         return where, f"fails: {said}"
 
     used = claim.usage
-    has = f"{used.capacity / 2**30:.2f}Gi" if isinstance(used, Usage) else "not measured"
+    has = f"{used.capacity_bytes / 2**30:.2f}Gi" if isinstance(used, VolumeUsage) else "not measured"
     if where == UNMEASURED:
         return where, f"grown; its file system: {has}, to be measured"
     if where == GROWN:
         return where, f"has the size; its file system: {has}" if goal.measure else "has the size"
-    return f"{where} {claim.resize}", STEPS.get(claim.resize, claim.resize)
+    return f"{where} {claim.resize_status}", STEPS.get(claim.resize_status, claim.resize_status)
 
 
 def _whole(action: Action) -> str:
@@ -273,7 +279,10 @@ def again(live: Object, template: str, size: str) -> Object:
 
 def trial(wanted: Object) -> Object:
     """The same under a name that is free, for a rehearsal while the set is still there."""
-    return {**wanted, "metadata": {**wanted["metadata"], "name": recreate_note(wanted["metadata"]["name"])}}
+    return {
+        **wanted,
+        "metadata": {**wanted["metadata"], "name": recreate_config_map_name(wanted["metadata"]["name"])},
+    }
 
 
 def note(live: Object, wanted: Object) -> Object:
@@ -283,9 +292,9 @@ def note(live: Object, wanted: Object) -> Object:
         "apiVersion": "v1",
         "kind": "ConfigMap",
         "metadata": {
-            "name": recreate_note(meta["name"]),
+            "name": recreate_config_map_name(meta["name"]),
             "namespace": meta["namespace"],
-            "labels": labels(meta["name"]),
+            "labels": build_selector_labels(meta["name"]),
         },
         "data": {"uid": meta["uid"], "set": json.dumps(wanted), "managers": json.dumps(_managers(live))},
     }
@@ -312,7 +321,7 @@ def read(found: Object) -> tuple[str, Object, list[Object]]:
             raise ValueError("a part has another type")
         kind = (wanted["apiVersion"], wanted["kind"])
         namespace = wanted["metadata"]["namespace"]
-        its_note = recreate_note(wanted["metadata"]["name"])
+        its_note = recreate_config_map_name(wanted["metadata"]["name"])
     except (KeyError, TypeError, ValueError) as exc:
         raise Refused("recreate_pending", f"ConfigMap {meta['name']} cannot be read: {exc}", REPAIR) from exc
 
@@ -333,7 +342,9 @@ def doubts(wanted: Object, revisions: t.Iterable[Object], pods: t.Iterable[Objec
     own = re.compile(re.escape(name) + "-[a-z0-9]+")
     mine = [each for each in revisions if own.fullmatch(each["metadata"]["name"])]
     newest = max(mine, key=lambda each: int(each.get("revision", 0)), default=None)
-    if newest is None or without(spec["template"], NOTHING) != without(template_of(newest), NOTHING):
+    if newest is None or drop_fields_with_values(spec["template"], NOTHING) != drop_fields_with_values(
+        get_revision_template(newest), NOTHING
+    ):
         return "its pod template is not the one that the members had"
 
     if spec.get("persistentVolumeClaimRetentionPolicy", {}).get("whenDeleted") == "Delete":

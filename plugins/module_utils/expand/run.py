@@ -9,8 +9,8 @@ from dataclasses import replace
 from functools import cached_property
 
 from ..aliases import Object
-from ..cluster.model import Reason, Usage
-from ..cluster.observe import PURGED
+from ..cluster.model import Reason, VolumeUsage
+from ..cluster.observe import COMPARE_IF_LOG_PURGED
 from ..context import ModuleContext
 from ..errors import (
     Conflict,
@@ -142,7 +142,7 @@ class _Expand(Procedure[State]):
     def follow_up(self, ended: Ended[State]) -> None:
         """Record which PVCs the members use. A failure to do so is only a warning."""
         if ended.writes:
-            observer = self._job.new_observer(content=PURGED)
+            observer = self._job.new_observer(content=COMPARE_IF_LOG_PURGED)
             recorded = call_or_describe_error(Reason, record_act.record_claims, observer, False)
             warnings = [recorded.message] if isinstance(recorded, Reason) else record.warnings(recorded)
             self.result["concerns"] += warnings
@@ -165,11 +165,11 @@ def _rehearsed(job: ModuleContext, template: str, goal: Goal) -> list[Refused]:
 def _claims(look: State, seconds: t.Mapping[str, float]) -> list[Object]:
     rows = []
     for claim in ordered(look.claims):
-        measured = claim.usage.capacity if isinstance(claim.usage, Usage) else None
+        measured = claim.usage.capacity_bytes if isinstance(claim.usage, VolumeUsage) else None
         row = {
             "claim": claim.name,
             "ordinal": claim.ordinal,
-            "size": claim.size,
+            "size": claim.requested_size,
             "capacity": claim.capacity,
             "filesystem_bytes": measured,
         }

@@ -27,11 +27,11 @@ ELECTION_SECONDS = 80.0  # two of the longest: only a leader tells whether the l
 
 def note_of(look: Look) -> Held | None:
     """Who is fenced."""
-    return notes.read(Held, look.sts.annotations, names.FENCED)
+    return notes.read(Held, look.sts.annotations, names.FENCED_ANNOTATION)
 
 
 def _reader(look: Look) -> Object | None:
-    return look.objects.get(("Pod", names.fence_pod(look.sts.name)))
+    return look.objects.get(("Pod", names.fence_pod_name(look.sts.name)))
 
 
 def _placed(look: Look, ordinal: int) -> Object | None:
@@ -42,27 +42,27 @@ def _placed(look: Look, ordinal: int) -> Object | None:
 
 def refusals(look: Look, ordinal: int, fenced: bool) -> t.Iterator[Reason]:
     """Why not. The member itself may be ill: that is what it is fenced for."""
-    note, m = note_of(look), members.find(look.seen, ordinal)
+    note, m = note_of(look), members.find_member(look.seen, ordinal)
     if note and note.ordinal != ordinal:
         yield Reason("member_fenced", f"it is member {note.ordinal} that is fenced", note.ordinal)
     elif m is None and (fenced or note is None):
         yield Reason("ordinal_unknown", f"there is no member {ordinal}")
-    elif m and fenced and (note is None or members.runs(look.seen, ordinal)):
+    elif m and fenced and (note is None or members.is_ordinal_running(look.seen, ordinal)):
         yield from _needed(look, m)
 
 
 def _needed(look: Look, m: Member) -> t.Iterator[Reason]:
     yield from steps.ill(look, [m.ordinal])
-    if m.claim is None or m.claim.phase != "Bound" or m.claim.terminating:
+    if m.pvc is None or m.pvc.phase != "Bound" or m.pvc.terminating:
         yield Reason("claim_missing", f"member {m.ordinal} has no claim that would stay", m.ordinal)
-    for each in look.verdict.restarts:
-        if each.ordinal == m.ordinal and not each.ok:
+    for each in look.verdict.restart_safety:
+        if each.ordinal == m.ordinal and not each.is_safe:
             yield Reason(each.code, f"member {m.ordinal} may not go: {each.reason}", m.ordinal)
 
 
 def how_to_look(look: Look, ordinal: int) -> str:
     """What is said of a member that is fenced."""
-    shell = f"``kubectl exec -it {names.fence_pod(look.sts.name)} -n {look.namespace} -- sh``"
+    shell = f"``kubectl exec -it {names.fence_pod_name(look.sts.name)} -n {look.namespace} -- sh``"
     return f"{look.name(ordinal)} is fenced; its files are in {jobs.SOURCE}: {shell}"
 
 
@@ -76,7 +76,7 @@ def plan(look: Look, ordinal: int, fenced: bool) -> list[str]:
         return ["the others are started, and proven"] if steps.ill(look, [ordinal]) else []
 
     lines = [f"{name}  stops, and starts no more until its fence is lifted; its volume stays as it is"]
-    if groups := led(look, t.cast(Member, members.find(look.seen, ordinal))):
+    if groups := led(look, t.cast(Member, members.find_member(look.seen, ordinal))):
         lines.append(f"no writes to {', '.join(groups)} until the others have elected")
     return lines
 
@@ -87,21 +87,23 @@ def fence(look: Look, ordinal: int, mover: jobs.Mover) -> Action:
     if against := tuple(refusals(look, ordinal, True)):
         return steps.patiently(look, *against)
 
-    m = t.cast(Member, members.find(look.seen, ordinal))
+    m = t.cast(Member, members.find_member(look.seen, ordinal))
     if first := _start_others(look, ordinal):
         return first
     if note_of(look) is None:
-        noted = steps.patch_set(look, f"{name}  is noted as fenced", {names.FENCED: notes.text(held_note(m))})
+        noted = steps.patch_set(
+            look, f"{name}  is noted as fenced", {names.FENCED_ANNOTATION: notes.text(held_note(m))}
+        )
         return steps.unproven(look, [ordinal]) or noted
     if reader is None:
         return Create(f"{name}  its volume gets a reader", _reading(look, m, mover))
 
-    view = views.pod_view(reader, "rclone")
+    view = views.parse_pod(reader, "rclone")
     if view.terminating or view.phase in ("Failed", "Succeeded"):
         return t.cast(Action, steps.remove(look, reader, f"{view.name} has ended"))
-    if not view.started:
+    if not view.container_running:
         text = f"{view.name} is {view.phase} {view.message}".strip()
-        return steps.patiently(look, Reason(view.trouble or "not_started", text))
+        return steps.patiently(look, Reason(view.problem_code or "not_started", text))
 
     stops = steps.remove(look, _placed(look, ordinal), f"{name}  stops")
     return stops or steps.unproven(look, [ordinal]) or Done(how_to_look(look, ordinal))
@@ -114,12 +116,12 @@ def _start_others(look: Look, ordinal: int) -> Action | None:
 
 def _reading(look: Look, m: Member, mover: jobs.Mover) -> Object:
     task = jobs.Task(
-        names.fence_pod(look.sts.name),
+        names.fence_pod_name(look.sts.name),
         "rclone",
         (IDLE,),
         node=m.pod.node if m.pod else "",
         affinity=pods.repelling(look.live, [m.ordinal]),
-        source=look.sts.claim(m.ordinal),
+        source=look.sts.pvc_name(m.ordinal),
         command=("/bin/sh", "-c"),
     )
     made = jobs.job(mover, task)["spec"]["template"]
@@ -135,7 +137,7 @@ def needs_seed(look: Look, ordinal: int) -> bool:
     if note is None or note.ordinal != ordinal or _placed(look, ordinal):
         return False
     marks = {group.name: note.marks.get(group.name, 0) for group in groups}
-    return look.takes_writes and content.overtaken(look.seen, look.verdict, look.roll.pace, marks)
+    return look.takes_writes and content.would_miss_log_window(look.seen, look.verdict, look.roll.pace, marks)
 
 
 def lift(look: Look, ordinal: int) -> Action:
@@ -147,13 +149,13 @@ def lift(look: Look, ordinal: int) -> Action:
 
     if first := _start_others(look, ordinal):
         return first
-    if reader and not names.going(reader):
-        others = [m for m in look.seen.members if m.ordinal != ordinal and m.pod and not m.pod.trouble]
+    if reader and not names.is_pvc_terminating(reader):
+        others = [m for m in look.seen.members if m.ordinal != ordinal and m.pod and not m.pod.problem_code]
         electing = 2 * len(others) > len(look.seen.members) and look.roll.gain.waited < ELECTION_SECONDS
         if electing and not look.takes_writes:
             return steps.patiently(look, Reason("no_leader", "the others are yet to elect"))
         if needs_seed(look, ordinal):
             return Hold.of(Reason("changed_meanwhile", f"member {ordinal} needs a copy by now", ordinal))
 
-    lifted = steps.patch_set(look, f"{name}  is fenced no longer", {names.FENCED: None})
+    lifted = steps.patch_set(look, f"{name}  is fenced no longer", {names.FENCED_ANNOTATION: None})
     return steps.remove(look, reader, f"{name}  the reader of its volume goes") or lifted

@@ -8,9 +8,9 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import names, shard_loss
-from ..cluster.members import find
+from ..cluster.members import find_member
 from ..cluster.model import Reason
-from ..cluster.shard_loss import Loss
+from ..cluster.shard_loss import MessageLoss
 from ..context import ModuleContext
 from ..copies.jobs import Mover
 from ..copies.options import rclone_mover
@@ -41,7 +41,7 @@ class Fence(Stepper):
         self.fenced: bool = job.params["fenced"]
         self.operation = "fence" if self.fenced else "unfence"
         self.confirmed = parse_discard_messages(job)
-        self.loss = Loss()
+        self.loss = MessageLoss()
         super().__init__(job)
 
     def result(self) -> Object:
@@ -49,12 +49,12 @@ class Fence(Stepper):
         job, ordinal = self.job, self.ordinal
         look = self.first_look()
         if self.fenced:
-            if fence.note_of(look) is None and (m := find(look.seen, ordinal)):
+            if fence.note_of(look) is None and (m := find_member(look.seen, ordinal)):
                 self.loss = find_message_loss(self.observer, look.seen, m)
             self.mover = rclone_mover(job, {}, look.live["spec"]["template"]["spec"])
             return self.run(look, fence.how_to_look(look, ordinal))
 
-        begun = names.replacement_under_way(look.sts.annotations)
+        begun = names.read_unfinished_replacement(look.sts.annotations)
         if not fence.needs_seed(look, ordinal) and not (begun and begun.ordinal == ordinal):
             return self.run(look, f"{look.name(ordinal)} is not fenced")
 
@@ -68,7 +68,7 @@ class Fence(Stepper):
         """See ``fence``."""
         yield from fence.refusals(look, self.ordinal, self.fenced)
         action = f"fence {look.name(self.ordinal)}"
-        remark = FENCE_RISK if self.loss.only_copy else ""
+        remark = FENCE_RISK if self.loss.only_copy_topics else ""
         yield from shard_loss.check_confirmation(self.loss, self.job.name, self.confirmed, action, remark)
 
     def plan(self, look: Look) -> list[str]:

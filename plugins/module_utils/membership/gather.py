@@ -14,7 +14,7 @@ from dataclasses import dataclass
 
 from ..aliases import Object
 from ..cluster import content, members, names, views
-from ..cluster.members import stays_away
+from ..cluster.members import find_restart_obstacle
 from ..cluster.model import Member, Pod, Reason
 from ..copies.isolation import beside_members
 from ..operation import notes, pods, steps
@@ -23,7 +23,7 @@ from ..operation.model import Hold
 from ..operation.notes import Held
 from ..operation.steps import Action, Create, Delete, Done, Look
 
-HELD = f"{names.PREFIX}held"  # annotation of the pod that holds a leader
+HELD = f"{names.KEY_PREFIX}held"  # annotation of the pod that holds a leader
 # Election results are random. Three rounds are the average, and about 1 run in 10,000 needs more than this.
 ROUNDS = 24
 # A process picks its election timeouts once, at its start, and never wins with long ones. So every third
@@ -90,7 +90,7 @@ def next_held(look: Look, goal: Goal) -> Member | None:
 
 def _spare(look: Look, m: Member) -> bool:
     """Does every group keep a majority without it?"""
-    return any(each.ok for each in look.verdict.restarts if each.ordinal == m.ordinal)
+    return any(each.is_safe for each in look.verdict.restart_safety if each.ordinal == m.ordinal)
 
 
 def stop_seconds(look: Look, goal: Goal, m: Member) -> float:
@@ -106,8 +106,8 @@ def _too_fast(look: Look, goal: Goal, m: Member) -> bool:
     if not _spare(look, m):
         return False
     waits = stop_seconds(look, goal, m) if len(led(look, m)) < len(look.verdict.groups) else 0.0
-    away = content.MARGIN * (waits + content.START_SECONDS)
-    return content.too_fast(look.roll.pace, look.seen.snapshots, m.ordinal, away) is not None
+    away = content.DOWNTIME_SAFETY_FACTOR * (waits + content.MEMBER_START_SECONDS)
+    return content.check_write_rate(look.roll.pace, look.seen.snapshot_behavior, m.ordinal, away) is not None
 
 
 def find_member_to_reseed(look: Look, goal: Goal) -> Member | None:
@@ -126,12 +126,12 @@ def refusals(look: Look, goal: Goal) -> list[Reason]:
 
 def _against(look: Look, goal: Goal, m: Member) -> t.Iterator[Reason]:
     yield from steps.ill(look, goal.absent - {m.ordinal})
-    yield from content.differences(look.seen)  # whoever lacks records may be elected
-    yield from content.doubts(look.seen)
+    yield from content.find_content_differences(look.seen)  # whoever lacks records may be elected
+    yield from content.find_unverified_content(look.seen)
 
     if all(other.ordinal in goal.not_on | goal.absent for other in look.seen.members):
         yield Reason("too_few_voters", "no member is left that may lead")
-    if why := stays_away(m, look.seen):
+    if why := find_restart_obstacle(m, look.seen):
         yield Reason("pause_impossible", why, m.ordinal)
     elif not _spare(look, m) and not goal.confirmed:
         seconds = stop_seconds(look, goal, m)
@@ -195,9 +195,17 @@ def _begin(look: Look, goal: Goal, m: Member) -> Create:
     """
     grace = look.live["spec"]["template"]["spec"].get("terminationGracePeriodSeconds", 30)
     seconds = grace + math.ceil(2 * goal.costs.election(1) / 1000)
-    if content.matters(look.seen.snapshots) and _spare(look, m) and any(rates := look.roll.pace.rates):
+    if (
+        content.has_incomplete_snapshots(look.seen.snapshot_behavior)
+        and _spare(look, m)
+        and any(rates := look.roll.pace.entries_per_second)
+    ):
         still = stop_seconds(look, goal, m) if len(led(look, m)) == len(look.verdict.groups) else 0.0
-        within = still + look.seen.snapshots.lag_threshold_entries / max(rates) - content.START_SECONDS
+        within = (
+            still
+            + look.seen.snapshot_behavior.lag_threshold_entries / max(rates)
+            - content.MEMBER_START_SECONDS
+        )
         seconds = min(seconds, math.ceil(within))
 
     spec = pods.hold_spec(look.live, look.profile, [m.ordinal], t.cast(Pod, m.pod), seconds)
@@ -208,8 +216,12 @@ def _begin(look: Look, goal: Goal, m: Member) -> Create:
 
 
 def _holding(look: Look, goal: Goal, live: Object, note: Held) -> Action:
-    hold = views.pod_view(live, pods.HOLD)
-    m, pod, name = members.find(look.seen, note.ordinal), look.pod(note.ordinal), look.name(note.ordinal)
+    hold = views.parse_pod(live, pods.HOLD)
+    m, pod, name = (
+        members.find_member(look.seen, note.ordinal),
+        look.pod(note.ordinal),
+        look.name(note.ordinal),
+    )
     end = t.cast(Action, steps.remove(look, live, f"{name}  is held no longer"))
     if m is None:
         return end
@@ -217,7 +229,7 @@ def _holding(look: Look, goal: Goal, live: Object, note: Held) -> Action:
     # The hold says whose pod may be missing, and stays until that has its next one.
     if pod is None:
         return steps.start(look, [m.ordinal]) or end
-    if names.going(pod):
+    if names.is_pvc_terminating(pod):
         return t.cast(Action, steps.remove(look, pod, ""))
     if hold.terminating or hold.phase in ("Failed", "Succeeded"):
         return end
@@ -225,13 +237,13 @@ def _holding(look: Look, goal: Goal, live: Object, note: Held) -> Action:
     if pod["metadata"]["uid"] == note.pod:
         if not led(look, m) or any(_against(look, goal, m)):
             return end
-        if hold.trouble != "pod_config":  # its node counts the time, and still has the member's image
+        if hold.problem_code != "pod_config":  # its node counts the time, and still has the member's image
             return steps.patiently(
-                look, Reason(hold.trouble or "not_started", f"{hold.name} is not in place")
+                look, Reason(hold.problem_code or "not_started", f"{hold.name} is not in place")
             )
         return Delete(f"{name}  stops", pod)
 
-    late = content.overtaken(look.seen, look.verdict, look.roll.pace, note.marks)
+    late = content.would_miss_log_window(look.seen, look.verdict, look.roll.pace, note.marks)
     if pod["spec"].get("nodeName") or late or _given_up(look, goal, m):
         return end
     return steps.patiently(look, Reason("no_leader", f"the others are yet to elect in place of {name}"))

@@ -9,7 +9,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster import names, shard_loss
 from ..cluster.model import Reason
-from ..cluster.shard_loss import Loss
+from ..cluster.shard_loss import MessageLoss
 from ..context import ModuleContext
 from ..copies.seed_options import parse_discard_messages
 from ..deploy import fresh
@@ -39,7 +39,7 @@ class Gathering(Stepper):
     rights = (("create", "Pod"), ("delete", "Pod"))
     wanted: Goal
     reseed: Reseed | None = None
-    loss = Loss()
+    loss = MessageLoss()
 
     def result(self, not_on: t.Iterable[int], rounds: int) -> Object:
         """A module's. :param rounds: that there were already."""
@@ -76,7 +76,7 @@ class Gathering(Stepper):
 def gathered(job: ModuleContext, not_on: t.Sequence[int] = ()) -> Object:
     """The result of ``pc_gather``. :raises PcError: it is refused, or holds."""
     live = require_statefulset(job.kube, job.namespace, job.name)
-    begun = names.replacement_under_way(live["metadata"].get("annotations") or {})
+    begun = names.read_unfinished_replacement(live["metadata"].get("annotations") or {})
     reseed = begun.ordinal if begun and begun.by_copy else None
     if reseed is not None and job.check_mode:
         raise Refused("replacement_unfinished", f"member {reseed} is being given a copy, which ends first")

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from ..aliases import Object
 from ..cluster import content, members, names
 from ..cluster.model import Member, Reason
-from ..cluster.raft import heads
+from ..cluster.raft import get_leader_views
 from ..copies.commit_index import voter
 from ..k8s.volume_specs import build_reclaim_policy_patch
 from ..operation import notes, pods, raft_membership, steps
@@ -55,7 +55,7 @@ class HandOver(Write):
 
 def noted(look: Look, note: Scaling, line: str, more: t.Mapping[str, str] | None = None) -> Patch:
     """Write the note. :param more: other annotations of the set."""
-    return steps.patch_set(look, line, {names.SCALING: notes.text(note), **(more or {})})
+    return steps.patch_set(look, line, {names.SCALING_ANNOTATION: notes.text(note), **(more or {})})
 
 
 def votes(look: Look, ordinal: int) -> bool:
@@ -66,7 +66,7 @@ def votes(look: Look, ordinal: int) -> bool:
 def taken(look: Look, ordinal: int) -> t.Iterator[Reason]:
     """A claim that a new member would meet: nobody knows what it would remember."""
     if look.claim(ordinal) and not votes(look, ordinal):
-        text = f"claim {look.sts.claim(ordinal)} is there already, and a new member starts on no old data"
+        text = f"claim {look.sts.pvc_name(ordinal)} is there already, and a new member starts on no old data"
         yield Reason("volume_left", text, ordinal)
 
 
@@ -102,7 +102,12 @@ def _find_metadata_leader(look: Look) -> int:
 
 def _voters(look: Look) -> set[int]:
     """Raft ids of all that have a vote in any group."""
-    return {i for head in heads(look.seen, look.verdict).values() for config in head.voters for i in config}
+    return {
+        i
+        for head in get_leader_views(look.seen, look.verdict).values()
+        for config in head.voters
+        for i in config
+    }
 
 
 # Joining
@@ -120,10 +125,10 @@ def join(look: Look, note: Scaling, goal: Goal) -> Action:
         return _copy(look, note) if goal.by_copy else _claim(look, ordinal)
 
     volume = look.volume(ordinal)
-    if volume and names.LEFT_RAFT in (volume["metadata"].get("annotations") or {}):
+    if volume and names.LEFT_RAFT_ANNOTATION in (volume["metadata"].get("annotations") or {}):
         return _undo(look, note, f"has met volume {volume['metadata']['name']} of a member that has left")
 
-    m = members.find(look.seen, ordinal)
+    m = members.find_member(look.seen, ordinal)
     if m is None:
         return _start(look, note, claim)
     if unled := _unled(look):
@@ -160,7 +165,7 @@ def _on_seed(look: Look, note: Scaling) -> Action:
         return noted(look, note._replace(seed=""), f"the copy on {note.seed} is gone")
 
     volume = volume_view(live)
-    wanted = look.namespace, look.sts.claim(note.joining)
+    wanted = look.namespace, look.sts.pvc_name(note.joining)
     if (volume.namespace, volume.claim) != wanted:
         return HandOver(f"{look.name(note.joining)}  the copy waits for its claim", note)
     if volume.claim_uid:
@@ -173,8 +178,8 @@ def _claim(look: Look, ordinal: int, **spec: str) -> Create:
     (template,) = look.live["spec"]["volumeClaimTemplates"]
     first = look.claim(look.sts.first_ordinal)
     meta = {
-        "name": look.sts.claim(ordinal),
-        "finalizers": [names.GUARD] if first and names.guarded(first) else [],
+        "name": look.sts.pvc_name(ordinal),
+        "finalizers": [names.GUARD_FINALIZER] if first and names.has_guard_finalizer(first) else [],
     }
     made = pods.member_claim(look.live, template, meta)
     return Create(f"{look.name(ordinal)}  gets its claim", {**made, "spec": {**made["spec"], **spec}})
@@ -192,7 +197,7 @@ def _start(look: Look, note: Scaling, claim: Object) -> Action:
 def _take_in(look: Look, note: Scaling, membership: Membership) -> Action:
     """One that starts empty may join by itself, and is given time for it."""
     m, profile = membership.member, look.profile
-    seeded = bool(note.seed) and m.claim is not None and m.claim.volume == note.seed
+    seeded = bool(note.seed) and m.pvc is not None and m.pvc.volume == note.seed
     half = raft_membership.stalled_join(membership, look.times.limits, bool(profile.add_learner_path))
     at_once = seeded or (profile.add_learner_path and half != OUTSIDE)
     others = [r for r in steps.ill(look, [m.ordinal]) if r.member is not None]
@@ -208,7 +213,7 @@ def _take_in(look: Look, note: Scaling, membership: Membership) -> Action:
         )
 
     ends = {name: view.last_log or 0 for name, view in (m.raft or {}).items() if name not in membership.known}
-    if seeded and content.overtaken(look.seen, look.verdict, look.roll.pace, ends, JOIN_SECONDS):
+    if seeded and content.would_miss_log_window(look.seen, look.verdict, look.roll.pace, ends, JOIN_SECONDS):
         return _undo(look, note, "has a copy that is too old for the log by now")
 
     address, name = raft_membership.address(membership, look.seen), look.name(m.ordinal)
@@ -229,7 +234,7 @@ def _take_in(look: Look, note: Scaling, membership: Membership) -> Action:
 def leave(look: Look, note: Scaling, shards: ShardState) -> Action:
     """Return the next action for a leaving member: move its shards, leave raft, stop, delete its PVC."""
     ordinal, name = note.leaving, look.name(note.leaving)
-    m = members.find(look.seen, ordinal)
+    m = members.find_member(look.seen, ordinal)
     if unled := _unled(look):
         return steps.patiently(look, *unled)
 
@@ -268,7 +273,7 @@ def _needed(look: Look, m: Member) -> list[Reason]:
     membership = raft_membership.membership_of(m, look.seen, look.verdict)
     against = raft_membership.blockers(membership, look.seen, look.verdict, look.times.limits)
     lacking = raft_membership.others_incomplete(m.ordinal, look.seen)
-    lacking += filter(None, [content.disputed(look.seen)])  # it may be the one that has it all
+    lacking += filter(None, [content.find_ambiguous_surplus(look.seen)])  # it may be the one that has it all
     return [*lacking, *against, *led_wrongly(look, [m.ordinal])]
 
 
@@ -279,7 +284,7 @@ def _mark(look: Look, ordinal: int) -> Patch | None:
         return None
 
     seen = volume_view(volume)
-    marks = {names.LEFT_RAFT: look.name(ordinal), names.GIVEN_UP: seen.claim_uid}
+    marks = {names.LEFT_RAFT_ANNOTATION: look.name(ordinal), names.RETIRED_VOLUME_ANNOTATION: seen.claim_uid}
     if seen.reclaim == "Retain" and marks.items() <= (volume["metadata"].get("annotations") or {}).items():
         return None
     line = f"{look.name(ordinal)}  its volume {volume['metadata']['name']} is kept, and marked"

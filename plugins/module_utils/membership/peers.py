@@ -49,12 +49,12 @@ def addresses(look: Look, replicas: int) -> dict[str, str]:
 
 def shape(look: Look) -> str:
     """A digest of the pod template that is the same with any configuration."""
-    return views.digest(_mounting(look, ""))
+    return views.hash_pod_template(_mounting(look, ""))
 
 
 def has_shape(look: Look, stored: str) -> bool:
     """Check whether the pod template still matches a stored result of ``shape``."""
-    return stored in (shape(look), views.legacy_digest(_mounting(look, "")))
+    return stored in (shape(look), views.hash_pod_template_legacy(_mounting(look, "")))
 
 
 def guarded(look: Look, partition: int) -> Object:
@@ -72,11 +72,11 @@ def update(look: Look, replicas: int) -> Action | None:
     if listed(look) != wanted:
         return _configure(look, config.with_peers(look.profile, live["data"], wanted), replicas)
 
-    for m in members.outdated(look.seen, sts) if sts.observed else ():
+    for m in members.list_outdated_members(look.seen, sts) if sts.generation_observed else ():
         if pod := look.pod(m.ordinal):
             return steps.relabel(look, pod)
 
-    if not sts.observed or not members.on_delete(sts):
+    if not sts.generation_observed or not members.can_update_in_any_order(sts):
         waits = Reason("set_not_observed", "the controller has not yet counted all pods as up to date")
         return steps.patiently(look, *steps.ill(look), waits)
     return None
@@ -89,12 +89,19 @@ def _configure(look: Look, data: t.Mapping[str, str], replicas: int) -> Configur
 
     template = _mounting(look, made[-1]["metadata"]["name"])
     spec = {"template": template, **guarded(look, max(replicas, sts.replicas))}
-    of_updates = dict.fromkeys((names.STAGED, names.FINISHED, names.PREVIOUS, names.RETURNING))
+    of_updates = dict.fromkeys(
+        (
+            names.STAGED_ANNOTATION,
+            names.FINISHED_ANNOTATION,
+            names.PREVIOUS_REVISION_ANNOTATION,
+            names.ROLLBACK_ANNOTATION,
+        )
+    )
     patch = {"metadata": {"annotations": of_updates}, "spec": spec}
     return Configure(f"the configuration lists {replicas} members", look.live, patch, made)
 
 
 def _mounting(look: Look, config_map: str) -> Object:
     template: Object = copy.deepcopy(look.live["spec"]["template"])
-    views.config_volume(template)["configMap"]["name"] = config_map
+    views.find_config_volume(template)["configMap"]["name"] = config_map
     return template

@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import typing as t
 
-from ..cluster import claim_findings, content, history, members, names
-from ..cluster.members import update_under_way
+from ..cluster import content, history, members, names, pvc_findings
+from ..cluster.members import check_no_update_in_progress
 from ..cluster.model import Reason
 from ..operation import notes, steps
 from ..operation.away import AGE_SECONDS
@@ -22,7 +22,7 @@ from .shard_moves import NOTHING_TO_MOVE, ShardState
 
 def note_of(look: Look) -> Scaling | None:
     """The note of a change that has not ended."""
-    return notes.read(Scaling, look.sts.annotations, names.SCALING)
+    return notes.read(Scaling, look.sts.annotations, names.SCALING_ANNOTATION)
 
 
 def coming(look: Look, goal: Goal) -> range:
@@ -43,11 +43,13 @@ def refusals(look: Look, goal: Goal) -> t.Iterator[Reason]:
         yield from steps.ill(look, going(look, goal))
         if look.sts.replicas == goal.replicas:
             return
-        yield from filter(None, [content.disputed(look.seen)])
+        yield from filter(None, [content.find_ambiguous_surplus(look.seen)])
         yield from _of_the_set(look, goal)
 
     voters = max((len(group.voters) for group in look.verdict.groups), default=0)
-    if goal.replicas == 1 and (voters > 1 or members.runs(look.seen, look.sts.first_ordinal + 1)):
+    if goal.replicas == 1 and (
+        voters > 1 or members.is_ordinal_running(look.seen, look.sts.first_ordinal + 1)
+    ):
         yield Reason("replicas_too_few", "a second member votes, or is about to; none leaves a group of two")
 
     for ordinal in coming(look, goal):
@@ -56,14 +58,16 @@ def refusals(look: Look, goal: Goal) -> t.Iterator[Reason]:
 
     if goal.by_copy and coming(look, goal):
         first = coming(look, goal)[0]
-        yield from filter(None, [content.too_fast(look.roll.pace, look.seen.snapshots, first, AGE_SECONDS)])
+        yield from filter(
+            None, [content.check_write_rate(look.roll.pace, look.seen.snapshot_behavior, first, AGE_SECONDS)]
+        )
     if look.sts.replicas != goal.replicas:
         yield from joins.led_wrongly(look, going(look, goal))
 
 
 def _of_the_set(look: Look, goal: Goal) -> t.Iterator[Reason]:
-    yield from (Reason(each.reason, str(each)) for each in update_under_way(look.seen))
-    if history.unfinished(look.live):
+    yield from (Reason(each.reason, str(each)) for each in check_no_update_in_progress(look.seen))
+    if history.has_unfinished_rollout(look.live):
         yield Reason("revisions_differ", "an update has not come to its end")
     if len(look.live["spec"].get("volumeClaimTemplates") or ()) != 1:
         yield Reason("no_claim_template", "only members with one volume each can come and go")
@@ -126,7 +130,7 @@ def _begin(look: Look, goal: Goal) -> Action:
     if against := tuple(refusals(look, goal)):
         return Hold(against)
 
-    note = {names.SCALING: notes.text(Scaling(sts.partition, peers.shape(look)))}
+    note = {names.SCALING_ANNOTATION: notes.text(Scaling(sts.partition, peers.shape(look)))}
     guard = peers.guarded(look, max(goal.replicas, sts.replicas))
     return steps.patch_set(
         look, "the change is noted; the controller replaces no pod meanwhile", note, **guard
@@ -142,10 +146,12 @@ def _next(look: Look, note: Scaling, goal: Goal) -> Action:
     if against := tuple(joins.taken(look, ordinal)):
         return Hold(against)
 
-    recorded = claim_findings.read_claims(look.sts.annotations) or {}
-    recorded.pop(look.sts.claim(ordinal), None)  # of whoever had this ordinal before
+    recorded = pvc_findings.read_pvc_record(look.sts.annotations) or {}
+    recorded.pop(look.sts.pvc_name(ordinal), None)  # of whoever had this ordinal before
     line = f"{look.name(ordinal)}  is to join"
-    return noted(look, note._replace(joining=ordinal), line, claim_findings.claims_note({}, recorded))
+    return noted(
+        look, note._replace(joining=ordinal), line, pvc_findings.build_pvc_record_annotation({}, recorded)
+    )
 
 
 def _end(look: Look, note: Scaling) -> Action:
@@ -156,7 +162,7 @@ def _end(look: Look, note: Scaling) -> Action:
         if claim and (patch := data_note.patch(claim, wrote)):
             return Patch(f"the claims say that there are {sts.replicas} members", claim, patch)
 
-    own = claim_findings.bound(m.claim for m in look.seen.members if m.claim)
-    ended = {names.SCALING: None, **claim_findings.claims_note(sts.annotations, own)}
+    own = pvc_findings.collect_pvc_bindings(m.pvc for m in look.seen.members if m.pvc)
+    ended = {names.SCALING_ANNOTATION: None, **pvc_findings.build_pvc_record_annotation(sts.annotations, own)}
     at_rest = peers.guarded(look, sts.replicas if note.partition else 0)
     return steps.patch_set(look, "the change has ended", ended, **at_rest)

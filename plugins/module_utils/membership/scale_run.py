@@ -9,9 +9,9 @@ import typing as t
 from ..aliases import Object
 from ..cluster import content, names, shard_loss
 from ..cluster.model import Member, Reason
-from ..cluster.names import ReplacementNote
-from ..cluster.observe import NOT_STARTED
-from ..cluster.shard_loss import Loss
+from ..cluster.names import ReplacementRecord
+from ..cluster.observe import CONTAINER_NOT_STARTED
+from ..cluster.shard_loss import MessageLoss
 from ..cluster.shard_survey import read_placement, survey_shards
 from ..context import ModuleContext
 from ..copies.seed_options import copier_of, parse_discard_messages
@@ -54,7 +54,7 @@ class Scale(Stepper):
         super().__init__(job)
         self.wanted = Goal(replicas)
         self.shards = ShardState(confirmed=parse_discard_messages(job))
-        self.loss = Loss()
+        self.loss = MessageLoss()
 
     def result(self) -> Object:
         """That of ``pc_scale``."""
@@ -67,7 +67,7 @@ class Scale(Stepper):
         kept = [each["metadata"]["name"] for each in patched if each["kind"] == VOLUME]
         return {**done, "kept": [{"volume": name, "remove": format_delete_pv_command(name)} for name in kept]}
 
-    def _find_message_loss(self, look: Look) -> Loss:
+    def _find_message_loss(self, look: Look) -> MessageLoss:
         """Return which messages are lost by the members that have not yet begun to leave or to join."""
         member_id, note = look.profile.member_id, scale.note_of(look)
         going = {member_id(each): each for each in scale.going(look, self.wanted) if joins.votes(look, each)}
@@ -78,10 +78,10 @@ class Scale(Stepper):
         joining = note.joining if note else None
         coming = {member_id(each): each for each in scale.coming(look, self.wanted) if each != joining}
         if not coming:
-            return Loss()
+            return MessageLoss()
         placement = read_placement(self.observer, look.seen)
         if placement is None and note:
-            return Loss()  # the run that began this change has checked
+            return MessageLoss()  # the run that began this change has checked
         return shard_loss.find_replacement_loss(placement, coming, hands_over=False)
 
     def observe(self, before: Pass[Look] | None) -> Look:
@@ -96,12 +96,28 @@ class Scale(Stepper):
     def _by_copy(self, look: Look) -> bool:
         """Where raft may not fill an empty volume. :raises Refused: it would not, and no copy can be made."""
         new = scale.coming(look, self.wanted)
-        hollow, purged = look.seen.snapshots.completeness == SNAPSHOT_EMPTY, content.purged(look.seen.members)
+        hollow, purged = (
+            look.seen.snapshot_behavior.completeness == SNAPSHOT_EMPTY,
+            content.has_purged_log(look.seen.members),
+        )
         growing = new or scale.note_of(look)  # a copy that has grown too old is made again
-        if not growing or not content.matters(look.seen.snapshots) or not (hollow or purged):
+        if (
+            not growing
+            or not content.has_incomplete_snapshots(look.seen.snapshot_behavior)
+            or not (hollow or purged)
+        ):
             return False
 
-        nobody = Member(new.start, 0, None, None, NOT_STARTED, NOT_STARTED, None, NOT_STARTED)
+        nobody = Member(
+            new.start,
+            0,
+            None,
+            None,
+            CONTAINER_NOT_STARTED,
+            CONTAINER_NOT_STARTED,
+            None,
+            CONTAINER_NOT_STARTED,
+        )
         against = self._copier(look).rehearse(look, nobody)
         if new and hollow and purged:
             raise_first(against)
@@ -124,11 +140,11 @@ class Scale(Stepper):
         """See ``scale``; and whether the namespace lets new members in."""
         found = list(scale.refusals(look, self.wanted))
         more = len(scale.coming(look, self.wanted))
-        if more and look.sts.has_claims and not scale.note_of(look):
+        if more and look.sts.has_pvc_template and not scale.note_of(look):
             found += self._without_room(look.live, more)
 
         action = f"scale to {self.wanted.replicas} members"
-        remark = (RETURNING_ID if more else ONLY_COPY_STAYS) if self.loss.only_copy else ""
+        remark = (RETURNING_ID if more else ONLY_COPY_STAYS) if self.loss.only_copy_topics else ""
         confirmed = self.shards.confirmed
         return found + shard_loss.check_confirmation(self.loss, self.job.name, confirmed, action, remark)
 
@@ -158,10 +174,10 @@ class Scale(Stepper):
     def write(self, action: Write, look: Look) -> None:
         """Its own actions too."""
         if isinstance(action, MakeSeed):
-            made = self._copier(look).make(action.source, look, ReplacementNote(action.note.joining))
+            made = self._copier(look).make(action.source, look, ReplacementRecord(action.note.joining))
             retry_on_conflict(lambda: self._note_seed(action.note, made.volume))
         elif isinstance(action, HandOver):
-            self._copier(look).hand_over(action.note.seed, look.sts.claim(action.note.joining))
+            self._copier(look).hand_over(action.note.seed, look.sts.pvc_name(action.note.joining))
         elif isinstance(action, Configure):
             for each in action.config_maps:
                 self.job.kube.apply(each)
@@ -172,10 +188,13 @@ class Scale(Stepper):
         job = self.job
         self.context.waiter.check()
         live = require_statefulset(job.kube, job.namespace, job.name)
-        if notes.read(notes.Scaling, live["metadata"].get("annotations") or {}, names.SCALING) != note:
+        if (
+            notes.read(notes.Scaling, live["metadata"].get("annotations") or {}, names.SCALING_ANNOTATION)
+            != note
+        ):
             raise Conflict("the note of this change was changed by somebody")
 
-        noted = {names.SCALING: notes.text(note._replace(seed=volume))}
+        noted = {names.SCALING_ANNOTATION: notes.text(note._replace(seed=volume))}
         self._patch(live, {"metadata": {"annotations": noted}, "spec": {}})
 
 

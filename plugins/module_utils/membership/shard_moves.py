@@ -15,7 +15,7 @@ from dataclasses import dataclass
 
 from ..cluster import shard_loss
 from ..cluster.model import Reason
-from ..cluster.shard_loss import NO_SHARDS, Placement
+from ..cluster.shard_loss import NO_SHARDS, ShardPlacement
 from ..operation import steps
 from ..operation.model import Hold, Wait
 from ..operation.steps import Action, Ask, Look
@@ -27,7 +27,7 @@ RESYNC_SECONDS = 300.0  # for which a confirmed run waits for a new replica befo
 class ShardState(t.NamedTuple):
     """What is known about the shards while a member leaves."""
 
-    placement: Placement | None = NO_SHARDS  # None: no member lists the shards
+    placement: ShardPlacement | None = NO_SHARDS  # None: no member lists the shards
     confirmed: frozenset[int] = frozenset()  # the ordinals that ``pc_discard_messages`` names
 
 
@@ -70,7 +70,9 @@ def move_shards(look: Look, state: ShardState, ordinal: int, leader: int) -> Act
 
     # The server ignores the call for a member that is down. Such a member is in sync with nothing.
     in_use = [
-        shard for shard in listed if shard.updates_in_sync_replicas and node in placement.good_copies(shard)
+        shard
+        for shard in listed
+        if shard.updates_in_sync_replicas and node in placement.nodes_with_good_copy(shard)
     ]
     if not in_use:
         return None
@@ -82,7 +84,9 @@ def move_shards(look: Look, state: ShardState, ordinal: int, leader: int) -> Act
     )
 
 
-def _wait_or_refuse(look: Look, state: ShardState, ordinal: int, loss: shard_loss.Loss) -> Wait | Hold | None:
+def _wait_or_refuse(
+    look: Look, state: ShardState, ordinal: int, loss: shard_loss.MessageLoss
+) -> Wait | Hold | None:
     """Wait while the loss may still go away. Then stop, or return None if the user has confirmed the loss."""
     name, node, waited = look.sts.name, look.profile.member_id(ordinal), look.roll.gain.waited
     refusals = shard_loss.check_confirmation(loss, name, state.confirmed, f"remove {look.name(ordinal)}")
@@ -92,7 +96,7 @@ def _wait_or_refuse(look: Look, state: ShardState, ordinal: int, loss: shard_los
     elif any(
         shard.updates_in_sync_replicas
         and len(shard.replicas) > 1
-        and state.placement.good_copies(shard) == {node}
+        and state.placement.nodes_with_good_copy(shard) == {node}
         for shard in state.placement.shards
     ):
         timeout_seconds = look.times.step_timeout if refusals else RESYNC_SECONDS

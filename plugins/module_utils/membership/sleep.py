@@ -11,8 +11,8 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..cluster import claim_findings, names, views
-from ..cluster.members import update_under_way
+from ..cluster import names, pvc_findings, views
+from ..cluster.members import check_no_update_in_progress
 from ..cluster.model import Reason
 from ..operation import client_access, notes, steps
 from ..operation.model import Hold
@@ -23,7 +23,7 @@ from .gather import led
 
 def note_of(look: Look) -> Asleep | None:
     """What the members were when they stopped."""
-    return notes.read(Asleep, look.sts.annotations, names.ASLEEP)
+    return notes.read(Asleep, look.sts.annotations, names.HIBERNATION_ANNOTATION)
 
 
 def begun(look: Look) -> Asleep | None:
@@ -47,10 +47,12 @@ def _last(look: Look) -> int:
 
 def hibernate_refusals(look: Look) -> t.Iterator[Reason]:
     """Why it does not stop: only what is whole can be proven when it wakes."""
-    yield from claim_findings.retention(when for when in look.sts.deletes if when == "scaled in")
+    yield from pvc_findings.check_retention_policy(
+        when for when in look.sts.pvc_deletion_triggers if when == "scaled in"
+    )
     if begun(look) is None:
         yield from steps.ill(look)
-        yield from (Reason(each.reason, str(each)) for each in update_under_way(look.seen))
+        yield from (Reason(each.reason, str(each)) for each in check_no_update_in_progress(look.seen))
 
 
 def hibernate_plan(look: Look) -> list[str]:
@@ -74,13 +76,13 @@ def hibernate(look: Look) -> Action:
         note = note or _as_it_is(look)
         alone = ordinals_from(note.leader, min(1, sts.replicas - 1))
         line = "each member's term and index are noted; the followers stop"
-        return steps.patch_set(look, line, {names.ASLEEP: notes.text(note)}, **alone)
-    if not sts.observed:
+        return steps.patch_set(look, line, {names.HIBERNATION_ANNOTATION: notes.text(note)}, **alone)
+    if not sts.generation_observed:
         return steps.patiently(look, Reason("set_not_observed", "the controller is yet to let them go"))
 
     stopping = [pod for o, pod in _running(look, note).items() if o != note.leader or not sts.replicas]
     if stopping:
-        pod = min(stopping, key=names.going)
+        pod = min(stopping, key=names.is_pvc_terminating)
         return t.cast(Action, steps.remove(look, pod, f"{pod['metadata']['name']}  stops"))
     if sts.replicas:
         return steps.patch_set(look, f"{look.name(note.leader)}  stops", {}, **ordinals_from(note.first, 0))
@@ -92,8 +94,8 @@ def _as_it_is(look: Look) -> Asleep:
     return Asleep(
         first=look.sts.first_ordinal,
         leader=_last(look),
-        template=look.sts.template,
-        volumes=[m.claim.volume if m.claim else "" for m in look.seen.members],
+        template=look.sts.template_hash,
+        volumes=[m.pvc.volume if m.pvc else "" for m in look.seen.members],
         terms=[{name: view.term or 0 for name, view in each.items()} for each in said],
         applied=[{name: view.applied or 0 for name, view in each.items()} for each in said],
     )
@@ -122,16 +124,23 @@ def wake_refusals(look: Look) -> t.Iterator[Reason]:
         yield from steps.ill(look)
         return
 
-    if note.template not in (look.sts.template, views.legacy_digest(look.live["spec"]["template"])):
+    if note.template not in (
+        look.sts.template_hash,
+        views.hash_pod_template_legacy(look.live["spec"]["template"]),
+    ):
         text = "the pod template was changed while it slept, and all would start on that unproven; undo it"
         yield Reason("foreign_change", text)
-    yield from (Reason("named_missing", f"ConfigMap {name} does not exist") for name in look.seen.missing)
+    yield from (
+        Reason("named_missing", f"ConfigMap {name} does not exist") for name in look.seen.missing_config_maps
+    )
 
     for ordinal, volume in zip(note.ordinals, note.volumes, strict=True):
         claim = look.claim(ordinal)
-        bound = claim and claim.get("status", {}).get("phase") == "Bound" and not names.going(claim)
+        bound = (
+            claim and claim.get("status", {}).get("phase") == "Bound" and not names.is_pvc_terminating(claim)
+        )
         if not (claim and bound and claim["spec"].get("volumeName") == volume):
-            text = f"{look.sts.claim(ordinal)} is not bound to {volume}, on which member {ordinal} stopped"
+            text = f"{look.sts.pvc_name(ordinal)} is not bound to {volume}, on which member {ordinal} stopped"
             yield Reason("volume_changed", text, ordinal)
 
 
@@ -164,7 +173,7 @@ def wake(look: Look, servers: t.Sequence[str]) -> Action:
         return first
     if behind := list(_behind(look, note)):
         return steps.patiently(look, *behind)
-    return admit(look) or steps.patch_set(look, "it is noted as awake", {names.ASLEEP: None})
+    return admit(look) or steps.patch_set(look, "it is noted as awake", {names.HIBERNATION_ANNOTATION: None})
 
 
 def _behind(look: Look, note: Asleep) -> t.Iterator[Reason]:

@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..cluster import places
+from ..cluster import scheduling
 from ..errors import Refused
 
 SHOWN = 3  # names of nodes in a line
@@ -39,7 +39,7 @@ def moves(around: Surroundings, leaving: t.Collection[str]) -> list[Move]:
 
     def ways(ordinal: int, volume: Object | None) -> tuple[str, ...]:
         taken = [node for other, node in place.items() if other != ordinal]
-        return tuple(places.open_to(around.pods[ordinal], volume, nodes, taken))
+        return tuple(scheduling.list_schedulable_nodes(around.pods[ordinal], volume, nodes, taken))
 
     found = []
     going = [ordinal for ordinal in sorted(place) if place[ordinal] in leaving]
@@ -65,10 +65,10 @@ def refusals(
         node, pod = around.nodes.get(move.node), around.pods[move.ordinal]
         if node is None:
             continue
-        if not places.closed(_cordoned(node), pod):
+        if not scheduling.explain_blocking_taint(_cordoned(node), pod):
             text = f"member {move.ordinal} tolerates a cordon, so that it could come back to node {move.node}"
             yield Refused("node_open", text, "take that toleration out of the set's pod template")
-        elif not cordon and not places.closed(node, pod):
+        elif not cordon and not scheduling.explain_blocking_taint(node, pod):
             text = f"node {move.node} takes new pods, so that member {move.ordinal} could come back to it"
             yield Refused("node_open", text)
         elif not move.to:

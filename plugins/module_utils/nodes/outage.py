@@ -7,10 +7,10 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..cluster import places, shard_loss
-from ..cluster.model import Observation, Reason, Verdict
-from ..cluster.raft import majorities
-from ..cluster.shard_loss import NO_SHARDS, Placement
+from ..cluster import scheduling, shard_loss
+from ..cluster.model import Health, Observation, Reason
+from ..cluster.raft import has_quorum
+from ..cluster.shard_loss import NO_SHARDS, ShardPlacement
 from ..errors import Refused
 from ..server.shards import format_topics
 from . import drain, spread
@@ -51,7 +51,7 @@ def _shared(around: Surroundings) -> dict[tuple[int, ...], str]:
         name = pod["spec"].get("nodeName")
         if name:
             nodes.setdefault(f"node {name}", []).append(ordinal)
-        if name in around.nodes and (zone := places.zone(around.nodes[name])):
+        if name in around.nodes and (zone := scheduling.get_zone(around.nodes[name])):
             zones.setdefault(f"zone {zone}", []).append(ordinal)
     return {tuple(ordinals): place for place, ordinals in (zones | nodes).items() if len(ordinals) > 1}
 
@@ -70,11 +70,13 @@ def what_if(
     place: str,
     around: Surroundings,
     seen: Observation,
-    verdict: Verdict,
-    placement: Placement | None = NO_SHARDS,
+    verdict: Health,
+    placement: ShardPlacement | None = NO_SHARDS,
 ) -> Outage:
     """:raises Refused: there is no such node or zone."""
-    lost = [name for name, node in around.nodes.items() if place and place in (name, places.zone(node))]
+    lost = [
+        name for name, node in around.nodes.items() if place and place in (name, scheduling.get_zone(node))
+    ]
     if not lost:
         raise Refused("node_missing", f"there is no node or zone {place}", "correct ``pc_what_if``")
 
@@ -83,11 +85,11 @@ def what_if(
     unwell = {reason.member for reason in verdict.reasons}
     left = {m.id for m in seen.members if m.ordinal not in unwell} - gone
 
-    stopped = [g.name for g in verdict.groups if not majorities((frozenset(g.voters),), left)]
+    stopped = [g.name for g in verdict.groups if not has_quorum((frozenset(g.voters),), left)]
     elections = [g.name for g in verdict.groups if g.leader in gone and g.name not in stopped]
     nodes = {m.id: m.ordinal for m in seen.members if m.id in gone}
     loss = shard_loss.find_replacement_loss(placement, nodes, hands_over=True)
-    topics = None if loss.unknown and nodes else loss.only_copy
+    topics = None if loss.unknown and nodes else loss.only_copy_topics
     return Outage(
         place, tuple(moves), tuple(stopped if verdict.groups else ["all groups"]), tuple(elections), topics
     )

@@ -7,8 +7,8 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..cluster import places
-from ..cluster.places import HOST, ZONE
+from ..cluster import scheduling
+from ..cluster.scheduling import HOSTNAME_LABEL, ZONE_LABEL
 
 AUTO, SOFT, HARD = "auto", "ScheduleAnyway", "DoNotSchedule"
 PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution"
@@ -27,7 +27,7 @@ def rule(key: str, how: str, labels: t.Mapping[str, str]) -> Object:
 
 def candidates(template: Object, nodes: t.Sequence[Object]) -> list[Object]:
     """The nodes that would take a first pod of this template now."""
-    names = places.open_to(template, None, nodes, ())
+    names = scheduling.list_schedulable_nodes(template, None, nodes, ())
     return [node for node in nodes if node["metadata"]["name"] in names]
 
 
@@ -38,10 +38,10 @@ def founded(wanted: Object, nodes: t.Sequence[Object], free: bool) -> list[Objec
     """
     spec = wanted["spec"]
     usable = candidates(spec["template"], nodes)
-    counts = {HOST: len(usable)}
-    zones = set(map(places.zone, usable))
+    counts = {HOSTNAME_LABEL: len(usable)}
+    zones = set(map(scheduling.get_zone, usable))
     if len(zones) > 1 and "" not in zones:  # the scheduler shuns a node that lacks the label
-        counts[ZONE] = len(zones)
+        counts[ZONE_LABEL] = len(zones)
 
     labels = spec["selector"]["matchLabels"]
     return [
@@ -57,11 +57,15 @@ def kept(pod_spec: Object, labels: t.Mapping[str, str]) -> list[Object]:
     ours = [
         each
         for each in pod_spec.get(RULES) or ()
-        if each["topologyKey"] in (HOST, ZONE)
+        if each["topologyKey"] in (HOSTNAME_LABEL, ZONE_LABEL)
         and each.get("labelSelector") == {"matchLabels": labels}
         and each["maxSkew"] == 1
     ]
-    return ours if any(each["topologyKey"] == HOST for each in ours) else [rule(HOST, SOFT, labels)]
+    return (
+        ours
+        if any(each["topologyKey"] == HOSTNAME_LABEL for each in ours)
+        else [rule(HOSTNAME_LABEL, SOFT, labels)]
+    )
 
 
 def as_asked(rules: t.Sequence[Object], how: str) -> list[Object]:
@@ -69,7 +73,7 @@ def as_asked(rules: t.Sequence[Object], how: str) -> list[Object]:
     found = {}
     for each in rules:
         key = each["topologyKey"]
-        changes = how != each["whenUnsatisfiable"] and (how == SOFT or (how, key) == (HARD, HOST))
+        changes = how != each["whenUnsatisfiable"] and (how == SOFT or (how, key) == (HARD, HOSTNAME_LABEL))
         made = rule(key, how, each["labelSelector"]["matchLabels"]) if changes else each
         found[key, made["whenUnsatisfiable"]] = made
     return list(found.values())
@@ -96,13 +100,15 @@ def dealt(template: Object, nodes: t.Sequence[Object], ordinals: t.Sequence[int]
     zones: list[str] = []
     found = {}
     for ordinal in ordinals[: len(left)]:
-        node = min(left, key=lambda each: zones.count(places.zone(each)))
+        node = min(left, key=lambda each: zones.count(scheduling.get_zone(each)))
         left.remove(node)
-        zones.append(places.zone(node))
+        zones.append(scheduling.get_zone(node))
 
         labels = node["metadata"].get("labels") or {}
         wishes = [
-            {"key": key, "operator": "In", "values": [labels[key]]} for key in (ZONE, HOST) if key in labels
+            {"key": key, "operator": "In", "values": [labels[key]]}
+            for key in (ZONE_LABEL, HOSTNAME_LABEL)
+            if key in labels
         ]
         terms = [{"weight": 100, "preference": {"matchExpressions": [each]}} for each in wishes]
         found[ordinal] = {"nodeAffinity": {**own, PREFERRED: terms}}
@@ -113,6 +119,6 @@ def away_from(selector: Object) -> Object:
     """The affinity of a pod that prefers a zone and a node without any of these."""
     terms = [
         {"weight": 100, "podAffinityTerm": {"labelSelector": selector, "topologyKey": key}}
-        for key in (ZONE, HOST)
+        for key in (ZONE_LABEL, HOSTNAME_LABEL)
     ]
     return {"podAntiAffinity": {PREFERRED: terms}}

@@ -10,7 +10,7 @@ import statistics
 import typing as t
 from dataclasses import dataclass
 
-from ..cluster.content import MARGIN
+from ..cluster.content import DOWNTIME_SAFETY_FACTOR
 from ..cluster.model import Pod
 from ..untrusted import has_typed_keys
 
@@ -52,11 +52,11 @@ def restart(away_ms: int, pods: t.Iterable[Pod | None]) -> int:
     prepared = []
     came = []
     for pod in filter(None, pods):
-        seconds = pod.prepared or 0
-        if pod.prepared is not None and seconds < NO_START:
+        seconds = pod.sandbox_setup_seconds or 0
+        if pod.sandbox_setup_seconds is not None and seconds < NO_START:
             prepared.append(seconds)
-        if pod.ready_after is not None and seconds + pod.ready_after < NO_START:
-            came.append(seconds + pod.ready_after)
+        if pod.seconds_to_ready is not None and seconds + pod.seconds_to_ready < NO_START:
+            came.append(seconds + pod.seconds_to_ready)
 
     slower = 0.0
     if prepared:
@@ -104,7 +104,7 @@ def limits(first: int, receipts: t.Sequence[t.Mapping[str, t.Any]] = ()) -> Away
                 told.append(step["away_ms"])
 
     expected = max(first, statistics.median_high(told or [0]))
-    at_most = max(UNSEEN * first, MARGIN * expected)
+    at_most = max(UNSEEN * first, DOWNTIME_SAFETY_FACTOR * expected)
     return Away(at_most / 1000, OPEN_SHARE * expected / 1000)
 
 

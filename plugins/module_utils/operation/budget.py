@@ -14,8 +14,8 @@ import json
 import typing as t
 
 from ..aliases import Log, Object
-from ..cluster.names import CLOSED
-from ..cluster.views import is_closed
+from ..cluster.names import EVICTIONS_BLOCKED_ANNOTATION
+from ..cluster.views import is_blocking_evictions
 from ..errors import PcError
 from ..k8s.client import Kube
 from ..untrusted import parse_json_object
@@ -53,7 +53,7 @@ def close(kube: Kube, namespace: str, name: str) -> None:
     :raises PcError: it could not be written.
     """
     live = kube.get(KIND, name, namespace)
-    if live is None or is_closed(live):
+    if live is None or is_blocking_evictions(live):
         return
     before = {field: live["spec"][field] for field in FIELDS if live["spec"].get(field) is not None}
     _write(kube, live, json.dumps(before), {"maxUnavailable": 0})
@@ -65,9 +65,9 @@ def reopen(kube: Kube, namespace: str, name: str) -> None:
     :raises PcError: it could not be read or written.
     """
     live = kube.get(KIND, name, namespace)
-    note = (live["metadata"].get("annotations") or {}).get(CLOSED) if live else None
+    note = (live["metadata"].get("annotations") or {}).get(EVICTIONS_BLOCKED_ANNOTATION) if live else None
     if live and note is not None:
-        _write(kube, live, None, _allowed(note) if is_closed(live) else live["spec"])
+        _write(kube, live, None, _allowed(note) if is_blocking_evictions(live) else live["spec"])
 
 
 def _allowed(note: str) -> Object:
@@ -83,5 +83,5 @@ def _allowed(note: str) -> Object:
 def _write(kube: Kube, live: Object, note: str | None, allows: Object) -> None:
     """No version is its precondition: the budget's own status changes it with every pod."""
     spec = {field: allows.get(field) for field in FIELDS}
-    patch = {"metadata": {"annotations": {CLOSED: note}}, "spec": spec}
+    patch = {"metadata": {"annotations": {EVICTIONS_BLOCKED_ANNOTATION: note}}, "spec": spec}
     kube.merge_patch(KIND, live["metadata"]["namespace"], live["metadata"]["name"], patch)

@@ -8,11 +8,11 @@ import json
 import typing as t
 
 from ..aliases import Object
-from ..cluster.names import PREFIX, RESTORE
+from ..cluster.names import KEY_PREFIX, RESTORE_LABEL
 from ..k8s.api_server_peers import build_api_server_peers, find_api_server_peers
 from ..untrusted import parse_json
 
-BEFORE = f"{PREFIX}ingress"  # annotation of a narrowed network policy: as it was
+BEFORE = f"{KEY_PREFIX}ingress"  # annotation of a narrowed network policy: as it was
 
 
 def narrowed(policy: Object, backup: str, servers: t.Sequence[str] = ()) -> Object:
@@ -35,7 +35,7 @@ def narrowed(policy: Object, backup: str, servers: t.Sequence[str] = ()) -> Obje
 
     before = json.dumps(policy["spec"].get("ingress"))
     return {
-        "metadata": {"annotations": {RESTORE: backup, BEFORE: before}},
+        "metadata": {"annotations": {RESTORE_LABEL: backup, BEFORE: before}},
         "spec": {"ingress": rules or [{"from": [peers]}]},
     }
 
@@ -52,11 +52,11 @@ def widened(policy: Object, original: Object) -> Object:
     except ValueError:
         ingress = (original.get("spec") or {}).get("ingress")
     return {
-        "metadata": {"annotations": {RESTORE: None, BEFORE: None}},
+        "metadata": {"annotations": {RESTORE_LABEL: None, BEFORE: None}},
         "spec": {"ingress": ingress},
     }
 
 
 def is_narrow(policy: Object) -> bool:
     """Is it the narrow one?"""
-    return RESTORE in policy["metadata"].get("annotations", {})
+    return RESTORE_LABEL in policy["metadata"].get("annotations", {})

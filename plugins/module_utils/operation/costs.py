@@ -31,7 +31,7 @@ def read_costs(kube: Kube, namespace: str, seen: Observation, profile: Profile, 
         data = (live or {}).get("data", {})
         config = toml.parse(data.get(profile.config_file, ""))
         elections = config_keys.read_election_timeouts_ms(profile, config)
-        receipts = records.stored(kube, namespace, seen.set.name) if seen.set else []
+        receipts = records.stored(kube, namespace, seen.sts.name) if seen.sts else []
         measured = away.measured(receipts, profile.kv_raft_group, first)
         return replace(known, away_ms=measured, election_ms=elections)
     except (PcError, ValueError, TypeError):

@@ -40,7 +40,9 @@ def unfinished_restore(kube: Kube, namespace: str, name: str) -> list[Refused]:
     ``replace_member``.
     """
     try:
-        backup = names.unfinished_restore(kube.get("ConfigMap", names.restore_note(name), namespace))
+        backup = names.get_unfinished_restore_backup(
+            kube.get("ConfigMap", names.restore_config_map_name(name), namespace)
+        )
     except Forbidden:
         return []
     return [Refused("restore_unfinished", f"a restore from backup {backup} is under way")] if backup else []
@@ -177,7 +179,11 @@ class Lease:
     def _take(self, lease: Object | None, began: float) -> None:
         spec = taken(lease, self.me, time.time())
         if lease is None:
-            meta = {"name": self.name, "namespace": self._namespace, "labels": names.labels(self._set)}
+            meta = {
+                "name": self.name,
+                "namespace": self._namespace,
+                "labels": names.build_selector_labels(self._set),
+            }
             made = self._kube.create(
                 {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": meta, "spec": spec}
             )

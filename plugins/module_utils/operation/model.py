@@ -15,10 +15,10 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field, replace
 
-from ..cluster.content import Pace, measure_pace
-from ..cluster.model import Member, Observation, Reason, Verdict
-from ..cluster.raft import heads
-from ..cluster.verdict import stuck
+from ..cluster.content import WriteRate, measure_write_rate
+from ..cluster.evaluation import find_stuck_reason_code
+from ..cluster.model import Health, Member, Observation, Reason
+from ..cluster.raft import get_leader_views
 from ..reasons import get_rule
 
 ROUNDS = 2  # how often a plan may begin, the first time included
@@ -137,13 +137,13 @@ class Stability:
     # ordinal -> how long nothing has spoken against it; absent: something does
     steady: t.Mapping[int, float] = field(default_factory=dict)
     joined: Joined = field(default_factory=dict)
-    pace: Pace = field(default_factory=Pace)
+    pace: WriteRate = field(default_factory=WriteRate)
 
 
-def track(before: Stability, seen: Observation, verdict: Verdict) -> Stability:
+def track(before: Stability, seen: Observation, verdict: Health) -> Stability:
     """The memory after this look, but for what was gained, which each operation knows itself."""
-    passed = 0.0 if before.at is None else max(0.0, seen.at - before.at)
-    processes = {m.ordinal: (m.pod.uid, m.pod.restarts) for m in seen.members if m.pod}
+    passed = 0.0 if before.at is None else max(0.0, seen.timestamp - before.at)
+    processes = {m.ordinal: (m.pod.uid, m.pod.restart_count) for m in seen.members if m.pod}
     terms = tuple((group.name, group.term) for group in verdict.groups)
     joined = _joined(before.joined, seen, verdict)
     behind = frozenset(m.ordinal for m in seen.members if m.pod and _behind(m, verdict, joined))
@@ -158,13 +158,13 @@ def track(before: Stability, seen: Observation, verdict: Verdict) -> Stability:
     if verdict.healthy and not behind:
         healthy_for = min(steady.values(), default=0.0)
 
-    code = stuck(verdict)
+    code = find_stuck_reason_code(verdict)
     stuck_for = 0.0
     if code and code == before.stuck_code:
         stuck_for = before.stuck_for + passed
 
     return Stability(
-        at=seen.at,
+        at=seen.timestamp,
         healthy_for=healthy_for,
         stuck_for=stuck_for,
         gain=before.gain,
@@ -174,7 +174,7 @@ def track(before: Stability, seen: Observation, verdict: Verdict) -> Stability:
         terms=terms,
         steady=steady,
         joined=joined,
-        pace=measure_pace(before.pace, seen, verdict),
+        pace=measure_write_rate(before.pace, seen, verdict),
     )
 
 
@@ -187,7 +187,7 @@ def gained(before: Stability, now: Stability, facts: t.Iterable[Fact], wrote: bo
     return replace(now, gain=gain)
 
 
-def _well(seen: Observation, verdict: Verdict) -> frozenset[int]:
+def _well(seen: Observation, verdict: Health) -> frozenset[int]:
     """Ordinals against which nothing is said; what is said of no member in particular is said of all."""
     against = {r.member for r in verdict.reasons if not get_rule(r.code).is_side_effect}
     if None in against:
@@ -195,14 +195,14 @@ def _well(seen: Observation, verdict: Verdict) -> frozenset[int]:
     return frozenset(m.ordinal for m in seen.members if m.pod and m.ordinal not in against)
 
 
-def _joined(before: Joined, seen: Observation, verdict: Verdict) -> Joined:
+def _joined(before: Joined, seen: Observation, verdict: Health) -> Joined:
     """Marks of the processes that are there now; a new one for each that is seen to follow for the first
     time.
 
     A mark never exceeds the log of a leader with a majority behind it: entries that died with the leader
     before are not waited for.
     """
-    leaders = heads(seen, verdict)
+    leaders = get_leader_views(seen, verdict)
     found: dict[tuple[int, str, int, str], int] = {}
 
     for group in verdict.groups:
@@ -211,7 +211,7 @@ def _joined(before: Joined, seen: Observation, verdict: Verdict) -> Joined:
             if m.pod is None:
                 continue
 
-            process = (m.ordinal, m.pod.uid, m.pod.restarts, group.name)
+            process = (m.ordinal, m.pod.uid, m.pod.restart_count, group.name)
             if process in before:
                 found[process] = before[process]
                 if last is not None and group.writes_possible:
@@ -224,13 +224,13 @@ def _joined(before: Joined, seen: Observation, verdict: Verdict) -> Joined:
     return found
 
 
-def _behind(m: Member, verdict: Verdict, joined: Joined) -> bool:
+def _behind(m: Member, verdict: Health, joined: Joined) -> bool:
     """Is there a group of which it has not applied that much, or of which that is unknown?"""
     if m.pod is None or not verdict.groups:
         return True
 
     for group in verdict.groups:
-        mark = joined.get((m.ordinal, m.pod.uid, m.pod.restarts, group.name))
+        mark = joined.get((m.ordinal, m.pod.uid, m.pod.restart_count, group.name))
         view = (m.raft or {}).get(group.name)
         if mark is None or view is None or view.applied is None or view.applied < mark:
             return True

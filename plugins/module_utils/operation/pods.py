@@ -7,9 +7,9 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..cluster.dress import REQUESTS
 from ..cluster.model import Pod
-from ..cluster.names import INDEX, claim_name
+from ..cluster.names import POD_INDEX_LABEL, format_pvc_name
+from ..cluster.object_defaults import HELPER_POD_REQUESTS
 from ..server.profiles import Profile, find_server_container
 
 POD_NAME = "statefulset.kubernetes.io/pod-name"
@@ -28,12 +28,12 @@ def member_pod(set_object: Object, template: Object, revision: str, ordinal: int
     meta, spec = set_object["metadata"], set_object["spec"]
     name = f"{meta['name']}-{ordinal}"
     given = template.get("metadata") or {}
-    own = {POD_NAME: name, INDEX: str(ordinal), REVISION: revision}
+    own = {POD_NAME: name, POD_INDEX_LABEL: str(ordinal), REVISION: revision}
 
     claimed = [each["metadata"]["name"] for each in spec["volumeClaimTemplates"]]
     volumes = [each for each in template["spec"].get("volumes") or () if each["name"] not in claimed]
     for each in claimed:
-        claim = {"claimName": claim_name(meta["name"], ordinal, each)}
+        claim = {"claimName": format_pvc_name(meta["name"], ordinal, each)}
         volumes.append({"name": each, "persistentVolumeClaim": claim})
 
     return {
@@ -90,7 +90,7 @@ def brief_spec(set_object: Object, profile: Profile, own: Object, node: str, sec
     program = {
         "imagePullPolicy": member.get("imagePullPolicy", "IfNotPresent"),
         "command": [profile.binary_path, "--version"],
-        "resources": {"requests": dict(REQUESTS), "limits": {"cpu": "100m", "memory": "64Mi"}},
+        "resources": {"requests": dict(HELPER_POD_REQUESTS), "limits": {"cpu": "100m", "memory": "64Mi"}},
     }
 
     return {

@@ -4,8 +4,8 @@
 
 from __future__ import annotations
 
-from ..cluster.model import Member, Observation, SetView, Verdict
-from ..cluster.verdict import behind
+from ..cluster.evaluation import compute_max_lag
+from ..cluster.model import Health, Member, Observation, StatefulSetView
 from ..reasons import RULES
 from .model import Stability
 
@@ -14,7 +14,7 @@ AWAY = {"gone", "stopping", "starting", "silent", *STUCK}  # a member in one of 
 
 
 def state_of(
-    m: Member, sts: SetView, verdict: Verdict, memory: Stability, seen: Observation
+    m: Member, sts: StatefulSetView, verdict: Health, memory: Stability, seen: Observation
 ) -> tuple[str, str]:
     """A stable word for where a member is, and the same for people."""
     pod = m.pod
@@ -24,16 +24,16 @@ def state_of(
         return "stopping", "stops"
     if pod.revision != sts.update_revision and pod.ready:
         return "old", "on its old revision"
-    if pod.trouble:
-        return pod.trouble, f"{pod.trouble}: {pod.message}"
-    if not pod.started:
+    if pod.problem_code:
+        return pod.problem_code, f"{pod.problem_code}: {pod.message}"
+    if not pod.container_running:
         return "starting", f"{pod.phase}{f' ({pod.message})' if pod.message else ''}"
     if m.raft is None:
         return "silent", "runs, does not answer yet"
     return _raft_phase(m, verdict, memory, seen)
 
 
-def _raft_phase(m: Member, verdict: Verdict, memory: Stability, seen: Observation) -> tuple[str, str]:
+def _raft_phase(m: Member, verdict: Health, memory: Stability, seen: Observation) -> tuple[str, str]:
     groups = verdict.groups
     if not groups or any(group.leader is None for group in groups):
         return "leaderless", "waits for a leader"
@@ -41,7 +41,7 @@ def _raft_phase(m: Member, verdict: Verdict, memory: Stability, seen: Observatio
     if any(m.id not in group.voters for group in groups):
         return "joining", "joins"
     if m.ordinal in memory.behind:
-        return "catching up", f"joined, {behind(m, seen, verdict) or 0:,} entries behind"
+        return "catching up", f"joined, {compute_max_lag(m, seen, verdict) or 0:,} entries behind"
     if m.pod is None or not m.pod.ready:
         return "caught up", "caught up, not Ready yet"
     return "whole", "Ready and caught up"

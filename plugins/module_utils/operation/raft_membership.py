@@ -13,10 +13,18 @@ import typing as t
 from dataclasses import dataclass
 
 from ..cluster import names
-from ..cluster.content import differences, doubts, whole
-from ..cluster.model import Member, Observation, Reason, Verdict
-from ..cluster.raft import Limits, caught_up, empty, follows, heads, lag, majorities
-from ..cluster.verdict import without_reasons
+from ..cluster.content import find_content_differences, find_unverified_content, has_all_records
+from ..cluster.evaluation import without_reasons
+from ..cluster.model import Health, Member, Observation, Reason
+from ..cluster.raft import (
+    HealthLimits,
+    compute_lag,
+    get_leader_views,
+    has_empty_log,
+    has_quorum,
+    is_caught_up,
+    is_following_leader,
+)
 from ..reasons import get_rule
 from ..server.metrics import RaftGroupView
 from . import notes
@@ -40,9 +48,9 @@ class Membership:
     serves: bool
 
 
-def membership_of(m: Member, seen: Observation, verdict: Verdict) -> Membership:
+def membership_of(m: Member, seen: Observation, verdict: Health) -> Membership:
     """Where a member stands."""
-    leaders = heads(seen, verdict)
+    leaders = get_leader_views(seen, verdict)
     votes = set()
     known = set()
     for name, head in leaders.items():
@@ -51,51 +59,55 @@ def membership_of(m: Member, seen: Observation, verdict: Verdict) -> Membership:
         if name in votes or m.id in head.nodes:
             known.add(name)
 
-    complete = whole(m, seen) is not False and not held_up(m, verdict)
+    complete = has_all_records(m, seen) is not False and not held_up(m, verdict)
     serves = complete and _serves(m, leaders, votes, verdict)
     return Membership(m, leaders, frozenset(votes), frozenset(known), serves)
 
 
-def _serves(m: Member, heads: t.Mapping[str, RaftGroupView], votes: set[str], verdict: Verdict) -> bool:
+def _serves(m: Member, heads: t.Mapping[str, RaftGroupView], votes: set[str], verdict: Health) -> bool:
     if m.pod is None or m.pod.terminating or not m.raft or not verdict.groups:
         return False
     for group in verdict.groups:
         view = m.raft.get(group.name)
         if view is None or group.name not in votes:
             return False
-        if not follows(m.id, view, group.leader, heads[group.name]):
+        if not is_following_leader(m.id, view, group.leader, heads[group.name]):
             return False
-        if empty(view):  # what it had is lost, although it votes
+        if has_empty_log(view):  # what it had is lost, although it votes
             return False
     return True
 
 
-def held_up(m: Member, verdict: Verdict) -> bool:
+def held_up(m: Member, verdict: Health) -> bool:
     """Does it wait for a snapshot that may never end?"""
     return any(r.code == "snapshot_unfinished" and r.member == m.ordinal for r in verdict.reasons)
 
 
 def others_incomplete(ordinal: int, seen: Observation) -> list[Reason]:
     """What only another member's own replacement mends, which cannot begin before this one has ended."""
-    others = {m.ordinal for m in seen.members if m.ordinal != ordinal and whole(m, seen) is False}
-    return [reason for reason in (*differences(seen), *doubts(seen)) if reason.member in others]
+    others = {m.ordinal for m in seen.members if m.ordinal != ordinal and has_all_records(m, seen) is False}
+    return [
+        reason
+        for reason in (*find_content_differences(seen), *find_unverified_content(seen))
+        if reason.member in others
+    ]
 
 
-def others_aside(seen: Observation, verdict: Verdict) -> list[Reason]:
+def others_aside(seen: Observation, verdict: Health) -> list[Reason]:
     """The same of members whose claim is set aside, as where two of five are lost, or that are fenced."""
-    aside = {m.ordinal for m in seen.members if m.pod is None and m.claim and m.claim.terminating}
+    aside = {m.ordinal for m in seen.members if m.pod is None and m.pvc and m.pvc.terminating}
     aside |= {m.ordinal for m in seen.members if fenced(m, seen)}
     return [r for r in verdict.reasons if aside and (r.member in aside or get_rule(r.code).is_side_effect)]
 
 
-def leader(verdict: Verdict) -> int | None:
+def leader(verdict: Health) -> int | None:
     """The raft id of the one member that leads every group."""
     ids = {g.leader for g in verdict.groups}
     return ids.pop() if len(ids) == 1 else None
 
 
 def blockers(
-    membership: Membership, seen: Observation, verdict: Verdict, limits: Limits, keeps_vote: bool = False
+    membership: Membership, seen: Observation, verdict: Health, limits: HealthLimits, keeps_vote: bool = False
 ) -> tuple[Reason, ...]:
     """Everything against acting on this member now; nothing is a go.
 
@@ -107,8 +119,8 @@ def blockers(
         if shared or reason.code in ("split_brain", "asleep"):
             found.append(reason)
 
-    if not seen.claims_known:
-        found += seen.unknown
+    if not seen.pvcs_readable:
+        found += seen.read_errors
     if not verdict.groups:
         found += verdict.reasons[:1]
 
@@ -120,20 +132,20 @@ def blockers(
 
 def fenced(m: Member, seen: Observation) -> bool:
     """Is it the member that the playbook ``fence`` keeps from starting?"""
-    note = notes.read(notes.Held, seen.set.annotations if seen.set else {}, names.FENCED)
+    note = notes.read(notes.Held, seen.sts.annotations if seen.sts else {}, names.FENCED_ANNOTATION)
     return note is not None and note.ordinal == m.ordinal
 
 
 def _readers(m: Member, seen: Observation) -> t.Iterator[Reason]:
     """Who only reads its volume harms no data, and keeps Kubernetes from taking the claim away."""
-    fence = names.fence_pod(seen.set.name) if seen.set else ""
-    for mount in m.claim.mounts if m.claim else ():
-        if mount.reads and mount.ordinal != m.ordinal and mount.pod != fence:
+    fence = names.fence_pod_name(seen.sts.name) if seen.sts else ""
+    for mount in m.pvc.mounts if m.pvc else ():
+        if mount.read_only and mount.ordinal != m.ordinal and mount.pod != fence:
             text = f"pod {mount.pod} reads the volume of member {m.ordinal}: its claim cannot go meanwhile"
             yield Reason("claim_shared", text, m.ordinal)
 
 
-def _quorum(membership: Membership, verdict: Verdict) -> t.Iterator[Reason]:
+def _quorum(membership: Membership, verdict: Health) -> t.Iterator[Reason]:
     ordinal = membership.member.ordinal
     for group in verdict.groups:
         if group.leader is None:
@@ -158,7 +170,7 @@ def _quorum(membership: Membership, verdict: Verdict) -> t.Iterator[Reason]:
             yield Reason("membership_changing", text, group=group.name)
 
 
-def _followers(membership: Membership, seen: Observation, limits: Limits) -> t.Iterator[Reason]:
+def _followers(membership: Membership, seen: Observation, limits: HealthLimits) -> t.Iterator[Reason]:
     """A majority must follow without it; one that lacks records follows as well as any."""
     m = membership.member
     others = [other for other in seen.members if other.ordinal != m.ordinal and other.raft]
@@ -167,28 +179,28 @@ def _followers(membership: Membership, seen: Observation, limits: Limits) -> t.I
         following = set()
         for other in others:
             view = (other.raft or {}).get(name)
-            if caught_up(other.id, view, head.id, head, limits):
+            if is_caught_up(other.id, view, head.id, head, limits):
                 following.add(other.id)
 
-        if not majorities(head.voters, following):
+        if not has_quorum(head.voters, following):
             text = f"member {m.ordinal} cannot be done without: only {sorted(following)} follow in {name}"
             yield Reason("would_break_quorum", text, m.ordinal, name)
 
 
-def _needed(membership: Membership, verdict: Verdict) -> t.Iterator[Reason]:
+def _needed(membership: Membership, verdict: Health) -> t.Iterator[Reason]:
     """Why the others could not do without it. That no node would take it again says nothing here: that is
     mostly about its volume, and it gets another.
     """
     ordinal = membership.member.ordinal
     if any(group.leader is None for group in verdict.groups):
         return
-    for restart in verdict.restarts:
-        if restart.ordinal == ordinal and not restart.ok and restart.code != "nowhere_to_go":
+    for restart in verdict.restart_safety:
+        if restart.ordinal == ordinal and not restart.is_safe and restart.code != "nowhere_to_go":
             text = f"member {ordinal} cannot be done without: {restart.reason}"
             yield Reason("would_break_quorum", text, ordinal)
 
 
-def join_blockers(membership: Membership, verdict: Verdict) -> t.Iterator[Reason]:
+def join_blockers(membership: Membership, verdict: Health) -> t.Iterator[Reason]:
     """Joining and leaving go group by group on the member that is asked, and stay half done at the first
     group that it does not lead.
     """
@@ -208,7 +220,7 @@ def join_blockers(membership: Membership, verdict: Verdict) -> t.Iterator[Reason
         yield Reason("join_blocked", text)
 
 
-def stalled_join(membership: Membership, limits: Limits, taken_in: bool = False) -> str:
+def stalled_join(membership: Membership, limits: HealthLimits, taken_in: bool = False) -> str:
     """How a new member's join has stopped, if it looks so; one that is still being filled is on its way.
 
     ``STALLED``: some group has taken it and another has not made a voter of it. ``OUTSIDE``: it has data,
@@ -217,17 +229,17 @@ def stalled_join(membership: Membership, limits: Limits, taken_in: bool = False)
     """
     m = membership.member
     heads = membership.heads
-    if m.pod is None or not m.pod.started or m.raft is None or not heads:
+    if m.pod is None or not m.pod.container_running or m.raft is None or not heads:
         return ""
 
     for name in membership.known - membership.votes:
-        entries = lag(m.raft.get(name), heads[name])
+        entries = compute_lag(m.raft.get(name), heads[name])
         if entries is None or entries > limits.max_lag:
             return ""
 
     if membership.known:
         return STALLED if membership.votes != heads.keys() else ""
-    if taken_in and all(map(empty, m.raft.values())):
+    if taken_in and all(map(has_empty_log, m.raft.values())):
         return WAITING
     return OUTSIDE if any(view.voters or view.applied for view in m.raft.values()) else ""
 
@@ -244,7 +256,7 @@ def address(membership: Membership, seen: Observation) -> str:
         if m.id in known:
             return known[m.id]
 
-    name = seen.set.name if seen.set else ""
+    name = seen.sts.name if seen.sts else ""
     for known in nodes:
         for other in seen.members:
             pod = f"{name}-{other.ordinal}"
@@ -254,6 +266,6 @@ def address(membership: Membership, seen: Observation) -> str:
     return ""
 
 
-def without_own(verdict: Verdict) -> Verdict:
+def without_own(verdict: Health) -> Health:
     """The verdict without what the replacement itself says, and operations that may wait for it."""
     return without_reasons(verdict, ("replacement_unfinished", "scale_unfinished", "member_fenced"))

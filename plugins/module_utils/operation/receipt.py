@@ -11,8 +11,8 @@ import typing as t
 from dataclasses import asdict, dataclass, field, replace
 from datetime import datetime
 
-from ..cluster.model import Observation, Reason, Verdict
-from ..cluster.raft import heads
+from ..cluster.model import Health, Observation, Reason
+from ..cluster.raft import get_leader_views
 from ..compat import UTC
 from ..redact import Redactor
 
@@ -119,9 +119,9 @@ class Receipt:
     clients_feel: str = ""  # what a leader's turn costs clients beyond what the writer measured
 
 
-def groups(seen: Observation, verdict: Verdict) -> dict[str, GroupFacts]:
+def groups(seen: Observation, verdict: Health) -> dict[str, GroupFacts]:
     """What the receipt keeps of every group at this look."""
-    leaders = heads(seen, verdict)
+    leaders = get_leader_views(seen, verdict)
     found = {}
     for group in verdict.groups:
         last = leaders[group.name].last_log if group.name in leaders else None
@@ -260,7 +260,7 @@ def _step(step: StepReceipt) -> dict[str, t.Any]:
         "before": asdict(step.before),
         "after": None if after is None else asdict(after),
         "durations": durations(step),
-        "holds": [r.row() for r in step.holds],
+        "holds": [r.to_dict() for r in step.holds],
         "elections": None if after is None else elections(step),
         "write_gap_ms": step.write_gap_ms,
         "led": list(step.led),

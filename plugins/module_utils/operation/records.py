@@ -13,7 +13,7 @@ import time
 from .. import local_files
 from ..aliases import Object
 from ..cluster.model import Reason
-from ..cluster.names import labels
+from ..cluster.names import build_selector_labels
 from ..errors import BadInput, PcError, retry_on_conflict
 from ..k8s.client import Kube
 from ..k8s.rest import FIELD_MANAGER
@@ -51,7 +51,11 @@ def store(kube: Kube, receipt: Receipt) -> str:
     def write() -> None:
         live = kube.get("ConfigMap", name, receipt.namespace)
         if live is None:
-            meta = {"name": name, "namespace": receipt.namespace, "labels": labels(receipt.name)}
+            meta = {
+                "name": name,
+                "namespace": receipt.namespace,
+                "labels": build_selector_labels(receipt.name),
+            }
             kube.create({"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": {new: text}})
             return
 

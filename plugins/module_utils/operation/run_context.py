@@ -11,7 +11,7 @@ from functools import cached_property
 from ..aliases import Log
 from ..cluster import members
 from ..cluster.observe import Observer
-from ..cluster.raft import LAG_SPEC
+from ..cluster.raft import MAX_LAG_SPEC
 from ..context import ModuleContext
 from ..errors import Refused, raise_first
 from ..k8s.client import Kube
@@ -26,7 +26,7 @@ WAIT_SPEC: dict[str, t.Any] = {
     **STABLE_SECONDS_SPEC,
     **STEP_TIMEOUT_SPEC,
     **STUCK_TIMEOUT_SPEC,
-    **LAG_SPEC,
+    **MAX_LAG_SPEC,
     "receipt_dest": {"type": "path"},
     "progress_file": {"type": "path"},
 }
@@ -78,7 +78,7 @@ class RunContext(contextlib.ExitStack):
         job = self.module
         return job.new_observer(
             measure=job.health_limits().min_free_percent > 0,
-            leaving=members.leaving,
+            leaving=members.is_about_to_terminate,
             records_installs=not job.check_mode,
         )
 

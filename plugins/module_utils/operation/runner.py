@@ -216,4 +216,4 @@ def build_stop_error(title: str, reasons: t.Sequence[Reason]) -> Refused:
     """Return the error for an operation that stopped. The first reason gives its code and message."""
     first = reasons[0]
     text = f"{title} holds: {first.code}: {first.message}"
-    return Refused(first.code, text, partial_result={"reasons": [reason.row() for reason in reasons]})
+    return Refused(first.code, text, partial_result={"reasons": [reason.to_dict() for reason in reasons]})

@@ -11,8 +11,8 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..cluster import content, history, members, views
+from ..cluster.evaluation import evaluate_health, without_reasons
 from ..cluster.model import Reason
-from ..cluster.verdict import judge, without_reasons
 from ..context import ModuleContext
 from ..errors import BadInput, Refused, Unreachable, raise_first
 from ..k8s import rest
@@ -53,16 +53,16 @@ def confirmed(job: ModuleContext) -> bool:
 
 def next_pod(kube: Kube, live: Object, profile: Profile, ordinal: int) -> Object:
     """The pod that the controller would make for an ordinal now. :raises Refused: nobody knows it."""
-    view = views.set_view(live, profile)
-    wanted = members.next_revision(ordinal, view)
-    if view.observed and wanted == view.update_revision:
+    view = views.parse_statefulset(live, profile)
+    wanted = members.predict_pod_revision(ordinal, view)
+    if view.generation_observed and wanted == view.update_revision:
         return pods.member_pod(live, live["spec"]["template"], wanted, ordinal)
 
     # Below a partition the controller too has nothing but a revision's word, whose form nobody checks.
     revisions = kube.list_objects("ControllerRevision", live["metadata"]["namespace"]).items
-    named = {each["metadata"]["name"]: each for each in history.owned(revisions, live)}
+    named = {each["metadata"]["name"]: each for each in history.list_owned_revisions(revisions, live)}
     try:
-        return pods.member_pod(live, history.template_of(named[wanted]), wanted, ordinal)
+        return pods.member_pod(live, history.get_revision_template(named[wanted]), wanted, ordinal)
     except (KeyError, TypeError, AttributeError) as exc:
         raise Refused("pause_impossible", f"revision {wanted} is gone, or has no pod template") from exc
 
@@ -85,7 +85,7 @@ class Stepper(Operation[Look]):
         self.progress = job.progress
         self.observer = self.context.observer
         self.written: list[Write] = []
-        self._pace = content.Pace()
+        self._pace = content.WriteRate()
         self._said = ""
 
     @abc.abstractmethod
@@ -114,8 +114,12 @@ class Stepper(Operation[Look]):
                 break
             look = self._look(look.roll)
 
-        if content.matters(look.seen.snapshots) and look.verdict.groups and not look.roll.pace.rates:
-            time.sleep(content.MEASURE_SECONDS)
+        if (
+            content.has_incomplete_snapshots(look.seen.snapshot_behavior)
+            and look.verdict.groups
+            and not look.roll.pace.entries_per_second
+        ):
+            time.sleep(content.MIN_RATE_SAMPLE_SECONDS)
             look = self._look(look.roll)
         self._pace = look.roll.pace
         return look
@@ -142,11 +146,11 @@ class Stepper(Operation[Look]):
         listed = _by_name(
             each for kind in ("Pod", CLAIM) for each in kube.list_objects(kind, namespace).items
         )
-        seen = self.observer.look()
-        if seen.set is None or seen.set.terminating:
+        seen = self.observer.observe()
+        if seen.sts is None or seen.sts.terminating:
             raise Refused("set_missing", f"StatefulSet {self.job.name} is being deleted")
 
-        verdict = without_reasons(judge(seen, self.goal.limits), self.own)
+        verdict = without_reasons(evaluate_health(seen, self.goal.limits), self.own)
         tracked = model.track(earlier, seen, verdict)
         look = Look(seen, verdict, live, listed, self.goal, tracked, tuple(self.written))
         roll = model.gained(earlier, tracked, steps.facts(look), wrote)
@@ -175,7 +179,9 @@ class Stepper(Operation[Look]):
     def idle(self, done: Pass[Look]) -> Pass[Look]:
         """Until a pod changes."""
         if not done.wrote:
-            self.job.kube.wait_for_change("Pod", self.job.namespace, done.state.seen.version, self.pause)
+            self.job.kube.wait_for_change(
+                "Pod", self.job.namespace, done.state.seen.pods_resource_version, self.pause
+            )
         return done
 
     def act(self, action: Write, state: Look) -> bool:
@@ -241,7 +247,7 @@ class _StepperProcedure(Procedure[Look]):
 
         lines = self.result["plan"] = self._stepper.plan(self._first)
         summary = lines[0] if lines else self._idle_summary
-        return Plan(bool(lines), {"summary": summary}, self._first.seen.budget_closed)
+        return Plan(bool(lines), {"summary": summary}, self._first.seen.evictions_blocked)
 
     def check(self) -> None:
         """Check the account's permissions, then show the plan."""

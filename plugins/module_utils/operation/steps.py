@@ -12,10 +12,10 @@ from dataclasses import dataclass, field
 
 from ..aliases import Object
 from ..cluster import members
-from ..cluster.model import Observation, Reason, SetView, Verdict
-from ..cluster.names import going, let_go, with_own_ordinals
-from ..cluster.raft import Limits
-from ..cluster.verdict import behind
+from ..cluster.evaluation import compute_max_lag
+from ..cluster.model import Health, Observation, Reason, StatefulSetView
+from ..cluster.names import apply_first_ordinal, build_finalizer_removal_patch, is_pvc_terminating
+from ..cluster.raft import HealthLimits
 from ..k8s.objects import get_owner_uids
 from ..reasons import get_rule
 from ..server.profiles import PROFILES, Profile
@@ -33,7 +33,7 @@ PLACED_SECONDS = 2.0  # for the scheduler, once nothing keeps a pod from its nod
 class Times(Timing):
     """How patiently an operation goes, in seconds, and what it takes for healthy."""
 
-    limits: Limits = field(default_factory=Limits)
+    limits: HealthLimits = field(default_factory=HealthLimits)
 
 
 @dataclass(frozen=True)
@@ -95,7 +95,7 @@ class Look:
     """One pass, and what those before it have left."""
 
     seen: Observation
-    verdict: Verdict
+    verdict: Health
     live: Object  # the StatefulSet
     objects: t.Mapping[tuple[str, str], Object]  # by kind and name: pods, claims, and what else was read
     times: Times = field(default_factory=Times)
@@ -105,12 +105,12 @@ class Look:
     @property
     def at(self) -> float:
         """Unix time of the observation."""
-        return self.seen.at
+        return self.seen.timestamp
 
     @property
-    def sts(self) -> SetView:
+    def sts(self) -> StatefulSetView:
         """The StatefulSet as the model has it."""
-        return t.cast(SetView, self.seen.set)
+        return t.cast(StatefulSetView, self.seen.sts)
 
     @property
     def namespace(self) -> str:
@@ -120,7 +120,7 @@ class Look:
     @property
     def profile(self) -> Profile:
         """The server's generation."""
-        return with_own_ordinals(PROFILES[self.seen.profile], self.live)
+        return apply_first_ordinal(PROFILES[self.seen.profile], self.live)
 
     @property
     def takes_writes(self) -> bool:
@@ -143,7 +143,7 @@ class Look:
 
     def claim(self, ordinal: int) -> Object | None:
         """The same of its claim."""
-        return self.objects.get((CLAIM, self.sts.claim(ordinal)))
+        return self.objects.get((CLAIM, self.sts.pvc_name(ordinal)))
 
     def volume(self, ordinal: int) -> Object | None:
         """What is behind that, where it was read. A claim may name any volume: that says whose it is."""
@@ -160,8 +160,8 @@ def facts(look: Look) -> t.Iterator[model.Fact]:
     step = len({each.line for each in look.written})
     yield step, look.verdict.healthy, len(look.roll.steady)
     for m in look.seen.members:
-        left = behind(m, look.seen, look.verdict) if m.ordinal in look.roll.behind else 0
-        yield step, m.ordinal, members.stage(m), (left or 0).bit_length()
+        left = compute_max_lag(m, look.seen, look.verdict) if m.ordinal in look.roll.behind else 0
+        yield step, m.ordinal, members.describe_pod_stage(m), (left or 0).bit_length()
 
 
 def patch_set(look: Look, line: str, annotations: t.Mapping[str, str | None], **spec: t.Any) -> Patch:
@@ -203,7 +203,7 @@ def remove(look: Look, live: Object | None, line: str) -> Action | None:
     """The steps by which a pod or a claim goes; None once it is gone."""
     if live is None:
         return None
-    if not going(live):
+    if not is_pvc_terminating(live):
         return Delete(line, live)
 
     code = "pod_terminating" if live["kind"] == "Pod" else "claim_terminating"
@@ -213,15 +213,15 @@ def remove(look: Look, live: Object | None, line: str) -> Action | None:
 def remove_claim(look: Look, ordinal: int) -> Action | None:
     """The same of a member's claim, whose guard goes first."""
     claim, line = look.claim(ordinal), f"{look.name(ordinal)}  its claim goes"
-    if claim and (unguarded := let_go(claim)):
+    if claim and (unguarded := build_finalizer_removal_patch(claim)):
         return Patch(line, claim, unguarded)
     return remove(look, claim, line)
 
 
 def start(look: Look, ordinals: t.Iterable[int]) -> Write | None:
     """The next pod of these members that is missing; none waits for the readiness of another."""
-    for ordinal in ordinals if look.sts.observed else ():
-        if look.pod(ordinal) is None and (claim := look.claim(ordinal)) and not going(claim):
+    for ordinal in ordinals if look.sts.generation_observed else ():
+        if look.pod(ordinal) is None and (claim := look.claim(ordinal)) and not is_pvc_terminating(claim):
             return MakePod(f"{look.name(ordinal)}  gets its pod", ordinal)
     return None
 

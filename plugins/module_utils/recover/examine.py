@@ -15,8 +15,8 @@ from ..backup import manifest, plan
 from ..backup.make import BackupRun, Copy, describe
 from ..backup.manifest import SURVIVOR, Content
 from ..cluster import members, views
-from ..cluster.model import Claim, Member
-from ..cluster.observe import NOT_STARTED
+from ..cluster.model import Member, Pvc
+from ..cluster.observe import CONTAINER_NOT_STARTED
 from ..copies import commit_index, copy
 from ..copies.copy import Opener
 from ..errors import Refused, raise_first
@@ -63,9 +63,11 @@ class Examiner:
         """:raises Refused: it cannot be copied or opened, or is of another cluster."""
         maker, look = self.maker, self.look
         m = self._member(ordinal)
-        claim = t.cast(Claim, m.claim)
+        claim = t.cast(Pvc, m.pvc)
 
-        settling = look.profile.disk_flush_delay_seconds if members.runs(look.seen, ordinal) else 0
+        settling = (
+            look.profile.disk_flush_delay_seconds if members.is_ordinal_running(look.seen, ordinal) else 0
+        )
         with copy.on_disk(maker.runner, maker.ref.named(f"sync{ordinal}"), m, settling):
             name = maker.ref.named(f"s{ordinal}")
             taken = maker.snapshots.create_and_wait_until_ready(
@@ -88,10 +90,10 @@ class Examiner:
     def _member(self, ordinal: int) -> Member:
         """Also one that the set does not have now."""
         look = self.look
-        claim = views.claim_view(t.cast(Object, look.claim(ordinal)), ordinal)
-        silent = NOT_STARTED, NOT_STARTED, None, NOT_STARTED
+        claim = views.parse_pvc(t.cast(Object, look.claim(ordinal)), ordinal)
+        silent = CONTAINER_NOT_STARTED, CONTAINER_NOT_STARTED, None, CONTAINER_NOT_STARTED
         stopped = Member(ordinal, look.profile.member_id(ordinal), None, claim, *silent)
-        return members.find(look.seen, ordinal) or stopped
+        return members.find_member(look.seen, ordinal) or stopped
 
     def _opened(self, ordinal: int, claim: str) -> Survivor:
         maker, observer = self.maker, self.maker.raft.observer

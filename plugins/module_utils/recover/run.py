@@ -81,7 +81,9 @@ def _handed_on(job: ModuleContext, plan: list[str], *then: str, **facts: t.Any) 
 
 def _being_restored(job: ModuleContext) -> str:
     """The survivor's copy whose restore has not ended. :raises Refused: that of another backup has not."""
-    backup = names.unfinished_restore(job.kube.get("ConfigMap", names.restore_note(job.name), job.namespace))
+    backup = names.get_unfinished_restore_backup(
+        job.kube.get("ConfigMap", names.restore_config_map_name(job.name), job.namespace)
+    )
     papers = Store(job.kube, job.namespace, job.name).here() if backup else []
     if backup and not any(each.id == backup and SURVIVOR in each.paper for each in papers):
         raise_first(unfinished_restore(job.kube, job.namespace, job.name))
@@ -111,7 +113,7 @@ def _without_set(job: ModuleContext) -> Object:
     }
     lost = [job.profile.first_ordinal + index for index, name in enumerate(where.claims) if name not in bound]
     if lost and stores_messages(job.profile):
-        plan += shard_loss.format_plan_lines(shard_loss.Loss(tuple(lost), unknown=True), job.name)
+        plan += shard_loss.format_plan_lines(shard_loss.MessageLoss(tuple(lost), unknown=True), job.name)
     for claim, volume in freed.items():
         patch = {"spec": build_reserve_for_pvc_patch("", job.namespace, claim)["spec"]}
         patch_owned_pv(
@@ -220,7 +222,7 @@ class Recovery(Stepper):
     def _replaced(self) -> Object:
         """Each lost member's new volume; one that was begun first."""
         job, kept, concerns = self.job, list[Object](), list[str]()
-        begun = names.replacement_under_way(self.observe(None).sts.annotations)
+        begun = names.read_unfinished_replacement(self.observe(None).sts.annotations)
         for ordinal in sorted(self.found.lost, key=lambda each: not (begun and begun.ordinal == each)):
             goal = replace(goal_of(job, ordinal, discard=True), discard_messages=True)
             replaced = after_gathering(job, [ordinal], functools.partial(replace_member, job, goal, AUTO))
@@ -278,7 +280,7 @@ class Recovery(Stepper):
     def reads(self, look: Look) -> t.Iterator[Object | None]:
         """Every volume that a member has or had, the configuration, and the network policy."""
         kube, sts = self.job.kube, look.sts
-        claims = names.claims_of(look.claims, sts.name, look.live, ())
+        claims = names.filter_cluster_pvcs(look.claims, sts.name, look.live, ())
         named = {*states.recorded(look).values(), *(each["spec"].get("volumeName") for each in claims)}
         yield from (kube.get(VOLUME, name) for name in named if name)
         yield kube.get("NetworkPolicy", sts.name, self.job.namespace)

@@ -11,7 +11,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..cluster import claim_findings, members, names
+from ..cluster import members, names, pvc_findings
 from ..cluster.model import Member, Reason
 from ..k8s.volume_specs import build_reclaim_policy_patch, build_reserve_for_pvc_patch
 from ..membership import peers, sleep
@@ -53,7 +53,7 @@ def ordinals(look: Look, asked: int | None) -> range:
 def recorded(look: Look) -> dict[str, str]:
     """Claim -> the volume on which its member was proven."""
     return {
-        name: each.volume for name, each in (claim_findings.read_claims(look.sts.annotations) or {}).items()
+        name: each.volume for name, each in (pvc_findings.read_pvc_record(look.sts.annotations) or {}).items()
     }
 
 
@@ -65,7 +65,11 @@ def damage(look: Look, every: range, named: t.Container[int]) -> Damage:
     """
     lost, released, spare = {}, {}, {}
     for ordinal in every:
-        m, claim, own = members.find(look.seen, ordinal), look.claim(ordinal), _proven_on(look, ordinal)
+        m, claim, own = (
+            members.find_member(look.seen, ordinal),
+            look.claim(ordinal),
+            _proven_on(look, ordinal),
+        )
         if ordinal in named and not (m and _answers(look, m)):
             lost[ordinal] = "it is said to be lost"
         elif own and (claim is None or (_is_for(claim, own) and _phase(claim) == "Pending")):
@@ -87,21 +91,23 @@ def _answers(look: Look, m: Member) -> bool:
 
 def _proven_on(look: Look, ordinal: int) -> Object | None:
     """The volume that is recorded for a member, where that is still there and its own."""
-    name = look.sts.claim(ordinal)
+    name = look.sts.pvc_name(ordinal)
     live = look.objects.get((steps.VOLUME, recorded(look).get(name, "")))
-    note = names.replacement_under_way(look.sts.annotations)
+    note = names.read_unfinished_replacement(look.sts.annotations)
     if live is None or (note and note.ordinal == ordinal):
         return None
 
     volume = volume_view(live)
     own = (volume.namespace, volume.claim) == (look.namespace, name)
     stays = (volume.reclaim == "Retain" or look.volume(ordinal) is live) and not volume.terminating
-    has_left = names.LEFT_RAFT in (live["metadata"].get("annotations") or {})
+    has_left = names.LEFT_RAFT_ANNOTATION in (live["metadata"].get("annotations") or {})
     return live if own and stays and not has_left else None
 
 
 def _is_for(claim: Object, volume: Object) -> bool:
-    return claim["spec"].get("volumeName") == volume["metadata"]["name"] and not names.going(claim)
+    return claim["spec"].get("volumeName") == volume["metadata"]["name"] and not names.is_pvc_terminating(
+        claim
+    )
 
 
 def _phase(claim: Object) -> str:
@@ -110,14 +116,14 @@ def _phase(claim: Object) -> str:
 
 def _by_claim(look: Look, ordinal: int) -> str:
     claim = look.claim(ordinal)
-    note = names.replacement_under_way(look.sts.annotations)
+    note = names.read_unfinished_replacement(look.sts.annotations)
     if note and note.ordinal == ordinal:
         return "its volume is being replaced"
     if claim is None:
         return "it has no claim"
     if _phase(claim) != "Bound":
         return f"its claim is {_phase(claim)}"
-    if names.going(claim) and not members.runs(look.seen, ordinal):
+    if names.is_pvc_terminating(claim) and not members.is_ordinal_running(look.seen, ordinal):
         return "its claim is being deleted"
 
     has = claim["spec"]["volumeName"]
@@ -150,20 +156,27 @@ def serves(look: Look, found: Damage) -> bool:
 def rolled_past(look: Look) -> bool:
     """Is a template on its way that has passed no gate, or a way back from one not at its end?"""
     sts = look.sts
-    if sts.annotations.get(names.STAGED) == sts.template:
-        return names.RETURNING in sts.annotations and sts.annotations.get(names.STATE) != "done"
-    return sts.observed and bool(members.outdated(look.seen, sts)) and sts.partition < sts.replicas
+    if sts.annotations.get(names.STAGED_ANNOTATION) == sts.template_hash:
+        return (
+            names.ROLLBACK_ANNOTATION in sts.annotations
+            and sts.annotations.get(names.STATE_ANNOTATION) != "done"
+        )
+    return (
+        sts.generation_observed
+        and bool(members.list_outdated_members(look.seen, sts))
+        and sts.partition < sts.replicas
+    )
 
 
 def refusals(look: Look, found: Damage) -> t.Iterator[Reason]:
     """What has to be ended first; a cluster that sleeps on all its volumes only has to wake."""
-    for reason in members.unsettled(look.sts.annotations):
+    for reason in members.check_unfinished_operations(look.sts.annotations):
         if reason.code != "asleep" or not (found.lost or found.released):
             yield reason
-    yield from look.seen.unknown
+    yield from look.seen.read_errors
     yield from (r for r in look.verdict.reasons if r.code in ("claim_shared", "no_claim_template"))
-    if "scaled in" in look.sts.deletes and (_stops_all(look, found) or not found.majority):
-        yield from claim_findings.retention(["scaled in"])
+    if "scaled in" in look.sts.pvc_deletion_triggers and (_stops_all(look, found) or not found.majority):
+        yield from pvc_findings.check_retention_policy(["scaled in"])
 
     count, listed = len(found.ordinals), len(peers.listed(look))
     if not found.survivors:
@@ -186,7 +199,7 @@ def _of_majority(look: Look, found: Damage) -> t.Iterator[Reason]:
         )
 
     for ordinal in found.survivors:
-        claim, name = look.claim(ordinal), look.sts.claim(ordinal)
+        claim, name = look.claim(ordinal), look.sts.pvc_name(ordinal)
         if claim and not look.pod(ordinal) and name not in recorded(look) and not data_note.read(claim):
             yield Reason("claim_unknown", f"nothing says that {name} has its member's data", ordinal)
 
@@ -248,7 +261,7 @@ def decide(look: Look, found: Damage, named: t.Container[int]) -> Action:
     if not found.majority:
         return Done("every volume that is left has its claim")
 
-    note = names.replacement_under_way(look.sts.annotations)
+    note = names.read_unfinished_replacement(look.sts.annotations)
     for ordinal in found.lost:
         if not (note and note.ordinal == ordinal) and (aside := _set_aside(look, ordinal)):
             return aside
@@ -258,7 +271,7 @@ def decide(look: Look, found: Damage, named: t.Container[int]) -> Action:
 def _claim(look: Look, ordinal: int, **meta: t.Any) -> Object:
     templates = {each["metadata"]["name"]: each for each in look.live["spec"]["volumeClaimTemplates"]}
     return pods.member_claim(
-        look.live, templates[look.sts.claim_template], {"name": look.sts.claim(ordinal), **meta}
+        look.live, templates[look.sts.pvc_template], {"name": look.sts.pvc_name(ordinal), **meta}
     )
 
 
@@ -275,7 +288,7 @@ def _keep(look: Look, ordinal: int) -> Patch | None:
 
 def _bind(look: Look, ordinal: int) -> Action | None:
     """The steps by which a member gets its own volume back; None once it has it."""
-    volume, there, claim = _proven_on(look, ordinal), look.claim(ordinal), look.sts.claim(ordinal)
+    volume, there, claim = _proven_on(look, ordinal), look.claim(ordinal), look.sts.pvc_name(ordinal)
     if volume is None:
         return Hold.of(Reason("changed_meanwhile", f"the volume of {claim} is gone", ordinal))
 
@@ -301,17 +314,17 @@ def _set_aside(look: Look, ordinal: int) -> Action | None:
     name, claim = look.name(ordinal), look.claim(ordinal)
     held = f"{name}  is kept from starting"
     if claim is None:
-        return Create(held, _claim(look, ordinal, finalizers=[names.HOLD]))
+        return Create(held, _claim(look, ordinal, finalizers=[names.REPLACING_FINALIZER]))
     if kept := _keep(look, ordinal):
         return kept
 
     finalizers = claim["metadata"].get("finalizers") or []
-    if not names.going(claim):
-        hold = {"metadata": {"finalizers": [*finalizers, names.HOLD]}}
-        return Delete(held, claim) if names.HOLD in finalizers else Patch(held, claim, hold)
+    if not names.is_pvc_terminating(claim):
+        hold = {"metadata": {"finalizers": [*finalizers, names.REPLACING_FINALIZER]}}
+        return Delete(held, claim) if names.REPLACING_FINALIZER in finalizers else Patch(held, claim, hold)
 
     stops = steps.remove(look, look.pod(ordinal), f"{name}  stops")
-    return stops or (None if names.held(finalizers) else steps.remove(look, claim, held))
+    return stops or (None if names.has_collection_finalizer(finalizers) else steps.remove(look, claim, held))
 
 
 def _start(look: Look, found: Damage) -> Action | None:
@@ -322,9 +335,13 @@ def _start(look: Look, found: Damage) -> Action | None:
                 Reason("changed_meanwhile", f"member {ordinal} has lost its volume too: {why}", ordinal)
             )
 
-    if [m.ordinal for m in look.seen.members] != list(every) or names.ASLEEP in look.sts.annotations:
+    if [m.ordinal for m in look.seen.members] != list(
+        every
+    ) or names.HIBERNATION_ANNOTATION in look.sts.annotations:
         size = sleep.ordinals_from(every.start, len(every))
-        return steps.patch_set(look, f"the set has {len(every)} members again", {names.ASLEEP: None}, **size)
+        return steps.patch_set(
+            look, f"the set has {len(every)} members again", {names.HIBERNATION_ANNOTATION: None}, **size
+        )
     if first := steps.start(look, found.survivors):
         return first
     if not found.lost:

@@ -12,7 +12,7 @@ import typing as t
 
 from ..aliases import Object
 from ..backup.manifest import recorded
-from ..cluster.content import was_filled
+from ..cluster.content import has_installed_leader_snapshot
 from ..errors import Refused
 from ..server.content import RecordDigest, count_missing_keys, count_records_in_digest
 from ..server.metrics import RaftGroupView
@@ -86,7 +86,9 @@ def choose(survivors: t.Sequence[Survivor], backup: Object | None, profile: Prof
 
 def _worse(survivor: Survivor, backup: Object | None, profile: Profile) -> str:
     for name, view in sorted(survivor.groups.items()):
-        if profile.raft_snapshots.completeness == SNAPSHOT_EMPTY and was_filled(view, profile.raft_snapshots):
+        if profile.raft_snapshots.completeness == SNAPSHOT_EMPTY and has_installed_leader_snapshot(
+            view, profile.raft_snapshots
+        ):
             return f"was filled by a snapshot in {name}, which brings nothing on this server"
         if backup and (view.last_log or 0) < (fence := backup["fence"].get(name, 0)):
             return f"ends at entry {view.last_log} of {name}, and backup {backup['id']} has {fence}"

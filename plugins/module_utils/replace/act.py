@@ -9,13 +9,21 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
+from ..cluster import evaluation as cluster_verdict
 from ..cluster import members, names, shard_loss
-from ..cluster import verdict as cluster_verdict
-from ..cluster.content import Pace
-from ..cluster.model import Claim, Member, Observation, Reason
-from ..cluster.names import DONE, GUARD, HELD, HOLD, RELEASED, SEEDED, ReplacementNote
+from ..cluster.content import WriteRate
+from ..cluster.model import Member, Observation, Pvc, Reason
+from ..cluster.names import (
+    GUARD_FINALIZER,
+    PHASE_DONE,
+    PHASE_HELD,
+    PHASE_RELEASED,
+    PHASE_SEEDED,
+    REPLACING_FINALIZER,
+    ReplacementRecord,
+)
 from ..cluster.observe import Observer
-from ..cluster.shard_loss import Loss
+from ..cluster.shard_loss import MessageLoss
 from ..cluster.shard_survey import survey_shards
 from ..copies.copy import UNWRITTEN
 from ..copies.file_clone import FileCopier, bytes_to_copy
@@ -68,7 +76,7 @@ class Replacement(Operation[State]):
     copier: VolumeCopier
     goal: Goal
     fill: str = seed.AUTO
-    pace: Pace = field(default_factory=Pace)  # as it was measured for the plan
+    pace: WriteRate = field(default_factory=WriteRate)  # as it was measured for the plan
     held: int | None = None  # the source for which this run has made a hold
     reported: Reported = field(default_factory=Reported)
     refused: str = ""  # the words of a leader that has refused the last call, or of the silence after it
@@ -91,25 +99,30 @@ class Replacement(Operation[State]):
 
     def look(self, memory: Memory, wrote: bool = False, refused: str = "") -> State:
         """One look, judged and remembered."""
-        seen = self.observer.look()
-        verdict = without_own(cluster_verdict.judge(seen, self.goal.limits))
-        m = members.find(seen, self.goal.ordinal)
-        note = names.read_replacement(seen.set.annotations) if seen.set else None
+        seen = self.observer.observe()
+        verdict = without_own(cluster_verdict.evaluate_health(seen, self.goal.limits))
+        m = members.find_member(seen, self.goal.ordinal)
+        note = names.read_replacement(seen.sts.annotations) if seen.sts else None
         look = State(
             seen,
             verdict,
-            self._volume(m.claim.volume if m and m.claim else ""),
+            self._volume(m.pvc.volume if m and m.pvc else ""),
             memory,
             self._volume(note.seed if note else ""),
             self.holder.hold() if note and note.source is not None else None,
         )
 
         stopped = m is not None and m.pod is None and messages.can_stay_stopped(m)
-        if m and stopped and note and (note.ordinal, note.phase, note.source) == (m.ordinal, HELD, None):
+        if (
+            m
+            and stopped
+            and note
+            and (note.ordinal, note.phase, note.source) == (m.ordinal, PHASE_HELD, None)
+        ):
             look = replace(look, placement=survey_shards(self.observer, seen, [m.id]))
 
         by_copy = self._by_copy(look)
-        goes_on = memory.roll.at is None and note is not None and note.by_copy and note.phase != DONE
+        goes_on = memory.roll.at is None and note is not None and note.by_copy and note.phase != PHASE_DONE
         if (by_copy and not self.goal.by_copy) or goes_on:
             sizes = [bytes_to_copy(self.copier, source) for source in self._sources(look)]
             self.goal = replace(self.goal, file_bytes=max(filter(None, sizes), default=None))
@@ -138,7 +151,7 @@ class Replacement(Operation[State]):
 
     def _sources(self, look: State) -> list[Member]:
         """Whose volume may be copied."""
-        others = [m for m in look.seen.members if m.ordinal != self.goal.ordinal and m.claim]
+        others = [m for m in look.seen.members if m.ordinal != self.goal.ordinal and m.pvc]
         return [m for m in others if self.goal.source in (None, m.ordinal)]
 
     def _small(self, look: State, m: Member) -> bool:
@@ -169,7 +182,9 @@ class Replacement(Operation[State]):
     def idle(self, done: Pass[State]) -> Pass[State]:
         """Until a pod changes."""
         if not done.wrote:
-            self.kube.wait_for_change("Pod", self.observer.namespace, done.state.seen.version, LOOK_SECONDS)
+            self.kube.wait_for_change(
+                "Pod", self.observer.namespace, done.state.seen.pods_resource_version, LOOK_SECONDS
+            )
         return done
 
     def act(self, action: Action, state: State) -> bool:
@@ -212,10 +227,10 @@ class Replacement(Operation[State]):
         else:
             made = self._copy_serving(action.source, look, note)
 
-        seeded = note._replace(phase=SEEDED, seed=made.volume, marks=made.marks, seeds=note.seeds + 1)
+        seeded = note._replace(phase=PHASE_SEEDED, seed=made.volume, marks=made.marks, seeds=note.seeds + 1)
         self._note(note, seeded)
 
-    def _copy_serving(self, source: Member, look: State, note: ReplacementNote) -> Seed:
+    def _copy_serving(self, source: Member, look: State, note: ReplacementRecord) -> Seed:
         try:
             return self.copier.make(source, look, note)
         except Refused as failed:
@@ -224,7 +239,7 @@ class Replacement(Operation[State]):
                 failed.hint = way_out.message
             raise
 
-    def _copy_stopped(self, action: CopyVolume, look: State, note: ReplacementNote) -> Seed:
+    def _copy_stopped(self, action: CopyVolume, look: State, note: ReplacementRecord) -> Seed:
         """The source is still held when this is back."""
         source = action.source
         by_files = self.goal.file_bytes is not None
@@ -236,7 +251,7 @@ class Replacement(Operation[State]):
         self._note(note, note._replace(source=source.ordinal))
         self.held = source.ordinal
         hold = self.holder.begin(source, action.hold_seconds)
-        pod = pause.pod_to_stop(source, replace(look, seen=self.observer.look()))
+        pod = pause.pod_to_stop(source, replace(look, seen=self.observer.observe()))
         self.copier.waiter.check()
         self.goal = replace(self.goal, pause_seconds=0)  # it was allowed once
         self.holder.renew(source.ordinal, pod)
@@ -257,9 +272,9 @@ class Replacement(Operation[State]):
 
     def _member(self, look: State) -> Member:
         """The one that an action was decided on."""
-        return t.cast(Member, members.find(look.seen, self.goal.ordinal))
+        return t.cast(Member, members.find_member(look.seen, self.goal.ordinal))
 
-    def _note(self, before: ReplacementNote, said: ReplacementNote) -> None:
+    def _note(self, before: ReplacementRecord, said: ReplacementRecord) -> None:
         """Write the note after something that has lasted: the set has another version after every change of
         its status.
 
@@ -271,20 +286,20 @@ class Replacement(Operation[State]):
         if now != before:
             raise Conflict("the note of this replacement was changed by somebody")
 
-        patch = names.replacement_patch(meta["resourceVersion"], said)
+        patch = names.build_replacement_patch(meta["resourceVersion"], said)
         self.kube.merge_patch("StatefulSet", self.observer.namespace, self.observer.name, patch)
 
     def _write(self, action: Action, look: State, dry_run: bool) -> None:
         """One write to Kubernetes, under the version or the UID that was looked at."""
         kube = self.kube
         namespace = self.observer.namespace
-        sts = look.seen.set
+        sts = look.seen.sts
 
         if isinstance(action, WriteNote) and sts is not None:
             patch = steps.note_patch(sts, action.note, look.seen.members)
             kube.merge_patch("StatefulSet", namespace, sts.name, patch, dry_run)
         elif isinstance(action, Keep):
-            owner = t.cast(Claim, self._member(look).claim)
+            owner = t.cast(Pvc, self._member(look).pvc)
             ours = make_claim_ref_matcher(ClaimRef(namespace, owner.name, owner.uid))
             patch = build_reclaim_policy_patch("Retain", action.volume.version)
             patch_owned_pv(kube, action.name, patch, ours, dry_run)
@@ -338,11 +353,11 @@ class Replacement(Operation[State]):
         if case is None or (case.note and case.note.source is not None):
             return []
         m = case.membership.member
-        released = case.note is not None and case.note.phase == RELEASED
+        released = case.note is not None and case.note.phase == PHASE_RELEASED
 
         begun = steps.begun(m, look, self.goal)
         trials: list[Action] = [WriteNote(begun)]
-        claim = m.claim
+        claim = m.pvc
         volume = look.volume
         if claim and not released:
             if isinstance(volume, Volume) and volume.reclaim != "Retain":
@@ -354,8 +369,8 @@ class Replacement(Operation[State]):
                 trials.append(Stop(m.pod))
 
         refusals = [_tried(self._write, action, look, True) for action in trials]
-        note = names.replacement_under_way(case.sts.annotations) or begun
-        if note.by_copy and note.phase == HELD:
+        note = names.read_unfinished_replacement(case.sts.annotations) or begun
+        if note.by_copy and note.phase == PHASE_HELD:
             refusals += self._rehearse_copy(look, m)
         return [refused for refused in refusals if refused is not None]
 
@@ -370,7 +385,7 @@ class Replacement(Operation[State]):
             yield _tried(self.holder.rehearse, sources[0])
 
 
-def find_message_loss(observer: Observer, seen: Observation, m: Member) -> Loss:
+def find_message_loss(observer: Observer, seen: Observation, m: Member) -> MessageLoss:
     """Return which messages are lost if this member gets a new volume."""
     placement = survey_shards(observer, seen, [m.id])
     has_failover = has_shard_failover(observer.kube, observer.profile, observer.namespace, observer.name)
@@ -378,10 +393,10 @@ def find_message_loss(observer: Observer, seen: Observation, m: Member) -> Loss:
     return shard_loss.find_replacement_loss(placement, {m.id: m.ordinal}, hands_over)
 
 
-def _begins_round(note: ReplacementNote | None, state: State) -> bool:
+def _begins_round(note: ReplacementRecord | None, state: State) -> bool:
     """Return whether writing this note starts the replacement of a volume that was not given up before."""
-    before = names.replacement_under_way(state.seen.set.annotations) if state.seen.set else None
-    return note is not None and note.phase == HELD and (before is None or note.rounds > before.rounds)
+    before = names.read_unfinished_replacement(state.seen.sts.annotations) if state.seen.sts else None
+    return note is not None and note.phase == PHASE_HELD and (before is None or note.rounds > before.rounds)
 
 
 def _tried(rehearsal: t.Callable[..., None], *given: t.Any) -> Refused | None:
@@ -396,13 +411,13 @@ def _tried(rehearsal: t.Callable[..., None], *given: t.Any) -> Refused | None:
     return None
 
 
-def _finalizers(claim: Claim, hold: bool) -> Object:
+def _finalizers(claim: Pvc, hold: bool) -> Object:
     """The patch that adds ours, or takes it away, from a claim in deletion together with its guard."""
-    ours = {HOLD, GUARD} if claim.terminating and not hold else {HOLD}
+    ours = {REPLACING_FINALIZER, GUARD_FINALIZER} if claim.terminating and not hold else {REPLACING_FINALIZER}
     left = [finalizer for finalizer in claim.finalizers if finalizer not in ours]
     if hold:
-        left.append(HOLD)
-    return {"metadata": {"resourceVersion": claim.version, "finalizers": left or None}}
+        left.append(REPLACING_FINALIZER)
+    return {"metadata": {"resourceVersion": claim.resource_version, "finalizers": left or None}}
 
 
 def _object(kind: str, namespace: str, name: str, uid: str) -> Object:

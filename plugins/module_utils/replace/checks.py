@@ -10,8 +10,15 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import names
-from ..cluster.model import Claim, Reason
-from ..cluster.names import HELD, HOLD, LEFT, RELEASED, SEEDED, ReplacementNote
+from ..cluster.model import Pvc, Reason
+from ..cluster.names import (
+    PHASE_HELD,
+    PHASE_LEFT,
+    PHASE_RELEASED,
+    PHASE_SEEDED,
+    REPLACING_FINALIZER,
+    ReplacementRecord,
+)
 from ..errors import Refused
 from ..k8s.volume_commands import format_delete_pv_command
 from ..operation import raft_membership
@@ -31,7 +38,7 @@ def refusals(look: State, goal: Goal, live: Object | None) -> list[Refused]:
 
 
 def _against(look: State, goal: Goal, live: Object | None) -> list[Reason]:
-    if look.seen.set is None or live is None:
+    if look.seen.sts is None or live is None:
         return [Reason("set_missing", "the StatefulSet does not exist")]
     case = decide.case_of(look, goal)
     if case is None:
@@ -46,7 +53,7 @@ def _against(look: State, goal: Goal, live: Object | None) -> list[Reason]:
         )
         return [Reason("no_claim_template", text)]
 
-    note = names.replacement_under_way(case.sts.annotations)
+    note = names.read_unfinished_replacement(case.sts.annotations)
     if note and note.ordinal != goal.ordinal:
         return [decide.unfinished(note)]
 
@@ -62,7 +69,7 @@ def _against(look: State, goal: Goal, live: Object | None) -> list[Reason]:
         found = [r for r in against if not get_rule(r.code).is_transient]  # an election is waited for
         if note.by_copy:
             found += seed.source_blockers(look, goal)
-        if note.by_copy and note.phase == HELD and goal.file_bytes is not None:
+        if note.by_copy and note.phase == PHASE_HELD and goal.file_bytes is not None:
             found += pause.blockers(look, goal)
     if isinstance(look.volume, Reason):
         found.append(look.volume)
@@ -83,14 +90,14 @@ def plan(look: State, goal: Goal) -> list[Object]:
 
     membership = case.membership
     m = membership.member
-    note = names.replacement_under_way(case.sts.annotations) or begun(m, look, goal)
+    note = names.read_unfinished_replacement(case.sts.annotations) or begun(m, look, goal)
     name = f"{case.sts.name}-{goal.ordinal}"
     voting = bool(membership.votes) or not membership.heads  # nobody denies it while nobody leads
     copied = note.by_copy and voting
 
     steps: list[Object] = []
-    if note.phase == HELD:
-        steps += _aside(m.claim, look.volume)
+    if note.phase == PHASE_HELD:
+        steps += _aside(m.pvc, look.volume)
         if m.pod:
             steps.append({"step": "stop", "object": name})
         if copied:
@@ -99,13 +106,13 @@ def plan(look: State, goal: Goal) -> list[Object]:
             steps.append({"step": "copy", "object": name, "why": why or "it was asked for"})
         elif membership.votes:
             steps.append({"step": "leave", "object": name, "groups": sorted(membership.votes)})
-    if note.phase in (HELD, LEFT, SEEDED):
-        steps.append({"step": "release", "object": m.claim.name if m.claim else ""})
+    if note.phase in (PHASE_HELD, PHASE_LEFT, PHASE_SEEDED):
+        steps.append({"step": "release", "object": m.pvc.name if m.pvc else ""})
 
     if copied:
         steps.append({"step": "start", "object": name})
         return steps
-    joined = membership.votes if note.phase == RELEASED else frozenset()
+    joined = membership.votes if note.phase == PHASE_RELEASED else frozenset()
     steps.append({"step": "join", "object": name, "groups": sorted(membership.heads.keys() - joined)})
     return steps
 
@@ -125,7 +132,7 @@ def _pause(look: State, goal: Goal) -> list[Object]:
     ]
 
 
-def _aside(claim: Claim | None, volume: Volume | Reason | None) -> list[Object]:
+def _aside(claim: Pvc | None, volume: Volume | Reason | None) -> list[Object]:
     if claim is None:
         return []
 
@@ -133,13 +140,13 @@ def _aside(claim: Claim | None, volume: Volume | Reason | None) -> list[Object]:
     if isinstance(volume, Volume) and volume.reclaim != "Retain":
         steps.append({"step": "keep", "object": claim.volume})
     if not claim.terminating:
-        if HOLD not in claim.finalizers:
+        if REPLACING_FINALIZER not in claim.finalizers:
             steps.append({"step": "hold", "object": claim.name})
         steps.append({"step": "delete", "object": claim.name})
     return steps
 
 
-def kept(note: ReplacementNote | None, before: t.Iterable[str] = ()) -> list[Object]:
+def kept(note: ReplacementRecord | None, before: t.Iterable[str] = ()) -> list[Object]:
     """The volumes that stay, each with the command that removes it together with its data.
 
     :param before: what earlier replacements have left.

@@ -12,10 +12,10 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ..aliases import Object
-from ..cluster import content, members, names, places
-from ..cluster.model import Member, Observation, Pod, Reason, Verdict
-from ..cluster.places import out_of_service
-from ..cluster.raft import Limits
+from ..cluster import content, members, names, scheduling
+from ..cluster.model import Health, Member, Observation, Pod, Reason
+from ..cluster.raft import HealthLimits
+from ..cluster.scheduling import is_out_of_service
 from ..nodes.drain import Surroundings
 from ..operation import model
 from ..operation.model import Hold, Stability, Wait
@@ -32,7 +32,7 @@ class Goal(Timing):
 
     ordinal: int
     node: str
-    limits: Limits = field(default_factory=Limits)
+    limits: HealthLimits = field(default_factory=HealthLimits)
     discard: bool = False  # its volume is given up, whoever reaches it
 
 
@@ -41,7 +41,7 @@ class State:
     """One look, and what those before it have left."""
 
     seen: Observation
-    verdict: Verdict
+    verdict: Health
     around: Surroundings
     template: Object  # of the members' pods
     roll: Stability = field(default_factory=Stability)
@@ -50,7 +50,7 @@ class State:
     @property
     def at(self) -> float:
         """Unix time of the observation."""
-        return self.seen.at
+        return self.seen.timestamp
 
 
 @dataclass(frozen=True)
@@ -84,7 +84,7 @@ def refusal(look: State, goal: Goal) -> Reason | None:
 def _against(look: State, goal: Goal) -> Reason | None:
     """Why the word that the node is off is not acted on."""
     node = look.around.nodes.get(goal.node)
-    m = members.find(look.seen, goal.ordinal)
+    m = members.find_member(look.seen, goal.ordinal)
     if m is None:
         return Reason("ordinal_unknown", f"there is no member {goal.ordinal}")
     if node and _reports(node):
@@ -94,9 +94,9 @@ def _against(look: State, goal: Goal) -> Reason | None:
     for each in there:
         if _lives(each):
             return Reason("node_alive", f"member {each.ordinal} answers from node {goal.node}", each.ordinal)
-        if each.raft_error.reason in UNASKED and not out_of_service(node):
+        if each.raft_error.reason in UNASKED and not is_out_of_service(node):
             return Reason(each.raft_error.reason, each.raft_error.detail, each.ordinal)
-    if m not in there and not out_of_service(node):
+    if m not in there and not is_out_of_service(node):
         return Reason("not_its_node", f"member {m.ordinal} is not on node {goal.node}", m.ordinal)
     return None
 
@@ -119,9 +119,9 @@ def keeps_volume(look: State, goal: Goal) -> bool:
     if volume is None or goal.discard:
         return False
     others = [
-        node for name, node in look.around.nodes.items() if name != goal.node and not out_of_service(node)
+        node for name, node in look.around.nodes.items() if name != goal.node and not is_out_of_service(node)
     ]
-    return any(places.reaches(node, volume) for node in others)
+    return any(scheduling.can_mount_volume(node, volume) for node in others)
 
 
 def _nowhere(look: State, goal: Goal) -> Reason | None:
@@ -130,7 +130,8 @@ def _nowhere(look: State, goal: Goal) -> Reason | None:
 
     def has_place(volume: Object | None) -> bool:
         return bool(
-            set(places.open_to(look.template, volume, look.around.nodes.values(), taken)) - {goal.node}
+            set(scheduling.list_schedulable_nodes(look.template, volume, look.around.nodes.values(), taken))
+            - {goal.node}
         )
 
     text = f"no other node would take member {goal.ordinal}"
@@ -143,10 +144,16 @@ def _nowhere(look: State, goal: Goal) -> Reason | None:
 
 def plan(look: State, goal: Goal, member: str) -> list[Object]:
     """The steps that are still to be taken. :param member: its pod's name."""
-    steps = [] if out_of_service(look.around.nodes[goal.node]) else [{"step": "taint", "object": goal.node}]
+    steps = (
+        [] if is_out_of_service(look.around.nodes[goal.node]) else [{"step": "taint", "object": goal.node}]
+    )
     if not keeps_volume(look, goal):
         return [*steps, {"step": "replace", "object": member}]
-    return steps if members.serving(look.seen, goal.ordinal) else [*steps, {"step": "move", "object": member}]
+    return (
+        steps
+        if members.is_ordinal_serving(look.seen, goal.ordinal)
+        else [*steps, {"step": "move", "object": member}]
+    )
 
 
 def decide(look: State, goal: Goal) -> Taint | Evict | Done | Wait | Hold:
@@ -155,16 +162,16 @@ def decide(look: State, goal: Goal) -> Taint | Evict | Done | Wait | Hold:
         return Hold.of(reason)
 
     node = look.around.nodes.get(goal.node)
-    if node and not out_of_service(node):
+    if node and not is_out_of_service(node):
         if look.watched < SILENCE:
             return Wait((Reason("node_not_ready", f"node {goal.node} is watched for a sign of life"),))
         return model.barred(look.roll.gain, goal.step_timeout + SILENCE) or Taint(node)
 
-    m = t.cast(Member, members.find(look.seen, goal.ordinal))
+    m = t.cast(Member, members.find_member(look.seen, goal.ordinal))
     if m.pod and m.pod.node == goal.node:
         return _going(m.pod, look, goal)
 
-    note = names.replacement_under_way(look.seen.set.annotations) if look.seen.set else None
+    note = names.read_unfinished_replacement(look.seen.sts.annotations) if look.seen.sts else None
     if goal.discard or (note and note.ordinal == m.ordinal):
         return Done(moved=False)
     return _coming(m, look, goal) if keeps_volume(look, goal) else _stranded(m, look, goal)
@@ -179,7 +186,7 @@ def _going(pod: Pod, look: State, goal: Goal) -> Evict | Wait | Hold:
 
 def _stranded(m: Member, look: State, goal: Goal) -> Done | Wait | Hold:
     """No node reaches its volume; a pod is in no trouble while an autoscaler says that it brings one."""
-    if look.roll.gain.waited >= SILENCE and (m.pod is None or m.pod.trouble):
+    if look.roll.gain.waited >= SILENCE and (m.pod is None or m.pod.problem_code):
         return Done(moved=False)
     text = f"a node may yet be added that reaches the volume of member {m.ordinal}"
     return model.patiently(
@@ -190,7 +197,7 @@ def _stranded(m: Member, look: State, goal: Goal) -> Done | Wait | Hold:
 def _coming(m: Member, look: State, goal: Goal) -> Done | Wait | Hold:
     """It starts elsewhere; after a long absence it may lack records for good."""
     own = [reason for reason in look.verdict.reasons if reason.member == goal.ordinal]
-    if m.ordinal not in look.roll.behind and content.whole(m, look.seen) is False:
+    if m.ordinal not in look.roll.behind and content.has_all_records(m, look.seen) is False:
         return Done(moved=False)
     if goal.ordinal not in look.roll.steady:
         behind = Reason("not_caught_up", f"member {goal.ordinal} is not yet caught up", goal.ordinal)
@@ -204,5 +211,8 @@ def _coming(m: Member, look: State, goal: Goal) -> Done | Wait | Hold:
 
 def facts(look: State, goal: Goal) -> t.Iterator[model.Fact]:
     """How far it is."""
-    yield "node", out_of_service(look.around.nodes.get(goal.node))
-    yield from ((m.ordinal, members.stage(m), m.pod and m.pod.node == goal.node) for m in look.seen.members)
+    yield "node", is_out_of_service(look.around.nodes.get(goal.node))
+    yield from (
+        (m.ordinal, members.describe_pod_stage(m), m.pod and m.pod.node == goal.node)
+        for m in look.seen.members
+    )

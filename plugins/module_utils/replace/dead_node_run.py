@@ -9,9 +9,9 @@ import typing as t
 from dataclasses import replace
 
 from ..aliases import Object
+from ..cluster.evaluation import evaluate_health
 from ..cluster.model import Observation
-from ..cluster.places import OUT_OF_SERVICE, out_of_service
-from ..cluster.verdict import judge
+from ..cluster.scheduling import OUT_OF_SERVICE_TAINT, is_out_of_service
 from ..context import ModuleContext
 from ..errors import Refused
 from ..k8s.client import require_statefulset
@@ -26,7 +26,7 @@ from . import dead_node
 from .dead_node import Done, Evict, Goal, State, Taint
 
 RECEIPT_NAME = "node_off"
-TAINT = {"key": OUT_OF_SERVICE, "value": "nodeshutdown", "effect": "NoExecute"}
+TAINT = {"key": OUT_OF_SERVICE_TAINT, "value": "nodeshutdown", "effect": "NoExecute"}
 
 
 class Departure(Operation[State]):
@@ -46,15 +46,18 @@ class Departure(Operation[State]):
         """The members, and after them the nodes: the taint stands on their newest word."""
         job = self.job
         live = require_statefulset(job.kube, job.namespace, job.name)
-        seen = self._observer.look()
+        seen = self._observer.observe()
         look = State(
-            seen, judge(seen, self.goal.limits), surroundings(job.kube, live, seen), live["spec"]["template"]
+            seen,
+            evaluate_health(seen, self.goal.limits),
+            surroundings(job.kube, live, seen),
+            live["spec"]["template"],
         )
 
         earlier = before.state.roll if before else Stability()
         tracked = model.track(earlier, seen, look.verdict)
         roll = model.gained(earlier, tracked, dead_node.facts(look, self.goal), bool(before and before.wrote))
-        watched = model.watched(before.state.watched, seen.at - before.state.at) if before else 0.0
+        watched = model.watched(before.state.watched, seen.timestamp - before.state.at) if before else 0.0
         return replace(look, roll=roll, watched=watched)
 
     def decide(self, state: State) -> t.Any:
@@ -125,7 +128,7 @@ class _LeaveNode(Procedure[State]):
         goal = departure.goal
         self._node = goal.node
         self._member = f"{departure.job.name}-{goal.ordinal}"
-        command = f"kubectl taint node {goal.node} {OUT_OF_SERVICE}-"
+        command = f"kubectl taint node {goal.node} {OUT_OF_SERVICE_TAINT}-"
         self._reminder = (
             f"node {goal.node} stays out of service; once it has been started anew: ``{command}``"
         )
@@ -137,7 +140,7 @@ class _LeaveNode(Procedure[State]):
         if reason := dead_node.refusal(state, goal):
             raise Refused(reason.code, reason.message)
         message_steps = [] if dead_node.keeps_volume(state, goal) else self._check_messages(state.seen)
-        if not out_of_service(node := state.around.nodes[goal.node]):
+        if not is_out_of_service(node := state.around.nodes[goal.node]):
             departure.taint(node, dry_run=True)
 
         steps = dead_node.plan(state, goal, self._member)
@@ -146,7 +149,7 @@ class _LeaveNode(Procedure[State]):
         summary = f"{self._member} {'would leave' if steps else 'has left'} node {goal.node}"
         # In a real run, the replacement that follows reports the steps about messages.
         preview = {"summary": summary, "plan": [*message_steps, *steps]}
-        return Plan(bool(steps), preview, state.seen.budget_closed)
+        return Plan(bool(steps), preview, state.seen.evictions_blocked)
 
     def start(self) -> Departure:
         """Return the operation."""

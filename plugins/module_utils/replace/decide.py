@@ -12,9 +12,17 @@ from __future__ import annotations
 import typing as t
 
 from ..cluster import content, members, names
-from ..cluster.model import Member, Observation, Reason, SetView, Verdict
-from ..cluster.names import DONE, HELD, HOLD, LEFT, RELEASED, SEEDED, ReplacementNote
-from ..cluster.verdict import behind
+from ..cluster.evaluation import compute_max_lag
+from ..cluster.model import Health, Member, Observation, Reason, StatefulSetView
+from ..cluster.names import (
+    PHASE_DONE,
+    PHASE_HELD,
+    PHASE_LEFT,
+    PHASE_RELEASED,
+    PHASE_SEEDED,
+    REPLACING_FINALIZER,
+    ReplacementRecord,
+)
 from ..operation import model, raft_membership
 from ..operation.model import Hold, Wait, timed_out
 from ..operation.raft_membership import OUTSIDE, WAITING, Membership, membership_of
@@ -50,21 +58,26 @@ def decide(look: State, goal: Goal) -> Action:
 def _next(look: State, goal: Goal) -> Action:
     case = case_of(look, goal)
     if case is None:
-        code = "set_missing" if look.seen.set is None else "ordinal_unknown"
+        code = "set_missing" if look.seen.sts is None else "ordinal_unknown"
         return Hold.of(Reason(code, f"there is no member {goal.ordinal}"))
 
     membership = case.membership
     note = case.note
-    if note is None or note.phase == DONE:
+    if note is None or note.phase == PHASE_DONE:
         return _at_rest(look, goal, membership, note)
     if note.ordinal != goal.ordinal:
         return Hold.of(unfinished(note))
     if note.source is not None:
         return _paused(look, goal, membership, note)
-    if note.phase == RELEASED:
+    if note.phase == PHASE_RELEASED:
         return _coming(look, goal, membership, note)
     compared = _compared(membership.member, look.seen)
-    if note.phase == HELD and compared and not goal.discard and (given_back := _given_back(membership, note)):
+    if (
+        note.phase == PHASE_HELD
+        and compared
+        and not goal.discard
+        and (given_back := _given_back(membership, note))
+    ):
         return given_back
 
     against = raft_membership.blockers(
@@ -72,9 +85,9 @@ def _next(look: State, goal: Goal) -> Action:
     )
     if against:
         return patiently(look, goal, *against)
-    if note.phase == HELD:
+    if note.phase == PHASE_HELD:
         return _going(look, goal, membership, note)
-    if note.phase == SEEDED:
+    if note.phase == PHASE_SEEDED:
         return seed.hand_over(look, goal, membership.member, note)
     return _making_way(look, goal, membership, note)
 
@@ -82,28 +95,28 @@ def _next(look: State, goal: Goal) -> Action:
 class Case(t.NamedTuple):
     """What one look shows of the member that is meant."""
 
-    sts: SetView
+    sts: StatefulSetView
     membership: Membership
-    note: ReplacementNote | None
+    note: ReplacementRecord | None
 
 
 def case_of(look: State, goal: Goal) -> Case | None:
     """None where the set or the member is not there."""
-    sts = look.seen.set
-    m = members.find(look.seen, goal.ordinal)
+    sts = look.seen.sts
+    m = members.find_member(look.seen, goal.ordinal)
     if sts is None or m is None:
         return None
     note = names.read_replacement(sts.annotations)
     return Case(sts, membership_of(m, look.seen, look.verdict), note)
 
 
-def note_of(look: State) -> ReplacementNote:
+def note_of(look: State) -> ReplacementRecord:
     """The note that an action stands on."""
-    found = names.read_replacement(look.seen.set.annotations) if look.seen.set else None
-    return found or names.UNREADABLE
+    found = names.read_replacement(look.seen.sts.annotations) if look.seen.sts else None
+    return found or names.UNREADABLE_REPLACEMENT
 
 
-def unfinished(note: ReplacementNote) -> Reason:
+def unfinished(note: ReplacementRecord) -> Reason:
     """Why another member's replacement cannot begin."""
     state = f"of member {note.ordinal} has not ended"
     if note.ordinal < 0:
@@ -113,31 +126,31 @@ def unfinished(note: ReplacementNote) -> Reason:
 
 def _compared(m: Member, seen: Observation) -> bool:
     """Is it known what it holds? A leader that lacks records seems whole while another member is away."""
-    if content.matters(seen.snapshots) and content.unproven(seen):
+    if content.has_incomplete_snapshots(seen.snapshot_behavior) and content.check_content_identical(seen):
         return False
-    return content.whole(m, seen) is not None
+    return content.has_all_records(m, seen) is not None
 
 
-def _given_back(membership: Membership, note: ReplacementNote) -> Action | None:
+def _given_back(membership: Membership, note: ReplacementRecord) -> Action | None:
     """For a member that serves again by itself on the claim that was set aside: nothing is lost yet."""
-    claim = membership.member.claim
+    claim = membership.member.pvc
     if claim is None or claim.uid != note.claim or claim.terminating or not membership.serves:
         return None
-    return RemoveFinalizer(claim) if HOLD in claim.finalizers else WriteNote(None)
+    return RemoveFinalizer(claim) if REPLACING_FINALIZER in claim.finalizers else WriteNote(None)
 
 
-def replaced(membership: Membership, note: ReplacementNote | None) -> bool:
+def replaced(membership: Membership, note: ReplacementRecord | None) -> bool:
     """It serves from the claim that a replacement before this one has given it."""
     m = membership.member
-    claim = m.claim
-    if note is None or note.phase != DONE or note.ordinal != m.ordinal:
+    claim = m.pvc
+    if note is None or note.phase != PHASE_DONE or note.ordinal != m.ordinal:
         return False
     if claim is None or claim.uid != note.claim or claim.phase != "Bound" or claim.terminating:
         return False
     return membership.serves
 
 
-def _at_rest(look: State, goal: Goal, membership: Membership, note: ReplacementNote | None) -> Action:
+def _at_rest(look: State, goal: Goal, membership: Membership, note: ReplacementRecord | None) -> Action:
     if look.memory.wrote and (note is not None or membership.serves):
         return Done(undone=note is None)
 
@@ -157,9 +170,11 @@ def blockers(look: State, goal: Goal, membership: Membership) -> tuple[Reason, .
     found = list(
         raft_membership.blockers(membership, look.seen, look.verdict, goal.limits, keeps_vote=goal.by_copy)
     )
-    unknown = content.whole(m, look.seen) is None and not raft_membership.held_up(m, look.verdict)
+    unknown = content.has_all_records(m, look.seen) is None and not raft_membership.held_up(m, look.verdict)
     if unknown and not goal.discard:
-        found += [reason for reason in content.doubts(look.seen) if reason.member == m.ordinal]
+        found += [
+            reason for reason in content.find_unverified_content(look.seen) if reason.member == m.ordinal
+        ]
     else:
         found += needless(membership, look.verdict, goal)
 
@@ -168,10 +183,10 @@ def blockers(look: State, goal: Goal, membership: Membership) -> tuple[Reason, .
     return tuple(found)
 
 
-def needless(membership: Membership, verdict: Verdict, goal: Goal) -> list[Reason]:
+def needless(membership: Membership, verdict: Health, goal: Goal) -> list[Reason]:
     """Why nothing says that the volume is lost; what is meant all the same has no reason against it."""
     m = membership.member
-    claim = m.claim
+    claim = m.pvc
     if goal.discard:
         return []
     if not membership.serves:
@@ -184,9 +199,9 @@ def needless(membership: Membership, verdict: Verdict, goal: Goal) -> list[Reaso
     return [Reason("nothing_to_replace", text, m.ordinal)]
 
 
-def _going(look: State, goal: Goal, membership: Membership, note: ReplacementNote) -> Action:
+def _going(look: State, goal: Goal, membership: Membership, note: ReplacementRecord) -> Action:
     """The claim is set aside, the pod goes, and the member leaves."""
-    claim = membership.member.claim
+    claim = membership.member.pvc
     pod = membership.member.pod
 
     if claim is not None:
@@ -196,7 +211,7 @@ def _going(look: State, goal: Goal, membership: Membership, note: ReplacementNot
             )
         if first := set_aside(claim, look):
             return first
-        if pod is not None and names.held(claim.finalizers):
+        if pod is not None and names.has_collection_finalizer(claim.finalizers):
             return stop(pod, look, goal)
         if raft_membership.fenced(membership.member, look.seen):
             return LiftFence()
@@ -208,10 +223,10 @@ def _going(look: State, goal: Goal, membership: Membership, note: ReplacementNot
         return waiting
     if membership.votes:
         return seed.copy(look, goal, claim, note)
-    return WriteNote(note._replace(phase=LEFT))
+    return WriteNote(note._replace(phase=PHASE_LEFT))
 
 
-def _paused(look: State, goal: Goal, membership: Membership, note: ReplacementNote) -> Action:
+def _paused(look: State, goal: Goal, membership: Membership, note: ReplacementRecord) -> Action:
     """The source was stopped. While it is held a copy that is ready is handed over; else the hold ends."""
     source = next((m for m in look.seen.members if m.ordinal == note.source != goal.ordinal), None)
     if source is None:
@@ -222,10 +237,10 @@ def _paused(look: State, goal: Goal, membership: Membership, note: ReplacementNo
     held = pause.lasts(look, source)
     # Where the source stays away, the member on the copy is what brings a majority back.
     lost = source.raft is None and look.gain.waited >= goal.stuck_timeout
-    stopped = not members.runs(look.seen, goal.ordinal)  # no note is reason enough to stop it
-    if note.phase == SEEDED and stopped and (held or lost):
+    stopped = not members.is_ordinal_running(look.seen, goal.ordinal)  # no note is reason enough to stop it
+    if note.phase == PHASE_SEEDED and stopped and (held or lost):
         return seed.hand_over(look, goal, membership.member, note)
-    if note.phase == RELEASED:
+    if note.phase == PHASE_RELEASED:
         first = _ready_to_start(look, goal, membership.member)
         if first and (held or not isinstance(first, Wait)):
             return first
@@ -242,10 +257,10 @@ def _paused(look: State, goal: Goal, membership: Membership, note: ReplacementNo
 
 def _ready_to_start(look: State, goal: Goal, m: Member) -> Action | None:
     """What it lacks to start in the same moment as the source."""
-    if m.claim is None:
+    if m.pvc is None:
         return MakeClaim()
-    if m.claim.phase != "Bound":
-        return patiently(look, goal, Reason("claim_pending", f"{m.claim.name} waits for the copy", m.ordinal))
+    if m.pvc.phase != "Bound":
+        return patiently(look, goal, Reason("claim_pending", f"{m.pvc.name} waits for the copy", m.ordinal))
     return MakePod(m.ordinal) if m.pod is None else None
 
 
@@ -257,41 +272,41 @@ def _leave(look: State, goal: Goal) -> Action:
     return timed_out(look.gain.waited, (Reason("leave_refused", refused, goal.ordinal),))
 
 
-def _making_way(look: State, goal: Goal, membership: Membership, note: ReplacementNote) -> Action:
+def _making_way(look: State, goal: Goal, membership: Membership, note: ReplacementRecord) -> Action:
     """It votes nowhere: the old pod and the old claim go, and the controller makes new ones."""
-    claim = membership.member.claim
+    claim = membership.member.pvc
     pod = membership.member.pod
 
     if claim is not None and claim.uid != note.claim:
-        return WriteNote(note._replace(phase=RELEASED))
+        return WriteNote(note._replace(phase=PHASE_RELEASED))
     if membership.votes:
-        return WriteNote(note._replace(phase=HELD))  # it has joined again on what it had
+        return WriteNote(note._replace(phase=PHASE_HELD))  # it has joined again on what it had
     if pod is not None:
         return stop(pod, look, goal)
     if claim is None:
-        return WriteNote(note._replace(phase=RELEASED))
+        return WriteNote(note._replace(phase=PHASE_RELEASED))
 
     if first := set_aside(claim, look):
         return first
-    if names.held(claim.finalizers):
+    if names.has_collection_finalizer(claim.finalizers):
         return RemoveFinalizer(claim)
     text = f"claim {claim.name} is being deleted and is kept by {', '.join(claim.finalizers) or 'nobody'}"
     return patiently(look, goal, Reason("claim_terminating", text, goal.ordinal))
 
 
-def _coming(look: State, goal: Goal, membership: Membership, note: ReplacementNote) -> Action:
+def _coming(look: State, goal: Goal, membership: Membership, note: ReplacementRecord) -> Action:
     """It joins on its new volume, catches up, and proves itself."""
     m = membership.member
-    claim = m.claim
+    claim = m.pvc
     stability = look.memory.roll
     is_behind = m.ordinal in stability.behind
 
     if claim is not None and claim.uid == note.claim:
-        return WriteNote(note._replace(phase=HELD))
+        return WriteNote(note._replace(phase=PHASE_HELD))
     if note.seed and claim is not None and claim.volume not in ("", note.seed):
         why = f"has got volume {claim.volume} in place of the copy {note.seed}"
         return anew(m, look, goal, note, why)
-    if content.whole(m, look.seen) is False and not is_behind:
+    if content.has_all_records(m, look.seen) is False and not is_behind:
         return _incomplete(m, look, goal, note)
     if raft_membership.held_up(m, look.verdict) and look.gain.waited >= goal.stuck_timeout:
         return anew(m, look, goal, note, "has come back, and its leader does not end to fill it")
@@ -314,11 +329,11 @@ def _coming(look: State, goal: Goal, membership: Membership, note: ReplacementNo
     if healthy_for < goal.stable_seconds:
         return model.steadily(look.gain, goal.step_timeout, healthy_for, goal.stable_seconds)
 
-    proven = note._replace(claim=claim.uid, phase=DONE, seed="", marks={})
+    proven = note._replace(claim=claim.uid, phase=PHASE_DONE, seed="", marks={})
     return WriteNote(proven)
 
 
-def _incomplete(m: Member, look: State, goal: Goal, note: ReplacementNote) -> Action:
+def _incomplete(m: Member, look: State, goal: Goal, note: ReplacementRecord) -> Action:
     """It has started too late for the log; it goes on voting unless another copy can be made."""
     why = "has come back, and does not hold what the others hold"
     against = next(seed.blockers(look, goal), None) if goal.by_copy else None
@@ -327,7 +342,7 @@ def _incomplete(m: Member, look: State, goal: Goal, note: ReplacementNote) -> Ac
     return anew(m, look, goal, note, why)
 
 
-def _half_way(look: State, goal: Goal, membership: Membership, note: ReplacementNote) -> Action | None:
+def _half_way(look: State, goal: Goal, membership: Membership, note: ReplacementRecord) -> Action | None:
     """For a member whose join has stopped; one that joins by itself is given time for it."""
     half = look.memory.half
     patient = look.memory.half_for < goal.stuck_timeout
@@ -355,7 +370,7 @@ def remember(before: Memory, look: State, goal: Goal, wrote: bool = False, refus
     seeds = case.note.seeds if case and case.note else 0
     half_for = 0.0
     if half and half == before.half and not wrote and not refused:
-        passed = look.seen.at - before.roll.at if before.roll.at is not None else 0.0
+        passed = look.seen.timestamp - before.roll.at if before.roll.at is not None else 0.0
         half_for = before.half_for + min(passed, model.UNWATCHED)
 
     return Memory(
@@ -377,23 +392,23 @@ def _facts(look: State, goal: Goal, roll: model.Stability, half: str) -> t.Itera
     membership = case.membership
     note = case.note
     m = membership.member
-    claim = m.claim
+    claim = m.pvc
     at = (note.rounds, note.phase, note.seeds) if note else (0, "", 0)
     old = note is not None and claim is not None and claim.uid == note.claim
 
-    state = claim and (claim.phase, claim.terminating, HOLD in claim.finalizers)
+    state = claim and (claim.phase, claim.terminating, REPLACING_FINALIZER in claim.finalizers)
     reclaim = look.volume.reclaim if isinstance(look.volume, Volume) else None
 
     yield "claim", at, old, state
-    yield "pod", at, members.stage(m)
+    yield "pod", at, members.describe_pod_stage(m)
     yield "seat", at, len(membership.votes), len(membership.known), membership.serves, half
     yield "volume", at, reclaim
     for other in look.seen.members:
         if note and other.ordinal == note.source:
-            yield "source", at, members.stage(other)
+            yield "source", at, members.describe_pod_stage(other)
 
     if look.verdict.healthy and not roll.behind:
         yield "healthy", at, roll.healthy_for >= goal.stable_seconds
-    left = behind(m, look.seen, look.verdict)
+    left = compute_max_lag(m, look.seen, look.verdict)
     if left is not None and m.ordinal in roll.behind:
         yield "behind", at, left.bit_length()  # half as much is a gain, one entry is none

@@ -7,7 +7,7 @@ from __future__ import annotations
 from ..aliases import Object
 from ..cluster import content, names, shard_loss
 from ..cluster.model import Member, Observation, Reason
-from ..cluster.shard_loss import Loss
+from ..cluster.shard_loss import MessageLoss
 from ..operation.model import Hold, Wait
 from ..server.shards import format_topics
 from .model import Goal, State
@@ -23,18 +23,20 @@ NO_REPAIR = (
 
 def can_stay_stopped(m: Member) -> bool:
     """Return whether a finalizer on the member's PVC can keep a new pod from starting."""
-    return m.claim is not None and (not m.claim.terminating or names.held(m.claim.finalizers))
+    return m.pvc is not None and (not m.pvc.terminating or names.has_collection_finalizer(m.pvc.finalizers))
 
 
-def check_loss(loss: Loss, m: Member, seen: Observation, goal: Goal) -> list[Reason]:
+def check_loss(loss: MessageLoss, m: Member, seen: Observation, goal: Goal) -> list[Reason]:
     """Return the reason to refuse the replacement, or nothing."""
-    name = seen.set.name if seen.set else ""
-    remark = NO_REPAIR if loss.only_copy and m.raft and content.whole(m, seen) is False else ""
+    name = seen.sts.name if seen.sts else ""
+    remark = (
+        NO_REPAIR if loss.only_copy_topics and m.raft and content.has_all_records(m, seen) is False else ""
+    )
     confirmed = [m.ordinal] if goal.discard_messages else []
     return shard_loss.check_confirmation(loss, name, confirmed, f"replace {name}-{m.ordinal}", remark)
 
 
-def build_plan_steps(loss: Loss, name: str) -> list[Object]:
+def build_plan_steps(loss: MessageLoss, name: str) -> list[Object]:
     """Return the plan's step about the loss, or nothing. :param name: the StatefulSet's."""
     if not loss:
         return []
@@ -58,6 +60,6 @@ def wait_for_handover(state: State, goal: Goal, m: Member) -> Wait | Hold | None
         return Wait((Reason("messages_at_risk", text, m.ordinal),))
     if goal.discard_messages:
         return None
-    pod = shard_loss.format_pods(state.seen.set.name if state.seen.set else "", [m.ordinal])
+    pod = shard_loss.format_pods(state.seen.sts.name if state.seen.sts else "", [m.ordinal])
     advice = f"Run again to wait longer. To let the followers truncate, set pc_discard_messages={pod}"
     return Hold.of(Reason("messages_at_risk", f"{text}. {advice}", m.ordinal))

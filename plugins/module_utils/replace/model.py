@@ -9,10 +9,10 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field
 
-from ..cluster.model import Claim, Member, Observation, Pod, Reason, Verdict
-from ..cluster.names import ReplacementNote
-from ..cluster.raft import Limits
-from ..cluster.shard_loss import NO_SHARDS, Placement
+from ..cluster.model import Health, Member, Observation, Pod, Pvc, Reason
+from ..cluster.names import ReplacementRecord
+from ..cluster.raft import HealthLimits
+from ..cluster.shard_loss import NO_SHARDS, ShardPlacement
 from ..operation import model
 from ..operation.model import Hold, Wait
 from ..timing import Timing
@@ -34,7 +34,7 @@ class Goal(Timing):
     syncs: bool = True  # the disk of a member that serves has all that it has acknowledged
     file_bytes: int | None = None  # to be copied file by file, at most; None: there are snapshots
     namespace: str = ""
-    limits: Limits = field(default_factory=Limits)
+    limits: HealthLimits = field(default_factory=HealthLimits)
     discard_messages: bool = False  # the user accepts the loss of messages stored on this member
 
 
@@ -57,13 +57,13 @@ class State:
     """
 
     seen: Observation
-    verdict: Verdict
+    verdict: Health
     volume: Volume | Reason | None
     memory: Memory = Memory()
     seed: Volume | Reason | None = None
     hold: Pod | None = None
     # Read only while the member is stopped and still has its old PVC. None: no member lists the shards.
-    placement: Placement | None = NO_SHARDS
+    placement: ShardPlacement | None = NO_SHARDS
 
     @property
     def at(self) -> float | None:
@@ -80,7 +80,7 @@ class State:
 class WriteNote:
     """Write the note, or take it away; the controller looks at the set anew whenever it changes."""
 
-    note: ReplacementNote | None
+    note: ReplacementRecord | None
 
 
 @dataclass(frozen=True)
@@ -95,14 +95,14 @@ class Keep:
 class AddFinalizer:
     """Have the claim stay while it is being deleted."""
 
-    claim: Claim
+    claim: Pvc
 
 
 @dataclass(frozen=True)
 class DeleteClaim:
     """Delete the claim: from now on no new pod can start on it."""
 
-    claim: Claim
+    claim: Pvc
 
 
 @dataclass(frozen=True)
@@ -165,14 +165,14 @@ class DiscardCopy:
 
     volume: str
     claim: str
-    note: ReplacementNote
+    note: ReplacementRecord
 
 
 @dataclass(frozen=True)
 class RemoveFinalizer:
     """Hold the claim no longer."""
 
-    claim: Claim
+    claim: Pvc
 
 
 @dataclass(frozen=True)

@@ -13,7 +13,7 @@ import typing as t
 from dataclasses import replace
 
 from ..cluster import content, members
-from ..cluster.members import stays_away
+from ..cluster.members import find_restart_obstacle
 from ..cluster.model import Member, Pod, Reason
 from ..errors import Refused
 from ..operation import away
@@ -80,7 +80,7 @@ def planned(look: State, goal: Goal) -> Reason | None:
 
 def _too_fast(look: State, goal: Goal, seconds: float) -> Reason | None:
     absence = seconds + goal.cut_off_seconds
-    return content.too_fast(look.memory.roll.pace, look.seen.snapshots, goal.ordinal, absence)
+    return content.check_write_rate(look.memory.roll.pace, look.seen.snapshot_behavior, goal.ordinal, absence)
 
 
 def refused(look: State, goal: Goal, why: Reason) -> Reason | None:
@@ -106,17 +106,21 @@ def _against(look: State, goal: Goal) -> str:
         return "whoever is back later than the other would miss more than the log keeps"
 
     others = [m for m in look.seen.members if m.ordinal != goal.ordinal]
-    said = [stays_away(m, look.seen) for m in others if goal.source in (None, m.ordinal)]
+    said = [find_restart_obstacle(m, look.seen) for m in others if goal.source in (None, m.ordinal)]
     return "; ".join(said) if all(said) else ""
 
 
 def pod_to_stop(source: Member, now: State) -> Pod:
     """The pod of a source that was chosen a while ago. :raises Refused: it may not go any more."""
-    m = members.find(now.seen, source.ordinal)
-    snapshots = now.seen.snapshots
-    if m is None or m.pod is None or content.process(m, snapshots) != content.process(source, snapshots):
+    m = members.find_member(now.seen, source.ordinal)
+    snapshots = now.seen.snapshot_behavior
+    if (
+        m is None
+        or m.pod is None
+        or content.build_content_cache_key(m, snapshots) != content.build_content_cache_key(source, snapshots)
+    ):
         raise Refused("changed_meanwhile", f"member {source.ordinal} is not what it was when it was chosen")
-    if why := stays_away(m, now.seen):
+    if why := find_restart_obstacle(m, now.seen):
         raise Refused("pause_impossible", why)
     return m.pod
 

@@ -10,7 +10,7 @@ import typing as t
 from dataclasses import dataclass
 
 from ..cluster import names
-from ..cluster.names import DONE, LEFT, RELEASED, SEEDED
+from ..cluster.names import PHASE_DONE, PHASE_LEFT, PHASE_RELEASED, PHASE_SEEDED
 from ..operation import progress
 from ..operation.model import Hold, Wait
 from ..operation.raft_membership import Membership
@@ -67,18 +67,18 @@ def progress_lines(told: Reported, look: State, goal: Goal, action: Action) -> t
     step = _step(action, look, goal)
     since = told.since
     if since is None and step:
-        since = look.seen.at
+        since = look.seen.timestamp
 
     line = step
     phase = ""
-    if case.note and case.note.phase == RELEASED and not step:
+    if case.note and case.note.phase == PHASE_RELEASED and not step:
         m = case.membership.member
         phase, detail = progress.state_of(m, case.sts, look.verdict, look.memory.roll, look.seen)
         line = detail if phase != told.phase else ""
 
     lines = []
     if line and line != told.line:
-        passed = progress.elapsed(look.seen.at - since if since is not None else 0)
+        passed = progress.elapsed(look.seen.timestamp - since if since is not None else 0)
         lines.append(f"{case.sts.name}-{goal.ordinal}  {line}, {passed}")
 
     whole = _whole(action, bool(phase))
@@ -114,15 +114,15 @@ def _through(leader: int, look: State) -> str:
     """Which pod is asked, and how it has refused the last time."""
     name = f"raft id {leader}"
     for m in look.seen.members:
-        if look.seen.set and m.id == leader:
-            name = f"{look.seen.set.name}-{m.ordinal}"
+        if look.seen.sts and m.id == leader:
+            name = f"{look.seen.sts.name}-{m.ordinal}"
     refused = f": {look.memory.refused}" if look.memory.refused else ""
     return f"through {name}{refused}"
 
 
 def _left(look: State) -> bool:
-    note = names.read_replacement(look.seen.set.annotations) if look.seen.set else None
-    return note is not None and note.phase in (LEFT, SEEDED)
+    note = names.read_replacement(look.seen.sts.annotations) if look.seen.sts else None
+    return note is not None and note.phase in (PHASE_LEFT, PHASE_SEEDED)
 
 
 def _written(action: WriteNote, look: State) -> str:
@@ -131,13 +131,13 @@ def _written(action: WriteNote, look: State) -> str:
         return "is what it was: nothing was given up"
     if note.source is None and decide.note_of(look).source is not None:
         return "a majority follows again"
-    if note.phase == RELEASED:
+    if note.phase == PHASE_RELEASED:
         return "a new claim and a new pod are made"
 
     groups = ", ".join(f"{group.name} {list(group.voters)}" for group in look.verdict.groups)
-    if note.phase == LEFT:
+    if note.phase == PHASE_LEFT:
         return f"votes nowhere any more; voters are {groups}"
-    if note.phase == DONE:
+    if note.phase == PHASE_DONE:
         return f"serves from its new volume; voters are {groups}"
     volume = f" (volume {note.volumes[-1]})" if note.volumes else ""
     return f"its claim{volume} is set aside"

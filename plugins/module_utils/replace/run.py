@@ -10,11 +10,11 @@ from functools import cached_property
 
 from ..aliases import Object
 from ..cluster import names, shard_loss
-from ..cluster.content import MEASURE_SECONDS
-from ..cluster.members import find
+from ..cluster.content import MIN_RATE_SAMPLE_SECONDS
+from ..cluster.members import find_member
 from ..cluster.model import Observation
 from ..cluster.observe import Observer
-from ..cluster.shard_loss import Loss
+from ..cluster.shard_loss import MessageLoss
 from ..context import ModuleContext
 from ..copies.seed_options import copier_of, parse_discard_messages
 from ..deploy import destroy
@@ -89,7 +89,7 @@ class _Replace(Procedure[State]):
         """List the steps that are left, and the messages that they would lose."""
         state, name = self._first, self._job.name
         steps = checks.plan(state, self._goal)
-        loss = Loss()
+        loss = MessageLoss()
         if steps:
             loss, self._loss_refusals = _assess_messages(self.run.observer, state.seen, self._goal)
         steps = [*messages.build_plan_steps(loss, name), *steps]
@@ -107,7 +107,7 @@ class _Replace(Procedure[State]):
         }
         finished = checks.finished(state, self._goal)
         summary = f"{self._member} {'is whole' if finished else 'would be replaced'}"
-        return Plan(not finished, {"summary": summary}, state.seen.budget_closed)
+        return Plan(not finished, {"summary": summary}, state.seen.evictions_blocked)
 
     def check(self) -> None:
         """Check the preconditions, dry-run the writes, and show which messages are lost."""
@@ -152,22 +152,22 @@ def _measured(replacement: Replacement) -> State:
     goal = replacement.goal
     urgent = decide.note_of(look).source is not None
     if goal.by_copy and seed.unmeasured(look) and not urgent and not checks.finished(look, goal):
-        time.sleep(MEASURE_SECONDS)
+        time.sleep(MIN_RATE_SAMPLE_SECONDS)
         look = replacement.look(look.memory)
         replacement.pace = look.memory.roll.pace
     return look
 
 
-def _assess_messages(observer: Observer, seen: Observation, goal: Goal) -> tuple[Loss, list[Refused]]:
+def _assess_messages(observer: Observer, seen: Observation, goal: Goal) -> tuple[MessageLoss, list[Refused]]:
     """Return which messages the replacement loses, and the refusal if the user has not confirmed that.
 
     A replacement that has already begun is not refused: the member is stopped by then, so it can no longer
     report which of its shards are empty.
     """
-    m = find(seen, goal.ordinal)
-    note = names.replacement_under_way(seen.set.annotations) if seen.set else None
-    if m is None or (note and (note.ordinal != goal.ordinal or note.phase == names.RELEASED)):
-        return Loss(), []
+    m = find_member(seen, goal.ordinal)
+    note = names.read_unfinished_replacement(seen.sts.annotations) if seen.sts else None
+    if m is None or (note and (note.ordinal != goal.ordinal or note.phase == names.PHASE_RELEASED)):
+        return MessageLoss(), []
     loss = find_message_loss(observer, seen, m)
     reasons = [] if note else messages.check_loss(loss, m, seen, goal)
     return loss, [Refused(reason.code, reason.message) for reason in reasons]
@@ -177,18 +177,18 @@ def _left(job: ModuleContext, look: State, goal: Goal) -> list[str]:
     """Volumes that replacements before have set aside: those that a note names, and those that still name the
     member's claim.
     """
-    sts, m = look.seen.set, find(look.seen, goal.ordinal)
-    note = names.replacement_under_way(sts.annotations) if sts else None
-    ours = m.claim.volume if m and m.claim else ""
-    template = sts.claim_template if sts else names.TEMPLATE
-    name = names.claim_name(job.name, goal.ordinal, template)
+    sts, m = look.seen.sts, find_member(look.seen, goal.ordinal)
+    note = names.read_unfinished_replacement(sts.annotations) if sts else None
+    ours = m.pvc.volume if m and m.pvc else ""
+    template = sts.pvc_template if sts else names.DEFAULT_PVC_TEMPLATE
+    name = names.format_pvc_name(job.name, goal.ordinal, template)
     left = destroy.left_behind(job.kube, job.namespace, job.name, (template,))
     found = [volume for volume, claim in left.items() if claim == name and volume != ours]
     return list(dict.fromkeys([*found, *(note.volumes if note and note.ordinal == goal.ordinal else ())]))
 
 
 def _facts(look: State, goal: Goal, before: list[str]) -> Object:
-    sts = look.seen.set
+    sts = look.seen.sts
     return {
         "groups": groups(look, goal),
         "kept": checks.kept(names.read_replacement(sts.annotations) if sts else None, before),

@@ -15,8 +15,8 @@ import typing as t
 from dataclasses import replace
 
 from ..cluster import content, members, names
-from ..cluster.model import Claim, Member, Observation, Reason, Verdict
-from ..cluster.names import HELD, RELEASED, ReplacementNote
+from ..cluster.model import Health, Member, Observation, Pvc, Reason
+from ..cluster.names import PHASE_HELD, PHASE_RELEASED, ReplacementRecord
 from ..copies.commit_index import incomplete_members, voter
 from ..operation import raft_membership
 from ..operation.away import SEEDS
@@ -32,7 +32,7 @@ LARGE = 2 << 20  # bytes of records; a snapshot of 5 MB was seen that is never d
 AUTO, SEED, JOIN = FILLS = "auto", "seed", "join"
 
 
-def chosen(fill: str, membership: Membership, seen: Observation, verdict: Verdict) -> bool | None:
+def chosen(fill: str, membership: Membership, seen: Observation, verdict: Health) -> bool | None:
     """Is a member that is replaced from now on given a seed? None: if it is worth one that can be made.
 
     :param fill: one of ``FILLS``; ``auto`` seeds where something speaks against an empty volume.
@@ -41,20 +41,26 @@ def chosen(fill: str, membership: Membership, seen: Observation, verdict: Verdic
         return fill == SEED
     if not against_empty(membership, seen, verdict):
         return False
-    stays_hollow = content.purged(seen.members) and seen.snapshots.completeness == SNAPSHOT_EMPTY
+    stays_hollow = (
+        content.has_purged_log(seen.members) and seen.snapshot_behavior.completeness == SNAPSHOT_EMPTY
+    )
     return True if stays_hollow else None
 
 
-def by_size(m: Member, seen: Observation, verdict: Verdict) -> bool:
+def by_size(m: Member, seen: Observation, verdict: Health) -> bool:
     """Does it hang on how much there is whether one is made? Where snapshots end, if they are small, a member
     is back sooner that joins anew: one that keeps its vote may be cut off for minutes.
     """
-    return seen.snapshots.completeness == SNAPSHOT_KEEPS_DELETED and not raft_membership.held_up(m, verdict)
+    return seen.snapshot_behavior.completeness == SNAPSHOT_KEEPS_DELETED and not raft_membership.held_up(
+        m, verdict
+    )
 
 
-def against_empty(membership: Membership, seen: Observation, verdict: Verdict) -> str:
+def against_empty(membership: Membership, seen: Observation, verdict: Health) -> str:
     """Why the others might not fill an empty volume, in words; nothing where they do."""
-    fault = FAULTS.get(seen.snapshots.completeness, "") if content.purged(seen.members) else ""
+    fault = (
+        FAULTS.get(seen.snapshot_behavior.completeness, "") if content.has_purged_log(seen.members) else ""
+    )
     if not fault and any(raft_membership.join_blockers(membership, verdict)):
         return "it could neither leave nor join while different members lead the groups"
     return fault
@@ -75,7 +81,10 @@ def blockers(look: State, goal: Goal) -> t.Iterator[Reason]:
 
 def unmeasured(look: State) -> Wait | None:
     """What is waited for before anybody says how a copy is made."""
-    if content.matters(look.seen.snapshots) and not look.memory.roll.pace.rates:
+    if (
+        content.has_incomplete_snapshots(look.seen.snapshot_behavior)
+        and not look.memory.roll.pace.entries_per_second
+    ):
         return Wait((Reason("not_stable", "how fast is written is being measured"),))
     return None
 
@@ -95,21 +104,21 @@ def source_blockers(look: State, goal: Goal) -> t.Iterator[Reason]:
 
 def _nobody_whole(look: State, goal: Goal) -> t.Iterator[Reason]:
     others = _without(look.seen, goal.ordinal)
-    disputed = content.disputed(others)
+    disputed = content.find_ambiguous_surplus(others)
     if disputed:
         yield disputed
 
     incomplete = incomplete_members(others)
-    stay = [m for m in others.members if not (m.claim and m.claim.terminating)]
+    stay = [m for m in others.members if not (m.pvc and m.pvc.terminating)]
     whole = [m for m in stay if m.raft and m.ordinal not in incomplete]
     if not whole:
         none = Reason("no_voter_fit", "no other member answers whose volume could be copied")
         yield next(iter(incomplete.values()), none)
 
 
-def copy(look: State, goal: Goal, claim: Claim | None, note: ReplacementNote) -> Action:
+def copy(look: State, goal: Goal, claim: Pvc | None, note: ReplacementRecord) -> Action:
     """It has stopped, and nobody can start on its claim: now a copy has all that it ever acknowledged."""
-    if claim is None or not names.held(claim.finalizers):
+    if claim is None or not names.has_collection_finalizer(claim.finalizers):
         text = f"nothing keeps a new pod of member {goal.ordinal} from an empty claim"
         return patiently(look, goal, Reason("claim_missing", text, goal.ordinal))
 
@@ -132,7 +141,7 @@ def copy(look: State, goal: Goal, claim: Claim | None, note: ReplacementNote) ->
     return CopyVolume(source)  # it has stopped already, and writers may be slower by then
 
 
-def _too_old(goal: Goal, note: ReplacementNote) -> Reason | None:
+def _too_old(goal: Goal, note: ReplacementRecord) -> Reason | None:
     text = f"{note.seeds} copies were too old for the log before member {goal.ordinal} could start on one"
     return Reason("log_window", text, goal.ordinal) if note.seeds else None
 
@@ -142,10 +151,10 @@ def _stopped(look: State, goal: Goal, best: Member) -> Action:
     others = [m.ordinal for m in look.seen.members] if goal.source is None else []
     for ordinal in (best.ordinal, *others):
         source = _source(look, replace(goal, source=ordinal))
-        if isinstance(source, Member) and not members.stays_away(source, look.seen):
+        if isinstance(source, Member) and not members.find_restart_obstacle(source, look.seen):
             return CopyVolume(source, pause.hold_seconds(look, goal))
     return patiently(
-        look, goal, Reason("pause_impossible", members.stays_away(best, look.seen), best.ordinal)
+        look, goal, Reason("pause_impossible", members.find_restart_obstacle(best, look.seen), best.ordinal)
     )
 
 
@@ -158,21 +167,23 @@ def _source(look: State, goal: Goal) -> Member | Reason:
     return voter(_without(look.seen, goal.ordinal), look.verdict, goal.limits, goal.source)
 
 
-def hand_over(look: State, goal: Goal, m: Member, note: ReplacementNote) -> Action:
+def hand_over(look: State, goal: Goal, m: Member, note: ReplacementRecord) -> Action:
     """The seed waits for the claim that the controller makes next; then the old claim may go."""
-    claim = m.claim
+    claim = m.pvc
     volume = look.seed
     if claim is None or claim.uid != note.claim:
-        return WriteNote(note._replace(phase=RELEASED))
+        return WriteNote(note._replace(phase=PHASE_RELEASED))
     if m.pod is not None:
         return stop(m.pod, look, goal)
     if isinstance(volume, Reason):
         return patiently(look, goal, volume)
 
-    without = note._replace(phase=HELD, seed="", marks={})
+    without = note._replace(phase=PHASE_HELD, seed="", marks={})
     if volume is None:
         return WriteNote(without)
-    if note.source is None and content.overtaken(look.seen, look.verdict, look.memory.roll.pace, note.marks):
+    if note.source is None and content.would_miss_log_window(
+        look.seen, look.verdict, look.memory.roll.pace, note.marks
+    ):
         return DiscardCopy(note.seed, claim.name, without)
 
     waits = (volume.namespace, volume.claim, volume.claim_uid) == (goal.namespace, claim.name, "")

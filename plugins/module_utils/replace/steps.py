@@ -9,9 +9,9 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..cluster import claim_findings, names
-from ..cluster.model import Claim, Member, Pod, Reason, SetView
-from ..cluster.names import DONE, HELD, HOLD, ReplacementNote
+from ..cluster import names, pvc_findings
+from ..cluster.model import Member, Pod, Pvc, Reason, StatefulSetView
+from ..cluster.names import PHASE_DONE, PHASE_HELD, REPLACING_FINALIZER, ReplacementRecord
 from ..operation import model
 from ..operation.model import Hold
 from ..reasons import get_rule
@@ -19,17 +19,17 @@ from ..volumes.model import Volume
 from .model import Action, AddFinalizer, DeleteClaim, DiscardCopy, Goal, Keep, State, Stop, WriteNote
 
 
-def begun(m: Member, look: State, goal: Goal, before: ReplacementNote | None = None) -> ReplacementNote:
+def begun(m: Member, look: State, goal: Goal, before: ReplacementRecord | None = None) -> ReplacementRecord:
     """The note with which a replacement begins, or begins anew with the claim that the member has now."""
     volumes = list(before.volumes) if before else []
-    if m.claim and m.claim.volume and look.volume is not None:
-        volumes.append(m.claim.volume)
+    if m.pvc and m.pvc.volume and look.volume is not None:
+        volumes.append(m.pvc.volume)
 
-    return ReplacementNote(
+    return ReplacementRecord(
         ordinal=m.ordinal,
-        claim=m.claim.uid if m.claim else "",
+        claim=m.pvc.uid if m.pvc else "",
         volumes=tuple(dict.fromkeys(volumes)),
-        phase=HELD,
+        phase=PHASE_HELD,
         rounds=before.rounds + 1 if before else 1,
         by_copy=goal.by_copy,
         node=m.pod.node if m.pod else "",
@@ -37,24 +37,24 @@ def begun(m: Member, look: State, goal: Goal, before: ReplacementNote | None = N
     )
 
 
-def note_patch(sts: SetView, note: ReplacementNote | None, members: t.Iterable[Member]) -> Object:
+def note_patch(sts: StatefulSetView, note: ReplacementRecord | None, members: t.Iterable[Member]) -> Object:
     """The merge patch that writes the note, and records the claim from which a replaced member serves."""
-    patch = names.replacement_patch(sts.version, note)
-    if note is not None and note.phase == DONE:
-        replaced = [m.claim for m in members if m.claim and m.claim.uid == note.claim]
-        own = claim_findings.bound(replaced)
-        patch["metadata"]["annotations"] |= claim_findings.claims_note(sts.annotations, own)
+    patch = names.build_replacement_patch(sts.resource_version, note)
+    if note is not None and note.phase == PHASE_DONE:
+        replaced = [m.pvc for m in members if m.pvc and m.pvc.uid == note.claim]
+        own = pvc_findings.collect_pvc_bindings(replaced)
+        patch["metadata"]["annotations"] |= pvc_findings.build_pvc_record_annotation(sts.annotations, own)
     return patch
 
 
-def anew(m: Member, look: State, goal: Goal, note: ReplacementNote, why: str) -> Action:
+def anew(m: Member, look: State, goal: Goal, note: ReplacementRecord, why: str) -> Action:
     """Begin with the claim that it has now, unless that was tried: each time costs a volume."""
     if note.rounds < model.ROUNDS:
         again = begun(m, look, goal, note)
         unused = isinstance(look.seed, Volume) and not look.seed.claim_uid
         if not unused:
             return WriteNote(again)
-        claim = m.claim.name if m.claim else ""
+        claim = m.pvc.name if m.pvc else ""
         return DiscardCopy(note.seed, claim, again)
 
     text = f"member {m.ordinal} {why}, and the replacement has begun {note.rounds} times already"
@@ -63,7 +63,7 @@ def anew(m: Member, look: State, goal: Goal, note: ReplacementNote, why: str) ->
     return Hold.of(Reason("begun_anew", text, m.ordinal))
 
 
-def set_aside(claim: Claim, look: State) -> Action | None:
+def set_aside(claim: Pvc, look: State) -> Action | None:
     """Its volume stays, and no pod can start on the claim; None where that is so as far as it can be."""
     if isinstance(look.volume, Reason):
         return Hold.of(look.volume)
@@ -71,7 +71,7 @@ def set_aside(claim: Claim, look: State) -> Action | None:
         return Keep(claim.volume, look.volume)
     if claim.terminating:  # a claim that somebody else has deleted takes no finalizer any more
         return None
-    return DeleteClaim(claim) if HOLD in claim.finalizers else AddFinalizer(claim)
+    return DeleteClaim(claim) if REPLACING_FINALIZER in claim.finalizers else AddFinalizer(claim)
 
 
 def stop(pod: Pod, look: State, goal: Goal) -> Action:

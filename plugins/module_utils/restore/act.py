@@ -202,15 +202,19 @@ class Executor:
         if look.set is None:
             return
         # Every member gets another volume, so a replacement that was given up has nothing left to do.
-        patch = names.replacement_patch(look.set.version, None)
-        patch["metadata"]["annotations"] |= dict.fromkeys((names.ASLEEP, names.SCALING))
+        patch = names.build_replacement_patch(look.set.resource_version, None)
+        patch["metadata"]["annotations"] |= dict.fromkeys(
+            (names.HIBERNATION_ANNOTATION, names.SCALING_ANNOTATION)
+        )
         patch["spec"] = {"replicas": action.replicas}
         first = _journal(look).first if action.first is None else action.first
         if first != look.set.first_ordinal:
             patch["spec"]["ordinals"] = {"start": first}
-            if names.PROFILE not in look.set.annotations:  # its raft ids would move with the ordinals
+            if (
+                names.PROFILE_ANNOTATION not in look.set.annotations
+            ):  # its raft ids would move with the ordinals
                 own_first = self.eye.observer.profile.first_ordinal
-                patch["metadata"]["annotations"][names.FIRST_ORDINAL] = str(own_first)
+                patch["metadata"]["annotations"][names.FIRST_ORDINAL_ANNOTATION] = str(own_first)
         if action.replicas:
             patch["metadata"]["annotations"] |= model.recorded_claims(look, _journal(look))
         self.kube.merge_patch("StatefulSet", self.wanted.namespace, self.wanted.name, patch)
@@ -244,7 +248,7 @@ class Executor:
         if live is not None and client_access.is_narrow(live):
             self._patch_policy(journal, live, client_access.widened(live, journal.policy))
 
-        own = policies.get(names.restore_note(self.wanted.name))
+        own = policies.get(names.restore_config_map_name(self.wanted.name))
         if own is not None:
             self.kube.delete({**own, "kind": "NetworkPolicy"})
 

@@ -90,7 +90,7 @@ def served(paper: Object, where: Cluster) -> Object:
     backup would be missed for ever. Those of a set that was never deployed here are its owner's.
     """
     sts = set_of(paper)
-    if sts is None or names.PROFILE not in (sts["metadata"].get("annotations") or {}):
+    if sts is None or names.PROFILE_ANNOTATION not in (sts["metadata"].get("annotations") or {}):
         return paper
     there = {each["metadata"]["name"] for each in paper["objects"] if each["kind"] == "Service"}
     lacking = [each for each in network.services(where) if each["metadata"]["name"] not in there]

@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..cluster.names import restore_note
+from ..cluster.names import restore_config_map_name
 from ..k8s.api_server_peers import build_api_server_peers, find_api_server_peers, get_peer_cidr
 from ..k8s.selectors import matches_selector
 from .journal import Journal
@@ -19,7 +19,7 @@ def own_policy(journal: Journal, own: t.Mapping[str, str], api_servers: t.Iterab
     sources = [{"podSelector": {"matchLabels": dict(own)}}, *build_api_server_peers(api_servers)]
 
     meta = {
-        "name": restore_note(journal.name),
+        "name": restore_config_map_name(journal.name),
         "namespace": journal.namespace,
         "labels": journal_labels(journal.name, journal.backup),
     }
@@ -53,7 +53,7 @@ def others(policies: t.Iterable[Object], name: str, members: t.Mapping[str, str]
     found = []
     for each in policies:
         called, spec = each["metadata"]["name"], each["spec"]
-        if called in (name, restore_note(name)) or not spec.get("ingress"):
+        if called in (name, restore_config_map_name(name)) or not spec.get("ingress"):
             continue
         if matches_selector(spec.get("podSelector") or {}, members):
             found.append(called)

@@ -10,7 +10,7 @@ them.
 from __future__ import annotations
 
 from ..backup.gaps import name_members
-from ..cluster.model import Reason, SetView
+from ..cluster.model import Reason, StatefulSetView
 from ..operation import model
 from ..operation.model import Hold, Wait
 from . import verify
@@ -189,7 +189,7 @@ def _started(look: State, journal: Journal, goal: Goal) -> Action | None:
     return None
 
 
-def _start_first_members(look: State, statefulset: SetView, goal: Goal) -> Action | None:
+def _start_first_members(look: State, statefulset: StatefulSetView, goal: Goal) -> Action | None:
     """Run only the members that must start first, until they have caught up. None: all members may start."""
     first = goal.start_first
     if not first:

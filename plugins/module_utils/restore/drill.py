@@ -13,11 +13,11 @@ from ..aliases import Object
 from ..backup import manifest
 from ..backup.gaps import name_members
 from ..backup.manifest import Stored
-from ..cluster import verdict as cluster_verdict
+from ..cluster import evaluation as cluster_verdict
 from ..cluster.model import Reason
-from ..cluster.names import data_template
+from ..cluster.names import find_data_pvc_template
 from ..cluster.observe import Observer
-from ..cluster.raft import Limits
+from ..cluster.raft import HealthLimits
 from ..context import ModuleContext
 from ..copies.copy import asking
 from ..copies.runner import Runner
@@ -52,7 +52,7 @@ class Driller:
     paper: Object
     journal: Scratch
     filler: Filler
-    limits: Limits
+    limits: HealthLimits
     say: t.Callable[[str], None]
     waiter: Waiter
     stable: float
@@ -204,12 +204,12 @@ class Driller:
 
     def _doubts(self, observer: Observer) -> tuple[Reason, ...]:
         """What the copies are not yet, at one look."""
-        seen = observer.look()
+        seen = observer.observe()
         pods = frozenset(m.pod.uid for m in seen.members if m.pod)
-        services = (seen.set.name, seen.set.service) if seen.set else ()
-        seen = replace(seen, served=dict.fromkeys(services, pods))  # each copy has one to itself
+        services = (seen.sts.name, seen.sts.service_name) if seen.sts else ()
+        seen = replace(seen, ready_endpoints=dict.fromkeys(services, pods))  # each copy has one to itself
 
-        verdict = cluster_verdict.judge(seen, self.limits)
+        verdict = cluster_verdict.evaluate_health(seen, self.limits)
         marks = verify.marks(seen, verdict)
         unproven = verify.unproven(self.paper, seen, verdict, marks)
         if unproven:
@@ -278,7 +278,7 @@ def drilled(run: RunContext, drills: Drills, profile: Profile, stored: Stored) -
     want, paper = job.params, stored.paper
     cleaned = sweep.remove(job.kube, drills, want["step_timeout"])
     sts = belongings.set_of(paper) or {}
-    template = data_template(sts)
+    template = find_data_pvc_template(sts)
     journal = objects.Scratch(
         backup=stored.id,
         run="drill",

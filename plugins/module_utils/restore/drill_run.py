@@ -33,7 +33,7 @@ def run_drill(job: ModuleContext) -> dict[str, t.Any]:
     raise_first(drill.privileged(job, stored))
     drill.check_volumes(job, stored)
     facts: dict[str, t.Any] = {
-        "concerns": [warning.row("code", "message") for warning in gaps.list_warnings(stored.paper)],
+        "concerns": [warning.to_dict("code", "message") for warning in gaps.list_warnings(stored.paper)],
         "id": stored.id,
         "scratch": drills.prepared or objects.scratch_name(job.name, stored.id),
     }

@@ -13,7 +13,7 @@ def have_first_members_caught_up(observer: Observer, backup: Object) -> bool:
     """Return whether the remaining members may start."""
     log_ends = []
     for ordinal in manifest.read_layout(backup).start_first:
-        views, _failure = observer.raft(f"{observer.name}-{ordinal}")
+        views, _failure = observer.read_raft_status(f"{observer.name}-{ordinal}")
         log_ends.append({group: view.last_log or 0 for group, view in views.items()} if views else None)
     longest = {group: at_most for group, (_at_least, at_most) in backup["layout"]["longest"].items()}
     return layout.has_caught_up(log_ends, longest)

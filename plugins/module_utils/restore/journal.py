@@ -20,11 +20,11 @@ from dataclasses import asdict, dataclass, field
 from ..aliases import Object
 from ..backup import manifest
 from ..backup.manifest import BackupRef
-from ..cluster.names import JOURNAL, PREFIX, RESTORE, claim_name, restore_note
+from ..cluster.names import JOURNAL_KEY, KEY_PREFIX, RESTORE_LABEL, format_pvc_name, restore_config_map_name
 from ..errors import Refused
 from ..untrusted import has_typed_keys, parse_json_object
 
-KEPT = f"{PREFIX}kept"  # annotation of a volume that was kept: since when, and whose it was
+KEPT = f"{KEY_PREFIX}kept"  # annotation of a volume that was kept: since when, and whose it was
 SIGNATURE = "journal.hmac"  # beside the journal's text
 DONE, ROLLED_BACK = "done", "rolled_back"
 # hints
@@ -90,7 +90,7 @@ class Journal:
 
     def claim(self, ordinal: int) -> str:
         """The claim that a member mounts."""
-        return claim_name(self.name, ordinal, self.template)
+        return format_pvc_name(self.name, ordinal, self.template)
 
     def copy(self, ordinal: int) -> str:
         """The claim that the copy is brought to first."""
@@ -99,7 +99,7 @@ class Journal:
 
 def labels(name: str, backup: str) -> dict[str, str]:
     """What all that a restore makes carries; never a backup's own label, by which backups are swept."""
-    return {manifest.SET: name, RESTORE: backup}
+    return {manifest.SET: name, RESTORE_LABEL: backup}
 
 
 def owns(journal: Journal, volume: Object) -> bool:
@@ -154,7 +154,7 @@ class Seal:
     def data(self, journal: Journal) -> dict[str, str | None]:
         """Its text and signature, as a patch has them."""
         found: dict[str, str | None] = {**data(journal)}
-        signatures = self._signatures(str(found[JOURNAL]))
+        signatures = self._signatures(str(found[JOURNAL_KEY]))
         found[SIGNATURE] = next(iter(signatures), None)
         return found
 
@@ -164,7 +164,7 @@ class Seal:
 
         :raises Refused: it cannot be read, is another cluster's, or is not proven.
         """
-        where = f"ConfigMap {restore_note(self.name)}"
+        where = f"ConfigMap {restore_config_map_name(self.name)}"
         try:
             journal = read(found)
         except ValueError as exc:
@@ -184,7 +184,7 @@ class Seal:
         return [hmac.new(key, words, hashlib.sha256).hexdigest() for key in self.keys]
 
     def _prove(self, where: str, said: t.Mapping[str, str]) -> None:
-        text = said[JOURNAL]
+        text = said[JOURNAL_KEY]
         signature = said.get(SIGNATURE)
         if not self.keys or (signature is None and text == self.accepted):
             return
@@ -200,7 +200,7 @@ class Seal:
 def note(journal: Journal) -> Object:
     """The ConfigMap that holds it, without a signature."""
     meta = {
-        "name": restore_note(journal.name),
+        "name": restore_config_map_name(journal.name),
         "namespace": journal.namespace,
         "labels": labels(journal.name, journal.backup),
     }
@@ -216,7 +216,7 @@ def data(journal: Journal) -> dict[str, str]:
     """Its text."""
     told = asdict(journal)
     told["old"] = {ordinal: [old.claim, old.volume] for ordinal, old in journal.old.items()}
-    return {JOURNAL: json.dumps(told, sort_keys=True, indent=1)}
+    return {JOURNAL_KEY: json.dumps(told, sort_keys=True, indent=1)}
 
 
 # What it has in any case; anybody who may edit a ConfigMap can write another.
@@ -236,7 +236,7 @@ def read(found: Object) -> Journal:
     :raises ValueError: it is none.
     """
     try:
-        said = parse_json_object(found["data"][JOURNAL])
+        said = parse_json_object(found["data"][JOURNAL_KEY])
         _check(said)
         old = {}
         for ordinal, (claim, volume) in said.pop("old").items():

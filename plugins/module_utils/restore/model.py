@@ -7,8 +7,8 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field
 
-from ..cluster import claim_findings, names
-from ..cluster.model import Claim, Pod, Reason, SetView
+from ..cluster import names, pvc_findings
+from ..cluster.model import Pod, Pvc, Reason, StatefulSetView
 from ..operation import model
 from ..operation.model import Hold, Wait
 from ..timing import Timing
@@ -48,8 +48,8 @@ class State:
 
     at: float
     journal: Journal | None
-    set: SetView | None = None
-    claims: t.Mapping[str, Claim] = field(default_factory=dict)
+    set: StatefulSetView | None = None
+    claims: t.Mapping[str, Pvc] = field(default_factory=dict)
     volumes: t.Mapping[str, Volume] = field(default_factory=dict)
     pods: tuple[str, ...] = ()  # of the set
     mounted: t.Mapping[str, tuple[str, ...]] = field(default_factory=dict)  # claim -> pods
@@ -100,7 +100,7 @@ def recorded_claims(look: State, journal: Journal) -> dict[str, str]:
     members = {journal.claim(ordinal) for ordinal in journal.ordinals}
     own = [claim for name, claim in look.claims.items() if name in members]
     annotations = look.set.annotations if look.set else {}
-    return claim_findings.claims_note(annotations, claim_findings.bound(own))
+    return pvc_findings.build_pvc_record_annotation(annotations, pvc_findings.collect_pvc_bindings(own))
 
 
 def not_ours(look: State, back: bool) -> Reason | None:
@@ -135,7 +135,7 @@ def stop(look: State, goal: Goal) -> Action | None:
         text = f"somebody has scaled {name} to {look.set.replicas} while it is restored"
         return Hold.of(Reason("scaled_back", text))
 
-    if len(look.unready) > 1 and look.set is not None and look.set.observed:
+    if len(look.unready) > 1 and look.set is not None and look.set.generation_observed:
         return StopPod(look.unready[-1])
     if look.pods:
         return patiently(look, goal, Reason("pod_terminating", f"{', '.join(look.pods)} still there"))
@@ -151,7 +151,7 @@ def stop(look: State, goal: Goal) -> Action | None:
 def remove_claim(look: State, goal: Goal, name: str, ordinal: int) -> Action:
     """The step by which a claim that is there goes."""
     claim = look.claims[name]
-    if claim.terminating and not names.held(claim.finalizers):
+    if claim.terminating and not names.has_collection_finalizer(claim.finalizers):
         return patiently(look, goal, Reason("claim_terminating", f"{name} is being deleted", ordinal))
     return Remove(name)
 
@@ -230,7 +230,7 @@ def _facts(look: State) -> t.Iterator[model.Fact]:
     yield "kept", way, len(look.kept), len(look.copies)
 
 
-def _of_claim(claim: Claim | None, copies: set[str], before: set[str]) -> tuple[str, bool, bool]:
+def _of_claim(claim: Pvc | None, copies: set[str], before: set[str]) -> tuple[str, bool, bool]:
     """What a claim holds, whether it has that, and whether it goes."""
     if claim is None:
         return "nothing", False, False

@@ -16,7 +16,7 @@ from dataclasses import dataclass
 
 from ..aliases import Object
 from ..backup import manifest
-from ..cluster.names import PREFIX, data_template
+from ..cluster.names import KEY_PREFIX, find_data_pvc_template
 from ..copies import isolation
 from ..errors import Refused
 from ..k8s.objects import DISABLED_DNS_SETTINGS
@@ -92,7 +92,7 @@ def mark(version: str, journal: Journal, ordinal: int, on: bool) -> Object:
     return {"metadata": {"resourceVersion": version, "labels": own, "annotations": notes}}
 
 
-DRILL = f"{PREFIX}drill"  # label of all that a drill makes; the namespace that it is a drill of
+DRILL = f"{KEY_PREFIX}drill"  # label of all that a drill makes; the namespace that it is a drill of
 SCRATCH = "drill"  # part that names the namespace of the copies
 POD = "statefulset.kubernetes.io/pod-name"
 
@@ -246,7 +246,7 @@ def stateful_set(sts: Object, scratch: str, replicas: int, addresses: t.Mapping[
     pod = isolation.server_alone(spec["template"]["spec"])
     meta = isolation.outside_meshes(spec["template"].get("metadata") or {})
     spec["template"] = {"metadata": meta, "spec": pod}
-    data = data_template(sts)
+    data = find_data_pvc_template(sts)
     pod["volumes"] += isolation.in_place_of_claims(sts, data)
     claims = spec.get("volumeClaimTemplates") or ()
     spec["volumeClaimTemplates"] = [each for each in claims if each["metadata"]["name"] == data]

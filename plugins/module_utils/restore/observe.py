@@ -13,13 +13,13 @@ from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
 from ..backup import manifest
+from ..cluster import evaluation as cluster_verdict
 from ..cluster import names as cluster_names
-from ..cluster import verdict as cluster_verdict
 from ..cluster import views
 from ..cluster.model import Reason
-from ..cluster.names import RESTORE
+from ..cluster.names import RESTORE_LABEL
 from ..cluster.observe import Observer
-from ..cluster.raft import Limits
+from ..cluster.raft import HealthLimits
 from ..errors import PcError, Refused
 from ..k8s.client import Kube
 from ..k8s.connections import MAX_POOL_CONNECTIONS
@@ -56,7 +56,7 @@ class RestoreObserver:
 
     kube: Kube
     observer: Observer
-    limits: Limits
+    limits: HealthLimits
     marker: KeyValueClient
     paper: Object
     seal: Seal
@@ -72,14 +72,15 @@ class RestoreObserver:
         kube = self.kube
         namespace = self.observer.namespace
         name = self.observer.name
-        note_name = cluster_names.restore_note(name)
+        note_name = cluster_names.restore_config_map_name(name)
 
         with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
             note = pool.submit(kube.get, "ConfigMap", note_name, namespace)
             sts = pool.submit(kube.get, "StatefulSet", name, namespace)
             lists = {kind: pool.submit(kube.list_objects, kind, namespace) for kind in LISTED}
             tools = [
-                pool.submit(kube.list_objects, kind, namespace, RESTORE) for kind in ("Job", "ConfigMap")
+                pool.submit(kube.list_objects, kind, namespace, RESTORE_LABEL)
+                for kind in ("Job", "ConfigMap")
             ]
             asked = {
                 each: pool.submit(kube.get, "NetworkPolicy", each, namespace) for each in (name, note_name)
@@ -97,12 +98,12 @@ class RestoreObserver:
             made = [tool for kind in tools for tool in kind.result().items]
 
         journal = self.journal()
-        owned = sorted(views.owned(found["Pod"], seen.sts).items())
-        pods = [views.pod_view(pod, self.observer.profile.container_name) for _ordinal, pod in owned]
+        owned = sorted(views.find_owned_pods(found["Pod"], seen.sts).items())
+        pods = [views.parse_pod(pod, self.observer.profile.container_name) for _ordinal, pod in owned]
         look = State(
             time.time(),
             journal,
-            views.set_view(seen.sts, self.observer.profile) if seen.sts else None,
+            views.parse_statefulset(seen.sts, self.observer.profile) if seen.sts else None,
             pods=tuple(pod.name for pod in pods),
             unready=tuple(pod for pod in pods if not pod.ready and not pod.terminating),
             policy=self._policy(journal),
@@ -119,7 +120,11 @@ class RestoreObserver:
             return None
         journal = self.seal.read(self.seen.note)
         live = self.seen.sts
-        if live is not None and not journal.ended and cluster_names.data_template(live) != journal.template:
+        if (
+            live is not None
+            and not journal.ended
+            and cluster_names.find_data_pvc_template(live) != journal.template
+        ):
             text = f"the journal of the restore names claims {journal.template}, which the set does not have"
             raise Refused("journal_foreign", text, restore_journal.FOREIGN)
         return journal
@@ -178,7 +183,7 @@ class RestoreObserver:
         live = self.seen.policies.get(name)
         if live is not None:
             return NARROW if client_access.is_narrow(live) else OPEN
-        if cluster_names.restore_note(name) in self.seen.policies:
+        if cluster_names.restore_config_map_name(name) in self.seen.policies:
             return NARROW
         return NONE if journal is not None and journal.policy else OPEN
 
@@ -191,7 +196,7 @@ class RestoreObserver:
             ordinals[journal.claim(ordinal)] = ordinal
             ordinals[journal.copy(ordinal)] = ordinal
         claims = {
-            name: views.claim_view(claim, ordinals[name])
+            name: views.parse_pvc(claim, ordinals[name])
             for name, claim in self.seen.claims.items()
             if name in ordinals
         }
@@ -200,7 +205,7 @@ class RestoreObserver:
         named = {*journal.new.values(), *(old.volume for old in journal.old.values())}
 
         mounted = {}
-        for name, mounts in views.mounts(found["Pod"], self.seen.sts).items():
+        for name, mounts in views.find_pvc_mounts(found["Pod"], self.seen.sts).items():
             if name in ordinals:
                 mounted[name] = tuple(mount.pod for mount in mounts)
         attachments = found["VolumeAttachment"]
@@ -229,8 +234,8 @@ class RestoreObserver:
             look = replace(look, missing=self.missing())
         if not restored:
             if look.pods and not journal.ended:
-                seen = self.observer.look()
-                groups = cluster_verdict.judge(seen, self.limits).groups
+                seen = self.observer.observe()
+                groups = cluster_verdict.evaluate_health(seen, self.limits).groups
                 serving = any(g.writes_possible and len(g.voters) == journal.replicas for g in groups)
                 look = replace(look, newest=verify.newest(seen), serving=serving)
             return look
@@ -246,8 +251,8 @@ class RestoreObserver:
 
     def _unproven(self, journal: Journal) -> tuple[Reason, ...]:
         """Raft first; then what was written before the copy was made; then a write of our own."""
-        seen = self.observer.look()
-        verdict = cluster_verdict.judge(seen, self.limits)
+        seen = self.observer.observe()
+        verdict = cluster_verdict.evaluate_health(seen, self.limits)
         if verdict.healthy and not self._marks:
             self._marks = verify.marks(seen, verdict)
         found = verify.unproven(self.paper, seen, verdict, self._marks)
@@ -297,12 +302,12 @@ class RestoreObserver:
 
 def _tools(made: t.Iterable[Object], journal: Journal) -> tuple[str, ...]:
     """kind/name of what this restore has made, but for its journal."""
-    note = f"ConfigMap/{cluster_names.restore_note(journal.name)}"
+    note = f"ConfigMap/{cluster_names.restore_config_map_name(journal.name)}"
     found = []
     for each in made:
         meta = each["metadata"]
         name = f"{each['kind']}/{meta['name']}"
-        if meta["labels"][RESTORE] == journal.backup and name != note:
+        if meta["labels"][RESTORE_LABEL] == journal.backup and name != note:
             found.append(name)
 
     return tuple(sorted(found))

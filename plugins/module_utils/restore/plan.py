@@ -10,7 +10,14 @@ from dataclasses import dataclass
 from ..aliases import Object
 from ..backup import manifest
 from ..backup.gaps import name_members
-from ..cluster.names import AUTO, FIRST, data_template, note, profile_refusals, with_own_ordinals
+from ..cluster.names import (
+    AUTO_PROFILE,
+    DEFAULT_PROFILE,
+    apply_first_ordinal,
+    check_profile_matches,
+    find_data_pvc_template,
+    get_annotation,
+)
 from ..cluster.views import find_server_container
 from ..errors import Refused
 from ..k8s.namespace_limits import compute_pvc_quota_demand, find_exceeded_quotas
@@ -67,11 +74,11 @@ def profile(paper: t.Mapping[str, t.Any], asked: str) -> Profile:
     """
     cluster = paper.get("cluster")
     own = str(cluster["profile"]) if has_typed_keys(cluster, {"profile": str}) else ""
-    named = own if asked == AUTO else asked
-    found = PROFILES.get(named, PROFILES[FIRST])
+    named = own if asked == AUTO_PROFILE else asked
+    found = PROFILES.get(named, PROFILES[DEFAULT_PROFILE])
     try:
         statefulset = belongings.set_of(paper)
-        return with_own_ordinals(found, statefulset) if statefulset else found
+        return apply_first_ordinal(found, statefulset) if statefulset else found
     except (AttributeError, KeyError, TypeError, ValueError):  # a damaged manifest is rejected later
         return found
 
@@ -137,17 +144,17 @@ def _set(paper: t.Mapping[str, t.Any], facts: Facts, wish: RestoreOptions) -> t.
             yield from belongings.privilege_refusals(wanted)
         return
 
-    for contradiction in profile_refusals(sts, cluster["profile"]):
+    for contradiction in check_profile_matches(sts, cluster["profile"]):
         text = f"it is of a server of generation {cluster['profile']}; {contradiction}"
         yield Refused("other_profile", text)
 
-    if note(sts, "fenced"):
+    if get_annotation(sts, "fenced"):
         yield Refused("member_fenced", "a member is fenced, and the pod that does it reads its claim")
 
     spec = sts["spec"]
     replicas = spec.get("replicas", 1)
     first_members = len(manifest.read_layout(paper).start_first) if facts.resuming else 0
-    if replicas not in (0, first_members, cluster["replicas"]) and not note(sts, "scaling"):
+    if replicas not in (0, first_members, cluster["replicas"]) and not get_annotation(sts, "scaling"):
         text = f"the StatefulSet has {replicas} members, the backup knows {cluster['replicas']}"
         yield Refused("replicas_differ", text)
     if spec.get("persistentVolumeClaimRetentionPolicy", {}).get("whenScaled") == "Delete":
@@ -171,7 +178,7 @@ def _storage(paper: t.Mapping[str, t.Any], facts: Facts) -> t.Iterator[Refused]:
     if sts is None or not sts["spec"].get("volumeClaimTemplates"):
         return
 
-    wanted = objects.like(paper, sts, data_template(sts))
+    wanted = objects.like(paper, sts, find_data_pvc_template(sts))
     name = wanted["class"]
     if name and facts.storage_class is None:
         hint = "make it with the role storage, or as it was"

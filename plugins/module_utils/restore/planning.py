@@ -86,9 +86,9 @@ def _known(job: ModuleContext, keys: Keys | None) -> tuple[Journal | None, Seal]
 
     :raises Refused: it is not to be believed.
     """
-    found = job.kube.get("ConfigMap", names.restore_note(job.name), job.namespace)
+    found = job.kube.get("ConfigMap", names.restore_config_map_name(job.name), job.namespace)
     data = (found or {}).get("data") or {}
-    text = data.get(names.JOURNAL, "")
+    text = data.get(names.JOURNAL_KEY, "")
     accepted = text if job.params["accept_unsigned"] else ""
 
     seal = Seal(job.namespace, job.name, keys or (), accepted)
@@ -155,7 +155,7 @@ def _filled(
     """What is there beside what would be. :param paper: the backup's, with what it cannot have."""
     eye = build_observer(job, paper, seal)
     look = _looked(eye, back=False)
-    seen = eye.observer.look() if eye.seen.sts and not journal.stopped else None
+    seen = eye.observer.observe() if eye.seen.sts and not journal.stopped else None
     shown = journal if journal.stopped else eye.begun(journal)
     made = eye.missing()
 
@@ -232,7 +232,7 @@ def make_rollback_plan(job: ModuleContext, keys: Keys | None, progress: Progress
 
 def new_journal(job: ModuleContext, paper: Object, sts: Object) -> Journal:
     """The journal of a restore that has not begun; what was there before comes with the first look."""
-    template = names.data_template(sts)
+    template = names.find_data_pvc_template(sts)
     return Journal(
         backup=paper["id"],
         run=secrets.token_hex(4),

@@ -172,7 +172,7 @@ def _facts(plan: RestorePlan, journal: Journal, there: t.Container[str]) -> Obje
 
 
 def _told(reasons: t.Iterable[Reason]) -> list[Object]:
-    return [r.row("code", "message") for r in reasons]
+    return [r.to_dict("code", "message") for r in reasons]
 
 
 def _keep_paper(job: ModuleContext, plan: RestorePlan) -> tuple[Reason, ...]:

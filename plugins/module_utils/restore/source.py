@@ -19,7 +19,7 @@ from ..aliases import Object
 from ..backup import catalog, manifest, methods
 from ..backup.manifest import Keys, Stored
 from ..backup.store import Store
-from ..cluster.names import data_template
+from ..cluster.names import find_data_pvc_template
 from ..context import ModuleContext
 from ..copies import jobs, output
 from ..copies.jobs import Mover, Task
@@ -133,7 +133,9 @@ def gather(job: ModuleContext, paper: Object, progress: Progress, going_on: bool
     method, _where = methods.of(paper)
     sts = kube.get("StatefulSet", job.name, job.namespace)
     described = sts or belongings.set_of(paper)
-    class_name = objects.like(paper, described, data_template(described))["class"] if described else ""
+    class_name = (
+        objects.like(paper, described, find_data_pvc_template(described))["class"] if described else ""
+    )
     secret = not method.SECRET or kube.exists("Secret", reader.mover.secret, job.namespace)
 
     namespace = kube.get("Namespace", job.namespace) or {}

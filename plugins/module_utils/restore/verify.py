@@ -14,8 +14,8 @@ import typing as t
 
 from ..aliases import Object
 from ..backup.manifest import recorded
-from ..cluster.model import Observation, Reason, Verdict
-from ..cluster.raft import heads
+from ..cluster.model import Health, Observation, Reason
+from ..cluster.raft import get_leader_views
 from ..copies.jobs import map_key
 from ..server.content import (
     RecordLists,
@@ -130,13 +130,13 @@ Canaries: t.TypeAlias = "t.Mapping[int, str | None]"
 
 
 def unproven(
-    paper: t.Mapping[str, t.Any], seen: Observation, verdict: Verdict, marks: t.Mapping[str, int]
+    paper: t.Mapping[str, t.Any], seen: Observation, verdict: Health, marks: t.Mapping[str, int]
 ) -> tuple[Reason, ...]:
     """Why not; none is a proof but for the canary. :param marks: raft group -> index that every member has to
     have applied.
     """
     found = list(verdict.reasons)
-    leaders = heads(seen, verdict)
+    leaders = get_leader_views(seen, verdict)
     for name, wanted in sorted(paper["groups"].items()):
         head = leaders.get(name)
         if head is None:
@@ -149,9 +149,9 @@ def unproven(
     return tuple(found)
 
 
-def marks(seen: Observation, verdict: Verdict) -> dict[str, int]:
+def marks(seen: Observation, verdict: Health) -> dict[str, int]:
     """What every group's leader has in its log now: equal members all get there."""
-    return {name: head.last_log or 0 for name, head in heads(seen, verdict).items()}
+    return {name: head.last_log or 0 for name, head in get_leader_views(seen, verdict).items()}
 
 
 def _group(name: str, head: RaftGroupView, wanted: t.Mapping[str, t.Any], fence: int) -> t.Iterator[Reason]:

@@ -7,14 +7,14 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
+from ..cluster import evaluation as cluster_verdict
 from ..cluster import report, shard_loss
-from ..cluster import verdict as cluster_verdict
-from ..cluster.claim_findings import LEAST_FREE
-from ..cluster.custom_checks import Checks
-from ..cluster.findings import without_right
-from ..cluster.model import Observation, Reason, Verdict
+from ..cluster.custom_checks import CustomChecks
+from ..cluster.findings import tolerate_missing_volume_stats
+from ..cluster.model import Health, Observation, Reason
 from ..cluster.observe import Observer
-from ..cluster.raft import Limits
+from ..cluster.pvc_findings import DEFAULT_MIN_FREE_PERCENT
+from ..cluster.raft import HealthLimits
 from ..cluster.shard_survey import survey_shards
 from ..context import ModuleContext
 from ..deploy import node_address
@@ -24,17 +24,17 @@ from ..redact import sanitize_line
 from ..server.profiles import PROFILES
 from ..wait import Clock, StuckDetector, WaitResult, wait_until_stable
 
-Look = tuple[Observation, Verdict]
+Look = tuple[Observation, Health]
 MAX_SHARDS_MEASURED = 64  # one request each; enough for the system topics
 
 
 def check_health(job: ModuleContext) -> dict[str, t.Any]:
     """Look until it is healthy, hopeless or too late; report the last look."""
     want = job.params
-    checks = Checks(want["checks"])
+    checks = CustomChecks(want["checks"])
     _refuse(want)
     given = want["min_free_percent"]
-    least = LEAST_FREE if given is None else given
+    least = DEFAULT_MIN_FREE_PERCENT if given is None else given
     observer = job.new_observer(
         job.profile_for_statefulset(None),
         measure=least > 0,
@@ -45,26 +45,30 @@ def check_health(job: ModuleContext) -> dict[str, t.Any]:
 
     def look() -> Look:
         nonlocal version
-        seen = observer.look()
+        seen = observer.observe()
         if given is None:
-            seen = without_right(seen)
-        version = seen.version
+            seen = tolerate_missing_volume_stats(seen)
+        version = seen.pods_resource_version
         stale = PROFILES[seen.profile].quorum_ack_stale_ms
-        limits = Limits(want["max_lag"], stale, least, proof=want["must_pass"])
-        verdict = cluster_verdict.judge(seen, limits)
-        verdict = cluster_verdict.with_reasons(verdict, checks.failures(report.result(seen, verdict)))
+        limits = HealthLimits(want["max_lag"], stale, least, require_verified_content=want["must_pass"])
+        verdict = cluster_verdict.evaluate_health(seen, limits)
+        verdict = cluster_verdict.with_reasons(
+            verdict, checks.find_failures(report.build_health_result(seen, verdict))
+        )
         if ends := job.kube.describe_expiring_credentials():
             verdict = cluster_verdict.with_concern(verdict, Reason("login_ends", ends))
         if want["wait_timeout"]:
-            progress.log_changes(report.lines(seen, verdict))
-        elif want["measure_timeout"] and cluster_verdict.unmeasured(seen, verdict):
+            progress.log_changes(report.format_member_lines(seen, verdict))
+        elif want["measure_timeout"] and cluster_verdict.is_only_waiting_for_volume_stats(seen, verdict):
             progress.log_changes([f"waits: {r.code}: {r.message}" for r in verdict.reasons])
         return seen, verdict
 
     def measured(last: Look, _passed: float) -> bool:
-        return not cluster_verdict.unmeasured(*last)
+        return not cluster_verdict.is_only_waiting_for_volume_stats(*last)
 
-    stuck = StuckDetector[Look](want["wait_patience"], lambda pair: cluster_verdict.stuck(pair[1]))
+    stuck = StuckDetector[Look](
+        want["wait_patience"], lambda pair: cluster_verdict.find_stuck_reason_code(pair[1])
+    )
     waited = wait_until_stable(
         look,
         is_good=lambda pair: pair[1].healthy,
@@ -74,7 +78,7 @@ def check_health(job: ModuleContext) -> dict[str, t.Any]:
         clock=Clock(pause=lambda seconds: job.kube.wait_for_change("Pod", job.namespace, version, seconds)),
     )
     seen, verdict = waited.last_observation
-    live = job.kube.get("StatefulSet", job.name, job.namespace) if seen.set else None
+    live = job.kube.get("StatefulSet", job.name, job.namespace) if seen.sts else None
     observer = replace(observer, profile=job.profile_for_statefulset(live))
     single_copies, warnings = (None, []) if want["wait_timeout"] else _find_single_copies(observer, seen)
     broker = None
@@ -98,8 +102,8 @@ def _find_single_copies(
         return None, [Reason("single_copy_topics", text)] if answers else []
 
     losses = shard_loss.find_single_copies(placement, seen)
-    warnings = [shard_loss.build_warning(loss, observer.name) for loss in losses]
-    return [shard_loss.build_row(loss) for loss in losses], warnings
+    warnings = [shard_loss.build_single_copy_warning(loss, observer.name) for loss in losses]
+    return [shard_loss.build_single_copy_row(loss) for loss in losses], warnings
 
 
 def _refuse(want: dict[str, t.Any]) -> None:
@@ -124,7 +128,7 @@ def _refuse(want: dict[str, t.Any]) -> None:
 
 def _told(
     waited: WaitResult[Look],
-    verdict: Verdict,
+    verdict: Health,
     single_copies: list[dict[str, t.Any]] | None,
     broker: dict[str, t.Any] | None,
     want: dict[str, t.Any],
@@ -136,14 +140,16 @@ def _told(
         "broker": broker,
         "single_copy_topics": single_copies,
         "changed": False,
-        "summary": report.summary(seen, verdict),
-        "screen": [*report.screen(seen, verdict), *broker_line],
+        "summary": report.format_health_summary(seen, verdict),
+        "screen": [*report.build_status_screen(seen, verdict), *broker_line],
         "waited_seconds": round(waited.elapsed_seconds, 1),
-        **report.result(seen, verdict),
+        **report.build_health_result(seen, verdict),
     }
     if want["must_pass"] and not waited.is_stable:
         reasons = verdict.reasons or (Reason("not_stable", "it was not healthy for long enough"),)
-        first = next((r for r in reasons if r.code == cluster_verdict.stuck(verdict)), reasons[0])
+        first = next(
+            (r for r in reasons if r.code == cluster_verdict.find_stuck_reason_code(verdict)), reasons[0]
+        )
         late = f" after {waited.elapsed_seconds:.0f} s" if want["wait_timeout"] else ""
         raise Refused(
             first.code,

@@ -8,8 +8,8 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster import report
+from ..cluster.evaluation import evaluate_health
 from ..cluster.shard_survey import survey_shards
-from ..cluster.verdict import judge
 from ..context import ModuleContext
 from ..k8s.client import require_statefulset
 from ..nodes import observe, outage
@@ -24,7 +24,7 @@ def check_placement(job: ModuleContext) -> dict[str, t.Any]:
     concerns = (*outage.concerns(around, live), *observe.unenforced(job.kube, around.nodes.values()))
     outages, election_ms = _outages(job, live) if job.params["what_if"] else ([], 0)
 
-    screen = [(text, "note") for text in report.advice(concerns)]
+    screen = [(text, "note") for text in report.format_reasons_with_hints(concerns)]
     for each in outages:
         screen += [
             (text, "bad" if each.stopped else "good") for text in outage.lines(job.name, each, election_ms)
@@ -32,7 +32,7 @@ def check_placement(job: ModuleContext) -> dict[str, t.Any]:
 
     return {
         "changed": False,
-        "concerns": [report.with_next(each) for each in concerns],
+        "concerns": [report.build_reason_result(each) for each in concerns],
         "outages": [
             {**each._asdict(), "moves": [move._asdict() for move in each.moves], "election_ms": election_ms}
             for each in outages
@@ -45,10 +45,10 @@ def _outages(job: ModuleContext, live: Object) -> tuple[list[outage.Outage], int
     """Those that were asked about, and the milliseconds of an election."""
     profile = job.profile_for_statefulset(live)
     observer = job.new_observer(profile)
-    seen = observer.look()
-    verdict = judge(seen, job.health_limits(profile))
+    seen = observer.observe()
+    verdict = evaluate_health(seen, job.health_limits(profile))
     around = observe.surroundings(job.kube, live, seen)
-    costs = read_costs(job.kube, job.namespace, seen, profile, seen.set.config_map if seen.set else "")
+    costs = read_costs(job.kube, job.namespace, seen, profile, seen.sts.config_map if seen.sts else "")
 
     placement = survey_shards(observer, seen, {m.id for m in seen.members})
     found = [outage.what_if(place, around, seen, verdict, placement) for place in job.params["what_if"]]

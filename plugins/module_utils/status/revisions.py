@@ -22,7 +22,7 @@ def list_revisions(job: ModuleContext) -> dict[str, t.Any]:
     live = asked.result()
     return {
         "changed": False,
-        **history.result(
+        **history.build_history_result(
             live,
             pods.result().items,
             revisions.result().items,

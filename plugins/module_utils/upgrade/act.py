@@ -10,13 +10,13 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
+from ..cluster import evaluation as cluster_verdict
 from ..cluster import members
-from ..cluster import verdict as cluster_verdict
-from ..cluster.model import Observation, Reason, SetView
-from ..cluster.names import FINISHED, STAGED, STATE, WHY
+from ..cluster.model import Observation, Reason, StatefulSetView
+from ..cluster.names import FINISHED_ANNOTATION, REASON_ANNOTATION, STAGED_ANNOTATION, STATE_ANNOTATION
 from ..cluster.observe import Observer
-from ..cluster.raft import Limits
-from ..cluster.views import set_view
+from ..cluster.raft import HealthLimits
+from ..cluster.views import parse_statefulset
 from ..errors import Conflict, PcError, Unreachable
 from ..k8s.client import Kube
 from ..operation import model
@@ -63,7 +63,7 @@ class Update(Operation[State]):
 
     kube: Kube
     observer: Observer
-    limits: Limits
+    limits: HealthLimits
     goal: Goal
     lease: LeaseHolder
     recorder: Recorder
@@ -77,9 +77,9 @@ class Update(Operation[State]):
 
     def observe(self, before: Pass[State] | None) -> State:
         """One look, judged and remembered."""
-        seen = self.first or self.observer.look()
+        seen = self.first or self.observer.observe()
         self.first = None
-        verdict = cluster_verdict.judge(seen, self.limits)
+        verdict = cluster_verdict.evaluate_health(seen, self.limits)
 
         memory = Stability()
         wrote = False
@@ -112,7 +112,9 @@ class Update(Operation[State]):
             return done._replace(state=replace(state, memory=memory))
 
         if not done.wrote:
-            self.kube.wait_for_change("Pod", self.observer.namespace, state.seen.version, LOOK_SECONDS)
+            self.kube.wait_for_change(
+                "Pod", self.observer.namespace, state.seen.pods_resource_version, LOOK_SECONDS
+            )
         return done
 
     def _on_its_way(self, done: Pass[State]) -> int | None:
@@ -120,11 +122,11 @@ class Update(Operation[State]):
         if isinstance(done.action, ReplacePod):
             return done.action.ordinal if done.wrote else None
         seen = done.state.seen
-        if seen.set is None or not isinstance(done.action, Wait):
+        if seen.sts is None or not isinstance(done.action, Wait):
             return None
 
-        moving = candidates.moving(seen, seen.set, done.state.memory)
-        if len(moving) != 1 or members.serves(moving[0]):
+        moving = candidates.moving(seen, seen.sts, done.state.memory)
+        if len(moving) != 1 or members.is_serving(moving[0]):
             return None
         return moving[0].ordinal
 
@@ -138,14 +140,14 @@ class Update(Operation[State]):
         due = _due(memory, self.goal)
 
         while not self.hearer.abandoned:
-            limit = UNTAKEN_SECONDS if members.serving(seen, ordinal) else due
+            limit = UNTAKEN_SECONDS if members.is_ordinal_serving(seen, ordinal) else due
             left = start + limit - time.monotonic()
             if left <= 0:
                 break
 
             pause = min(left, GLANCE_SECONDS) if ask else left
-            self.kube.wait_for_change("Pod", self.observer.namespace, seen.version, pause)
-            if before and members.runs(seen, ordinal) and not ask:
+            self.kube.wait_for_change("Pod", self.observer.namespace, seen.pods_resource_version, pause)
+            if before and members.is_ordinal_running(seen, ordinal) and not ask:
                 time.sleep(SETTLE)
                 break  # it has caught up, so this was its readiness, or it is time
 
@@ -155,7 +157,7 @@ class Update(Operation[State]):
             except Unreachable:
                 break
 
-            verdict = cluster_verdict.judge(seen, self.limits)
+            verdict = cluster_verdict.evaluate_health(seen, self.limits)
             fresh = model.track(memory, seen, verdict)
             if ask:
                 memory = replace(memory, joined=fresh.joined)
@@ -164,7 +166,7 @@ class Update(Operation[State]):
             before = before or seen
             if not candidates.uneventful(before, seen, ordinal):
                 break
-            ask = ordinal in fresh.behind and members.runs(seen, ordinal)
+            ask = ordinal in fresh.behind and members.is_ordinal_running(seen, ordinal)
         return memory
 
     def _tell(self, glimpse: State) -> None:
@@ -175,7 +177,7 @@ class Update(Operation[State]):
 
     def act(self, action: ReplacePod | RaisePartition | RestoreStrategy, state: State) -> bool:
         """One write, under the version that was observed."""
-        sts = state.seen.set
+        sts = state.seen.sts
         if sts is None:
             return False
         if isinstance(action, ReplacePod) and action.companion:
@@ -183,15 +185,15 @@ class Update(Operation[State]):
             return True
         if isinstance(action, ReplacePod) and action.uid:
             # The UID alone would not notice that somebody else is at work on the set.
-            self._patch(self._notes(sts.version, self.state))
+            self._patch(self._notes(sts.resource_version, self.state))
             self._delete_pod(action.ordinal, action.uid)
             return True
 
         says, finished = self.state, ""
         if isinstance(action, RestoreStrategy):
             says = "done"
-            finished = sts.template
-        patch = self._notes(sts.version, says, finished=finished)
+            finished = sts.template_hash
+        patch = self._notes(sts.resource_version, says, finished=finished)
         self._patch({**patch, "spec": {"updateStrategy": _partition(action.index)}})
         return True
 
@@ -200,7 +202,7 @@ class Update(Operation[State]):
         self.kube.delete({"kind": "Pod", "metadata": meta})
 
     def _replace_both(
-        self, action: ReplacePod, companion: Companion, seen: Observation, sts: SetView
+        self, action: ReplacePod, companion: Companion, seen: Observation, sts: StatefulSetView
     ) -> None:
         """The higher ordinal first, and the other one when that has its new pod: the controller makes none
         above a member that is not ready.
@@ -212,43 +214,45 @@ class Update(Operation[State]):
                 self._delete_pod(companion.ordinal, companion.uid)
             return
 
-        self._patch(self._notes(sts.version, self.state))
+        self._patch(self._notes(sts.resource_version, self.state))
         self._delete_pod(companion.ordinal, companion.uid)
         anew = self._made_anew(seen, companion.ordinal, companion.uid)
         if anew:
             self._release(action, anew)
             self._delete_pod(action.ordinal, action.uid)
 
-    def _release(self, action: ReplacePod, sts: SetView, divide: bool = False) -> None:
+    def _release(self, action: ReplacePod, sts: StatefulSetView, divide: bool = False) -> None:
         """Have its next pod made on the wanted revision, and (``divide``) those below on the one before.
 
         The set's status changes while its pods do: that is no conflict.
         """
-        lower = not members.on_delete(sts) and action.index < sts.partition
+        lower = not members.can_update_in_any_order(sts) and action.index < sts.partition
         wanted = {"spec": {"updateStrategy": _partition(action.index)}} if divide or lower else {}
         for _attempt in range(ATTEMPTS):
             try:
-                self._patch({**self._notes(sts.version, self.state), **wanted})
+                self._patch({**self._notes(sts.resource_version, self.state), **wanted})
                 return
             except Conflict:
                 live = self.kube.get("StatefulSet", self.observer.name, self.observer.namespace)
-                now = set_view(live, self.observer.profile) if live else None
+                now = parse_statefulset(live, self.observer.profile) if live else None
                 if now is None or candidates.asked_of(now) != candidates.asked_of(sts):
                     raise
                 sts = now
 
-    def _made_anew(self, seen: Observation, ordinal: int, uid: str) -> SetView | None:
+    def _made_anew(self, seen: Observation, ordinal: int, uid: str) -> StatefulSetView | None:
         """The set as it is when a member has its new pod; None: it has none in time, or something else has
         happened.
         """
-        before = seen = self.observer.refresh_pods(seen, ask=False)
+        before = seen = self.observer.refresh_pods(seen, query_raft=False)
         end = time.monotonic() + NEW_POD_SECONDS
         while time.monotonic() < end and candidates.uneventful(before, seen, ordinal):
-            m = members.find(seen, ordinal)
+            m = members.find_member(seen, ordinal)
             if m and m.pod and m.pod.uid != uid:
-                return seen.set
-            self.kube.wait_for_change("Pod", self.observer.namespace, seen.version, GLANCE_SECONDS)
-            seen = self.observer.refresh_pods(seen, ask=False)
+                return seen.sts
+            self.kube.wait_for_change(
+                "Pod", self.observer.namespace, seen.pods_resource_version, GLANCE_SECONDS
+            )
+            seen = self.observer.refresh_pods(seen, query_raft=False)
         return None
 
     def leave_state(self, action: Action) -> str:
@@ -265,16 +269,20 @@ class Update(Operation[State]):
                 return
 
             notes = live["metadata"].get("annotations", {})
-            if (notes.get(STATE), notes.get(WHY, "")) == (state, why):
+            if (notes.get(STATE_ANNOTATION), notes.get(REASON_ANNOTATION, "")) == (state, why):
                 return
-            if state == "done" and STATE not in notes and notes.get(STAGED) == notes.get(FINISHED):
+            if (
+                state == "done"
+                and STATE_ANNOTATION not in notes
+                and notes.get(STAGED_ANNOTATION) == notes.get(FINISHED_ANNOTATION)
+            ):
                 return  # there was nothing to do
 
             self.lease.take()
             if not self.lease.held:
                 return
 
-            finished = notes.get(STAGED, "") if state == "done" else ""
+            finished = notes.get(STAGED_ANNOTATION, "") if state == "done" else ""
             try:
                 self._patch(self._notes(live["metadata"]["resourceVersion"], state, why, finished))
                 return

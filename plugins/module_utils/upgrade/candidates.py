@@ -6,10 +6,17 @@ from __future__ import annotations
 
 import typing as t
 
-from ..cluster.claim_findings import awaits_node
-from ..cluster.members import on_delete, outdated, released, returning, serves, updated
-from ..cluster.model import Member, Observation, SetView, Verdict
-from ..cluster.raft import follows, heads, majorities
+from ..cluster.members import (
+    can_update_in_any_order,
+    is_released_for_update,
+    is_serving,
+    is_up_to_date,
+    list_outdated_members,
+    targets_current_revision,
+)
+from ..cluster.model import Health, Member, Observation, StatefulSetView
+from ..cluster.pvc_findings import needs_remount_to_resize
+from ..cluster.raft import get_leader_views, has_quorum, is_following_leader
 from ..operation.model import Stability
 from ..reasons import get_rule
 
@@ -18,7 +25,7 @@ def uneventful(before: Observation, seen: Observation, ordinal: int) -> bool:
     """Since ``before``, did nothing happen that the next decision waits for? The member on its way is not
     back, and all others are where they were.
     """
-    if before.set is None or seen.set is None or asked_of(before.set) != asked_of(seen.set):
+    if before.sts is None or seen.sts is None or asked_of(before.sts) != asked_of(seen.sts):
         return False
     for then, m in zip(before.members, seen.members, strict=True):
         if m.ordinal != ordinal:
@@ -26,110 +33,110 @@ def uneventful(before: Observation, seen: Observation, ordinal: int) -> bool:
                 return False
             continue
 
-        trouble = m.pod.trouble if m.pod else ""
-        if trouble and (then.pod is None or then.pod.trouble != trouble):
+        trouble = m.pod.problem_code if m.pod else ""
+        if trouble and (then.pod is None or then.pod.problem_code != trouble):
             return False
-        if serves(m) and updated(m, seen.set):
+        if is_serving(m) and is_up_to_date(m, seen.sts):
             return False
     return True
 
 
-def asked_of(sts: SetView) -> tuple[object, ...]:
+def asked_of(sts: StatefulSetView) -> tuple[object, ...]:
     """All that people and this collection ask of a set."""
-    return sts.template, sts.strategy, sts.partition, sts.replicas, dict(sts.annotations)
+    return sts.template_hash, sts.strategy, sts.partition, sts.replicas, dict(sts.annotations)
 
 
 def _place(m: Member) -> tuple[object, ...] | None:
-    return (m.pod.uid, m.pod.restarts, serves(m)) if m.pod else None
+    return (m.pod.uid, m.pod.restart_count, is_serving(m)) if m.pod else None
 
 
-def led(seen: Observation, sts: SetView) -> list[Member]:
+def led(seen: Observation, sts: StatefulSetView) -> list[Member]:
     """Members of another revision that the controller may take at any moment and has not taken yet."""
-    waiting = [m for m in outdated(seen, sts) if released(m, sts)]
+    waiting = [m for m in list_outdated_members(seen, sts) if is_released_for_update(m, sts)]
     return [m for m in waiting if m.pod and not m.pod.terminating]
 
 
-def moving(seen: Observation, sts: SetView, memory: Stability) -> list[Member]:
+def moving(seen: Observation, sts: StatefulSetView, memory: Stability) -> list[Member]:
     """Members that are away, or told to go, or back and not yet what they were."""
     return [m for m in seen.members if _moves(m, sts, memory)]
 
 
-def _moves(m: Member, sts: SetView, memory: Stability) -> bool:
+def _moves(m: Member, sts: StatefulSetView, memory: Stability) -> bool:
     if m.pod is None or m.pod.terminating:
         return True
-    if not updated(m, sts):
-        return released(m, sts)
+    if not is_up_to_date(m, sts):
+        return is_released_for_update(m, sts)
     return not m.pod.ready or m.ordinal in memory.behind
 
 
 def following(
-    verdict: Verdict, sts: SetView, waiting: t.Sequence[Member], leader_last: bool, back: bool
+    verdict: Health, sts: StatefulSetView, waiting: t.Sequence[Member], leader_last: bool, back: bool
 ) -> Member:
     """Who of ``waiting`` goes next: by the partition the highest ordinal; by hand the broken first, then
     leaders last or the newest first.
     """
-    if not on_delete(sts) and not sts.restarting:
+    if not can_update_in_any_order(sts) and not sts.restart_pod_uids:
         return waiting[-1]
 
-    broken = [m for m in waiting if not serves(m)]
+    broken = [m for m in waiting if not is_serving(m)]
     first = broken or waiting
     leaders = [group.leader for group in verdict.groups if leader_last]
 
     def by_creation(m: Member) -> tuple[str, int]:
-        created = m.pod.created if m.pod else ""
+        created = m.pod.created_at if m.pod else ""
         return created, -m.ordinal
 
     def by_leadership(m: Member) -> tuple[int, int]:
         return leaders.count(m.id), -m.ordinal
 
-    if back or (returning(sts) and not sts.restarting):
+    if back or (targets_current_revision(sts) and not sts.restart_pod_uids):
         return max(first, key=by_creation)
     return min(first, key=by_leadership)
 
 
-def only_it_is_broken(verdict: Verdict, m: Member) -> bool:
+def only_it_is_broken(verdict: Health, m: Member) -> bool:
     """All that speaks against health is its own and curable by a new pod, or follows from its absence."""
     causes = [reason for reason in verdict.reasons if not get_rule(reason.code).is_side_effect]
     for cause in causes:
-        mounts = cause.code == "claim_resizing" and m.claim is not None and awaits_node(m.claim)
+        mounts = cause.code == "claim_resizing" and m.pvc is not None and needs_remount_to_resize(m.pvc)
         if cause.member != m.ordinal or not (mounts or get_rule(cause.code).fixable_by_new_pod):
             return False
     return bool(causes)
 
 
-def broken_member(seen: Observation, verdict: Verdict, sts: SetView) -> Member | None:
+def broken_member(seen: Observation, verdict: Health, sts: StatefulSetView) -> Member | None:
     """The lowest member that does not serve, if it is of another revision, nothing goes with its pod, and the
     controller would make it anew.
     """
-    m = next((m for m in seen.members if not serves(m)), None)
-    if m is None or m.pod is None or m.pod.terminating or updated(m, sts):
+    m = next((m for m in seen.members if not is_serving(m)), None)
+    if m is None or m.pod is None or m.pod.terminating or is_up_to_date(m, sts):
         return None
 
-    if seen.unknown:  # never on half a picture
+    if seen.read_errors:  # never on half a picture
         return None
     if any(_comes(other, sts) for other in seen.members):
         return None
     if not all(get_rule(r.code).fixable_by_new_pod for r in verdict.reasons if r.member == m.ordinal):
         return None
-    if m.pod.started and not _spare(m, seen, verdict):
+    if m.pod.container_running and not _spare(m, seen, verdict):
         return None
     return m
 
 
-def _comes(m: Member, sts: SetView) -> bool:
+def _comes(m: Member, sts: StatefulSetView) -> bool:
     """It is on its way. One that has no pod is not: the controller makes pods in order, each when all below
     are Ready, so it may be waiting for the broken one.
     """
-    if m.pod is None or serves(m):
+    if m.pod is None or is_serving(m):
         return False
-    return m.pod.terminating or updated(m, sts)
+    return m.pod.terminating or is_up_to_date(m, sts)
 
 
-def _spare(m: Member, seen: Observation, verdict: Verdict) -> bool:
+def _spare(m: Member, seen: Observation, verdict: Health) -> bool:
     """In every group the others are a majority of voters against whose part nothing is said, whether
     Kubernetes calls them Ready or not.
     """
-    leaders = heads(seen, verdict)
+    leaders = get_leader_views(seen, verdict)
     for group in verdict.groups:
         if group.name not in leaders or not group.writes_possible:
             return False
@@ -141,9 +148,9 @@ def _spare(m: Member, seen: Observation, verdict: Verdict) -> bool:
             view = (other.raft or {}).get(group.name)
             if view is None or other is m or other.ordinal in against:
                 continue
-            if follows(other.id, view, group.leader, head):
+            if is_following_leader(other.id, view, group.leader, head):
                 voting.add(other.id)
 
-        if not majorities(head.voters, voting):
+        if not has_quorum(head.voters, voting):
             return False
     return bool(verdict.groups)

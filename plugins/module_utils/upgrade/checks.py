@@ -7,8 +7,8 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..cluster.model import Member, Observation, Verdict
-from ..cluster.names import STAGED
+from ..cluster.model import Health, Member, Observation
+from ..cluster.names import STAGED_ANNOTATION
 from ..errors import Refused
 from ..volumes.data_note import never_whole
 from . import candidates
@@ -16,12 +16,12 @@ from . import candidates
 
 def foreign(seen: Observation, namespace: str) -> t.Iterator[Refused]:
     """A template that nobody staged, on its way through the members: whoever put it there is at work."""
-    sts = seen.set
+    sts = seen.sts
     if sts is None:
         return
 
     mixed = len({m.pod.revision for m in seen.members if m.pod}) > 1
-    if mixed and sts.annotations.get(STAGED, "") != sts.template:
+    if mixed and sts.annotations.get(STAGED_ANNOTATION, "") != sts.template_hash:
         hint = (
             "finish or undo that change first:"
             f" ``kubectl rollout history statefulset {sts.name} -n {namespace}`` shows it"
@@ -35,13 +35,13 @@ def foreign(seen: Observation, namespace: str) -> t.Iterator[Refused]:
 
 def nowhere_to_go(seen: Observation, going: t.Container[int]) -> t.Iterator[Refused]:
     """Members that would go and not come back, as while somebody works on their nodes."""
-    for ordinal, why in sorted(seen.nowhere_to_go.items()):
+    for ordinal, why in sorted(seen.unschedulable_reasons.items()):
         if ordinal in going:
             yield Refused("nowhere_to_go", f"member {ordinal} would go and could not start again: {why}")
 
 
 def unhealthy(
-    seen: Observation, verdict: Verdict, first: t.Iterable[Member], live: Object | None = None
+    seen: Observation, verdict: Health, first: t.Iterable[Member], live: Object | None = None
 ) -> t.Iterator[Refused]:
     """Only a member that can go ``first`` may be ill, since to replace it may be the cure.
 
@@ -50,11 +50,11 @@ def unhealthy(
     if verdict.healthy or not seen.members:
         return
 
-    may_go = {restart.ordinal for restart in verdict.restarts if restart.ok}
+    may_go = {restart.ordinal for restart in verdict.restart_safety if restart.is_safe}
     if not any(m.ordinal in may_go and candidates.only_it_is_broken(verdict, m) for m in first):
         reason = verdict.reasons[0]
         hint = "mend it first; ``status`` says what to do"
-        if live and never_whole(live, [m.claim.volume for m in seen.members if m.claim]):
+        if live and never_whole(live, [m.pvc.volume for m in seen.members if m.pvc]):
             hint = (
                 "mend that; or begin anew, since this cluster never was whole: ``destroy``, which keeps the"
                 " claims, then ``deploy``"

@@ -14,9 +14,9 @@ import typing as t
 from dataclasses import dataclass
 
 from ..cluster import members
-from ..cluster.model import Member, Observation, Reason, SetView, Verdict
-from ..cluster.names import PAUSED, STAGED
-from ..cluster.verdict import behind
+from ..cluster.evaluation import compute_max_lag
+from ..cluster.model import Health, Member, Observation, Reason, StatefulSetView
+from ..cluster.names import PAUSED_ANNOTATION, STAGED_ANNOTATION
 from ..operation import model
 from ..operation.away import UNASKED, Away
 from ..operation.model import Hold, Stability, Wait
@@ -45,7 +45,7 @@ class State:
     """One look, and the memory after it."""
 
     seen: Observation
-    verdict: Verdict
+    verdict: Health
     memory: Stability
     gap_reasons: tuple[Reason, ...] = ()  # what the canary writer holds against going on
 
@@ -120,30 +120,30 @@ def decide(state: State, goal: Goal) -> Action:
 
 
 def _next(state: State, goal: Goal) -> Action:
-    sts = state.seen.set
+    sts = state.seen.sts
     if sts is None:
         return Hold.of(Reason("set_missing", "the StatefulSet does not exist"))
-    if not sts.observed or not sts.update_revision:
+    if not sts.generation_observed or not sts.update_revision:
         text = "the controller has not yet seen the newest specification"
         return _patiently(state, goal, Reason("set_not_observed", text))
 
     moving = candidates.moving(state.seen, sts, state.memory)
     if why_park := _stray(state, goal, sts, moving):
         last = candidates.led(state.seen, sts)[-1]
-        return RaisePartition(members.index(last, sts) + 1, why_park)
+        return RaisePartition(members.get_partition_index(last, sts) + 1, why_park)
     if _foreign(sts, goal):
         text = "the pod template is not the one that was staged: somebody else changed it"
         return Hold.of(Reason("foreign_change", text))
     return _while_moving(state, goal, sts, moving) if moving else _between_steps(state, goal, sts)
 
 
-def _foreign(sts: SetView, goal: Goal) -> bool:
+def _foreign(sts: StatefulSetView, goal: Goal) -> bool:
     """Who replaces the whole set, or makes it again, takes the note with it."""
-    wanted = goal.template or sts.annotations.get(STAGED, goal.staged or sts.template)
-    return wanted != sts.template
+    wanted = goal.template or sts.annotations.get(STAGED_ANNOTATION, goal.staged or sts.template_hash)
+    return wanted != sts.template_hash
 
 
-def _stray(state: State, goal: Goal, sts: SetView, moving: list[Member]) -> Reason | None:
+def _stray(state: State, goal: Goal, sts: StatefulSetView, moving: list[Member]) -> Reason | None:
     """Why whoever the controller may take, and has not taken yet, must not go now."""
     led = candidates.led(state.seen, sts)
     if not led:
@@ -157,7 +157,7 @@ def _stray(state: State, goal: Goal, sts: SetView, moving: list[Member]) -> Reas
         takes = f"the partition is {sts.partition}, which would take {len(led)} members"
         return Reason("foreign_change", f"{takes}: somebody else let it down", m.ordinal)
 
-    if not members.serves(m):
+    if not members.is_serving(m):
         return None
 
     of_others = [r for r in state.verdict.reasons if r.member != m.ordinal]
@@ -170,7 +170,7 @@ def _stray(state: State, goal: Goal, sts: SetView, moving: list[Member]) -> Reas
     return Reason("would_break_quorum", text, m.ordinal)
 
 
-def _while_moving(state: State, goal: Goal, sts: SetView, moving: list[Member]) -> Action:
+def _while_moving(state: State, goal: Goal, sts: StatefulSetView, moving: list[Member]) -> Action:
     """A member is on its way; one that is broken on an unwanted revision the controller forgets."""
     m = moving[0]
     forgotten = len(moving) == 1 and _is_forgotten(m, sts)
@@ -189,17 +189,17 @@ def _while_moving(state: State, goal: Goal, sts: SetView, moving: list[Member]) 
     return _patiently(state, goal, Reason("set_not_observed", text, m.ordinal))
 
 
-def _is_forgotten(m: Member, sts: SetView) -> bool:
+def _is_forgotten(m: Member, sts: StatefulSetView) -> bool:
     pod = m.pod
     if pod is None or pod.terminating or pod.ready:
         return False
-    return not members.updated(m, sts)
+    return not members.is_up_to_date(m, sts)
 
 
-def _between_steps(state: State, goal: Goal, sts: SetView) -> Action:
+def _between_steps(state: State, goal: Goal, sts: StatefulSetView) -> Action:
     verdict = state.verdict
     memory = state.memory
-    outdated = members.outdated(state.seen, sts)
+    outdated = members.list_outdated_members(state.seen, sts)
     updated = len(state.seen.members) - len(outdated)
     after = None
     if outdated and (goal.most is None or updated < goal.most):
@@ -226,18 +226,18 @@ def _between_steps(state: State, goal: Goal, sts: SetView) -> Action:
     return _barred(state, sts) or _if_it_may(state, goal, sts, after)
 
 
-def _barred(state: State, sts: SetView) -> Hold | None:
+def _barred(state: State, sts: StatefulSetView) -> Hold | None:
     """What keeps the next step from beginning though the cluster is well."""
-    if sts.annotations.get(PAUSED) == "true":
+    if sts.annotations.get(PAUSED_ANNOTATION) == "true":
         text = "paused; the playbook ``pause`` with pc_paused=false lifts it, then run this again"
         return Hold.of(Reason("paused", text))
-    if state.seen.missing:
-        text = f"a member that goes could not start again: ConfigMap {state.seen.missing[0]} does not exist"
+    if state.seen.missing_config_maps:
+        text = f"a member that goes could not start again: ConfigMap {state.seen.missing_config_maps[0]} does not exist"
         return Hold.of(Reason("named_missing", text))
     return Hold(state.gap_reasons) if state.gap_reasons else None
 
 
-def _cure(state: State, goal: Goal, sts: SetView, broken: Member | None) -> Action | None:
+def _cure(state: State, goal: Goal, sts: StatefulSetView, broken: Member | None) -> Action | None:
     """What is to be done for a member that is ``broken``; on the way back for any that is down anyhow."""
     cure = _replace_broken(state, goal, sts, broken) if broken else None
     if cure is None and goal.back:
@@ -245,14 +245,14 @@ def _cure(state: State, goal: Goal, sts: SetView, broken: Member | None) -> Acti
     return cure
 
 
-def _replace_broken(state: State, goal: Goal, sts: SetView, m: Member) -> Action | None:
+def _replace_broken(state: State, goal: Goal, sts: StatefulSetView, m: Member) -> Action | None:
     """Replace the one member that is broken, once all others have proven themselves; None where that is not
     the case at hand.
 
     On the way back nobody needs to catch up on a revision that is to be left.
     """
     if goal.back and not state.verdict.reasons:
-        spared = {other.ordinal for other in members.outdated(state.seen, sts)}
+        spared = {other.ordinal for other in members.list_outdated_members(state.seen, sts)}
     elif candidates.only_it_is_broken(state.verdict, m):
         spared = {m.ordinal}
     else:
@@ -268,20 +268,20 @@ def _replace_broken(state: State, goal: Goal, sts: SetView, m: Member) -> Action
     return _if_it_may(state, goal, sts, m)
 
 
-def _recover(state: State, sts: SetView) -> ReplacePod | None:
+def _recover(state: State, sts: StatefulSetView) -> ReplacePod | None:
     """On the way back a member that is down anyhow is replaced even where others are not well."""
-    if not members.on_delete(sts):
+    if not members.can_update_in_any_order(sts):
         return None
     m = candidates.broken_member(state.seen, state.verdict, sts)
     if m is None or m.pod is None:
         return None
     why = "down already, and the way back is the cure"
-    return ReplacePod(m.ordinal, members.index(m, sts), why, m.pod.uid)
+    return ReplacePod(m.ordinal, members.get_partition_index(m, sts), why, m.pod.uid)
 
 
-def _if_it_may(state: State, goal: Goal, sts: SetView, m: Member) -> Action:
-    restart = next((each for each in state.verdict.restarts if each.ordinal == m.ordinal), None)
-    if restart is None or not restart.ok:
+def _if_it_may(state: State, goal: Goal, sts: StatefulSetView, m: Member) -> Action:
+    restart = next((each for each in state.verdict.restart_safety if each.ordinal == m.ordinal), None)
+    if restart is None or not restart.is_safe:
         against = restart.reason if restart else "not judged"
         text = f"member {m.ordinal} may not go: {against}"
         code = restart.code if restart else "would_break_quorum"
@@ -290,9 +290,9 @@ def _if_it_may(state: State, goal: Goal, sts: SetView, m: Member) -> Action:
         )  # it serves, so that no line of its own tells it
         return _patiently(state, goal, Reason(code, text, about))
 
-    index = members.index(m, sts)
+    index = members.get_partition_index(m, sts)
     why = "every gate is open"
-    if goal.away.at_most and members.serves(m):
+    if goal.away.at_most and members.is_serving(m):
         kept = window_kept(state.seen, state.memory, m, goal.away, goal.pause_seconds, goal.back)
         if isinstance(kept, Companion) and m.pod:
             why = f"{why}, and member {kept.ordinal} restarts beside it, so that writes stand still"
@@ -302,10 +302,10 @@ def _if_it_may(state: State, goal: Goal, sts: SetView, m: Member) -> Action:
         if isinstance(kept, Hold):
             return kept
 
-    if not members.on_delete(sts) and not members.reached(m.ordinal, sts):
+    if not members.can_update_in_any_order(sts) and not members.is_at_or_above_partition(m.ordinal, sts):
         return ReplacePod(m.ordinal, index, why)
 
-    if not members.serves(m):
+    if not members.is_serving(m):
         why = "the controller does not replace a broken pod by itself"
     uid = m.pod.uid if m.pod else ""
     return ReplacePod(m.ordinal, index, why, uid)
@@ -327,8 +327,8 @@ def _patiently(state: State, goal: Goal, *reasons: Reason) -> Wait | Hold:
     seen = state.seen
     memory = state.memory
     ours = {m.ordinal for m in seen.members if m.pod and m.pod.terminating}
-    if goal.back and seen.set:
-        ours |= {m.ordinal for m in members.outdated(seen, seen.set)}
+    if goal.back and seen.sts:
+        ours |= {m.ordinal for m in members.list_outdated_members(seen, seen.sts)}
 
     stuck_for = min(memory.stuck_for, memory.gain.waited)
     for stuck in state.verdict.reasons:
@@ -341,22 +341,22 @@ def _patiently(state: State, goal: Goal, *reasons: Reason) -> Wait | Hold:
 
 
 def remember(
-    before: Stability, seen: Observation, verdict: Verdict, goal: Goal, wrote: bool = False
+    before: Stability, seen: Observation, verdict: Health, goal: Goal, wrote: bool = False
 ) -> Stability:
     """The memory after this look; ``wrote`` is whether the action after the look before was a write."""
     now = model.track(before, seen, verdict)
     return model.gained(before, now, _facts(seen, verdict, now, goal), wrote)
 
 
-def _facts(seen: Observation, verdict: Verdict, memory: Stability, goal: Goal) -> t.Iterator[model.Fact]:
+def _facts(seen: Observation, verdict: Health, memory: Stability, goal: Goal) -> t.Iterator[model.Fact]:
     """How far the update is: who is on its revision, and how far the others are while so many are."""
-    sts = seen.set
+    sts = seen.sts
     if sts is None:
         return
-    new = sum(members.updated(m, sts) for m in seen.members)
+    new = sum(members.is_up_to_date(m, sts) for m in seen.members)
     yield "updated", new
     yield "steady", new, len(memory.steady)
-    if sts.observed:
+    if sts.generation_observed:
         yield "observed", new
     if verdict.healthy and not memory.behind:
         yield "healthy", new
@@ -364,7 +364,7 @@ def _facts(seen: Observation, verdict: Verdict, memory: Stability, goal: Goal) -
             yield "stable", new
 
     for m in seen.members:
-        yield "member", new, m.ordinal, members.stage(m)
-        left = behind(m, seen, verdict)
+        yield "member", new, m.ordinal, members.describe_pod_stage(m)
+        left = compute_max_lag(m, seen, verdict)
         if left is not None and m.ordinal in memory.behind:
             yield "behind", new, m.ordinal, left.bit_length()  # half as much is a gain, one entry is none

@@ -13,8 +13,8 @@ from __future__ import annotations
 import typing as t
 
 from ..cluster import members as cluster_members
-from ..cluster.content import window
-from ..cluster.model import Observation, Verdict
+from ..cluster.content import format_log_window_warning
+from ..cluster.model import Health, Observation
 from ..operation.away import Costs
 from ..server.versions import parse_image_tag
 from . import candidates
@@ -84,7 +84,7 @@ def cheaper(forecasts: t.Mapping[str, t.Mapping[str, t.Any]], costs: Costs) -> s
 
 def plan(
     seen: Observation,
-    verdict: Verdict,
+    verdict: Health,
     image: str,
     order: str,
     costs: Costs,
@@ -119,7 +119,7 @@ def plan(
             }
         )
 
-    notes = window(seen.snapshots, costs.away_ms)
+    notes = format_log_window_warning(seen.snapshot_behavior, costs.away_ms)
     if costs.cut_off_seconds:
         notes.append(
             f"a member that is back may be cut off for up to {costs.cut_off_seconds} s, while its leader"
@@ -157,14 +157,14 @@ def _expected(forecast: t.Mapping[str, t.Any]) -> str:
 
 
 def rest_of(
-    seen: Observation, verdict: Verdict, group: str, leader_last: bool, back: bool, costs: Costs
+    seen: Observation, verdict: Health, group: str, leader_last: bool, back: bool, costs: Costs
 ) -> dict[str, t.Any]:
     """What the members that are still to go are expected to cost one group, from here on."""
     order: list[int] = []
-    if seen.set:
-        left = cluster_members.outdated(seen, seen.set)
+    if seen.sts:
+        left = cluster_members.list_outdated_members(seen, seen.sts)
         while left:
-            after = candidates.following(verdict, seen.set, left, leader_last, back)
+            after = candidates.following(verdict, seen.sts, left, leader_last, back)
             order.append(after.ordinal)
             left.remove(after)
 
@@ -173,6 +173,6 @@ def rest_of(
     return {"group": group, **expected._asdict()}
 
 
-def _leads(seen: Observation, verdict: Verdict) -> dict[str, int | None]:
+def _leads(seen: Observation, verdict: Health) -> dict[str, int | None]:
     ids = {m.id: m.ordinal for m in seen.members}
     return {g.name: ids.get(g.leader or 0) for g in verdict.groups}

@@ -8,12 +8,12 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster.model import Pod
-from ..cluster.names import PREFIX
+from ..cluster.names import KEY_PREFIX
 from ..k8s.objects import get_container_status, get_exit_code
 from ..operation.pods import brief_spec, owner
 from ..server.profiles import Profile
 
-LABEL = f"{PREFIX}pull"
+LABEL = f"{KEY_PREFIX}pull"
 
 
 # Waiting reasons -> the image cannot be had. Those of PRESENT come only after it was brought.

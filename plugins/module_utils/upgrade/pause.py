@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..cluster.names import PREFIX, note
+from ..cluster.names import KEY_PREFIX, get_annotation
 from ..context import ModuleContext
 from ..errors import retry_on_conflict
 from ..k8s.client import require_statefulset
@@ -22,10 +22,12 @@ def set_paused(job: ModuleContext) -> dict[str, t.Any]:
 
 def _noted(job: ModuleContext) -> dict[str, t.Any]:
     found = require_statefulset(job.kube, job.namespace, job.name)
-    wanted = _wanted(job.params["paused"], note(found, "state"))
-    differing = {name: value for name, value in wanted.items() if (value or "") != note(found, name)}
+    wanted = _wanted(job.params["paused"], get_annotation(found, "state"))
+    differing = {
+        name: value for name, value in wanted.items() if (value or "") != get_annotation(found, name)
+    }
     if differing and not job.check_mode:
-        annotations = {PREFIX + name: value for name, value in differing.items()}
+        annotations = {KEY_PREFIX + name: value for name, value in differing.items()}
         patch = {
             "metadata": {"resourceVersion": found["metadata"]["resourceVersion"], "annotations": annotations}
         }

@@ -7,9 +7,9 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass, field, replace
 
-from ..cluster.members import find, updated
-from ..cluster.model import Member, Observation, Verdict
-from ..cluster.verdict import behind
+from ..cluster.evaluation import compute_max_lag
+from ..cluster.members import find_member, is_up_to_date
+from ..cluster.model import Health, Member, Observation
 from ..operation.model import Hold, Stability, Wait
 from ..operation.progress import AWAY, elapsed, state_of
 from ..operation.receipt import Lead, Side, StepReceipt, append, groups
@@ -29,10 +29,10 @@ class Reported:
 
 
 def progress_lines(
-    told: Reported, seen: Observation, verdict: Verdict, memory: Stability, action: Action
+    told: Reported, seen: Observation, verdict: Health, memory: Stability, action: Action
 ) -> tuple[Reported, list[str]]:
     """The lines to say now, and what has been said after them."""
-    sts = seen.set
+    sts = seen.sts
     if sts is None:
         return told, []
 
@@ -50,11 +50,11 @@ def progress_lines(
             phase, detail = state_of(m, sts, verdict, memory, seen)
 
         if phase == "goes" or (phase in AWAY and m.ordinal not in since):
-            since[m.ordinal] = seen.at
+            since[m.ordinal] = seen.timestamp
         if m.ordinal in since and phase not in ("old", phases.get(m.ordinal)):
             was, will = before.get(m.ordinal, "?"), parse_image_tag(sts.image)
             versions = will if was == will else f"{was} -> {will}"
-            passed = elapsed(seen.at - since[m.ordinal])
+            passed = elapsed(seen.timestamp - since[m.ordinal])
             lines.append(f"{sts.name}-{m.ordinal}  {versions}  {detail}, {passed}")
 
         if phase == "whole":
@@ -83,7 +83,7 @@ def _waiting(action: Action) -> str:
 Steps = tuple[StepReceipt, ...]
 
 
-def record(steps: Steps, seen: Observation, verdict: Verdict, memory: Stability, action: Action) -> Steps:
+def record(steps: Steps, seen: Observation, verdict: Health, memory: Stability, action: Action) -> Steps:
     """The steps after this look and the action that follows it."""
     if steps:
         steps = (*steps[:-1], _advanced(steps[-1], seen, verdict, memory, action))
@@ -95,33 +95,33 @@ def record(steps: Steps, seen: Observation, verdict: Verdict, memory: Stability,
     return (*steps, _begun(action.ordinal, seen, verdict))
 
 
-def _begun(ordinal: int, seen: Observation, verdict: Verdict) -> StepReceipt:
-    m = find(seen, ordinal)
+def _begun(ordinal: int, seen: Observation, verdict: Health) -> StepReceipt:
+    m = find_member(seen, ordinal)
     begun = StepReceipt(
         ordinal=ordinal,
-        begun=seen.at,
+        begun=seen.timestamp,
         before=_side(m, seen, verdict),
-        reached={"gate": seen.at},
+        reached={"gate": seen.timestamp},
         led=tuple(group.name for group in verdict.groups if m and group.leader == m.id),
     )
     return _watched(begun, seen, verdict)
 
 
-def _watched(step: StepReceipt, seen: Observation, verdict: Verdict) -> StepReceipt:
+def _watched(step: StepReceipt, seen: Observation, verdict: Health) -> StepReceipt:
     """What is drawn over time: how far the member is behind, and who leads."""
-    m = find(seen, step.ordinal)
-    late = behind(m, seen, verdict) if m else None
-    step = replace(step, lag=append(step.lag, seen.at, late))
+    m = find_member(seen, step.ordinal)
+    late = compute_max_lag(m, seen, verdict) if m else None
+    step = replace(step, lag=append(step.lag, seen.timestamp, late))
 
     ordinals = {m.id: m.ordinal for m in seen.members}
     leaders = []
     for group in verdict.groups:
         leader = ordinals.get(group.leader or 0)
-        leaders.append(Lead(seen.at, group.name, leader, group.term))
+        leaders.append(Lead(seen.timestamp, group.name, leader, group.term))
     return step.see(leaders)
 
 
-def _side(m: Member | None, seen: Observation, verdict: Verdict) -> Side:
+def _side(m: Member | None, seen: Observation, verdict: Health) -> Side:
     facts = groups(seen, verdict)
     if m is None or m.pod is None:
         return Side("", "", facts)
@@ -129,7 +129,7 @@ def _side(m: Member | None, seen: Observation, verdict: Verdict) -> Side:
 
 
 def _advanced(
-    step: StepReceipt, seen: Observation, verdict: Verdict, memory: Stability, action: Action
+    step: StepReceipt, seen: Observation, verdict: Health, memory: Stability, action: Action
 ) -> StepReceipt:
     if "stable" in step.reached:
         return step
@@ -137,22 +137,22 @@ def _advanced(
     if isinstance(action, Hold):
         step = step.hold(*action.reasons)
 
-    m = find(seen, step.ordinal)
+    m = find_member(seen, step.ordinal)
     if m is None or m.pod is None:
-        return step.reach("gone", seen.at)
-    if m.pod.terminating or seen.set is None or not updated(m, seen.set):
+        return step.reach("gone", seen.timestamp)
+    if m.pod.terminating or seen.sts is None or not is_up_to_date(m, seen.sts):
         return step
 
-    step = step.reach("gone", seen.at).reach("created", seen.at)
+    step = step.reach("gone", seen.timestamp).reach("created", seen.timestamp)
     if m.pod.ready:
-        step = step.reach("ready", seen.at)
+        step = step.reach("ready", seen.timestamp)
     votes = bool(verdict.groups) and all(m.id in group.voters for group in verdict.groups)
     if m.raft and votes:
-        step = step.reach("joined", seen.at)
+        step = step.reach("joined", seen.timestamp)
     if "joined" in step.reached and m.ordinal not in memory.behind:
-        step = step.reach("caught_up", seen.at)
+        step = step.reach("caught_up", seen.timestamp)
 
     another = isinstance(action, ReplacePod) and action.ordinal != step.ordinal
     if another or isinstance(action, (Done, ReachedTarget, RestoreStrategy)):
-        step = step.reach("stable", seen.at)
+        step = step.reach("stable", seen.timestamp)
     return replace(step, after=_side(m, seen, verdict))

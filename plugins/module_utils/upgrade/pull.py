@@ -10,7 +10,7 @@ import contextlib
 import typing as t
 
 from ..aliases import Log, Object
-from ..cluster.views import pod_view
+from ..cluster.views import parse_pod
 from ..errors import Forbidden, InvalidObject, PcError, Refused, Unreachable
 from ..k8s.client import Kube
 from ..server.profiles import Profile, find_server_container
@@ -67,7 +67,7 @@ def bring_back(
 
     :param pods: the members'. :raises Refused: a node cannot.
     """
-    nodes = images.asked([pod_view(pod, profile.container_name) for pod in pods], image)
+    nodes = images.asked([parse_pod(pod, profile.container_name) for pod in pods], image)
     try:
         bring_image(kube, profile, set_object, image, nodes, BACK_SECONDS, tell)
     except PcError as exc:

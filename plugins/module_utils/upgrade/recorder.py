@@ -8,7 +8,7 @@ import secrets
 import typing as t
 from dataclasses import replace
 
-from ..cluster.model import Observation, Reason, Verdict
+from ..cluster.model import Health, Observation, Reason
 from ..errors import call_or_describe_error
 from ..operation import receipt, records
 from ..operation.canary import CanaryWriter
@@ -47,7 +47,7 @@ class UpgradeRecorder:
         """Record where the loop starts."""
         self._goal = goal
         ordinals = tuple(m.ordinal for m in first.members)
-        self._receipt = replace(self._receipt, started=first.at, members=ordinals)
+        self._receipt = replace(self._receipt, started=first.timestamp, members=ordinals)
 
     @property
     def receipt(self) -> dict[str, t.Any]:
@@ -127,10 +127,10 @@ class UpgradeRecorder:
             if concern.code not in {known.code for known in self._concerns}:
                 self._concerns.append(concern)
 
-    def _begin(self, seen: Observation, verdict: Verdict) -> None:
+    def _begin(self, seen: Observation, verdict: Health) -> None:
         job = self._job
         goal = self._goal
-        config_map = seen.set.config_map if seen.set else ""
+        config_map = seen.sts.config_map if seen.sts else ""
         costs = read_costs(job.kube, job.namespace, seen, job.profile, config_map)
         expected = rest_of(seen, verdict, job.profile.kv_raft_group, goal.leader_last, goal.back, costs)
         self._receipt = replace(self._receipt, forecast=expected)
@@ -142,7 +142,7 @@ class UpgradeRecorder:
             self._run.callback(writer.stop)
 
     def _tell(self, seen: Observation, kind: str, code: str, message: str) -> None:
-        sts = seen.set
+        sts = seen.sts
         if sts is None:
             return
 
@@ -150,7 +150,7 @@ class UpgradeRecorder:
             "name": sts.name,
             "namespace": self._job.namespace,
             "uid": sts.uid,
-            "resourceVersion": sts.version,
+            "resourceVersion": sts.resource_version,
         }
 
         concern = records.tell(self._job.kube, {"metadata": about}, kind, code, message)

@@ -15,7 +15,7 @@ from dataclasses import dataclass
 
 from ..aliases import Object
 from ..cluster import members, names
-from ..cluster.history import without
+from ..cluster.history import drop_fields_with_values
 from ..cluster.model import Reason
 from ..k8s.objects import get_container_status
 from ..k8s.quantities import parse_quantity
@@ -44,19 +44,21 @@ class TakeBack(Resize):
 
 def resources(template: Object) -> Object:
     """Those of the member's container, in a pod or its template."""
-    return find_server_container(template["spec"], names.MEMBER).get("resources") or {}
+    return find_server_container(template["spec"], names.MEMBER_CONTAINER).get("resources") or {}
 
 
 def with_resources(template: Object, wanted: Object) -> Object:
     """A pod or its template, with these."""
     found = copy.deepcopy(template)
-    find_server_container(found["spec"], names.MEMBER)["resources"] = wanted
+    find_server_container(found["spec"], names.MEMBER_CONTAINER)["resources"] = wanted
     return found
 
 
 def only_resources(old: Object, new: Object) -> bool:
     """Do two templates differ in the member's resources, and in nothing else?"""
-    same = without(with_resources(old, {}), NOTHING) == without(with_resources(new, {}), NOTHING)
+    same = drop_fields_with_values(with_resources(old, {}), NOTHING) == drop_fields_with_values(
+        with_resources(new, {}), NOTHING
+    )
     return same and resources(old) != resources(new)
 
 
@@ -75,7 +77,7 @@ def needs_restart(old: Object, new: Object) -> str:
     if before.keys() - after.keys():
         return "a request or a limit is taken away"
 
-    policies = find_server_container(new["spec"], names.MEMBER).get("resizePolicy") or ()
+    policies = find_server_container(new["spec"], names.MEMBER_CONTAINER).get("resizePolicy") or ()
     if any(each["restartPolicy"] != "NotRequired" for each in policies):
         return "its resizePolicy asks for a restart"
     return "it reads its resources when it starts" if "resourceFieldRef" in json.dumps(new) else ""
@@ -84,12 +86,12 @@ def needs_restart(old: Object, new: Object) -> str:
 def decide(look: Look, template: str, pods: t.Container[str]) -> Action:
     """The next action. :param template: digest of what was staged. :param pods: UIDs that can be resized."""
     sts = look.sts
-    if sts.template != template:
+    if sts.template_hash != template:
         return Hold.of(Reason("foreign_change", "somebody has changed the pod template meanwhile"))
-    if not sts.observed:
+    if not sts.generation_observed:
         return steps.patiently(look, Reason("set_not_observed", "the controller has not seen the template"))
 
-    left = [look.pod(m.ordinal) for m in reversed(members.outdated(look.seen, sts))]
+    left = [look.pod(m.ordinal) for m in reversed(members.list_outdated_members(look.seen, sts))]
     pod = next((each for each in left if each and each["metadata"]["uid"] in pods), None)
     if pod is None:
         return Done("the pods have their new resources, and nobody was restarted for it")
@@ -97,7 +99,7 @@ def decide(look: Look, template: str, pods: t.Container[str]) -> Action:
     wanted = resources(look.live["spec"]["template"])
     if _amounts(wanted).items() <= _amounts(resources(pod)).items():
         return _asked(look, pod, wanted)
-    if sts.annotations.get(names.PAUSED) == "true":
+    if sts.annotations.get(names.PAUSED_ANNOTATION) == "true":
         return Done("paused")
     return steps.unproven(look) or Resize(f"{pod['metadata']['name']}  is resized as it runs", pod, wanted)
 
@@ -105,7 +107,9 @@ def decide(look: Look, template: str, pods: t.Container[str]) -> Action:
 def _asked(look: Look, pod: Object, wanted: Object) -> Action:
     name = pod["metadata"]["name"]
     has = (
-        get_container_status(pod, find_server_container(pod["spec"], names.MEMBER)["name"]).get("resources")
+        get_container_status(pod, find_server_container(pod["spec"], names.MEMBER_CONTAINER)["name"]).get(
+            "resources"
+        )
         or {}
     )
     said = [each for each in pod["status"].get("conditions") or () if each["type"].startswith("PodResize")]

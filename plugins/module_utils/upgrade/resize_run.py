@@ -35,11 +35,13 @@ def notes(job: ModuleContext, live: Object, template: Object) -> list[str]:
 def resized(job: ModuleContext, live: Object) -> Object:
     """Resize whoever differs from the staged template in nothing else; a module's result, or nothing."""
     template = live["spec"]["template"]
-    if not views.is_staged(live) or not history.unfinished(live):
+    if not views.is_template_staged(live) or not history.has_unfinished_rollout(live):
         return {}
 
-    revisions = history.owned(job.kube.list_objects("ControllerRevision", job.namespace).items, live)
-    before = {each["metadata"]["name"]: history.template_of(each) for each in revisions}
+    revisions = history.list_owned_revisions(
+        job.kube.list_objects("ControllerRevision", job.namespace).items, live
+    )
+    before = {each["metadata"]["name"]: history.get_revision_template(each) for each in revisions}
     near = {
         name
         for name, old in before.items()
@@ -51,12 +53,12 @@ def resized(job: ModuleContext, live: Object) -> Object:
     if not pods or _refused(job, pods, template):
         return {}
 
-    resizing = Resizing(job, views.digest(template), {pod["metadata"]["uid"] for pod in pods})
+    resizing = Resizing(job, views.hash_pod_template(template), {pod["metadata"]["uid"] for pod in pods})
     return resizing.run(resizing.observe(None), "")
 
 
 def _pods(job: ModuleContext, live: Object) -> list[Object]:
-    return list(views.owned(job.kube.list_objects("Pod", job.namespace).items, live).values())
+    return list(views.find_owned_pods(job.kube.list_objects("Pod", job.namespace).items, live).values())
 
 
 def _refused(job: ModuleContext, pods: t.Iterable[Object], template: Object) -> str:

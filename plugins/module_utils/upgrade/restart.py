@@ -7,8 +7,8 @@ from __future__ import annotations
 import typing as t
 
 from ..cluster.model import Observation, Pod
-from ..cluster.names import RESTARTING
-from ..cluster.views import seconds
+from ..cluster.names import RESTARTING_ANNOTATION
+from ..cluster.views import parse_timestamp
 from ..errors import Refused
 
 LASTS = 3600.0  # seconds for which a member counts as restarted by a run that did not come to its end
@@ -40,18 +40,20 @@ def had_their_turn(seen: Observation, what: str) -> list[int]:
     noted = _noted(seen, what)
     if noted is None:
         return []
-    return [m.ordinal for m in seen.members if m.pod and m.pod.uid not in noted and _new(m.pod, seen.at)]
+    return [
+        m.ordinal for m in seen.members if m.pod and m.pod.uid not in noted and _new(m.pod, seen.timestamp)
+    ]
 
 
 def _new(pod: Pod, now: float) -> bool:
     """Is it young, and not one that another new pod may cure?"""
-    made = seconds(pod.created)
-    return made is not None and now - made < LASTS and not pod.trouble
+    made = parse_timestamp(pod.created_at)
+    return made is not None and now - made < LASTS and not pod.problem_code
 
 
 def _noted(seen: Observation, what: str) -> t.Container[str] | None:
     """UIDs of the pods that were to go in a run of the same; None where none was left half-way."""
-    noted = seen.set.annotations.get(RESTARTING, "").split() if seen.set else []
+    noted = seen.sts.annotations.get(RESTARTING_ANNOTATION, "").split() if seen.sts else []
     return noted[1:] if noted[:1] == [what] else None
 
 

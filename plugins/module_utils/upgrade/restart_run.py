@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..cluster import history, members, report, views
-from ..cluster.model import Observation, Reason, Verdict
+from ..cluster.model import Health, Observation, Reason
 from ..context import ModuleContext
 from ..errors import BadInput, Refused, raise_first, report_changed_on_error
 from ..k8s.client import require_statefulset
@@ -49,7 +49,7 @@ class Before(t.NamedTuple):
 
     live: Object  # the StatefulSet as the API server has it
     seen: Observation
-    verdict: Verdict
+    verdict: Health
 
 
 def _restart(job: ModuleContext, before: Before, progress: Progress) -> dict[str, t.Any]:
@@ -97,7 +97,7 @@ def _refusals(job: ModuleContext, before: Before, chosen: restart.Restart) -> li
     as_it_is = stage.Staged(before.live, before.live, {})
     going = [m for m in before.seen.members if m.ordinal in chosen.left(before.seen)]
     return [
-        *members.update_under_way(before.seen),
+        *members.check_no_update_in_progress(before.seen),
         *stage.unable(job.kube, as_it_is),
         *(() if chosen.begun else checks.unhealthy(before.seen, before.verdict, going)),
     ]
@@ -107,8 +107,8 @@ def _go(
     job: ModuleContext, before: Before, chosen: restart.Restart, operation: str, progress: Progress
 ) -> dict[str, t.Any]:
     """Say who goes and what it costs, and go."""
-    seen, sts = before.seen, before.seen.set
-    image, config_map, template = (sts.image, sts.config_map, sts.template) if sts else ("", "", "")
+    seen, sts = before.seen, before.seen.sts
+    image, config_map, template = (sts.image, sts.config_map, sts.template_hash) if sts else ("", "", "")
     costs = read_costs(job.kube, job.namespace, seen, job.profile, config_map)
     going = chosen.left(seen)
     plan = forecast.plan(
@@ -121,7 +121,7 @@ def _go(
     rest = job.params["rest_partition"]
     aim = replace(
         goal_of(job, leader_last=True, most=None),
-        rest=rest if rest or history.unfinished(before.live) else None,
+        rest=rest if rest or history.has_unfinished_rollout(before.live) else None,
         template=template,
     )
     return {**roll(job, lambda _first: aim, STATES[operation], operation, chosen), "plan": plan}
@@ -150,7 +150,7 @@ def _nobody_there(before: Before, names: list[str], cordoned: bool) -> dict[str,
         "plan": {},
         "receipt": {},
         "receipt_path": "",
-        "summary": report.summary(before.seen, before.verdict),
+        "summary": report.format_health_summary(before.seen, before.verdict),
         "healthy": before.verdict.healthy,
     }
 
@@ -160,7 +160,7 @@ def _free(job: ModuleContext, live: Object, names: list[str], done: Object, prog
 
     :raises Refused: somebody has opened one that was free.
     """
-    pods = views.owned(job.kube.list_objects("Pod", job.namespace).items, live).values()
+    pods = views.find_owned_pods(job.kube.list_objects("Pod", job.namespace).items, live).values()
     taken = {pod["spec"].get("nodeName") for pod in pods}
     free = [name for name in names if name not in taken]
     if free:

@@ -24,18 +24,20 @@ def roll_back(job: ModuleContext) -> dict[str, t.Any]:
     """Find the revision, put its template back, bring the members back."""
     kube = job.kube
     live = require_statefulset(kube, job.namespace, job.name)
-    if job.params["unfinished_only"] and not history.unfinished(live):
+    if job.params["unfinished_only"] and not history.has_unfinished_rollout(live):
         return left_alone(job)
-    revisions = history.owned(kube.list_objects("ControllerRevision", job.namespace).items, live)
-    target = history.target(revisions, live, job.params["revision"])
-    template = history.template_of(target)
+    revisions = history.list_owned_revisions(
+        kube.list_objects("ControllerRevision", job.namespace).items, live
+    )
+    target = history.choose_rollback_revision(revisions, live, job.params["revision"])
+    template = history.get_revision_template(target)
     staged = stage.rehearse(
         kube,
         live,
         template,
         stage.Rules(leader_last=True, state="rolling-back", returning=target["metadata"]["name"]),
     )
-    pods = views.owned(kube.list_objects("Pod", job.namespace).items, live).values()
+    pods = views.find_owned_pods(kube.list_objects("Pod", job.namespace).items, live).values()
     running = {views.find_server_container(p["spec"], job.profile.container_name)["image"] for p in pods}
     wanted = views.find_server_container(template["spec"], job.profile.container_name)["image"]
     moved = [
@@ -52,7 +54,7 @@ def roll_back(job: ModuleContext) -> dict[str, t.Any]:
         [*moved, *stage.unable(kube, staged, again, what), *stage.other_peers(kube, job.profile, staged)]
     )
     change = in_use.TemplateChange(kube, job.profile, live, template, again)
-    if not history.unfinished(live):  # an unfinished change of the raft groups must be undone
+    if not history.has_unfinished_rollout(live):  # an unfinished change of the raft groups must be undone
         raise_first(change.refusals())
     facts = {
         "warnings": change.open_engine_port(dry_run=True),

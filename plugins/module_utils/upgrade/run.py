@@ -7,12 +7,12 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
+from ..cluster import evaluation as cluster_verdict
 from ..cluster import report
-from ..cluster import verdict as cluster_verdict
-from ..cluster.content import matters
-from ..cluster.members import update_under_way
+from ..cluster.content import has_incomplete_snapshots
+from ..cluster.members import check_no_update_in_progress
 from ..cluster.model import Observation, Reason
-from ..cluster.names import STAGED
+from ..cluster.names import STAGED_ANNOTATION
 from ..context import ModuleContext
 from ..deploy.in_use import close_unused_engine_ports
 from ..errors import BadInput, Refused, call_or_describe_error, raise_first
@@ -68,9 +68,9 @@ def _for_this(job: ModuleContext, seen: Observation, aim: Goal) -> Goal:
     """With what only the cluster says: how many members a partition guards, where it is to guard any; and for
     how long one may be away, where that matters.
     """
-    if aim.rest and seen.set:
-        aim = replace(aim, rest=max(aim.rest, seen.set.replicas))
-    if not matters(job.profile.raft_snapshots):
+    if aim.rest and seen.sts:
+        aim = replace(aim, rest=max(aim.rest, seen.sts.replicas))
+    if not has_incomplete_snapshots(job.profile.raft_snapshots):
         return aim
     expected = away.restart(job.profile.restart_downtime_ms, [m.pod for m in seen.members])
     receipts = call_or_describe_error(Refused, records.stored, job.kube, job.namespace, job.name)
@@ -91,7 +91,7 @@ def left_alone(job: ModuleContext) -> dict[str, t.Any]:
         "msg": nothing.message,
         "revision": "",
         "changes": [],
-        "summary": report.summary(seen, verdict),
+        "summary": report.format_health_summary(seen, verdict),
         "healthy": verdict.healthy,
         "receipt": {},
         "receipt_path": "",
@@ -145,7 +145,7 @@ class _Rollout(Procedure[State]):
         self._build_goal = build_goal
         self._running_state = state
         self._restart = restart
-        self._observer = replace(self.run.observer, restarting=restart.pods)
+        self._observer = replace(self.run.observer, restart_pod_uids=restart.pods)
         self._recorder = UpgradeRecorder(self.run)
         self.watchers = [self._recorder]
         self._final_state = ""
@@ -154,17 +154,17 @@ class _Rollout(Procedure[State]):
     def plan(self) -> Plan:
         """Report the next action in check mode. In a real run, the loop decides it."""
         job = self._job
-        seen = self._first = self._observer.look()
+        seen = self._first = self._observer.observe()
         if not job.check_mode:
-            return Plan(False, {}, seen.budget_closed)
+            return Plan(False, {}, seen.evictions_blocked)
 
-        verdict = cluster_verdict.judge(seen, job.health_limits())
+        verdict = cluster_verdict.evaluate_health(seen, job.health_limits())
         goal = _for_this(job, seen, self._build_goal(seen))
         action = decide(State(seen, verdict, remember(Stability(), seen, verdict, goal)), goal)
         preview: dict[str, t.Any] = {
             "next_action": WORDS[type(action)],
-            "reasons": [r.row() for r in getattr(action, "reasons", ())],
-            "summary": report.summary(seen, verdict),
+            "reasons": [r.to_dict() for r in getattr(action, "reasons", ())],
+            "summary": report.format_health_summary(seen, verdict),
             "healthy": verdict.healthy,
         }
         if hasattr(action, "ordinal"):
@@ -176,12 +176,14 @@ class _Rollout(Procedure[State]):
     def start(self) -> Update:
         """Complete the goal from the cluster's state, and return the update."""
         job = self._job
-        first = self._observer.look() if self._first.budget_closed else self._first  # the Lease took time
+        first = (
+            self._observer.observe() if self._first.evictions_blocked else self._first
+        )  # the Lease took time
         goal = _for_this(job, first, self._build_goal(first))
         goal = replace(
             goal,
             step_timeout=model.lasting(goal.step_timeout, job.profile.reconnect_seconds, goal.stable_seconds),
-            staged=first.set.annotations.get(STAGED, "") if first.set else "",
+            staged=first.sts.annotations.get(STAGED_ANNOTATION, "") if first.sts else "",
         )
         self._recorder.prepare(first, goal)
         self._update = Update(
@@ -208,9 +210,9 @@ class _Rollout(Procedure[State]):
         # This run blocked evictions itself, and allows them again before it returns.
         verdict = cluster_verdict.without_concern(ended.state.verdict, "budget_closed")
         self.result |= {
-            "summary": report.summary(seen, verdict),
+            "summary": report.format_health_summary(seen, verdict),
             "healthy": verdict.healthy,
-            "screen": report.screen(seen, verdict),
+            "screen": report.build_status_screen(seen, verdict),
         }
 
     def describe_end(self, ended: Ended[State]) -> Ending:
@@ -251,8 +253,8 @@ def restart_one(job: ModuleContext, ordinal: int) -> None:
     usual = {name: option.get("default") for name, option in STEP_SPEC.items()}
     job = replace(job, params=usual | job.params)
     live = require_statefulset(job.kube, job.namespace, job.name)
-    seen = job.new_observer(records_installs=True).look()
-    raise_first([*update_under_way(seen), *stage.unable(job.kube, stage.Staged(live, live, {}))])
+    seen = job.new_observer(records_installs=True).observe()
+    raise_first([*check_no_update_in_progress(seen), *stage.unable(job.kube, stage.Staged(live, live, {}))])
 
-    goal = replace(goal_of(job, True, None), rest=None, template=seen.set.template if seen.set else "")
+    goal = replace(goal_of(job, True, None), rest=None, template=seen.sts.template_hash if seen.sts else "")
     roll(job, lambda _first: goal, "restarting", "restart", begin(seen, str(ordinal), [ordinal]))

@@ -8,11 +8,11 @@ import typing as t
 from dataclasses import dataclass
 
 from ..aliases import Object, Options
-from ..cluster import verdict as cluster_verdict
+from ..cluster import evaluation as cluster_verdict
 from ..cluster import views
-from ..cluster.members import unsettled
-from ..cluster.model import Observation, Verdict
-from ..cluster.names import STAGED
+from ..cluster.members import check_unfinished_operations
+from ..cluster.model import Health, Observation
+from ..cluster.names import STAGED_ANNOTATION
 from ..context import ModuleContext
 from ..deploy import fresh
 from ..deploy.config import of_another_version, peers
@@ -59,7 +59,9 @@ class Staged:
         template = self.would_be["spec"]["template"]
         if self.live["spec"]["template"] != template:
             return True
-        return STAGED in self.live["metadata"].get("annotations", {}) and not views.is_staged(self.live)
+        return STAGED_ANNOTATION in self.live["metadata"].get(
+            "annotations", {}
+        ) and not views.is_template_staged(self.live)
 
 
 def rehearse(kube: Kube, live: Object, template: Object, rules: Rules) -> Staged:
@@ -70,7 +72,7 @@ def rehearse(kube: Kube, live: Object, template: Object, rules: Rules) -> Staged
 
     meta = live["metadata"]
     would_be = kube.merge_patch("StatefulSet", meta["namespace"], meta["name"], patch(""), dry_run=True)
-    digest = views.digest(would_be["spec"]["template"])
+    digest = views.hash_pod_template(would_be["spec"]["template"])
     return Staged(live, would_be, patch(digest))
 
 
@@ -78,7 +80,7 @@ def refusals(
     kube: Kube,
     profile: Profile,
     seen: Observation,
-    verdict: Verdict,
+    verdict: Health,
     staged: Staged,
     rules: Rules,
     coming: t.Sequence[Object] = (),
@@ -112,7 +114,10 @@ def unable(
     wanted = staged.would_be
     named = find_config_references(wanted["spec"]["template"])
     found = check_references_exist(kube, wanted["metadata"]["namespace"], named, coming, what)
-    found += [Refused(r.code, r.message) for r in unsettled(staged.live["metadata"].get("annotations") or {})]
+    found += [
+        Refused(r.code, r.message)
+        for r in check_unfinished_operations(staged.live["metadata"].get("annotations") or {})
+    ]
     if words := fresh.shut_out(kube, wanted):
         text = f"a member that goes would not come back: {words}"
         hint = (
@@ -126,7 +131,7 @@ def unable(
 def other_peers(kube: Kube, profile: Profile, staged: Staged) -> list[Refused]:
     """Why a revision from before a change of the number of members is none to go back to."""
     current, wanted = (
-        views.config_volume(sts["spec"]["template"])["configMap"].get("name")
+        views.find_config_volume(sts["spec"]["template"])["configMap"].get("name")
         for sts in (staged.live, staged.would_be)
     )
     if not wanted or wanted == current:
@@ -142,14 +147,14 @@ def other_peers(kube: Kube, profile: Profile, staged: Staged) -> list[Refused]:
     ]
 
 
-def look(job: ModuleContext, records_installs: bool) -> tuple[Observation, Verdict]:
+def look(job: ModuleContext, records_installs: bool) -> tuple[Observation, Health]:
     """A look, judged: the last one, where what speaks against health may pass by itself within seconds."""
     limits = job.health_limits()
     observer = job.new_observer(measure=limits.min_free_percent > 0, records_installs=records_installs)
 
-    def judged() -> tuple[Observation, Verdict]:
-        seen = observer.look()
-        return seen, cluster_verdict.judge(seen, limits)
+    def judged() -> tuple[Observation, Health]:
+        seen = observer.observe()
+        return seen, cluster_verdict.evaluate_health(seen, limits)
 
     return wait_until_stable(
         observe=judged,
@@ -164,7 +169,7 @@ def copy_again(kube: Kube, where: Cluster, template: Object) -> list[Object]:
     """The copy of the configuration that this template mounts, where somebody has deleted it and the current
     configuration still has its content.
     """
-    name = views.config_volume(template)["configMap"].get("name", "")
+    name = views.find_config_volume(template)["configMap"].get("name", "")
     if not name or kube.exists("ConfigMap", name, where.namespace):
         return []
 
@@ -191,7 +196,7 @@ def changed_configs(
     if not values and not level and not want["image"]:
         return []
 
-    name = views.config_volume(template)["configMap"]["name"]
+    name = views.find_config_volume(template)["configMap"]["name"]
     mounted = again[0] if again else kube.get("ConfigMap", name, where.namespace) if name else None
     if mounted is None and name:
         raise Refused("named_missing", f"ConfigMap {name}, which members mount, does not exist")
@@ -214,7 +219,7 @@ def changed_configs(
 
 def plain_config(kube: Kube, where: Cluster, template: Object) -> list[Object]:
     """The current text becomes that of the revision again, where the revision has a copy of its own."""
-    name = views.config_volume(template)["configMap"]["name"]
+    name = views.find_config_volume(template)["configMap"]["name"]
     copy = kube.get("ConfigMap", name, where.namespace) if name else None
     if copy is None or name == where.config_map:
         return []

@@ -38,7 +38,7 @@ def stage_template(job: ModuleContext) -> dict[str, t.Any]:
     where = settings.Cluster(
         job.namespace, job.name, live["spec"].get("replicas", 1), "cluster.local", job.profile
     )
-    config_map = views.config_volume(live["spec"]["template"])["configMap"]["name"]
+    config_map = views.find_config_volume(live["spec"]["template"])["configMap"]["name"]
     again = stage.copy_again(kube, where, live["spec"]["template"])
     configs = stage.changed_configs(kube, where, live["spec"]["template"], want, again)
     template = want["template"] or upgrade_template.changed(
@@ -70,13 +70,15 @@ def stage_template(job: ModuleContext) -> dict[str, t.Any]:
             progress.log(line)
         if not job.check_mode:
             _write(job, seen, staged, configs, change, progress)
-    elif again or (seen.set and members.outdated(seen, seen.set)):  # a canary may have waited for days
+    elif again or (
+        seen.sts and members.list_outdated_members(seen, seen.sts)
+    ):  # a canary may have waited for days
         raise_first(stage.unable(kube, staged, again))
         if not job.check_mode:
             stage.apply(kube, again, want["force"])
     return {
         "changed": staged.changed or bool(again),
-        "staged": views.digest(staged.would_be["spec"]["template"]),
+        "staged": views.hash_pod_template(staged.would_be["spec"]["template"]),
         "previous": upgrade_template.previous(live),
         "changes": sorted(
             deploy_plan.changed_paths("", live["spec"]["template"], staged.would_be["spec"]["template"])

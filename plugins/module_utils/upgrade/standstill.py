@@ -12,7 +12,7 @@ import math
 import typing as t
 
 from ..cluster import content, members
-from ..cluster.model import Member, Observation, Reason, SetView
+from ..cluster.model import Member, Observation, Reason, StatefulSetView
 from ..operation.away import Away
 from ..operation.model import Hold, Stability, Wait
 
@@ -35,10 +35,12 @@ def next_back(
     """Who goes on the way back, ``m`` by rights. Where nobody could go with it, and more is written than the
     log keeps, the highest: by the partition another then comes back as it is.
     """
-    if content.too_fast(memory.pace, seen.snapshots, m.ordinal, away) is None or _companion(seen, m):
+    if content.check_write_rate(memory.pace, seen.snapshot_behavior, m.ordinal, away) is None or _companion(
+        seen, m
+    ):
         return m
     highest = outdated[-1]
-    return highest if members.serves(m) and _companion(seen, highest, back=True) else m
+    return highest if members.is_serving(m) and _companion(seen, highest, back=True) else m
 
 
 def window_kept(
@@ -50,36 +52,40 @@ def window_kept(
     :param back: on the way back no other order was asked for than what is best.
     """
     pace = memory.pace
-    snapshots = seen.snapshots
-    if content.matters(snapshots) and not pace.rates:
+    snapshots = seen.snapshot_behavior
+    if content.has_incomplete_snapshots(snapshots) and not pace.entries_per_second:
         return Wait((Reason("not_stable", "how fast is written is being measured"),))
 
-    reason = content.too_fast(pace, snapshots, m.ordinal, away.at_most)
+    reason = content.check_write_rate(pace, snapshots, m.ordinal, away.at_most)
     if reason is None:
         return None
 
     companion = _companion(seen, m, back)
     still = math.ceil(away.at_most)
-    enough = companion and content.too_fast(pace, snapshots, m.ordinal, away.open) is None
+    enough = companion and content.check_write_rate(pace, snapshots, m.ordinal, away.open) is None
     if enough and allowed >= still:
         return companion
     if enough:
         way_out = f"; it can go if writes may stand still for {still} s meanwhile (pc_pause_writes={still})"
         reason = Reason(reason.code, reason.message + way_out, reason.member)
-    return Hold.of(reason) if content.steadily_fast(pace, snapshots, away.at_most) else Wait((reason,))
+    return (
+        Hold.of(reason)
+        if content.is_write_rate_persistently_high(pace, snapshots, away.at_most)
+        else Wait((reason,))
+    )
 
 
 def _companion(seen: Observation, m: Member, back: bool = False) -> Companion | None:
     """Who can go with it: whoever leads least, of those that come back on the revision that they have."""
-    sts = seen.set
+    sts = seen.sts
     if sts is None or len(seen.members) != MEMBERS:
         return None
 
     found = []
     for other in seen.members:
-        if other is m or other.pod is None or not members.serves(other):
+        if other is m or other.pod is None or not members.is_serving(other):
             continue
-        below = members.on_delete(sts) and other.pod.revision != sts.update_revision
+        below = members.can_update_in_any_order(sts) and other.pod.revision != sts.update_revision
         if below and not (back and _partition_divides(seen, sts, other, m)):
             continue
         led = sum(view.state == "Leader" for view in (other.raft or {}).values())
@@ -87,9 +93,9 @@ def _companion(seen: Observation, m: Member, back: bool = False) -> Companion | 
     return min(found)[1] if found else None
 
 
-def _partition_divides(seen: Observation, sts: SetView, other: Member, m: Member) -> bool:
+def _partition_divides(seen: Observation, sts: StatefulSetView, other: Member, m: Member) -> bool:
     """Would a partition at ``m`` let go of nobody else, and have ``other`` made anew on what it runs?"""
-    if members.returning(sts) or other.ordinal > m.ordinal:
+    if members.targets_current_revision(sts) or other.ordinal > m.ordinal:
         return False
     as_it_is = other.pod is not None and other.pod.revision == sts.current_revision
-    return as_it_is and members.outdated(seen, sts)[-1] is m
+    return as_it_is and members.list_outdated_members(seen, sts)[-1] is m

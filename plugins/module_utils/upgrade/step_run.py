@@ -34,7 +34,7 @@ def step_partition(job: ModuleContext) -> dict[str, t.Any]:
 
 def _most(to: str, seen: Observation, leader_last: bool) -> int | None:
     """How many members may be on the staged revision at the end; None is all."""
-    done = sum(1 for m in seen.members if seen.set and m.pod and m.pod.revision == seen.set.update_revision)
+    done = sum(1 for m in seen.members if seen.sts and m.pod and m.pod.revision == seen.sts.update_revision)
     if to in ("all", "next", "canary"):
         return {"all": None, "next": done + 1, "canary": max(1, done)}[to]
     ordinals = [str(m.ordinal) for m in seen.members]

@@ -10,7 +10,15 @@ import typing as t
 from .. import errors
 from ..aliases import Object, Options
 from ..cluster import views
-from ..cluster.names import FINISHED, PREVIOUS, RESTARTING, RETURNING, STAGED, STATE, WHY
+from ..cluster.names import (
+    FINISHED_ANNOTATION,
+    PREVIOUS_REVISION_ANNOTATION,
+    REASON_ANNOTATION,
+    RESTARTING_ANNOTATION,
+    ROLLBACK_ANNOTATION,
+    STAGED_ANNOTATION,
+    STATE_ANNOTATION,
+)
 from ..deploy import config, manifests, settings
 from ..deploy.kept_settings import MemberConfig
 from ..deploy.settings import Cluster
@@ -75,7 +83,7 @@ def changed(where: Cluster, template: Object, want: Options, config_map: str) ->
             container["lifecycle"] = hooks
 
     if config_map:
-        views.config_volume(new)["configMap"]["name"] = config_map
+        views.find_config_volume(new)["configMap"]["name"] = config_map
     return new
 
 
@@ -178,13 +186,13 @@ def patch(
         strategy = {"type": "RollingUpdate", "rollingUpdate": {"partition": live["spec"].get("replicas", 1)}}
 
     notes = {
-        STAGED: digest,
-        FINISHED: None,
-        PREVIOUS: previous(live),
-        STATE: state,
-        WHY: None,
-        RETURNING: returning or None,
-        RESTARTING: None,
+        STAGED_ANNOTATION: digest,
+        FINISHED_ANNOTATION: None,
+        PREVIOUS_REVISION_ANNOTATION: previous(live),
+        STATE_ANNOTATION: state,
+        REASON_ANNOTATION: None,
+        ROLLBACK_ANNOTATION: returning or None,
+        RESTARTING_ANNOTATION: None,
     }
     return {
         "metadata": {"resourceVersion": live["metadata"]["resourceVersion"], "annotations": notes},
@@ -212,7 +220,11 @@ def state_patch(version: str, state: str, why: str = "", finished: str = "", res
     """What people see of the operation on the StatefulSet. :param finished: digest of the template with which
     it is done. :param restarting: what a restart goes on from; any other operation ends it.
     """
-    notes = {STATE: state, WHY: why or None, RESTARTING: restarting or None}
+    notes = {
+        STATE_ANNOTATION: state,
+        REASON_ANNOTATION: why or None,
+        RESTARTING_ANNOTATION: restarting or None,
+    }
     if finished:
-        notes[FINISHED] = finished
+        notes[FINISHED_ANNOTATION] = finished
     return {"metadata": {"resourceVersion": version, "annotations": notes}}

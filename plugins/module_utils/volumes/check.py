@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ..cluster.claim_findings import LEAST_FREE, forgone
+from ..cluster.pvc_findings import DEFAULT_MIN_FREE_PERCENT, mark_usage_unavailable
 from ..context import ModuleContext
 from ..errors import BadInput, Refused
 from . import findings, report
@@ -17,7 +17,7 @@ from .observe import Storage
 def check_pvcs(job: ModuleContext) -> dict[str, t.Any]:
     """Look once; report."""
     given, former = job.params["min_free_percent"], job.params["previous"]
-    least = LEAST_FREE if given is None else given
+    least = DEFAULT_MIN_FREE_PERCENT if given is None else given
     if not 0 <= least <= 100:
         raise BadInput("min_free_percent", least, "is no percentage", "give 0 to 100; 0 asks for nothing")
     rows = former.get("claims", [])
@@ -30,7 +30,9 @@ def check_pvcs(job: ModuleContext) -> dict[str, t.Any]:
         )
     seen = Storage(job.kube, job.namespace, job.name).look()
     if given is None:
-        seen = replace(seen, claims={name: forgone(claim, seen.at) for name, claim in seen.claims.items()})
+        seen = replace(
+            seen, claims={name: mark_usage_unavailable(claim, seen.at) for name, claim in seen.claims.items()}
+        )
     found = findings.judge(seen, least)
     facts = {"changed": False, **report.result(seen, found, rows)}
     if job.params["must_pass"] and found.reasons:

@@ -50,7 +50,7 @@ def delete_claim(kube: Kube, claim: Object, dry_run: bool = False) -> None:
     leaves one that the next deletes.
     """
     for last in (False, False, True):
-        patch = names.let_go(claim)
+        patch = names.build_finalizer_removal_patch(claim)
         meta = claim["metadata"]
         try:
             if patch:
@@ -107,4 +107,4 @@ def _of_set(kube: Kube, set_object: Object) -> list[Object]:
     """The claims that the set has made, and may delete."""
     meta = set_object["metadata"]
     every = kube.list_objects(KIND, meta["namespace"]).items
-    return names.claims_of(every, meta["name"], set_object, ())
+    return names.filter_cluster_pvcs(every, meta["name"], set_object, ())

@@ -11,9 +11,17 @@ import re
 import typing as t
 
 from ..aliases import Object
-from ..cluster.model import Observation, Pod, SetView
-from ..cluster.names import CLAIMS, PREFIX, PROFILE, claim_name, claims_of, data_template, going
-from ..cluster.views import pod_view, set_view
+from ..cluster.model import Observation, Pod, StatefulSetView
+from ..cluster.names import (
+    KEY_PREFIX,
+    PROFILE_ANNOTATION,
+    PVC_RECORD_ANNOTATION,
+    filter_cluster_pvcs,
+    find_data_pvc_template,
+    format_pvc_name,
+    is_pvc_terminating,
+)
+from ..cluster.views import parse_pod, parse_statefulset
 from ..errors import Refused
 from ..k8s.objects import get_desired_ordinals
 from ..operation.notes import MOST
@@ -21,7 +29,7 @@ from ..server import versions
 from ..server.profiles import Profile, find_server_container
 from ..untrusted import has_typed_keys, parse_json_object
 
-DATA = f"{PREFIX}data"
+DATA = f"{KEY_PREFIX}data"
 _IMAGE = re.compile(r"[0-9A-Za-z][0-9A-Za-z._:/@-]{0,300}")
 
 
@@ -48,7 +56,7 @@ def members_of(name: str, live: Object | None, claims: t.Iterable[Object]) -> in
     """How many members a cluster has: as its claims say, which outlast whoever scales its set by hand; else
     as the set does. None where nothing tells it.
     """
-    notes = [read(claim) for claim in claims_of(claims, name, live, ())]
+    notes = [read(claim) for claim in filter_cluster_pvcs(claims, name, live, ())]
     noted = {note.members for note in notes if note and note.members <= MOST} - {0}
     replicas = live["spec"].get("replicas", 1) if live else 0
     return next((count for count in (max(noted, default=0), replicas) if count % 2), None)
@@ -56,18 +64,18 @@ def members_of(name: str, live: Object | None, claims: t.Iterable[Object]) -> in
 
 def patch(claim: Object, note: DataNote) -> Object | None:
     """The merge patch that notes it, under the version that was read; None where nothing is to be written."""
-    if going(claim) or read(claim) == note:
+    if is_pvc_terminating(claim) or read(claim) == note:
         return None
     text = json.dumps(note._asdict(), sort_keys=True)
     version = claim["metadata"]["resourceVersion"]
     return {"metadata": {"resourceVersion": version, "annotations": {DATA: text}}}
 
 
-def _image(pod: Pod, sts: SetView | None) -> str:
+def _image(pod: Pod, sts: StatefulSetView | None) -> str:
     """What the set calls a pod's image: an admission may have put another registry or a digest there. Until
     the controller has seen a template, the revision is that of the one before.
     """
-    if sts and sts.observed and pod.revision and pod.revision == sts.update_revision:
+    if sts and sts.generation_observed and pod.revision and pod.revision == sts.update_revision:
         return sts.image
     return pod.image
 
@@ -76,9 +84,9 @@ def of_members(seen: Observation) -> dict[str, DataNote]:
     """Claim -> what its member has written to it; one whose server never ran has written nothing."""
     count = len(seen.members)
     return {
-        m.claim.name: DataNote(_image(m.pod, seen.set), count)
+        m.pvc.name: DataNote(_image(m.pod, seen.sts), count)
         for m in seen.members
-        if m.claim and m.pod and (m.pod.started or m.pod.last_exit)
+        if m.pvc and m.pod and (m.pod.container_running or m.pod.last_exit)
     }
 
 
@@ -90,9 +98,11 @@ def never_whole(set_object: Object, volumes: t.Sequence[str]) -> bool:
     """
     annotations = set_object["metadata"].get("annotations") or {}
     members = set_object["spec"].get("replicas", 1)
-    if PROFILE not in annotations:  # somebody else's: a volume that is missing now may have been there
+    if (
+        PROFILE_ANNOTATION not in annotations
+    ):  # somebody else's: a volume that is missing now may have been there
         return len(volumes) == 1 < members
-    return CLAIMS not in annotations and 2 * len(list(filter(None, volumes))) <= members
+    return PVC_RECORD_ANNOTATION not in annotations and 2 * len(list(filter(None, volumes))) <= members
 
 
 def of_pods(
@@ -111,13 +121,13 @@ def of_pods(
         members = 0
     found = {}
     for pod in pods:
-        view = pod_view(pod, profile.container_name)
+        view = parse_pod(pod, profile.container_name)
         mounted = {
             v.get("persistentVolumeClaim", {}).get("claimName") for v in pod["spec"].get("volumes", ())
         }
-        for name in mounted & known.keys() if view.started or view.last_exit else ():
+        for name in mounted & known.keys() if view.container_running or view.last_exit else ():
             note = known[name]
-            sts = set_view(live, profile) if live else None
+            sts = parse_statefulset(live, profile) if live else None
             found[name] = DataNote(_image(view, sts), (note.members if note else 0) or members)
     return found
 
@@ -169,6 +179,6 @@ def unnoted(set_object: Object, profile: Profile, claims: t.Mapping[str, Object]
     server = find_server_container(spec["template"]["spec"], profile.container_name)
     note = DataNote(server["image"], spec["replicas"])
 
-    template = data_template(set_object)
-    expected = [claim_name(name, ordinal, template) for ordinal in get_desired_ordinals(set_object)]
+    template = find_data_pvc_template(set_object)
+    expected = [format_pvc_name(name, ordinal, template) for ordinal in get_desired_ordinals(set_object)]
     return [name for name in expected if name not in claims or patch(claims[name], note)]

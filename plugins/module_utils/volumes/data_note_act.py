@@ -6,10 +6,10 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ..cluster.evaluation import evaluate_health
 from ..cluster.model import Reason
-from ..cluster.observe import AUTO, Observer
-from ..cluster.raft import Limits
-from ..cluster.verdict import judge
+from ..cluster.observe import COMPARE_AUTO, Observer
+from ..cluster.raft import HealthLimits
 from ..errors import Refused, call_or_describe_error
 from . import data_note
 from .claims import KIND, note_data
@@ -33,9 +33,9 @@ def note_members(observer: Observer, dry_run: bool) -> tuple[list[str], list[str
     if not silent or not there.keys() >= set(silent):
         return [], silent
 
-    seen = replace(observer, content=AUTO).look()
-    limits = Limits(quorum_ack_ms=profile.quorum_ack_stale_ms, min_free_percent=0)
-    if not judge(seen, limits).healthy:
+    seen = replace(observer, content=COMPARE_AUTO).observe()
+    limits = HealthLimits(max_quorum_ack_ms=profile.quorum_ack_stale_ms, min_free_percent=0)
+    if not evaluate_health(seen, limits).healthy:
         return [], silent
 
     notes = data_note.of_members(seen)

@@ -7,11 +7,11 @@ from __future__ import annotations
 import typing as t
 from dataclasses import dataclass
 
-from ..cluster import claim_findings, names
-from ..cluster.claim_findings import about
-from ..cluster.model import Claim, Mount, Reason
-from ..cluster.names import claim_name
-from ..cluster.views import intruders
+from ..cluster import names, pvc_findings
+from ..cluster.model import Pvc, PvcMount, Reason
+from ..cluster.names import format_pvc_name
+from ..cluster.pvc_findings import build_pvc_reason
+from ..cluster.views import list_foreign_writers
 from ..k8s.quantities import parse_quantity
 from .model import (
     Class,
@@ -47,7 +47,7 @@ class Judgement:
 def slots(owner: Owner) -> list[Slot]:
     """Every claim that the set mounts, by template and ordinal."""
     return [
-        Slot(claim_name(owner.name, o, each.name), o, each)
+        Slot(format_pvc_name(owner.name, o, each.name), o, each)
         for o in owner.ordinals
         for each in owner.templates
     ]
@@ -60,21 +60,24 @@ def judge(seen: Facts, min_free_percent: int) -> Judgement:
         return Judgement((Reason("set_missing", "the StatefulSet does not exist"),))
 
     reasons = [*_set(owner), *_unlearned(seen)]
-    concerns = [*claim_findings.retention(owner.deletes), *claim_findings.unreadable(owner.annotations)]
+    concerns = [
+        *pvc_findings.check_retention_policy(owner.deletes),
+        *pvc_findings.check_pvc_record_readable(owner.annotations),
+    ]
     for slot in slots(owner):
         claim = seen.claims.get(slot.claim)
         if claim is None:
-            reasons.append(claim_findings.missing(slot.claim, slot.ordinal))
+            reasons.append(pvc_findings.build_missing_pvc_reason(slot.claim, slot.ordinal))
             reasons += _shared(slot, seen.mounts.get(slot.claim, ()))
             continue
 
         reasons += _against(claim, slot, seen, owner)
-        reasons += claim_findings.space(claim, seen.at, min_free_percent)
+        reasons += pvc_findings.check_free_space(claim, seen.at, min_free_percent)
         concerns += _worth_knowing(claim, slot.template, seen)
-        concerns += claim_findings.unmeasurable(claim)
-        concerns += claim_findings.made_again(claim, owner.annotations)
+        concerns += pvc_findings.check_space_measurable(claim)
+        concerns += pvc_findings.check_pvc_not_recreated(claim, owner.annotations)
 
-    concerns += claim_findings.unrecorded(_data(seen, owner), owner.annotations)
+    concerns += pvc_findings.check_pvcs_recorded(_data(seen, owner), owner.annotations)
     orphans, strangers = _beyond(seen, owner)
     concerns += _classes(seen)
     concerns += _snapshots(seen)
@@ -83,26 +86,26 @@ def judge(seen: Facts, min_free_percent: int) -> Judgement:
     return Judgement(tuple(reasons), tuple(concerns), tuple(orphans), tuple(foreign))
 
 
-def _data(seen: Facts, owner: Owner) -> list[Claim]:
+def _data(seen: Facts, owner: Owner) -> list[Pvc]:
     """The members' claims that hold their data."""
     expected = [slot.claim for slot in slots(owner) if slot.template.name == owner.data]
     return [seen.claims[name] for name in expected if name in seen.claims]
 
 
-def _against(claim: Claim, slot: Slot, seen: Facts, owner: Owner) -> t.Iterator[Reason]:
+def _against(claim: Pvc, slot: Slot, seen: Facts, owner: Owner) -> t.Iterator[Reason]:
     """What speaks against a member's claim, but for its free space."""
-    note = names.replacement_under_way(owner.annotations)
-    if note is not None and claim_findings.set_aside(claim, note):
-        yield claim_findings.unfinished(note)
+    note = names.read_unfinished_replacement(owner.annotations)
+    if note is not None and pvc_findings.is_deleted_by_replacement(claim, note):
+        yield pvc_findings.build_unfinished_replacement_reason(note)
 
-    yield from claim_findings.deletion(claim, note)
+    yield from pvc_findings.check_not_terminating(claim, note)
     yield from _against_template(claim, slot.template)
     yield from _foreign(claim, owner)
     yield from _shared(slot, claim.mounts)
-    yield from claim_findings.binding(claim, _waits(claim, seen))
-    yield from claim_findings.identity(claim, owner.annotations)
+    yield from pvc_findings.check_bound(claim, _waits(claim, seen))
+    yield from pvc_findings.check_volume_matches_record(claim, owner.annotations)
     yield from _volume(claim, seen)
-    yield from claim_findings.growth(claim)
+    yield from pvc_findings.check_resize(claim)
 
 
 def _unlearned(seen: Facts) -> t.Iterator[Reason]:
@@ -117,7 +120,7 @@ def _set(owner: Owner) -> t.Iterator[Reason]:
     if not owner.ordinals:
         yield Reason("no_members", "the StatefulSet is scaled to zero: there is no claim to check")
     if not owner.templates:
-        yield claim_findings.NO_TEMPLATE
+        yield pvc_findings.NO_PVC_TEMPLATE
     for wanted in owner.templates:
         if not wanted.mounted:
             yield Reason(
@@ -127,28 +130,30 @@ def _set(owner: Owner) -> t.Iterator[Reason]:
             )
 
 
-def _against_template(claim: Claim, wanted: Template) -> t.Iterator[Reason]:
+def _against_template(claim: Pvc, wanted: Template) -> t.Iterator[Reason]:
     """Is it the claim that the template asks for?"""
     name = claim.name
-    if parse_quantity(claim.size) < parse_quantity(wanted.size):
-        yield about(claim, "claim_size", f"{name} asks for {claim.size}, the template for {wanted.size}")
+    if parse_quantity(claim.requested_size) < parse_quantity(wanted.size):
+        yield build_pvc_reason(
+            claim, "claim_size", f"{name} asks for {claim.requested_size}, the template for {wanted.size}"
+        )
 
     if wanted.storage_class is not None and claim.storage_class != wanted.storage_class:
         has = claim.storage_class or "none"
         asked = wanted.storage_class or "none"
-        yield about(claim, "claim_class", f"{name} is of class {has}, the template of {asked}")
+        yield build_pvc_reason(claim, "claim_class", f"{name} is of class {has}, the template of {asked}")
 
     if claim.modes != wanted.modes:
         text = f"{name} has {_list(claim.modes)}, the template {_list(wanted.modes)}"
-        yield about(claim, "claim_mode", text)
+        yield build_pvc_reason(claim, "claim_mode", text)
 
 
-def _foreign(claim: Claim, owner: Owner) -> t.Iterator[Reason]:
+def _foreign(claim: Pvc, owner: Owner) -> t.Iterator[Reason]:
     """Has it an ordinal's name, and is not that ordinal's? A claim made by hand has no labels, and is."""
     owners = sorted(told for uid, told in claim.owners.items() if uid not in owner.uids)
     if owners:
         text = f"{claim.name} belongs to {', '.join(owners)}, which is not this set"
-        yield about(claim, "claim_foreign", text)
+        yield build_pvc_reason(claim, "claim_foreign", text)
         return
 
     labels = []
@@ -158,15 +163,15 @@ def _foreign(claim: Claim, owner: Owner) -> t.Iterator[Reason]:
             labels.append(f"{key}={value}")
     if labels:
         text = f"{claim.name} carries {', '.join(sorted(labels))}: it was made for another set"
-        yield about(claim, "claim_foreign", text)
+        yield build_pvc_reason(claim, "claim_foreign", text)
 
 
-def _shared(slot: Slot, mounted: t.Iterable[Mount]) -> t.Iterator[Reason]:
-    for pod in intruders(mounted, slot.ordinal):
-        yield claim_findings.shared(slot.claim, slot.ordinal, pod)
+def _shared(slot: Slot, mounted: t.Iterable[PvcMount]) -> t.Iterator[Reason]:
+    for pod in list_foreign_writers(mounted, slot.ordinal):
+        yield pvc_findings.build_shared_pvc_reason(slot.claim, slot.ordinal, pod)
 
 
-def _volume(claim: Claim, seen: Facts) -> t.Iterator[Reason]:
+def _volume(claim: Pvc, seen: Facts) -> t.Iterator[Reason]:
     """Is there a volume behind a bound claim, and is it this claim's?"""
     if claim.phase != "Bound" or not claim.volume:
         return
@@ -174,20 +179,22 @@ def _volume(claim: Claim, seen: Facts) -> t.Iterator[Reason]:
     bound = f"{claim.name} is bound to volume {claim.volume}"
     found = seen.volumes.get(claim.volume)
     if found is None:
-        yield about(claim, "claim_lost", f"{bound}, which does not exist")
+        yield build_pvc_reason(claim, "claim_lost", f"{bound}, which does not exist")
     elif isinstance(found, Volume):
         if found.phase != "Bound":
-            yield about(claim, "claim_lost", f"{bound}, which is {found.phase}")
+            yield build_pvc_reason(claim, "claim_lost", f"{bound}, which is {found.phase}")
         elif found.claim_uid != claim.uid:
-            yield about(claim, "claim_lost", f"{bound}, which is bound to another claim")
+            yield build_pvc_reason(claim, "claim_lost", f"{bound}, which is bound to another claim")
         if found.terminating:
-            yield about(claim, "claim_terminating", f"volume {claim.volume} of {claim.name} is being deleted")
+            yield build_pvc_reason(
+                claim, "claim_terminating", f"volume {claim.volume} of {claim.name} is being deleted"
+            )
 
 
-def _waits(claim: Claim, seen: Facts) -> str:
+def _waits(claim: Pvc, seen: Facts) -> str:
     """What keeps it from being bound: the provisioner's own words, where there are any."""
-    if claim.words:
-        return claim.words
+    if claim.event_message:
+        return claim.event_message
     made_by = storage_class(claim, seen)
     scheduled = any(m.node for m in claim.mounts)
     if made_by is not None and made_by.waits and not scheduled:
@@ -195,14 +202,14 @@ def _waits(claim: Claim, seen: Facts) -> str:
     return "nobody says why"
 
 
-def _worth_knowing(claim: Claim, wanted: Template, seen: Facts) -> t.Iterator[Reason]:
+def _worth_knowing(claim: Pvc, wanted: Template, seen: Facts) -> t.Iterator[Reason]:
     found = volume(claim, seen)
     if found and found.reclaim == "Delete":
         text = f"data at risk: volume {claim.volume} is deleted with {claim.name}"
-        yield about(claim, "reclaim_delete", text)
-    if parse_quantity(claim.size) > parse_quantity(wanted.size):
-        text = f"{claim.name} asks for {claim.size}, the template for {wanted.size}"
-        yield about(claim, "claim_larger", text)
+        yield build_pvc_reason(claim, "reclaim_delete", text)
+    if parse_quantity(claim.requested_size) > parse_quantity(wanted.size):
+        text = f"{claim.name} asks for {claim.requested_size}, the template for {wanted.size}"
+        yield build_pvc_reason(claim, "claim_larger", text)
 
 
 def _beyond(seen: Facts, owner: Owner) -> tuple[list[Reason], list[Reason]]:
@@ -217,7 +224,7 @@ def _beyond(seen: Facts, owner: Owner) -> tuple[list[Reason], list[Reason]]:
         if not foreign:
             pods = ", ".join(m.pod for m in claim.mounts)
             then = f"still mounted by {pods}" if pods else "keep it for when the set grows, or delete it"
-            orphans.append(about(claim, "orphan", f"{name} is no member's: {then}"))
+            orphans.append(build_pvc_reason(claim, "orphan", f"{name} is no member's: {then}"))
 
     return orphans, strangers
 

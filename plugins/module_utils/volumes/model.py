@@ -8,9 +8,9 @@ import typing as t
 from dataclasses import dataclass, field
 
 from ..aliases import Object
-from ..cluster.model import Claim, Mount, Reason
-from ..cluster.names import TEMPLATE
-from ..cluster.views import measurable
+from ..cluster.model import Pvc, PvcMount, Reason
+from ..cluster.names import DEFAULT_PVC_TEMPLATE
+from ..cluster.views import has_kubelet_stats
 
 EBS = ("ebs.csi.aws.com", "kubernetes.io/aws-ebs")
 
@@ -61,7 +61,7 @@ class Owner:
     uids: frozenset[str]  # its own and its pods'
     deletes: tuple[str, ...] = ()  # when it deletes claims by itself
     annotations: t.Mapping[str, str] = field(default_factory=dict)
-    data: str = TEMPLATE  # the template whose claims hold the members' data
+    data: str = DEFAULT_PVC_TEMPLATE  # the template whose claims hold the members' data
 
 
 @dataclass(frozen=True)
@@ -72,8 +72,8 @@ class Facts:
     took_ms: int
     requests: int
     set: Owner | None
-    claims: t.Mapping[str, Claim] = field(default_factory=dict)
-    mounts: t.Mapping[str, tuple[Mount, ...]] = field(default_factory=dict)  # of claims, there or not
+    claims: t.Mapping[str, Pvc] = field(default_factory=dict)
+    mounts: t.Mapping[str, tuple[PvcMount, ...]] = field(default_factory=dict)  # of claims, there or not
     volumes: t.Mapping[str, Volume | Reason | None] = field(default_factory=dict)
     classes: t.Mapping[str, Class | Reason | None] = field(default_factory=dict)
     snapshots: frozenset[str] | Reason | None = None  # drivers that have a snapshot class; None: no such API
@@ -93,7 +93,7 @@ def volume_view(volume: Object) -> Volume:
         version=volume["metadata"].get("resourceVersion", ""),
         claim=reference.get("name", "") if "namespace" in reference else "",
         namespace=reference.get("namespace", ""),
-        measurable=measurable(volume),
+        measurable=has_kubelet_stats(volume),
     )
 
 
@@ -105,19 +105,19 @@ def class_view(obj: Object) -> Class:
     )
 
 
-def volume(claim: Claim, seen: Facts) -> Volume | None:
+def volume(claim: Pvc, seen: Facts) -> Volume | None:
     """The volume behind a claim, where it was learned."""
     found = seen.volumes.get(claim.volume)
     return found if isinstance(found, Volume) else None
 
 
-def storage_class(claim: Claim, seen: Facts) -> Class | None:
+def storage_class(claim: Pvc, seen: Facts) -> Class | None:
     """The class of a claim, where it was learned."""
     found = seen.classes.get(claim.storage_class or "")
     return found if isinstance(found, Class) else None
 
 
-def driver(claim: Claim, seen: Facts) -> str | None:
+def driver(claim: Pvc, seen: Facts) -> str | None:
     """Who keeps a claim's volume: what the volume says, else its class. Empty is no CSI driver, None is
     unknown.
     """
@@ -128,14 +128,14 @@ def driver(claim: Claim, seen: Facts) -> str | None:
     return made_by.driver if made_by else None
 
 
-def expandable(claim: Claim, seen: Facts) -> bool | None:
+def expandable(claim: Pvc, seen: Facts) -> bool | None:
     """May it grow? None is unknown; a claim without a class never grows."""
     name = claim.storage_class or ""
     found = seen.classes.get(name) if name else None
     return None if isinstance(found, Reason) else found is not None and found.expandable
 
 
-def snapshot_capable(claim: Claim, seen: Facts) -> bool | None:
+def snapshot_capable(claim: Pvc, seen: Facts) -> bool | None:
     """Has its driver a snapshot class? None is unknown."""
     keeper = driver(claim, seen)
     if isinstance(seen.snapshots, Reason) or keeper is None:

@@ -10,18 +10,18 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass, replace
 
 from ..aliases import Object
-from ..cluster.claim_findings import growth
-from ..cluster.model import Claim, Mount, Reason, Usage
-from ..cluster.names import claim_ordinal, claims_deleted_when, data_template
+from ..cluster.model import Pvc, PvcMount, Reason, VolumeUsage
+from ..cluster.names import find_data_pvc_template, list_pvc_deletion_triggers, parse_pvc_ordinal
+from ..cluster.pvc_findings import check_resize
 from ..cluster.views import (
-    UNMEASURABLE,
-    claim_view,
-    modes,
-    mounts,
-    owned,
-    seconds,
-    usage,
-    usages,
+    HOST_PATH_HAS_NO_STATS,
+    find_owned_pods,
+    find_pvc_mounts,
+    find_pvc_usage,
+    get_pvc_modes,
+    parse_pvc,
+    parse_timestamp,
+    parse_volume_stats,
 )
 from ..errors import call_or_describe_error
 from ..k8s.client import Kube
@@ -72,12 +72,12 @@ class Storage:
             seen = replace(seen, unknown=(pods,))
             pods = []
         owner = owner_view(sts, pods)
-        mounted = mounts(pods, sts)
+        mounted = find_pvc_mounts(pods, sts)
         seen = replace(seen, set=owner, mounts=mounted)
         return self._behind(pool, seen, owner.templates, claim_views(claims, owner, mounted))
 
     def _behind(
-        self, pool: ThreadPoolExecutor, seen: Facts, templates: tuple[Template, ...], claims: list[Claim]
+        self, pool: ThreadPoolExecutor, seen: Facts, templates: tuple[Template, ...], claims: list[Pvc]
     ) -> Facts:
         """What stands behind the claims: volumes, classes, use; and the words about those that are not at
         rest.
@@ -108,15 +108,15 @@ class Storage:
         found_volumes = {name: asked.result() for name, asked in volumes.items()}
         found = {}
         for claim in claims:
-            room = usage(claim.name, claim.mounts, measured)
+            room = find_pvc_usage(claim.name, claim.mounts, measured)
             behind = found_volumes.get(claim.volume)
-            if not isinstance(room, Usage) and isinstance(behind, Volume) and not behind.measurable:
-                room = UNMEASURABLE
+            if not isinstance(room, VolumeUsage) and isinstance(behind, Volume) and not behind.measurable:
+                room = HOST_PATH_HAS_NO_STATS
             found[claim.name] = replace(
                 claim,
                 usage=room,
-                words=format_relevant_event(events, claim.uid),
-                heard=heard_at(events, claim.uid),
+                event_message=format_relevant_event(events, claim.uid),
+                event_timestamp=heard_at(events, claim.uid),
             )
         return replace(
             seen,
@@ -130,8 +130,8 @@ class Storage:
         found = self.kube.get(kind, name)
         return None if found is None else view(found)
 
-    def _usages(self, node: str) -> dict[str, Usage]:
-        return usages(self.kube.read_kubelet_stats(node), self.namespace)
+    def _usages(self, node: str) -> dict[str, VolumeUsage]:
+        return parse_volume_stats(self.kube.read_kubelet_stats(node), self.namespace)
 
     def _snapshots(self) -> frozenset[str] | None:
         found = self.kube.list_objects("VolumeSnapshotClass")
@@ -144,9 +144,9 @@ class Storage:
         ).items
 
 
-def _restless(claim: Claim) -> bool:
+def _restless(claim: Pvc) -> bool:
     """Not bound, or growing: what is told about it matters."""
-    return claim.phase != "Bound" or any(growth(claim))
+    return claim.phase != "Bound" or any(check_resize(claim))
 
 
 def owner_view(sts: Object, pods: list[Object]) -> Owner:
@@ -154,7 +154,7 @@ def owner_view(sts: Object, pods: list[Object]) -> Owner:
     meta = sts["metadata"]
     spec = sts["spec"]
     pod_spec = spec["template"]["spec"]
-    pod_uids = [pod["metadata"]["uid"] for pod in owned(pods, sts).values()]
+    pod_uids = [pod["metadata"]["uid"] for pod in find_owned_pods(pods, sts).values()]
 
     return Owner(
         name=meta["name"],
@@ -162,9 +162,9 @@ def owner_view(sts: Object, pods: list[Object]) -> Owner:
         templates=tuple(_template(each, pod_spec) for each in spec.get("volumeClaimTemplates", [])),
         labels=spec["selector"].get("matchLabels", {}),
         uids=frozenset([meta["uid"], *pod_uids]),
-        deletes=claims_deleted_when(sts),
+        deletes=list_pvc_deletion_triggers(sts),
         annotations=meta.get("annotations", {}),
-        data=data_template(sts),
+        data=find_data_pvc_template(sts),
     )
 
 
@@ -180,25 +180,25 @@ def _template(obj: Object, pod: Object) -> Template:
         name,
         spec["resources"]["requests"]["storage"],
         spec.get("storageClassName"),
-        modes(spec),
+        get_pvc_modes(spec),
         name in used,
     )
 
 
 def claim_views(
-    claims: list[Object], owner: Owner, mounted: t.Mapping[str, tuple[Mount, ...]]
-) -> list[Claim]:
+    claims: list[Object], owner: Owner, mounted: t.Mapping[str, tuple[PvcMount, ...]]
+) -> list[Pvc]:
     """Those claims that bear a name of the set's, as the model has them."""
     found = []
     for claim in claims:
         name = claim["metadata"]["name"]
         for template in owner.templates:
-            ordinal = claim_ordinal(name, owner.name, template.name)
+            ordinal = parse_pvc_ordinal(name, owner.name, template.name)
             if ordinal is not None:
-                found.append(claim_view(claim, ordinal, mounted.get(name, ())))
+                found.append(parse_pvc(claim, ordinal, mounted.get(name, ())))
     return found
 
 
 def heard_at(events: list[Object], uid: str) -> float | None:
     """When those words were said."""
-    return seconds(get_event_timestamp(find_relevant_event(events, uid)))
+    return parse_timestamp(get_event_timestamp(find_relevant_event(events, uid)))

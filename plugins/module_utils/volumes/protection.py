@@ -21,7 +21,7 @@ CONTROLLERS = ("system:kube-controller-manager", "system:serviceaccount:kube-sys
 
 def name_of(namespace: str, name: str) -> str:
     """Of policy and binding, which have no namespace of their own."""
-    return f"{name}.{namespace}.{names.PREFIX.rstrip('/')}"
+    return f"{name}.{namespace}.{names.KEY_PREFIX.rstrip('/')}"
 
 
 def objects(namespace: str, name: str, template: str, users: t.Iterable[str]) -> list[Object]:

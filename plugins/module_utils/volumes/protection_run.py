@@ -25,7 +25,7 @@ def set_protection(job: ModuleContext) -> dict[str, t.Any]:
         return {"changed": False, "summary": f"{job.name} is protected as before"}
 
     live = job.kube.get("StatefulSet", job.name, job.namespace)
-    template = names.data_template(live) if live else names.TEMPLATE
+    template = names.find_data_pvc_template(live) if live else names.DEFAULT_PVC_TEMPLATE
     users = job.params["users"] or [job.kube.read_username()]
     wanted = protection.objects(job.namespace, job.name, template, users)
     written = protection.put(job.kube, wanted, job.check_mode)

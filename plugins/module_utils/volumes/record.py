@@ -10,9 +10,9 @@ from __future__ import annotations
 
 import typing as t
 
-from ..cluster import claim_findings, content, names
-from ..cluster.claim_findings import BoundClaim
-from ..cluster.model import Claim, Observation, Reason, Verdict
+from ..cluster import content, names, pvc_findings
+from ..cluster.model import Health, Observation, Pvc, Reason
+from ..cluster.pvc_findings import PvcBinding
 from ..reasons import get_rule
 
 UNKNOWN = "claim_unknown"
@@ -27,16 +27,16 @@ class Recorded(t.NamedTuple):
 
 
 def unrecorded(
-    expected: t.Iterable[str], now: t.Mapping[str, BoundClaim], annotations: t.Mapping[str, str]
+    expected: t.Iterable[str], now: t.Mapping[str, PvcBinding], annotations: t.Mapping[str, str]
 ) -> tuple[str, ...]:
     """Names of members' claims that are not recorded as they are now, or are not there."""
-    recorded = claim_findings.read_claims(annotations) or {}
+    recorded = pvc_findings.read_pvc_record(annotations) or {}
     return tuple(name for name in expected if name not in now or recorded.get(name) != now[name])
 
 
-def replaced(claims: t.Iterable[Claim], annotations: t.Mapping[str, str]) -> bool:
+def replaced(claims: t.Iterable[Pvc], annotations: t.Mapping[str, str]) -> bool:
     """Has any claim taken the place of a recorded one?"""
-    recorded = claim_findings.read_claims(annotations) or {}
+    recorded = pvc_findings.read_pvc_record(annotations) or {}
     return any(
         claim.name in recorded and claim.uid != recorded[claim.name].uid and not claim.terminating
         for claim in claims
@@ -49,7 +49,7 @@ def passing(against: t.Iterable[Reason]) -> bool:
     return not any(rule.is_stuck or rule.needs_intervention for rule in rules)
 
 
-def against(seen: Observation, verdict: Verdict, namespace: str) -> tuple[Reason, ...]:
+def against(seen: Observation, verdict: Health, namespace: str) -> tuple[Reason, ...]:
     """Why not. A member on an unknown claim is believed beside a majority that stands on its own: where most
     volumes are new, all may hold the same because all have lost it.
     """
@@ -65,12 +65,12 @@ def against(seen: Observation, verdict: Verdict, namespace: str) -> tuple[Reason
         )
         known = f"if they have lost nothing, take the record away: ``{_forget(seen, namespace)}``"
         return (Reason(UNKNOWN, f"{text}. ``restore`` a backup; or {known}, and ``deploy``"),)
-    return content.unproven(seen)
+    return content.check_content_identical(seen)
 
 
 def _forget(seen: Observation, namespace: str) -> str:
-    name = seen.set.name if seen.set else ""
-    return f"kubectl annotate statefulset {name} -n {namespace} {names.CLAIMS}-"
+    name = seen.sts.name if seen.sts else ""
+    return f"kubectl annotate statefulset {name} -n {namespace} {names.PVC_RECORD_ANNOTATION}-"
 
 
 def told(name: str, recorded: Recorded) -> list[dict[str, str]]:

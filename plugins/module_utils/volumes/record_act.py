@@ -6,10 +6,10 @@ from __future__ import annotations
 
 import time
 
-from ..cluster import claim_findings, names, verdict
+from ..cluster import evaluation, names, pvc_findings
 from ..cluster.model import Reason
 from ..cluster.observe import Observer
-from ..cluster.raft import Limits
+from ..cluster.raft import HealthLimits
 from ..errors import Conflict, call_or_describe_error
 from ..server.profiles import PROFILES
 from . import record
@@ -48,10 +48,10 @@ def _attempt(observer: Observer, check_mode: bool) -> tuple[Recorded, bool]:
         return Recorded(wrote=check_mode), False
 
     owner = owner_view(live, [])
-    template = names.data_template(live)
-    expected = [names.claim_name(name, ordinal, template) for ordinal in owner.ordinals]
+    template = names.find_data_pvc_template(live)
+    expected = [names.format_pvc_name(name, ordinal, template) for ordinal in owner.ordinals]
     listed = claim_views(kube.list_objects("PersistentVolumeClaim", namespace).items, owner, {})
-    now = claim_findings.bound(listed)
+    now = pvc_findings.collect_pvc_bindings(listed)
     left = record.unrecorded(expected, now, owner.annotations)
     if not left:
         return Recorded(), False
@@ -68,20 +68,20 @@ def _attempt(observer: Observer, check_mode: bool) -> tuple[Recorded, bool]:
 
 def _write(observer: Observer, check_mode: bool) -> tuple[Reason, ...]:
     """Compare the members and write, under the version that was looked at; or why not."""
-    seen = call_or_describe_error(Reason, observer.look)
+    seen = call_or_describe_error(Reason, observer.observe)
     if isinstance(seen, Reason):
         return (seen,)
-    if seen.set is None:
+    if seen.sts is None:
         return (Reason("set_missing", "the StatefulSet does not exist"),)
 
-    limits = Limits(quorum_ack_ms=PROFILES[seen.profile].quorum_ack_stale_ms, min_free_percent=0)
-    against = record.against(seen, verdict.judge(seen, limits), observer.namespace)
+    limits = HealthLimits(max_quorum_ack_ms=PROFILES[seen.profile].quorum_ack_stale_ms, min_free_percent=0)
+    against = record.against(seen, evaluation.evaluate_health(seen, limits), observer.namespace)
     if against:
         return against
 
-    own = claim_findings.bound(m.claim for m in seen.members if m.claim)
-    note = claim_findings.claims_note(seen.set.annotations, own)
-    patch = {"metadata": {"resourceVersion": seen.set.version, "annotations": note}}
+    own = pvc_findings.collect_pvc_bindings(m.pvc for m in seen.members if m.pvc)
+    note = pvc_findings.build_pvc_record_annotation(seen.sts.annotations, own)
+    patch = {"metadata": {"resourceVersion": seen.sts.resource_version, "annotations": note}}
     kube, namespace, name = observer.kube, observer.namespace, observer.name
     wrote = call_or_describe_error(
         Reason, kube.merge_patch, "StatefulSet", namespace, name, patch, check_mode

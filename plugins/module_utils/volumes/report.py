@@ -7,8 +7,8 @@ from __future__ import annotations
 import typing as t
 from datetime import datetime
 
-from ..cluster.model import Claim, Reason, Usage
-from ..cluster.report import aligned
+from ..cluster.model import Pvc, Reason, VolumeUsage
+from ..cluster.report import align_columns
 from . import findings, model
 from .model import Facts
 
@@ -62,14 +62,14 @@ def result(seen: Facts, found: findings.Judgement, previous: t.Iterable[t.Any]) 
 
 
 def _finding(f: Reason) -> Row:
-    return {"code": f.code, "claim": f.claim, "ordinal": f.member, "message": f.message}
+    return {"code": f.code, "claim": f.pvc, "ordinal": f.member, "message": f.message}
 
 
 def _brief(f: Reason, seen: Facts) -> Row:
-    claim = seen.claims[f.claim or ""]
+    claim = seen.claims[f.pvc or ""]
     behind = model.volume(claim, seen)
     return {
-        "size": claim.size,
+        "size": claim.requested_size,
         "volume": claim.volume or None,
         "reclaim_policy": behind.reclaim if behind else None,
     }
@@ -94,7 +94,7 @@ def _row(slot: findings.Slot, seen: Facts, before: Row) -> Row:
         "uid": claim.uid,
         "phase": "Terminating" if claim.terminating else claim.phase,
         "bound": claim.phase == "Bound",
-        "size": claim.size,
+        "size": claim.requested_size,
         "capacity": claim.capacity or None,
         "class": claim.storage_class,
         "modes": sorted(claim.modes),
@@ -108,23 +108,23 @@ def _row(slot: findings.Slot, seen: Facts, before: Row) -> Row:
     }
 
 
-def _space(claim: Claim, before: Row) -> Row:
+def _space(claim: Pvc, before: Row) -> Row:
     used = claim.usage
-    if not isinstance(used, Usage):
+    if not isinstance(used, VolumeUsage):
         return dict.fromkeys(_SPACE)
 
     row = {
-        "measured": used.measured,
-        "capacity_bytes": used.capacity,
-        "used_bytes": used.capacity - used.free,
-        "free_bytes": used.free,
+        "measured": used.measured_at,
+        "capacity_bytes": used.capacity_bytes,
+        "used_bytes": used.capacity_bytes - used.free_bytes,
+        "free_bytes": used.free_bytes,
         "inodes": used.inodes,
         "inodes_used": used.inodes - used.inodes_free,
         "inodes_free": used.inodes_free,
         "free_percent": round(used.free_percent, 1),
     }
     rate = growth(before, {**row, "uid": claim.uid, "volume": claim.volume})
-    hours = used.free / rate if rate is not None and rate > 0 else None
+    hours = used.free_bytes / rate if rate is not None and rate > 0 else None
     return {
         **row,
         "bytes_per_hour": None if rate is None else round(rate),
@@ -181,7 +181,7 @@ def _table(rows: list[Row]) -> list[str]:
             _told(row.get("hours_until_full"), " h"),
         ]
         lines.append(cells)
-    return aligned(lines)
+    return align_columns(lines)
 
 
 def _told(number: float | None, unit: str) -> str:

@@ -13,9 +13,9 @@ import typing as t
 from dataclasses import dataclass, replace
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
-    Claim,
+    Pvc,
     Reason,
-    SetView,
+    StatefulSetView,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import Journal, Old
@@ -83,7 +83,7 @@ class World:
         self.tick()
         journal = self.journal
         claims = {
-            n: Claim(n, int(n[-1]), c.uid, self.phase(n), "1Gi", "1Gi", c.volume, terminating=c.going)
+            n: Pvc(n, int(n[-1]), c.uid, self.phase(n), "1Gi", "1Gi", c.volume, terminating=c.going)
             for n, c in self.claims.items()
         }
         volumes = {
@@ -92,7 +92,7 @@ class World:
         }
         owner = None
         if self.replicas is not None:
-            owner = SetView("pc", "set", self.replicas, self.first, True, 0, "r", "r", "image")
+            owner = StatefulSetView("pc", "set", self.replicas, self.first, True, 0, "r", "r", "image")
         look = State(
             self.now,
             journal,

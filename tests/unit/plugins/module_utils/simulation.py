@@ -24,7 +24,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     Observation,
     Pod,
     Reason,
-    SetView,
+    StatefulSetView,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import (
     ProbeResult,
@@ -333,7 +333,7 @@ class World:
             if any(p and self.now < p.dead_until for p in self.pods.values())
             else Node("node", True)
         )
-        sts = SetView(
+        sts = StatefulSetView(
             "pc",
             "u",
             SIZE,
@@ -351,10 +351,10 @@ class World:
         nodes = {"node": Node("node", True), "lost": lost}
         return dataclasses.replace(
             seen,
-            at=float(self.now),
-            set=sts,
+            timestamp=float(self.now),
+            sts=sts,
             nodes=nodes,
-            unknown=UNKNOWN if self.now < self.blind_until else (),
+            read_errors=UNKNOWN if self.now < self.blind_until else (),
         )
 
     def _member(self, o: int) -> Member:

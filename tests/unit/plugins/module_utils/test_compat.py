@@ -39,7 +39,7 @@ CASES: list[tuple[str, t.Callable[[], t.Any], str]] = [
     ),
     (
         "jmespath",
-        lambda: custom_checks.Checks([{"that": "a", "says": "b"}]),
+        lambda: custom_checks.CustomChecks([{"that": "a", "says": "b"}]),
         "PYTHON -m pip install jmespath, or ",
     ),
 ]

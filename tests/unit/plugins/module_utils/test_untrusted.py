@@ -138,7 +138,7 @@ JOURNAL: Object = json.loads(
             new={1: "w"},
             newest={"g": 5},
         )
-    )[names.JOURNAL]
+    )[names.JOURNAL_KEY]
 )
 GROUP: Object = {
     "id": 1,
@@ -227,7 +227,7 @@ class Reader(t.NamedTuple):
     refuses: tuple[type[Exception], ...] = ()
 
 
-SET_AGAIN = note(plan.read, names.recreate_note("pc"), "set")
+SET_AGAIN = note(plan.read, names.recreate_config_map_name("pc"), "set")
 READERS = {
     "groups": Reader(answers, "groups"),
     "health": Reader(lambda said: metrics.parse_readiness_reply(200, said), "health"),
@@ -239,11 +239,13 @@ READERS = {
     "a proof": Reader(text(lambda said: manifest.proven(said, "b", (KEY,))), "proof"),
     "a packed paper": Reader(unpacked, "paper"),
     "signing keys": Reader(manifest.parse_keys, "who", (ValueError,)),
-    "a journal": Reader(note(journal.read, "pc-restore", names.JOURNAL), "journal", (ValueError,)),
-    "an unfinished restore": Reader(note(names.unfinished_restore, "pc-restore", names.JOURNAL), "journal"),
+    "a journal": Reader(note(journal.read, "pc-restore", names.JOURNAL_KEY), "journal", (ValueError,)),
+    "an unfinished restore": Reader(
+        note(names.get_unfinished_restore_backup, "pc-restore", names.JOURNAL_KEY), "journal"
+    ),
     "a set to make again": Reader(SET_AGAIN, "set", (Refused,)),
     "a replacement": Reader(
-        text(lambda said: names.read_replacement({names.REPLACING: said})), "replacement"
+        text(lambda said: names.read_replacement({names.REPLACING_ANNOTATION: said})), "replacement"
     ),
     "a hibernation": Reader(
         text(lambda said: notes.read(notes.Asleep, {"": said}, "")), "asleep", (Refused,)

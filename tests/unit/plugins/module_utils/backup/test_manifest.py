@@ -15,7 +15,7 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifest import Signature
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PREFIX
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import KEY_PREFIX
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.output import File
 from hypothesis import assume, given
 from hypothesis import strategies as st
@@ -275,4 +275,4 @@ def test_names_of_one_cluster_differ_by_id_and_part(name: str, things: list[tupl
 
 
 def test_labels_select_no_member() -> None:
-    assert all(key.startswith(PREFIX) for key in manifest.labels("placement-center", ID))
+    assert all(key.startswith(KEY_PREFIX) for key in manifest.labels("placement-center", ID))

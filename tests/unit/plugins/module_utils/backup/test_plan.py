@@ -13,12 +13,15 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import plan, run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import verdict
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Member,
     Observation,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PROFILE, STAGED
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
+    PROFILE_ANNOTATION,
+    STAGED_ANNOTATION,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.output import File
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import DEFAULT_HINT, RULES
@@ -135,19 +138,19 @@ def look(**changed: t.Any) -> Observation:
         return replace(
             m,
             ordinal=m.ordinal - 1,
-            claim=replace(m.claim, name=f"data-pc-{m.ordinal - 1}") if m.claim else None,
+            pvc=replace(m.pvc, name=f"data-pc-{m.ordinal - 1}") if m.pvc else None,
         )
 
     return replace(
         seen,
         members=tuple(moved(m) for m in seen.members),
-        set=replace(seen.set, update_revision="rev") if seen.set else None,
+        sts=replace(seen.sts, update_revision="rev") if seen.sts else None,
     )
 
 
 def codes(want: plan.BackupOptions, claims: Facts | None = None, **changed: t.Any) -> list[str]:
     seen = look(**changed)
-    found = plan.refusals(seen, verdict.judge(seen, LIMITS), claims or facts(), LIMITS, want)
+    found = plan.refusals(seen, evaluation.evaluate_health(seen, LIMITS), claims or facts(), LIMITS, want)
     assert all(r.hint and (r.hint != DEFAULT_HINT) for r in found), found
     return [r.reason for r in found]
 
@@ -186,16 +189,23 @@ TABLE: list[tuple[str, plan.BackupOptions, Facts, Object, list[str]]] = [
     (
         "the claim grows",
         WARM,
-        facts(claim(2, size="2Gi", resize="NodeResizePending")),
+        facts(claim(2, requested_size="2Gi", resize_status="NodeResizePending")),
         {},
         ["resize_pending"],
     ),
-    ("another claim grows", WARM, facts(claim(1, size="2Gi", resize="NodeResizePending")), {}, []),
+    (
+        "another claim grows",
+        WARM,
+        facts(claim(1, requested_size="2Gi", resize_status="NodeResizePending")),
+        {},
+        [],
+    ),
     (
         "the growth has failed, and there is no class",
         WARM,
         replace(
-            facts(claim(2, size="2Gi", conditions={"ControllerResizeError": "full"})), snapshots=frozenset()
+            facts(claim(2, requested_size="2Gi", conditions={"ControllerResizeError": "full"})),
+            snapshots=frozenset(),
         ),
         {},
         ["resize_failed", "no_snapshot_class"],
@@ -213,14 +223,14 @@ def test_why_a_backup_may_not_be_made(
 
 def test_none_is_made_while_members_are_on_different_revisions() -> None:
     seen = look()
-    seen = replace(seen, set=replace(seen.set, update_revision="newer") if seen.set else None)
-    found = plan.refusals(seen, verdict.judge(seen, LIMITS), facts(), LIMITS, WARM)
+    seen = replace(seen, sts=replace(seen.sts, update_revision="newer") if seen.sts else None)
+    found = plan.refusals(seen, evaluation.evaluate_health(seen, LIMITS), facts(), LIMITS, WARM)
     assert [r.reason for r in found] == ["revisions_differ"] and "0, 1, 2" in str(found[0])
 
 
 def test_the_highest_of_many_is_stopped_for_a_cold_copy_whoever_leads() -> None:
     seen = observation(member(i, {"g": view(i, 3)}) for i in (1, 2, 3))
-    found = plan.member(seen, verdict.judge(seen, LIMITS), LIMITS, COLD)
+    found = plan.member(seen, evaluation.evaluate_health(seen, LIMITS), LIMITS, COLD)
     assert isinstance(found, Member) and found.ordinal == 3
 
 
@@ -339,9 +349,12 @@ def test_an_object_is_kept_as_it_could_be_made_again(kind: str, version: str, pa
 
 
 def test_a_set_that_is_made_again_says_its_profile() -> None:
-    one = {"metadata": {"name": "pc", "annotations": {PROFILE: "v0_4", STAGED: "d"}}, "spec": {}}
+    one = {
+        "metadata": {"name": "pc", "annotations": {PROFILE_ANNOTATION: "v0_4", STAGED_ANNOTATION: "d"}},
+        "spec": {},
+    }
     found = plan.without_server_fields(one, "StatefulSet", "apps/v1")
-    assert found["metadata"]["annotations"] == {PROFILE: "v0_4"}
+    assert found["metadata"]["annotations"] == {PROFILE_ANNOTATION: "v0_4"}
 
 
 def test_a_headless_service_stays_one() -> None:
@@ -397,7 +410,7 @@ def test_the_source_tells_what_a_like_claim_needs() -> None:
 def test_the_claim_of_a_member_is_its_own() -> None:
     seen = look()
     assert [c.ordinal for m in seen.members if (c := plan.claim_of(facts(), m))] == [0, 1, 2]
-    assert plan.claim_of(facts(), replace(seen.members[0], claim=None)) is None
+    assert plan.claim_of(facts(), replace(seen.members[0], pvc=None)) is None
     assert plan.claim_of(
         facts(
             volumes={"pv": Volume("Bound", "Retain", "ebs", "x")}, classes={"ssd": Class("ebs", True, True)}

@@ -177,7 +177,9 @@ ASKED: list[tuple[str, dict[int, RecordComparison], list[int]]] = [
 @pytest.mark.parametrize("found, wanted", [c[1:] for c in ASKED], ids=[c[0] for c in ASKED])
 def test_who_is_asked_is_another_whole_member(found: dict[int, RecordComparison], wanted: list[int]) -> None:
     seen, verdict = look()
-    seen = replace(seen, snapshots=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), content=found)
+    seen = replace(
+        seen, snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), content_comparisons=found
+    )
     unknown = commit_index.voter(*look(m1=None), LIMITS)
     asked = [commit_index.witness(seen, verdict, LIMITS, source) for source in (*seen.members, unknown)]
     assert [m.ordinal if m else None for m in asked] == wanted

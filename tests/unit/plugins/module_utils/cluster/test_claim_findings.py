@@ -12,19 +12,25 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.claim_findings import forgone
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.findings import without_right
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+    evaluate_health,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.findings import (
+    tolerate_missing_volume_stats,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Reason
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
-    CLAIMS,
-    GUARD,
-    HELD,
-    RELEASED,
-    REPLACING,
-    ReplacementNote,
+    GUARD_FINALIZER,
+    PHASE_HELD,
+    PHASE_RELEASED,
+    PVC_RECORD_ANNOTATION,
+    REPLACING_ANNOTATION,
+    ReplacementRecord,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import Observer
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import (
+    mark_usage_unavailable,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Unreachable
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
@@ -133,14 +139,14 @@ class Api:
 def said(api: Api) -> tuple[t.Sequence[Reason], t.Sequence[Reason]]:
     """The verdict's reasons, and those of ``pc_pvc_check``."""
     kube = t.cast(t.Any, api)
-    seen = Observer(kube, "ns", "pc", PROFILES["contract"]).look()
+    seen = Observer(kube, "ns", "pc", PROFILES["contract"]).observe()
     storage = Storage(kube, "ns", "pc").look()
-    return judge(seen, LIMITS).reasons, findings.judge(storage, LIMITS.min_free_percent).reasons
+    return evaluate_health(seen, LIMITS).reasons, findings.judge(storage, LIMITS.min_free_percent).reasons
 
 
 def of_claim(reasons: t.Sequence[Reason]) -> set[str]:
-    assert all(r.member == 0 and r.claim == CLAIM for r in reasons if r.claim)
-    return {r.code for r in reasons if r.claim}
+    assert all(r.member == 0 and r.pvc == CLAIM for r in reasons if r.pvc)
+    return {r.code for r in reasons if r.pvc}
 
 
 def claim(part: str, **fields: t.Any) -> t.Callable[[Api], None]:
@@ -159,7 +165,9 @@ def used(**fields: t.Any) -> t.Callable[[Api], None]:
 
 def recorded(uid: str, volume: str, name: str = CLAIM) -> t.Callable[[Api], None]:
     """The set says that its member stood on this claim."""
-    return lambda api: api.set["metadata"]["annotations"].update({CLAIMS: json.dumps({name: [uid, volume]})})
+    return lambda api: api.set["metadata"]["annotations"].update(
+        {PVC_RECORD_ANNOTATION: json.dumps({name: [uid, volume]})}
+    )
 
 
 DELETED = {"deletionTimestamp": "2026-01-01T00:00:00Z"}
@@ -172,7 +180,7 @@ STATES: list[tuple[str, t.Callable[[Api], None], set[str]]] = [
     ("it says that it is bound, and has no volume", claim("spec", volumeName=""), {"claim_pending"}),
     ("it is lost", claim("status", phase="Lost"), {"claim_lost"}),
     ("it is being deleted", claim("metadata", **DELETED), {"claim_terminating"}),
-    ("and guarded", claim("metadata", **DELETED, finalizers=[GUARD]), {"claim_terminating"}),
+    ("and guarded", claim("metadata", **DELETED, finalizers=[GUARD_FINALIZER]), {"claim_terminating"}),
     ("nobody has begun its growth", claim("spec", resources=LARGER), {"resize_pending"}),
     ("its size is not known", claim("status", capacity={}), {"resize_pending"}),
     ("it grows", condition("Resizing"), {"resize_pending"}),
@@ -230,10 +238,10 @@ def test_a_claim_that_a_replacement_has_deleted_has_the_replacements_reason(
 ) -> None:
     api = Api()
     api.claim["metadata"].update(DELETED)
-    api.set["metadata"] |= names.replacement_patch("1", ReplacementNote(ordinal, "claim", phase=HELD))[
-        "metadata"
-    ]
-    assert REPLACING in api.set["metadata"]["annotations"]
+    api.set["metadata"] |= names.build_replacement_patch(
+        "1", ReplacementRecord(ordinal, "claim", phase=PHASE_HELD)
+    )["metadata"]
+    assert REPLACING_ANNOTATION in api.set["metadata"]["annotations"]
     verdict, check = said(api)
     assert of_claim(verdict) == of_claim(check) == wanted
     assert "replacement_unfinished" in {r.code for r in verdict}
@@ -243,7 +251,7 @@ def test_a_claim_that_a_replacement_has_deleted_has_the_replacements_reason(
 def test_a_claim_that_a_replacement_has_made_is_not_unknown_while_that_lasts() -> None:
     api = Api()
     recorded("before", "pv-before")(api)
-    patch = names.replacement_patch("1", ReplacementNote(0, "before", phase=RELEASED))
+    patch = names.build_replacement_patch("1", ReplacementRecord(0, "before", phase=PHASE_RELEASED))
     api.set["metadata"]["annotations"] |= patch["metadata"]["annotations"]
     assert [of_claim(reasons) for reasons in said(api)] == [set(), set()]
 
@@ -253,7 +261,7 @@ CONCERNS: list[tuple[str, t.Callable[[Api], None], list[str | None]]] = [
     ("it was made again for the volume that it had", recorded("before", "pv"), ["data-pc-0"]),
     (
         "somebody has written over the record",
-        lambda api: api.set["metadata"]["annotations"].update({CLAIMS: "[1]"}),
+        lambda api: api.set["metadata"]["annotations"].update({PVC_RECORD_ANNOTATION: "[1]"}),
         [None],
     ),
 ]
@@ -264,10 +272,10 @@ def test_both_are_concerned_about_the_same(change: t.Callable[[Api], None], clai
     api = Api()
     change(api)
     kube = t.cast(t.Any, api)
-    verdict = judge(Observer(kube, "ns", "pc", PROFILES["contract"]).look(), LIMITS)
+    verdict = evaluate_health(Observer(kube, "ns", "pc", PROFILES["contract"]).observe(), LIMITS)
     check = findings.judge(Storage(kube, "ns", "pc").look(), LIMITS.min_free_percent)
     for concerns in (verdict.concerns, check.concerns):
-        assert [r.claim for r in concerns if r.code == "claim_unknown"] == claims
+        assert [r.pvc for r in concerns if r.code == "claim_unknown"] == claims
 
 
 @pytest.mark.parametrize("allowed", [True, False], ids=["the node may be asked", "it may not"])
@@ -277,7 +285,7 @@ def test_a_volume_that_no_kubelet_measures_is_a_concern_and_nobody_waits_for_it(
     api.source = {"hostPath": {"path": "/var/lib/rancher/k3s/storage/pvc-1"}}
     assert [of_claim(reasons) for reasons in said(api)] == [set(), set()]
     kube = t.cast(t.Any, api)
-    verdict = judge(Observer(kube, "ns", "pc", PROFILES["contract"]).look(), LIMITS)
+    verdict = evaluate_health(Observer(kube, "ns", "pc", PROFILES["contract"]).observe(), LIMITS)
     check = findings.judge(Storage(kube, "ns", "pc").look(), LIMITS.min_free_percent)
     for concerns in (verdict.concerns, check.concerns):
         (told,) = [r for r in concerns if r.code == "space_unmeasurable"]
@@ -290,10 +298,12 @@ def test_a_right_that_nobody_has_demanded_is_missed_by_nobody() -> None:
     kube = t.cast(t.Any, api)
 
     def looked() -> list[tuple[set[str], list[str]]]:
-        seen = without_right(Observer(kube, "ns", "pc", PROFILES["contract"]).look())
-        verdict = judge(seen, LIMITS)
+        seen = tolerate_missing_volume_stats(Observer(kube, "ns", "pc", PROFILES["contract"]).observe())
+        verdict = evaluate_health(seen, LIMITS)
         storage = Storage(kube, "ns", "pc").look()
-        storage = replace(storage, claims={n: forgone(c, storage.at) for n, c in storage.claims.items()})
+        storage = replace(
+            storage, claims={n: mark_usage_unavailable(c, storage.at) for n, c in storage.claims.items()}
+        )
         check = findings.judge(storage, LIMITS.min_free_percent)
         return [
             (of_claim(each.reasons), [r.code for r in each.concerns if r.code == "space_unread"])
@@ -315,7 +325,7 @@ def test_that_nothing_is_recorded_is_a_concern_of_the_check_alone() -> None:
     """A first deployment waits for health before it records anything."""
     api = Api()
     kube = t.cast(t.Any, api)
-    verdict = judge(Observer(kube, "ns", "pc", PROFILES["contract"]).look(), LIMITS)
+    verdict = evaluate_health(Observer(kube, "ns", "pc", PROFILES["contract"]).observe(), LIMITS)
     check = findings.judge(Storage(kube, "ns", "pc").look(), LIMITS.min_free_percent)
     (unrecorded,) = [r.message for r in check.concerns if r.code == "claim_unknown"]
     assert mentions(unrecorded, 0)
@@ -337,4 +347,4 @@ def test_the_claims_of_a_set_that_was_made_by_hand_may_have_another_name() -> No
     api.claim["metadata"]["name"] = api.usage["pvcRef"]["name"] = name
     api.pods[0]["spec"]["volumes"][0]["persistentVolumeClaim"]["claimName"] = name
     verdict, check = said(api)
-    assert not [r for r in (*verdict, *check) if r.claim]
+    assert not [r for r in (*verdict, *check) if r.pvc]

@@ -7,15 +7,17 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.claim_findings import (
-    BoundClaim,
-    claims_note,
-    read_claims,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
+    PVC_RECORD_ANNOTATION,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import CLAIMS
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import (
+    PvcBinding,
+    build_pvc_record_annotation,
+    read_pvc_record,
+)
 
-ONE = {"data-pc-0": BoundClaim("uid-0", "pvc-0")}
-TWO = {"data-pc-1": BoundClaim("uid-1", "pvc-1")}
+ONE = {"data-pc-0": PvcBinding("uid-0", "pvc-0")}
+TWO = {"data-pc-1": PvcBinding("uid-1", "pvc-1")}
 
 UNREADABLE = [
     ("no JSON", "data-pc-0"),
@@ -36,19 +38,24 @@ UNREADABLE = [
 
 
 def test_what_is_written_is_read() -> None:
-    note = claims_note({}, ONE)
-    assert read_claims(note) == ONE and read_claims({}) == {}
+    note = build_pvc_record_annotation({}, ONE)
+    assert read_pvc_record(note) == ONE and read_pvc_record({}) == {}
 
 
 def test_claims_that_are_not_there_now_stay_recorded() -> None:
-    assert read_claims(claims_note(claims_note({}, ONE), TWO)) == {**ONE, **TWO}
+    assert read_pvc_record(build_pvc_record_annotation(build_pvc_record_annotation({}, ONE), TWO)) == {
+        **ONE,
+        **TWO,
+    }
 
 
 def test_the_same_claims_are_the_same_text() -> None:
-    assert claims_note(claims_note({}, ONE), TWO) == claims_note(claims_note({}, TWO), ONE)
+    assert build_pvc_record_annotation(
+        build_pvc_record_annotation({}, ONE), TWO
+    ) == build_pvc_record_annotation(build_pvc_record_annotation({}, TWO), ONE)
 
 
 @pytest.mark.parametrize("text", [case[1] for case in UNREADABLE], ids=[case[0] for case in UNREADABLE])
 def test_what_somebody_else_has_written_is_no_record_and_is_written_anew(text: str) -> None:
-    assert read_claims({CLAIMS: text}) is None
-    assert read_claims(claims_note({CLAIMS: text}, ONE)) == ONE
+    assert read_pvc_record({PVC_RECORD_ANNOTATION: text}) is None
+    assert read_pvc_record(build_pvc_record_annotation({PVC_RECORD_ANNOTATION: text}, ONE)) == ONE

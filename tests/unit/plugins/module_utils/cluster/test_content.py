@@ -10,14 +10,14 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
     content,
+    evaluation,
     report,
-    verdict,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Member,
     Observation,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import Limits
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import HealthLimits
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import RaftGroupView
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
@@ -59,7 +59,7 @@ def three(carry: str, found: t.Mapping[int, RecordComparison] | None, **third: t
     """Three members, the last of which differs."""
     members = [member(i, {"metadata_0": view(i, **(third if i == 3 else {}))}) for i in (1, 2, 3)]
     return dataclasses.replace(
-        observation(members), snapshots=RaftSnapshotBehavior(carry, WINDOW), content=found
+        observation(members), snapshot_behavior=RaftSnapshotBehavior(carry, WINDOW), content_comparisons=found
     )
 
 
@@ -137,19 +137,23 @@ def test_what_members_hold_is_judged(
     status: dict[str, int],
 ) -> None:
     seen = three(carry, found, **third)
-    closed = verdict.judge(seen, Limits())
+    closed = evaluation.evaluate_health(seen, HealthLimits())
     assert {r.code: r.member for r in closed.reasons} == gate and closed.healthy == (not gate)
-    told = verdict.judge(seen, Limits(proof=False))
+    told = evaluation.evaluate_health(seen, HealthLimits(require_verified_content=False))
     assert {r.code: r.member for r in told.reasons} == status
     assert {r.code for r in told.concerns} == gate.keys() - status.keys()
 
 
 def test_nobody_relies_on_a_member_that_lacks_records() -> None:
-    judged = verdict.judge(three(SNAPSHOT_EMPTY, {**SAME, 3: RecordComparison(100, 7)}), Limits())
-    assert [r.ordinal for r in judged.restarts if r.ok] == [3], "without 1 or 2 only one whole member is left"
+    judged = evaluation.evaluate_health(
+        three(SNAPSHOT_EMPTY, {**SAME, 3: RecordComparison(100, 7)}), HealthLimits()
+    )
+    assert [r.ordinal for r in judged.restart_safety if r.is_safe] == [3], (
+        "without 1 or 2 only one whole member is left"
+    )
 
 
-def pods(found: content.Comparable | None) -> list[int]:
+def pods(found: content.ComparableMembers | None) -> list[int]:
     return [m.ordinal for m in found.members] if found else []
 
 
@@ -165,7 +169,9 @@ COMPARABLE = [
 
 @pytest.mark.parametrize("seen, wanted", [c[1:] for c in COMPARABLE], ids=[c[0] for c in COMPARABLE])
 def test_members_are_compared_that_follow_one_leader_closely(seen: Observation, wanted: list[int]) -> None:
-    found = content.comparable(seen.members, "metadata_0", RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW))
+    found = content.find_comparable_members(
+        seen.members, "metadata_0", RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW)
+    )
     assert pods(found) == wanted
 
 
@@ -175,13 +181,21 @@ def test_followers_are_not_compared_with_a_terminating_leader(terminating: str, 
     at = [m.raft["metadata_0"].state for m in members].index(terminating)
     members[at] = dataclasses.replace(members[at], pod=dataclasses.replace(members[at].pod, terminating=True))
     assert (
-        len(pods(content.comparable(members, "metadata_0", RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW))))
+        len(
+            pods(
+                content.find_comparable_members(
+                    members, "metadata_0", RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW)
+                )
+            )
+        )
         == wanted
     )
 
 
 def test_a_young_cluster_is_compared_where_that_is_asked_for() -> None:
-    found = content.comparable(recorded("whole").members, "metadata_0", RaftSnapshotBehavior(), always=True)
+    found = content.find_comparable_members(
+        recorded("whole").members, "metadata_0", RaftSnapshotBehavior(), force=True
+    )
     assert pods(found) == [1, 2, 3]
 
 
@@ -201,7 +215,7 @@ def test_a_member_that_was_given_a_snapshot_has_no_log_before_it(
     purged: int | None, snapshot: int | None, filled: bool
 ) -> None:
     assert (
-        content.was_filled(
+        content.has_installed_leader_snapshot(
             view(3, purged=purged, snapshot=snapshot), RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW)
         )
         == filled
@@ -239,7 +253,7 @@ HELD_UP = [
 def test_who_waits_for_a_snapshot_that_may_never_end_is_named(
     carry: str, third: dict[str, t.Any], waits: bool
 ) -> None:
-    judged = verdict.judge(three(carry, SAME, **third), Limits())
+    judged = evaluation.evaluate_health(three(carry, SAME, **third), HealthLimits())
     found = [r.member for r in judged.reasons if r.code == "snapshot_unfinished"]
     assert found == ([3] if waits else [])
 
@@ -250,7 +264,7 @@ def test_a_surplus_is_told_beside_whom_it_was_compared_with() -> None:
         seen = dataclasses.replace(
             three(SNAPSHOT_KEEPS_DELETED, {**SAME, odd: RecordComparison(100, 0, 9)}), profile="contract"
         )
-        (told,) = content.differences(seen)
+        (told,) = content.find_content_differences(seen)
         assert (told.code, told.member) == ("content_surplus", odd) and mentions(told.message, f"pc-{odd}", 9)
         messages.append(told.message.replace(f"pc-{odd}", ""))
     assert are_distinct(*messages)
@@ -259,8 +273,12 @@ def test_a_surplus_is_told_beside_whom_it_was_compared_with() -> None:
 def test_a_process_that_was_filled_is_another_to_compare() -> None:
     before, after = (three(SNAPSHOT_EMPTY, None, purged=purged).members[2] for purged in (3900, 4900))
     snapshots = RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW)
-    assert content.process(before, snapshots) != content.process(after, snapshots)
-    assert content.process(before, snapshots) == content.process(_later(before), snapshots)
+    assert content.build_content_cache_key(before, snapshots) != content.build_content_cache_key(
+        after, snapshots
+    )
+    assert content.build_content_cache_key(before, snapshots) == content.build_content_cache_key(
+        _later(before), snapshots
+    )
 
 
 def _later(m: Member) -> Member:
@@ -293,17 +311,19 @@ def test_clusters_that_hold_nothing_may_be_founded_anew(
     raft: t.Mapping[int, RaftGroupView], found: t.Mapping[int, RecordComparison] | None, code: str
 ) -> None:
     members = [member(i, {"metadata_0": one}) for i, one in raft.items()]
-    seen = dataclasses.replace(observation(members), content=found)
-    judged = verdict.judge(seen, Limits())
+    seen = dataclasses.replace(observation(members), content_comparisons=found)
+    judged = evaluation.evaluate_health(seen, HealthLimits())
     codes = {r.code for r in judged.reasons}
     assert judged.reasons[0].code == code and codes & {"founded_apart", "split_brain"} == {code}
-    assert not any(restart.ok for restart in judged.restarts)
+    assert not any(restart.is_safe for restart in judged.restart_safety)
 
 
 def test_who_does_not_answer_may_belong_to_another() -> None:
     members = [member(i, {"g": one} if i < 3 else None) for i, one in ALONE.items()]
-    assert not content.apart(members, "g") and not content.apart(members[:1], "g")
-    assert content.apart(members[:2], "g")
+    assert not content.has_separate_clusters(members, "g") and not content.has_separate_clusters(
+        members[:1], "g"
+    )
+    assert content.has_separate_clusters(members[:2], "g")
 
 
 YOUNG = {"purged": None, "snapshot": None}
@@ -323,9 +343,14 @@ def test_a_column_says_how_members_differ(
     logs = YOUNG if "purged" in third else {}
     members = [member(i, {"metadata_0": view(i, **(third if i == 3 else logs))}) for i in (1, 2, 3)]
     seen = dataclasses.replace(
-        observation(members), snapshots=RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW), content=found
+        observation(members),
+        snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW),
+        content_comparisons=found,
     )
-    _said, heading, *rows = [line["text"] for line in report.screen(seen, verdict.judge(seen, Limits()))]
+    _said, heading, *rows = [
+        line["text"]
+        for line in report.build_status_screen(seen, evaluation.evaluate_health(seen, HealthLimits()))
+    ]
     start = heading.index("CONTENT")
     assert [row[start:].split()[0] for row in rows[:3]] == cells
 
@@ -340,34 +365,39 @@ WHERE = {
 @pytest.mark.parametrize("initials", WHERE)
 def test_what_is_missing_is_told_with_its_group_and_keys(initials: str) -> None:
     seen = three(SNAPSHOT_EMPTY, {**SAME, 3: RecordComparison(100, 7, differing_key_prefixes=initials)})
-    (reason,) = content.differences(dataclasses.replace(seen, profile="v0_4"))
+    (reason,) = content.find_content_differences(dataclasses.replace(seen, profile="v0_4"))
     assert mentions(reason.message, "pc-3", 7, 100, *WHERE[initials])
     assert ("metadata_0" in reason.message) == ("metadata_0" in WHERE[initials])
 
 
 def with_installs(seen: Observation, annotation: str) -> Observation:
     """Return the observation with this annotation, and with a PVC of its own for each member."""
-    assert seen.set is not None
+    assert seen.sts is not None
     members = tuple(
-        dataclasses.replace(m, claim=m.claim and dataclasses.replace(m.claim, uid=f"pvc-{m.id}"))
+        dataclasses.replace(m, pvc=m.pvc and dataclasses.replace(m.pvc, uid=f"pvc-{m.id}"))
         for m in seen.members
     )
-    annotated = dataclasses.replace(seen.set, annotations={content.SNAPSHOT_INSTALLS: annotation})
-    return dataclasses.replace(seen, set=annotated, members=members)
+    annotated = dataclasses.replace(seen.sts, annotations={content.SNAPSHOT_INSTALLS_ANNOTATION: annotation})
+    return dataclasses.replace(seen, sts=annotated, members=members)
 
 
 def test_a_recorded_snapshot_install_outlasts_the_metrics_and_ends_with_the_pvc() -> None:
     installed = three(SNAPSHOT_EMPTY, SAME, purged=4900)
-    annotation = content.installs_to_record(with_installs(installed, '{"replaced": ["data_0"]}'))
+    annotation = content.build_snapshot_installs_annotation(
+        with_installs(installed, '{"replaced": ["data_0"]}')
+    )
     assert annotation == '{"pvc-3": ["metadata_0"]}'
-    assert content.installs_to_record(with_installs(installed, annotation)) is None
+    assert content.build_snapshot_installs_annotation(with_installs(installed, annotation)) is None
 
     later = with_installs(three(SNAPSHOT_EMPTY, SAME), annotation)
-    assert [r.code for r in content.doubts(later)] == ["filled_by_snapshot"]
-    assert [content.whole(m, later) for m in later.members] == [True, True, False]
+    assert [r.code for r in content.find_unverified_content(later)] == ["filled_by_snapshot"]
+    assert [content.has_all_records(m, later) for m in later.members] == [True, True, False]
 
     repaired = with_installs(three(SNAPSHOT_EMPTY, SAME), '{"replaced": ["metadata_0"]}')
-    assert not list(content.doubts(repaired)) and content.installs_to_record(repaired) is None
+    assert (
+        not list(content.find_unverified_content(repaired))
+        and content.build_snapshot_installs_annotation(repaired) is None
+    )
 
 
 @pytest.mark.parametrize(
@@ -375,9 +405,9 @@ def test_a_recorded_snapshot_install_outlasts_the_metrics_and_ends_with_the_pvc(
     [(SNAPSHOT_EMPTY, {}), (SNAPSHOT_EMPTY, {"purged": 4950}), (SNAPSHOT_KEEPS_DELETED, {"purged": 4900})],
 )
 def test_only_the_install_of_an_empty_snapshot_is_recorded(carry: str, third: dict[str, int]) -> None:
-    assert content.installs_to_record(with_installs(three(carry, SAME, **third), "")) is None
+    assert content.build_snapshot_installs_annotation(with_installs(three(carry, SAME, **third), "")) is None
 
 
 @pytest.mark.parametrize("annotation", ["", "[", "[]", '{"pvc-3": 1}', '{"pvc-3": [1, "\\u001b[2J"]}'])
 def test_an_invalid_record_of_snapshot_installs_is_ignored(annotation: str) -> None:
-    assert not list(content.doubts(with_installs(three(SNAPSHOT_EMPTY, SAME), annotation)))
+    assert not list(content.find_unverified_content(with_installs(three(SNAPSHOT_EMPTY, SAME), annotation)))

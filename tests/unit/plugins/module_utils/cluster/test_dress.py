@@ -8,7 +8,7 @@ import copy
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import dress
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import object_defaults
 from ansible_collections.robustmq.placement_center.plugins.module_utils.connection import AUTH_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import fresh
@@ -60,8 +60,8 @@ SET = {
 }
 
 
-def wish(**given: t.Any) -> dress.Dress:
-    return dress.told({"labels": {}, "annotations": {}, **given})
+def wish(**given: t.Any) -> object_defaults.ObjectDefaults:
+    return object_defaults.defaults_from_options({"labels": {}, "annotations": {}, **given})
 
 
 def pod(**spec: t.Any) -> Object:
@@ -80,14 +80,16 @@ def inside(obj: Object) -> Object:
 
 @pytest.mark.parametrize("made", [pod(), job()], ids=["pod", "job"])
 def test_a_pod_beside_the_members_has_what_they_have(made: Object) -> None:
-    found = inside(dress.put_on(made, dress.like(SET, wish()), "n"))
+    found = inside(
+        object_defaults.apply_defaults(made, object_defaults.inherit_from_statefulset(SET, wish()), "n")
+    )
     assert {key: found["spec"][key] for key in SPEC} == SPEC
     assert found["spec"]["affinity"] == NODES
     of_a_job = {"app.kubernetes.io/instance": "pc"} if made["kind"] == "Job" else {}
     assert found["metadata"]["labels"] == {"made": "y", "owner": "a", "cost": "42", **of_a_job}
     assert found["metadata"]["annotations"] == {"mesh/inject": "no"}
     assert found["spec"]["containers"][0]["resources"] == {
-        "requests": dress.REQUESTS,
+        "requests": object_defaults.HELPER_POD_REQUESTS,
         "limits": {"cpu": "2", "memory": "1Gi"},
     }
 
@@ -95,32 +97,36 @@ def test_a_pod_beside_the_members_has_what_they_have(made: Object) -> None:
 def test_a_pod_that_belongs_to_nobody_is_not_taken_for_a_tools_own() -> None:
     """Argo CD removes what has its label and is not in its repository, but for what others own."""
     label = "app.kubernetes.io/instance"
-    worn = dress.like(SET, wish())
-    assert label not in dress.put_on(pod(), worn, "n")["metadata"]["labels"]
+    worn = object_defaults.inherit_from_statefulset(SET, wish())
+    assert label not in object_defaults.apply_defaults(pod(), worn, "n")["metadata"]["labels"]
     owned = {**pod(), "metadata": {**pod()["metadata"], "ownerReferences": [{"kind": "StatefulSet"}]}}
-    assert dress.put_on(owned, worn, "n")["metadata"]["labels"][label] == "pc"
-    told = dress.like(SET, wish(labels={label: "mine"}))
-    assert dress.put_on(pod(), told, "n")["metadata"]["labels"][label] == "mine"
+    assert object_defaults.apply_defaults(owned, worn, "n")["metadata"]["labels"][label] == "pc"
+    told = object_defaults.inherit_from_statefulset(SET, wish(labels={label: "mine"}))
+    assert object_defaults.apply_defaults(pod(), told, "n")["metadata"]["labels"][label] == "mine"
 
 
 @pytest.mark.parametrize("made", [pod(), job()], ids=["pod", "job"])
 def test_no_service_sends_it_a_client(made: Object) -> None:
-    found = inside(dress.put_on(made, dress.like(SET, wish()), "n"))
+    found = inside(
+        object_defaults.apply_defaults(made, object_defaults.inherit_from_statefulset(SET, wish()), "n")
+    )
     (gate,) = found["spec"]["readinessGates"]
     assert gate["conditionType"].startswith("placement-center.robustmq.io/")
 
 
 def test_a_queue_that_waits_for_ready_pods_is_not_kept_waiting() -> None:
     """Kueue's ``waitForPodsReady`` evicts a Job after minutes, again and again."""
-    worn = dress.like(SET, wish(labels={"kueue.x-k8s.io/queue-name": "team"}))
-    assert "readinessGates" not in inside(dress.put_on(job(), worn, "n"))["spec"]
+    worn = object_defaults.inherit_from_statefulset(SET, wish(labels={"kueue.x-k8s.io/queue-name": "team"}))
+    assert "readinessGates" not in inside(object_defaults.apply_defaults(job(), worn, "n"))["spec"]
 
 
 def test_a_member_that_is_rehearsed_stays_one() -> None:
     """A policy may want the label that members are found by, and a LimitRange may refuse them."""
     made = fresh.first_pod({**SET, "metadata": {**SET["metadata"], "uid": "u"}})
     ranges = [{"spec": {"limits": [{"type": "Container", "max": {"cpu": "1"}}]}}]
-    found = dress.put_on(made, dress.like(SET, wish()), "n", ranges)
+    found = object_defaults.apply_defaults(
+        made, object_defaults.inherit_from_statefulset(SET, wish()), "n", ranges
+    )
     assert (
         found["metadata"]["labels"] == made["metadata"]["labels"]
         and SELECTOR.items() <= found["metadata"]["labels"].items()
@@ -129,16 +135,19 @@ def test_a_member_that_is_rehearsed_stays_one() -> None:
 
 
 def test_nodes_that_are_told_are_not_narrowed_by_the_members_own() -> None:
-    told = dress.like(SET, wish(node_selector={"disk": "slow"}))
-    assert "affinity" not in dress.put_on(pod(), told, "n")["spec"]
+    told = object_defaults.inherit_from_statefulset(SET, wish(node_selector={"disk": "slow"}))
+    assert "affinity" not in object_defaults.apply_defaults(pod(), told, "n")["spec"]
     volume = {"nodeAffinity": {"of": "a volume"}}
-    assert dress.put_on(pod(affinity=volume), told, "n")["spec"]["affinity"] == volume
+    assert object_defaults.apply_defaults(pod(affinity=volume), told, "n")["spec"]["affinity"] == volume
 
 
 def test_a_pod_that_shuns_the_members_stays_on_their_kind_of_node() -> None:
     shuns = {"podAntiAffinity": {"of": "the members"}}
     assert (
-        dress.put_on(pod(affinity=shuns), dress.like(SET, wish()), "n")["spec"]["affinity"] == NODES | shuns
+        object_defaults.apply_defaults(
+            pod(affinity=shuns), object_defaults.inherit_from_statefulset(SET, wish()), "n"
+        )["spec"]["affinity"]
+        == NODES | shuns
     )
 
 
@@ -146,7 +155,9 @@ def test_it_asks_for_what_the_namespace_allows() -> None:
     limits = [{"type": "Container", "min": {"cpu": "50m", "memory": "64Mi"}, "max": {"memory": "512Mi"}}]
     pull = {"name": "pull", "resources": {"requests": {"cpu": "1m"}, "limits": {"cpu": "100m"}}}
     made = pod(containers=[{"name": "restic"}, pull])
-    found = dress.put_on(made, dress.like(SET, wish()), "n", [{"spec": {"limits": limits}}])
+    found = object_defaults.apply_defaults(
+        made, object_defaults.inherit_from_statefulset(SET, wish()), "n", [{"spec": {"limits": limits}}]
+    )
     one, two = found["spec"]["containers"]
     assert one["resources"] == {
         "requests": {"cpu": "50m", "memory": str(64 << 20)},
@@ -159,9 +170,11 @@ def test_it_tells_the_nodes_disk_where_members_do() -> None:
     """A quota of it refuses every pod that does not."""
     members = copy.deepcopy(SET)
     members["spec"]["template"]["spec"]["containers"][1]["resources"]["limits"]["ephemeral-storage"] = "1Gi"
-    worn = dress.like(members, wish())
+    worn = object_defaults.inherit_from_statefulset(members, wish())
     told = {"name": "pull", "resources": {"limits": {"cpu": "1m"}}}
-    for each in dress.put_on(pod(containers=[{"name": "restic"}, told]), worn, "n")["spec"]["containers"]:
+    for each in object_defaults.apply_defaults(pod(containers=[{"name": "restic"}, told]), worn, "n")["spec"][
+        "containers"
+    ]:
         assert each["resources"]["limits"]["ephemeral-storage"] == "2Gi", "restic has a cache"
         assert each["resources"]["requests"]["ephemeral-storage"] == "1Mi"
 
@@ -174,7 +187,7 @@ def test_what_is_told_goes_over_it() -> None:
         tolerations=[{"key": "x"}],
         priority_class="low",
     )
-    found = dress.put_on(pod(), dress.like(SET, told), "n")
+    found = object_defaults.apply_defaults(pod(), object_defaults.inherit_from_statefulset(SET, told), "n")
     assert found["metadata"]["labels"] | {"owner": "b", "on": "true"} == found["metadata"]["labels"]
     assert found["spec"]["nodeSelector"] == {"disk": "slow"} and found["spec"]["priorityClassName"] == "low"
     assert {each["name"] for each in found["spec"]["imagePullSecrets"]} == {"other", "registry"}
@@ -184,7 +197,9 @@ def test_what_is_told_goes_over_it() -> None:
 
 def test_what_a_pod_says_itself_stays() -> None:
     own = pod(nodeName="node-1", containers=[{"name": "pull", "resources": {"limits": {"cpu": "1m"}}}])
-    found = dress.put_on(own, dress.like(SET, wish(node_selector={"disk": "slow"})), "n")
+    found = object_defaults.apply_defaults(
+        own, object_defaults.inherit_from_statefulset(SET, wish(node_selector={"disk": "slow"})), "n"
+    )
     assert not {"nodeSelector", "affinity"} & found["spec"].keys()
     assert found["spec"]["nodeName"] == "node-1"
     assert found["spec"]["containers"] == own["spec"]["containers"]
@@ -192,15 +207,19 @@ def test_what_a_pod_says_itself_stays() -> None:
 
 def test_nobody_takes_it_for_a_member() -> None:
     told = wish(labels={**SELECTOR, "owner": "b"})
-    found = dress.put_on(pod(), dress.like(SET, told), "n")
+    found = object_defaults.apply_defaults(pod(), object_defaults.inherit_from_statefulset(SET, told), "n")
     assert found["metadata"]["labels"].items().isdisjoint(SELECTOR.items())
-    by_cost = dress.put_on(pod(), dress.like(SET, wish(), [{"cost": "42"}]), "n")
+    by_cost = object_defaults.apply_defaults(
+        pod(), object_defaults.inherit_from_statefulset(SET, wish(), [{"cost": "42"}]), "n"
+    )
     assert "cost" not in by_cost["metadata"]["labels"] and "owner" in by_cost["metadata"]["labels"]
 
 
 def test_other_objects_have_what_stands_on_the_set_and_its_pods_alike() -> None:
     made = {"kind": "ConfigMap", "metadata": {"name": "x", "namespace": "n"}, "data": {}}
-    found = dress.put_on(made, dress.like(SET, wish(annotations={"note": 1})), "n")
+    found = object_defaults.apply_defaults(
+        made, object_defaults.inherit_from_statefulset(SET, wish(annotations={"note": 1})), "n"
+    )
     assert found == {
         **made,
         "metadata": {**made["metadata"], "labels": {"owner": "a"}, "annotations": {"note": "1"}},
@@ -209,9 +228,11 @@ def test_other_objects_have_what_stands_on_the_set_and_its_pods_alike() -> None:
 
 @pytest.mark.parametrize("made", [pod(), job(), {"kind": "Namespace", "metadata": {"name": "x"}}])
 def test_without_a_set_and_without_a_wish_a_pod_is_bounded_and_no_more(made: Object) -> None:
-    found = inside(dress.put_on(made, dress.like(None, wish()), "n"))
+    found = inside(
+        object_defaults.apply_defaults(made, object_defaults.inherit_from_statefulset(None, wish()), "n")
+    )
     for container in found.get("spec", {}).get("containers", ()):
-        assert container.pop("resources") == dress.ROOM
+        assert container.pop("resources") == object_defaults.DEFAULT_HELPER_RESOURCES
         assert found["spec"].pop("readinessGates")
     assert found == inside(made)
 
@@ -219,11 +240,11 @@ def test_without_a_set_and_without_a_wish_a_pod_is_bounded_and_no_more(made: Obj
 def test_the_members_of_a_set_that_is_brought_back_stay_as_they_were_and_its_copies_elsewhere_do_not() -> (
     None
 ):
-    worn = dress.like(SET, wish(labels={"new": "1"}, pull_secrets=["other"]))
+    worn = object_defaults.inherit_from_statefulset(SET, wish(labels={"new": "1"}, pull_secrets=["other"]))
     made = {"kind": "StatefulSet", **SET}
-    assert dress.put_on(made, worn, "n")["spec"] == SET["spec"]
+    assert object_defaults.apply_defaults(made, worn, "n")["spec"] == SET["spec"]
     elsewhere = {**made, "metadata": {"name": "pc", "namespace": "scratch"}}
-    template = dress.put_on(elsewhere, worn, "n")["spec"]["template"]
+    template = object_defaults.apply_defaults(elsewhere, worn, "n")["spec"]["template"]
     assert (
         template["metadata"]["labels"]["new"] == "1"
         and SELECTOR.items() <= template["metadata"]["labels"].items()
@@ -233,8 +254,10 @@ def test_the_members_of_a_set_that_is_brought_back_stay_as_they_were_and_its_cop
 
 def test_a_claim_template_is_marked_once() -> None:
     told = wish(labels={"owner": "b"})
-    new = dress.members(SET, told, None)["spec"]["volumeClaimTemplates"][0]["metadata"]
-    there = dress.members(SET, told, SET)["spec"]["volumeClaimTemplates"][0]["metadata"]
+    new = object_defaults.apply_to_statefulset(SET, told, None)["spec"]["volumeClaimTemplates"][0]["metadata"]
+    there = object_defaults.apply_to_statefulset(SET, told, SET)["spec"]["volumeClaimTemplates"][0][
+        "metadata"
+    ]
     assert new == {"name": "data", "labels": {"owner": "b"}} and there == {"name": "data"}
 
 
@@ -244,19 +267,19 @@ def test_a_claim_template_is_marked_once() -> None:
 )
 def test_labels_that_mean_something_here_are_refused(labels: Object, name: str) -> None:
     with pytest.raises(BadInput, match=name):
-        dress.refuse_taken(SELECTOR, wish(labels=labels))
+        object_defaults.reject_selector_label_override(SELECTOR, wish(labels=labels))
 
 
 def test_labels_are_changed_alone() -> None:
     live = {"metadata": {"resourceVersion": "7", "labels": {"a": "1", "b": "1"}}}
     wanted = {"metadata": {"labels": {"a": "2", "c": "1"}}}
-    patch = dress.remarked(live, wanted)
+    patch = object_defaults.build_metadata_patch(live, wanted)
     assert patch == {"metadata": {"resourceVersion": "7", "labels": {"a": "2", "b": None, "c": "1"}}}
-    assert dress.remarked(live, live) is None
+    assert object_defaults.build_metadata_patch(live, live) is None
 
 
 def test_the_member_is_called_the_same_in_every_profile() -> None:
-    assert {profile.container_name for profile in PROFILES.values()} == {dress.MEMBER}
+    assert {profile.container_name for profile in PROFILES.values()} == {object_defaults.MEMBER_CONTAINER}
 
 
 @pytest.mark.parametrize("may_see_all", [True, False])

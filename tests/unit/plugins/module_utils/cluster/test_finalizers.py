@@ -9,10 +9,10 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
-    GUARD,
-    HOLD,
-    guard_patch,
-    let_go,
+    GUARD_FINALIZER,
+    REPLACING_FINALIZER,
+    build_finalizer_removal_patch,
+    build_guard_finalizer_patch,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.model import (
     Goal,
@@ -42,26 +42,31 @@ def patch(*finalizers: str) -> Object:
 @pytest.mark.parametrize(
     "what, live, on, written",
     [
-        ("it is added", claim(USED), True, patch(USED, GUARD)),
-        ("once", claim(USED, GUARD), True, None),
-        ("it is taken off, and nobody else's", claim(USED, GUARD), False, patch(USED)),
-        ("the last one too", claim(GUARD), False, patch()),
+        ("it is added", claim(USED), True, patch(USED, GUARD_FINALIZER)),
+        ("once", claim(USED, GUARD_FINALIZER), True, None),
+        ("it is taken off, and nobody else's", claim(USED, GUARD_FINALIZER), False, patch(USED)),
+        ("the last one too", claim(GUARD_FINALIZER), False, patch()),
         ("where there is none nothing is written", claim(USED), False, None),
         ("a claim that is being deleted takes none", claim(USED, going=True), True, None),
-        ("and is not let go by a deployment", claim(GUARD, going=True), False, None),
+        ("and is not let go by a deployment", claim(GUARD_FINALIZER, going=True), False, None),
     ],
 )
 def test_a_deployment(what: str, live: Object, on: bool, written: Object | None) -> None:
-    assert guard_patch(live, on) == written, what
+    assert build_guard_finalizer_patch(live, on) == written, what
 
 
 def test_a_claim_without_finalizers_at_all_can_be_guarded() -> None:
-    assert guard_patch({"metadata": {"name": "data-pc-0", "resourceVersion": "7"}}, True) == patch(GUARD)
+    assert build_guard_finalizer_patch(
+        {"metadata": {"name": "data-pc-0", "resourceVersion": "7"}}, True
+    ) == patch(GUARD_FINALIZER)
 
 
 def test_who_deletes_on_purpose_takes_it_off() -> None:
-    assert let_go(claim(USED, GUARD, going=True)) == patch(USED) and let_go(claim(USED)) is None
-    assert let_go(claim(USED, HOLD, going=True)) == patch(USED), (
+    assert (
+        build_finalizer_removal_patch(claim(USED, GUARD_FINALIZER, going=True)) == patch(USED)
+        and build_finalizer_removal_patch(claim(USED)) is None
+    )
+    assert build_finalizer_removal_patch(claim(USED, REPLACING_FINALIZER, going=True)) == patch(USED), (
         "and the hold of a replacement that was given up"
     )
 
@@ -70,6 +75,6 @@ def test_who_deletes_on_purpose_takes_it_off() -> None:
     "going, held, goes", [(False, False, True), (False, True, True), (True, True, True), (True, False, False)]
 )
 def test_a_restore_lets_a_claim_go_that_only_we_keep(going: bool, held: bool, goes: bool) -> None:
-    found = replace(bound(0), terminating=going, finalizers=(GUARD,) if held else ())
+    found = replace(bound(0), terminating=going, finalizers=(GUARD_FINALIZER,) if held else ())
     look = State(0.0, None, claims={"data-pc-0": found})
     assert (remove_claim(look, Goal("r"), "data-pc-0", 0) == Remove("data-pc-0")) is goes

@@ -9,17 +9,19 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
-    verdict as cluster_verdict,
+    evaluation as cluster_verdict,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
-    Budget,
+    DisruptionBudget,
     Event,
     Node,
     Observation,
     Reason,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PROFILE
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import Limits
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
+    PROFILE_ANNOTATION,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import HealthLimits
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
 from hypothesis import given
 from hypothesis import strategies as st
@@ -72,7 +74,7 @@ def raft(**fields: t.Any) -> Change:
 
 def owner(**fields: t.Any) -> Change:
     """Replaces fields of the set."""
-    return lambda o: dataclasses.replace(o, set=o.set and dataclasses.replace(o.set, **fields))
+    return lambda o: dataclasses.replace(o, sts=o.sts and dataclasses.replace(o.sts, **fields))
 
 
 def also(*changes: Change) -> Change:
@@ -95,63 +97,77 @@ def selected(o: Observation, also_the_second: bool) -> Observation:
         elif m.pod:
             others |= {m.pod.uid}
     withheld = {"lb": second} if also_the_second else {}
-    return dataclasses.replace(o, served={**(o.served or {}), "lb": others}, withheld=withheld)
+    return dataclasses.replace(
+        o, ready_endpoints={**(o.ready_endpoints or {}), "lb": others}, unready_endpoints=withheld
+    )
 
 
 def test_a_service_for_some_members_alone_speaks_against_no_other() -> None:
-    assert cluster_verdict.judge(selected(three(), False), LIMITS).healthy
+    assert cluster_verdict.evaluate_health(selected(three(), False), LIMITS).healthy
 
 
 def served_by(name: str) -> Change:
     """The members are served by another service alone."""
-    return lambda o: dataclasses.replace(o, served={name: frozenset().union(*(o.served or {}).values())})
+    return lambda o: dataclasses.replace(
+        o, ready_endpoints={name: frozenset().union(*(o.ready_endpoints or {}).values())}
+    )
 
 
 def shared_service(o: Observation) -> Observation:
     """Another set has the members' labels."""
-    everybody = frozenset({"copy"}).union(*(o.served or {}).values())
-    return dataclasses.replace(o, served={**(o.served or {}), "pc": everybody})
+    everybody = frozenset({"copy"}).union(*(o.ready_endpoints or {}).values())
+    return dataclasses.replace(o, ready_endpoints={**(o.ready_endpoints or {}), "pc": everybody})
 
 
 def misled(service: str) -> Change:
     """One of the services selects others' pods, or none."""
 
     def change(o: Observation) -> Observation:
-        members = frozenset[str]().union(*(o.served or {}).values())
-        return dataclasses.replace(o, served={"pc": members, "hl": members, service: frozenset({"web"})})
+        members = frozenset[str]().union(*(o.ready_endpoints or {}).values())
+        return dataclasses.replace(
+            o, ready_endpoints={"pc": members, "hl": members, service: frozenset({"web"})}
+        )
 
     return change
 
 
-OURS = {PROFILE: "contract"}
+OURS = {PROFILE_ANNOTATION: "contract"}
 NAMED = raft(nodes={2: "pc-2.hl.n.svc.cluster.local:1228"})
 NOT_ALLOWED = (Reason("forbidden", "could not get Node"),)
 UNHEALTHY: list[tuple[str, Change, set[str]]] = [
     ("scaled to zero", seen(members=()), {"no_members"}),
-    ("members have no names", owner(service="pc-headless", annotations=OURS), {"service_missing"}),
-    ("raft knows members by them", also(owner(service="hl"), NAMED), {"service_missing"}),
+    ("members have no names", owner(service_name="pc-headless", annotations=OURS), {"service_missing"}),
+    ("raft knows members by them", also(owner(service_name="hl"), NAMED), {"service_missing"}),
     ("clients have no service", also(owner(annotations=OURS), served_by("web")), {"service_missing"}),
     ("clients are led elsewhere", misled("pc"), {"not_in_service"}),
-    ("names lead elsewhere", also(owner(service="hl", annotations=OURS), misled("hl")), {"not_in_service"}),
+    (
+        "names lead elsewhere",
+        also(owner(service_name="hl", annotations=OURS), misled("hl")),
+        {"not_in_service"},
+    ),
     ("a pod of the set beyond its ordinals", seen(foreign_pods=("pc-7",)), {"foreign_pod"}),
-    ("another pod on a member's volume", seen(intruders=(("copy", 2),)), {"claim_shared"}),
+    ("another pod on a member's volume", seen(foreign_pvc_writers=(("copy", 2),)), {"claim_shared"}),
     ("a right is missing", seen(unknown=NOT_ALLOWED), {"forbidden"}),
-    ("services unknown without a reason", seen(served=None), {"unknown_fact"}),
-    ("budgets unknown without a reason", seen(budgets=None), {"unknown_fact"}),
+    ("services unknown without a reason", seen(ready_endpoints=None), {"unknown_fact"}),
+    ("budgets unknown without a reason", seen(pdbs=None), {"unknown_fact"}),
     ("nodes unknown without a reason", seen(nodes={}), {"unknown_fact"}),
-    ("nodes unknown for a reason", seen(nodes={}, unknown=NOT_ALLOWED), {"forbidden"}),
+    ("nodes unknown for a reason", seen(nodes={}, read_errors=NOT_ALLOWED), {"forbidden"}),
     ("node gone", seen(nodes={"node": Node("node", False)}), {"node_not_ready"}),
     ("node's disk fills", seen(nodes={"node": Node("node", True, ("DiskPressure",))}), {"node_pressure"}),
     ("no pod", member(pod=None), {"pod_missing"}),
     ("pod goes", pod(terminating=True), {"pod_terminating"}),
     ("pod not Ready", pod(ready=False), {"pod_not_ready"}),
     ("Ready, but no traffic", pod(uid="new"), {"not_in_service"}),
-    ("no service at all", seen(served={}), {"not_in_service"}),
+    ("no service at all", seen(ready_endpoints={}), {"not_in_service"}),
     ("selected by a service that sends it nothing", lambda o: selected(o, True), {"not_in_service"}),
     ("the set is being deleted", owner(terminating=True), {"set_missing"}),
     ("no claim", member(claim=None), {"claim_missing"}),
-    ("no claim template", also(owner(has_claims=False), member(claim=None)), {"no_claim_template"}),
-    ("claims unknown without a reason", also(member(claim=None), seen(claims_known=False)), {"unknown_fact"}),
+    ("no claim template", also(owner(has_pvc_template=False), member(claim=None)), {"no_claim_template"}),
+    (
+        "claims unknown without a reason",
+        also(member(claim=None), seen(pvcs_readable=False)),
+        {"unknown_fact"},
+    ),
     ("claim waits", claim(phase="Pending"), {"claim_pending"}),
     ("claim grows", claim(resize="NodeResizePending"), {"claim_resizing"}),
     ("claim lost", claim(phase="Lost"), {"claim_lost"}),
@@ -191,17 +207,17 @@ UNHEALTHY: list[tuple[str, Change, set[str]]] = [
 
 @pytest.mark.parametrize("change, wanted", [c[1:] for c in UNHEALTHY], ids=[c[0] for c in UNHEALTHY])
 def test_each_fact_has_its_own_code(change: Change, wanted: set[str]) -> None:
-    verdict = cluster_verdict.judge(change(three()), LIMITS)
+    verdict = cluster_verdict.evaluate_health(change(three()), LIMITS)
     assert codes(verdict) == wanted and not verdict.healthy
 
 
 WARNED: list[tuple[str, Change, str]] = [
     ("claims go with the set", owner(deletes=("deleted",)), "retention_delete"),
     ("what members mount is gone", seen(missing=("pc-config",)), "named_missing"),
-    ("no budget", seen(budgets=()), "budget_missing"),
-    ("a budget that grants nothing", seen(budgets=(Budget("pc", 0),)), "budget_exhausted"),
-    ("a budget that an operation has closed", seen(budgets=(Budget("pc", 0, True),)), "budget_closed"),
-    ("two budgets", seen(budgets=(Budget("pc", 1), Budget("all", 1))), "budget_exhausted"),
+    ("no budget", seen(pdbs=()), "budget_missing"),
+    ("a budget that grants nothing", seen(pdbs=(DisruptionBudget("pc", 0),)), "budget_exhausted"),
+    ("a budget that an operation has closed", seen(pdbs=(DisruptionBudget("pc", 0, True),)), "budget_closed"),
+    ("two budgets", seen(pdbs=(DisruptionBudget("pc", 1), DisruptionBudget("all", 1))), "budget_exhausted"),
     ("two revisions", pod(revision="next"), "revisions_differ"),
     ("a service that leads to others too", shared_service, "not_in_service"),
     ("a template that nobody runs yet", owner(update_revision="next"), "revisions_differ"),
@@ -220,12 +236,12 @@ WARNED: list[tuple[str, Change, str]] = [
 
 def test_a_tag_that_an_admission_resolves_is_no_other_image() -> None:
     change = also(owner(update_revision="rev"), pod(image="img@sha256:0123456789abcdef"))
-    assert cluster_verdict.judge(change(three()), LIMITS).concerns == ()
+    assert cluster_verdict.evaluate_health(change(three()), LIMITS).concerns == ()
 
 
 @pytest.mark.parametrize("change, code", [c[1:] for c in WARNED], ids=[c[0] for c in WARNED])
 def test_a_concern_does_not_speak_against_health(change: Change, code: str) -> None:
-    verdict = cluster_verdict.judge(change(three()), LIMITS)
+    verdict = cluster_verdict.evaluate_health(change(three()), LIMITS)
     assert [w.code for w in verdict.concerns] == [code] and verdict.healthy
 
 
@@ -233,7 +249,9 @@ def test_a_service_that_nobody_needs_is_not_missed() -> None:
     """A set that somebody has made by hand may name one that never was."""
     by_address = raft(nodes={2: "10.0.0.2:1228"})
     for change in (by_address, also(misled("hl"), by_address)):
-        assert cluster_verdict.judge(also(owner(service="hl"), change)(three()), LIMITS).healthy
+        assert cluster_verdict.evaluate_health(
+            also(owner(service_name="hl"), change)(three()), LIMITS
+        ).healthy
 
 
 @pytest.mark.parametrize(
@@ -248,7 +266,7 @@ def test_a_service_that_nobody_needs_is_not_missed() -> None:
 def test_what_keeps_a_pod_from_its_volumes_is_told(about: str, reason: str, at: str, told: bool) -> None:
     event = Event(about, reason, 'configmap "pc-config" not found', 1, at)
     waits = pod(ready=False, started=False, message="ContainerCreating", created="2026-01-01T00:00:00Z")
-    verdict = cluster_verdict.judge(also(waits, seen(events=(event,)))(three()), LIMITS)
+    verdict = cluster_verdict.evaluate_health(also(waits, seen(events=(event,)))(three()), LIMITS)
     assert any('"pc-config" not found' in r.message for r in verdict.reasons) is told
 
 
@@ -274,15 +292,15 @@ def test_a_volume_that_cannot_be_made_is_told_before_the_pod_that_waits_for_it(
         claim(phase="Pending", volume=""),
         seen(events=(event,) if said else ()),
     )
-    verdict = cluster_verdict.judge(waits(three()), LIMITS)
-    assert (cluster_verdict.stuck(verdict) == "claim_pending") is stuck
+    verdict = cluster_verdict.evaluate_health(waits(three()), LIMITS)
+    assert (cluster_verdict.find_stuck_reason_code(verdict) == "claim_pending") is stuck
     told = bool(said) and any(said in r.message for r in verdict.reasons if r.code == "claim_pending")
     assert told is (at > "2026")
 
 
 def test_a_restart_long_ago_is_no_news() -> None:
     assert (
-        cluster_verdict.judge(
+        cluster_verdict.evaluate_health(
             also(pod(restarts=9, started_at="1970-01-01T00:00:00Z"), seen(at=9000.0))(three()), LIMITS
         ).concerns
         == ()
@@ -291,10 +309,10 @@ def test_a_restart_long_ago_is_no_news() -> None:
 
 def test_the_gate_on_free_space_can_be_switched_off_in_so_many_words() -> None:
     blind = claim(usage=NOT_ALLOWED[0])(three())
-    assert [r.message for r in cluster_verdict.judge(blind, LIMITS).reasons] == [
+    assert [r.message for r in cluster_verdict.evaluate_health(blind, LIMITS).reasons] == [
         "data-pc-2: could not get Node"
     ]
-    assert cluster_verdict.judge(blind, Limits(min_free_percent=0)).healthy
+    assert cluster_verdict.evaluate_health(blind, HealthLimits(min_free_percent=0)).healthy
 
 
 WORSE = (
@@ -307,12 +325,12 @@ WORSE = (
 @given(st.lists(st.sampled_from(WORSE), min_size=1, max_size=6))
 def test_whatever_is_added_or_forgotten_unhealthy_stays_unhealthy(changes: list[Change]) -> None:
     o = three()
-    assert cluster_verdict.judge(o, LIMITS).healthy
+    assert cluster_verdict.evaluate_health(o, LIMITS).healthy
     free = {1, 2, 3}
     for change in changes:
         o = change(o)
-        verdict = cluster_verdict.judge(o, LIMITS)
+        verdict = cluster_verdict.evaluate_health(o, LIMITS)
         assert not verdict.healthy
-        now = {r.ordinal for r in verdict.restarts if r.ok}
+        now = {r.ordinal for r in verdict.restart_safety if r.is_safe}
         assert now - {2} <= free, "what ails the second member never frees another for a restart"
         free = now

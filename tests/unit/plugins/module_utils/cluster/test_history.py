@@ -18,7 +18,7 @@ from ..contract import CONTRACT_SET, Object
 
 PROFILE = profiles.PROFILES["contract"]
 BORN = "2026-01-01T00:00:00Z"
-NOW = (views.seconds(BORN) or 0) + 300
+NOW = (views.parse_timestamp(BORN) or 0) + 300
 TEMPLATE: Object = CONTRACT_SET["spec"]["template"]
 
 
@@ -39,7 +39,7 @@ def revision(name: str, number: int, pods: Object, owner: str = "u1") -> Object:
 
 def stateful_set(current: str, update: str, partition: int = 0, **notes: str) -> Object:
     made = copy.deepcopy(CONTRACT_SET)
-    made["metadata"] |= {"uid": "u1", "annotations": {names.PREFIX + k: v for k, v in notes.items()}}
+    made["metadata"] |= {"uid": "u1", "annotations": {names.KEY_PREFIX + k: v for k, v in notes.items()}}
     made["spec"]["updateStrategy"]["rollingUpdate"]["partition"] = partition
     made["status"] = {"currentRevision": current, "updateRevision": update}
     return made
@@ -67,12 +67,13 @@ OLD, NEW = revision("pc-a", 1, template()), revision("pc-b", 2, template("0.4.0"
 def test_only_the_sets_own_revisions_count_the_newest_first() -> None:
     strange = revision("pc-x", 9, template(), owner="another")
     assert [
-        r["metadata"]["name"] for r in history.owned([OLD, strange, NEW], stateful_set("pc-a", "pc-b"))
+        r["metadata"]["name"]
+        for r in history.list_owned_revisions([OLD, strange, NEW], stateful_set("pc-a", "pc-b"))
     ] == ["pc-b", "pc-a"]
 
 
 def test_a_template_comes_without_the_patch_directive() -> None:
-    assert history.template_of(OLD) == template()
+    assert history.get_revision_template(OLD) == template()
 
 
 THIRD = revision("pc-c", 3, template("0.5.0"))
@@ -98,7 +99,7 @@ PREVIOUS = [
 
 @pytest.mark.parametrize("revisions, around, name", [c[1:] for c in PREVIOUS], ids=[c[0] for c in PREVIOUS])
 def test_previous(revisions: list[Object], around: Object, name: str | None) -> None:
-    found = history.previous(revisions, around)
+    found = history.find_previous_revision(revisions, around)
     assert (found and found["metadata"]["name"]) == name
 
 
@@ -123,13 +124,13 @@ UNFINISHED = [
 
 @pytest.mark.parametrize("notes, so", [c[1:] for c in UNFINISHED], ids=[c[0] for c in UNFINISHED])
 def test_what_is_unfinished(notes: dict[str, str], so: bool) -> None:
-    assert history.unfinished(stateful_set("pc-a", "pc-b", **notes)) == so
+    assert history.has_unfinished_rollout(stateful_set("pc-a", "pc-b", **notes)) == so
 
 
 def test_a_staged_update_with_one_member_on_it() -> None:
     around = stateful_set("pc-a", "pc-b", 2, state="canary", reason="canary", previous="pc-a")
     pods = [pod(0, "pc-a"), pod(2, "pc-b", "0.4.0", ready=False)]
-    facts = history.result(around, pods, [OLD, NEW], PROFILE, NOW)
+    facts = history.build_history_result(around, pods, [OLD, NEW], PROFILE, NOW)
     new, old = facts["revisions"]
     assert (new["staged"], new["target"], new["current"], new["members"]) == (True, True, False, [2])
     assert (old["staged"], old["target"], old["current"], old["members"]) == (False, False, True, [0])
@@ -154,7 +155,7 @@ def test_a_staged_update_with_one_member_on_it() -> None:
 
 def test_the_table_lines_up_and_tells_where_the_operation_stands() -> None:
     around = stateful_set("pc-a", "pc-b", 2, state="paused", paused="true")
-    lines = history.result(around, [pod(0, "pc-a")], [OLD, NEW], PROFILE, NOW)["table"]
+    lines = history.build_history_result(around, [pod(0, "pc-a")], [OLD, NEW], PROFILE, NOW)["table"]
     assert lines[0].split() == ["NAME", "READY", "AGE", "VERSION", "REVISION", "PHASE"]
     assert lines[1].split() == ["placement-center-0", "yes", "5m", "0.3.0", "pc-a", "Running"]
     assert lines[5].index("STATE") == lines[6].index("target+staged") == lines[7].index("current+previous")
@@ -186,4 +187,4 @@ CHANGES = [
 
 @pytest.mark.parametrize("old, new, said", [c[1:] for c in CHANGES], ids=[c[0] for c in CHANGES])
 def test_changes(old: Object, new: Object, said: list[str]) -> None:
-    assert history.changes(old, new, PROFILE) == said
+    assert history.diff_pod_templates(old, new, PROFILE) == said

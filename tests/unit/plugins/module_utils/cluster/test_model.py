@@ -10,14 +10,17 @@ WHOLE = Reason("lagging", "it is behind", 2, "meta")
 
 
 def test_a_row_has_every_field_or_those_that_are_named_in_their_order() -> None:
-    assert list(WHOLE.row().items()) == [
+    assert list(WHOLE.to_dict().items()) == [
         ("code", "lagging"),
         ("member", 2),
         ("group", "meta"),
         ("message", "it is behind"),
     ]
-    assert list(WHOLE.row("code", "message").items()) == [("code", "lagging"), ("message", "it is behind")]
+    assert list(WHOLE.to_dict("code", "message").items()) == [
+        ("code", "lagging"),
+        ("message", "it is behind"),
+    ]
 
 
 def test_what_a_reason_is_not_about_is_none() -> None:
-    assert Reason("no_leader", "nobody leads").row("member", "group") == {"member": None, "group": None}
+    assert Reason("no_leader", "nobody leads").to_dict("member", "group") == {"member": None, "group": None}

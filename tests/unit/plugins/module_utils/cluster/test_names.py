@@ -8,8 +8,8 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
-    claims_of,
-    data_template,
+    filter_cluster_pvcs,
+    find_data_pvc_template,
 )
 
 Object = dict[str, t.Any]
@@ -41,7 +41,7 @@ DATA: list[tuple[str, Object, str]] = [
 
 @pytest.mark.parametrize("found, wanted", [d[1:] for d in DATA], ids=[d[0] for d in DATA])
 def test_which_template_holds_the_data(found: Object, wanted: str) -> None:
-    assert data_template(found) == wanted
+    assert find_data_pvc_template(found) == wanted
 
 
 def claim(name: str, component: str = "") -> Object:
@@ -75,4 +75,4 @@ OURS: list[tuple[str, Object, Object | None, list[Object], bool]] = [
 
 @pytest.mark.parametrize("found, live, pods, ours", [o[1:] for o in OURS], ids=[o[0] for o in OURS])
 def test_which_claims_are_a_sets(found: Object, live: Object | None, pods: list[Object], ours: bool) -> None:
-    assert claims_of([found], "pc", live, pods) == ([found] if ours else [])
+    assert filter_cluster_pvcs([found], "pc", live, pods) == ([found] if ours else [])

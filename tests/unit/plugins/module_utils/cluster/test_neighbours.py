@@ -10,9 +10,11 @@ import time
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Verdict
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+    evaluate_health,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Health
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import Observer
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import HttpResponse
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
@@ -126,8 +128,8 @@ class Api:
         return HttpResponse(200, {}, frame(json.dumps(dict.fromkeys(PROFILE.raft_groups, said))))
 
 
-def look(api: Api) -> Verdict:
-    return judge(Observer(t.cast(t.Any, api), "ns", NAME, PROFILE).look(), LIMITS)
+def look(api: Api) -> Health:
+    return evaluate_health(Observer(t.cast(t.Any, api), "ns", NAME, PROFILE).observe(), LIMITS)
 
 
 Neighbour = t.Callable[[Api], None]
@@ -209,7 +211,7 @@ NEIGHBOURS: dict[str, Neighbour] = {
 @pytest.mark.parametrize("neighbour", NEIGHBOURS.values(), ids=NEIGHBOURS.keys())
 def test_a_neighbour_changes_no_verdict(neighbour: Neighbour) -> None:
     alone = look(Api())
-    assert alone.healthy and all(member.ok for member in alone.restarts), alone.reasons
+    assert alone.healthy and all(member.is_safe for member in alone.restart_safety), alone.reasons
     api = Api()
     neighbour(api)
     assert look(api) == alone

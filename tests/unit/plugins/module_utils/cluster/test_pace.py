@@ -7,12 +7,12 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import verdict
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.content import (
-    Pace,
-    measure_pace,
-    steadily_fast,
-    too_fast,
+    WriteRate,
+    check_write_rate,
+    is_write_rate_persistently_high,
+    measure_write_rate,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
@@ -35,14 +35,14 @@ def at(second: float, end: int) -> Observation:
         replace(m, raft={name: replace(view, last_log=end) for name, view in (m.raft or {}).items()})
         for m in found.members
     )
-    return replace(found, at=second, members=members)
+    return replace(found, timestamp=second, members=members)
 
 
-def pace_of(*looks: tuple[float, int]) -> Pace:
-    found = Pace()
+def pace_of(*looks: tuple[float, int]) -> WriteRate:
+    found = WriteRate()
     for second, end in looks:
         observed = at(second, end)
-        found = measure_pace(found, observed, verdict.judge(observed, LIMITS))
+        found = measure_write_rate(found, observed, evaluation.evaluate_health(observed, LIMITS))
     return found
 
 
@@ -70,7 +70,7 @@ def pace_of(*looks: tuple[float, int]) -> Pace:
 def test_the_pace_is_that_of_the_last_seconds(
     looks: list[tuple[float, int]], rates: tuple[float, ...]
 ) -> None:
-    assert pace_of(*looks).rates == rates
+    assert pace_of(*looks).entries_per_second == rates
 
 
 @pytest.mark.parametrize(
@@ -86,16 +86,22 @@ def test_the_pace_is_that_of_the_last_seconds(
 def test_it_closes_where_more_is_written_than_the_log_keeps(
     snapshots: RaftSnapshotBehavior, rate: float | None, closed: bool
 ) -> None:
-    reason = too_fast(Pace(rates=() if rate is None else (rate,)), snapshots, 2, seconds=2.5)
+    reason = check_write_rate(
+        WriteRate(entries_per_second=() if rate is None else (rate,)), snapshots, 2, downtime_seconds=2.5
+    )
     assert (reason is not None and reason.code == "log_window") is closed
 
 
 def test_one_quiet_moment_between_bursts_lets_nobody_go_and_one_burst_holds_nothing() -> None:
-    bursts = Pace(rates=(900.0, 0.0, 900.0, 900.0, 0.0))
-    assert too_fast(bursts, HOLLOW, 2, seconds=2.5) and not steadily_fast(bursts, HOLLOW, 2.5)
-    assert steadily_fast(Pace(rates=(0.0, *(900.0,) * 5)), HOLLOW, 2.5)
+    bursts = WriteRate(entries_per_second=(900.0, 0.0, 900.0, 900.0, 0.0))
+    assert check_write_rate(bursts, HOLLOW, 2, downtime_seconds=2.5) and not is_write_rate_persistently_high(
+        bursts, HOLLOW, 2.5
+    )
+    assert is_write_rate_persistently_high(WriteRate(entries_per_second=(0.0, *(900.0,) * 5)), HOLLOW, 2.5)
 
 
 def test_writers_who_wait_for_a_restart_are_as_fast_as_before_it() -> None:
-    waiting = Pace(rates=(900.0, *(20.0,) * 10))
-    assert too_fast(waiting, HOLLOW, 2, seconds=2.5) and not steadily_fast(waiting, HOLLOW, 2.5)
+    waiting = WriteRate(entries_per_second=(900.0, *(20.0,) * 10))
+    assert check_write_rate(waiting, HOLLOW, 2, downtime_seconds=2.5) and not is_write_rate_persistently_high(
+        waiting, HOLLOW, 2.5
+    )

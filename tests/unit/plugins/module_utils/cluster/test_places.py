@@ -8,8 +8,10 @@ import typing as t
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import places
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import scheduling
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+    evaluate_health,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.checks import nowhere_to_go
 
@@ -51,7 +53,7 @@ def volume(key: str, *values: str) -> Object:
     ],
 )
 def test_whether_a_node_takes_new_pods(spec: Object, tolerations: list[Object], why: str) -> None:
-    said = places.closed(node("one", **spec), pod(tolerations=tolerations))
+    said = scheduling.explain_blocking_taint(node("one", **spec), pod(tolerations=tolerations))
     assert bool(said) == bool(why) and why in said
 
 
@@ -104,18 +106,20 @@ LEFT: list[tuple[str, Object, Object | None, list[Object], bool]] = [
 def test_whether_another_node_would_take_it(
     member: Object, its: Object | None, nodes: list[Object], nowhere: bool
 ) -> None:
-    assert (not places.open_to(member, its, nodes, ["two"])) is nowhere
+    assert (not scheduling.list_schedulable_nodes(member, its, nodes, ["two"])) is nowhere
 
 
 def test_where_members_share_nodes_one_more_may_fit_as_evenly() -> None:
     """Two nodes and three members: the one that is cordoned keeps one, the other takes a second."""
-    assert places.open_to(pod(topologySpreadConstraints=EVENLY), None, [ONE, TWO], ["one", "two"]) == ["two"]
+    assert scheduling.list_schedulable_nodes(
+        pod(topologySpreadConstraints=EVENLY), None, [ONE, TWO], ["one", "two"]
+    ) == ["two"]
 
 
 def test_a_member_that_no_node_would_take_may_not_go_and_is_well() -> None:
-    seen = replace(three(), nowhere_to_go={2: "node one is cordoned"})
-    verdict = judge(seen, LIMITS)
-    assert verdict.healthy and [r.ordinal for r in verdict.restarts if not r.ok] == [2]
+    seen = replace(three(), unschedulable_reasons={2: "node one is cordoned"})
+    verdict = evaluate_health(seen, LIMITS)
+    assert verdict.healthy and [r.ordinal for r in verdict.restart_safety if not r.is_safe] == [2]
     assert [c.code for c in verdict.concerns] == ["nowhere_to_go"]
     (refused,) = nowhere_to_go(seen, {0, 1, 2})
     assert not list(nowhere_to_go(seen, {0, 1})), "who stays is not asked"
@@ -135,5 +139,5 @@ class Closed(Api):
 
 def test_it_is_seen_at_one_look() -> None:
     verdict = look(Closed())
-    assert verdict.healthy and not any(member.ok for member in verdict.restarts)
-    assert "cordoned" in verdict.restarts[0].reason
+    assert verdict.healthy and not any(member.is_safe for member in verdict.restart_safety)
+    assert "cordoned" in verdict.restart_safety[0].reason

@@ -12,7 +12,7 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
-    verdict as cluster_verdict,
+    evaluation as cluster_verdict,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Member,
@@ -69,13 +69,13 @@ def test_a_recorded_state_gets_its_verdict(
     name: str, wanted: set[str], writable: bool, spare: set[int]
 ) -> None:
     seen = recorded(name)
-    verdict = cluster_verdict.judge(seen, LIMITS)
+    verdict = cluster_verdict.evaluate_health(seen, LIMITS)
     codes = {r.code for r in verdict.reasons}
     assert wanted <= codes and verdict.healthy is not bool(wanted), verdict.reasons
     assert "split_brain" not in codes and "two_of_one_id" not in codes
     assert [g.writes_possible for g in verdict.groups] == [writable]
     answering = {m.ordinal for m in seen.members if m.raft}
-    assert {r.ordinal for r in verdict.restarts if r.ok} & answering == spare
+    assert {r.ordinal for r in verdict.restart_safety if r.is_safe} & answering == spare
 
 
 def test_every_recorded_state_has_its_row() -> None:
@@ -96,7 +96,7 @@ def test_a_new_member_waits_to_be_taken_in_and_is_reached_as_its_peers_are(
     name: str, half: str, address: str
 ) -> None:
     seen = recorded(name)
-    it = membership_of(seen.members[1], seen, cluster_verdict.judge(seen, LIMITS))
+    it = membership_of(seen.members[1], seen, cluster_verdict.evaluate_health(seen, LIMITS))
     assert raft_membership.stalled_join(it, LIMITS, taken_in=True) == half
     assert raft_membership.address(it, seen) == address
 
@@ -110,11 +110,11 @@ def test_an_address_is_not_taken_from_the_new_member_itself() -> None:
     seen = dataclasses.replace(
         seen, members=(seen.members[0], dataclasses.replace(seen.members[1], raft=raft), seen.members[2])
     )
-    it = membership_of(seen.members[1], seen, cluster_verdict.judge(seen, LIMITS))
+    it = membership_of(seen.members[1], seen, cluster_verdict.evaluate_health(seen, LIMITS))
     assert raft_membership.address(it, seen) == "pc-2:1228"
 
 
 def test_an_emptied_voter_does_not_serve() -> None:
     seen = recorded("emptied-voter")
-    verdict = cluster_verdict.judge(seen, LIMITS)
+    verdict = cluster_verdict.evaluate_health(seen, LIMITS)
     assert [membership_of(m, seen, verdict).serves for m in seen.members] == [True, True, False]

@@ -5,10 +5,10 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import report
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
-    verdict as cluster_verdict,
+    evaluation as cluster_verdict,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import report
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.versions import parse_image_tag
 
@@ -32,11 +32,13 @@ def test_version(image: str, version: str) -> None:
 
 def test_screen_layout_of_a_healthy_cluster_is_one_sentence_and_a_row_per_member() -> None:
     seen = recorded("whole-leaders-split")
-    verdict = cluster_verdict.judge(seen, LIMITS)
-    assert report.summary(seen, verdict).startswith("healthy: 3 members, data_0 led by 3 in term 2")
-    said, heading, *rows = [line["text"] for line in report.screen(seen, verdict)]
+    verdict = cluster_verdict.evaluate_health(seen, LIMITS)
+    assert report.format_health_summary(seen, verdict).startswith(
+        "healthy: 3 members, data_0 led by 3 in term 2"
+    )
+    said, heading, *rows = [line["text"] for line in report.build_status_screen(seen, verdict)]
     rows, concerns = rows[:3], rows[3:]
-    assert said == report.summary(seen, verdict)
+    assert said == report.format_health_summary(seen, verdict)
     assert [line.partition(":")[0] for line in concerns] == ["leaders_apart", "    next"] and all(
         len(r) <= 120 for r in rows
     )
@@ -45,8 +47,8 @@ def test_screen_layout_of_a_healthy_cluster_is_one_sentence_and_a_row_per_member
 
 def test_a_broken_cluster_names_the_first_reason_and_how_many_more() -> None:
     seen = recorded("leader-dead-3s")
-    text = report.summary(seen, cluster_verdict.judge(seen, LIMITS))
-    reasons = cluster_verdict.judge(seen, LIMITS).reasons
+    text = report.format_health_summary(seen, cluster_verdict.evaluate_health(seen, LIMITS))
+    reasons = cluster_verdict.evaluate_health(seen, LIMITS).reasons
     assert (
         mentions(text, "no_leader", reasons[0].message, len(reasons) - 1) and reasons[1].message not in text
     )
@@ -54,15 +56,23 @@ def test_a_broken_cluster_names_the_first_reason_and_how_many_more() -> None:
 
 def test_the_screen_says_what_is_wrong_and_once_for_each_code_what_to_do_next() -> None:
     seen = recorded("leader-dead-3s")
-    lines = [line["text"] for line in report.screen(seen, cluster_verdict.judge(seen, LIMITS))]
+    lines = [
+        line["text"]
+        for line in report.build_status_screen(seen, cluster_verdict.evaluate_health(seen, LIMITS))
+    ]
     assert sum(line.startswith("no_leader: ") for line in lines) == 3
     assert sum(line.startswith("    ") and line.endswith(RULES["no_leader"].next) for line in lines) == 1
 
 
 def test_an_empty_set_has_no_rows() -> None:
     seen = observation([])
-    assert [line["state"] for line in report.screen(seen, cluster_verdict.judge(seen, LIMITS))][:2] == [
+    assert [
+        line["state"]
+        for line in report.build_status_screen(seen, cluster_verdict.evaluate_health(seen, LIMITS))
+    ][:2] == [
         "bad",
         "note",
     ]
-    assert report.result(seen, cluster_verdict.judge(seen, LIMITS))["restart_safe"] == []
+    assert (
+        report.build_health_result(seen, cluster_verdict.evaluate_health(seen, LIMITS))["restart_safe"] == []
+    )

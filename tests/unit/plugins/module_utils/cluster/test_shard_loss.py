@@ -9,8 +9,8 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import shard_loss
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.shard_loss import (
-    Loss,
-    Placement,
+    MessageLoss,
+    ShardPlacement,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import Offsets, Shard
@@ -23,28 +23,28 @@ def shard(topic: str, *in_sync: int, **more: t.Any) -> Shard:
     return Shard(f"{topic}-0", topic, 0, in_sync[0], in_sync, in_sync)._replace(**more)
 
 
-def placed(one: Shard, ends: t.Mapping[int, int] | None = None) -> Placement:
+def placed(one: Shard, ends: t.Mapping[int, int] | None = None) -> ShardPlacement:
     """Return a placement of one shard. :param ends: node id -> end offset."""
-    return Placement([one], {(node, one): Offsets(0, end) for node, end in (ends or {}).items()})
+    return ShardPlacement([one], {(node, one): Offsets(0, end) for node, end in (ends or {}).items()})
 
 
-NOTHING = Loss()
-LOST = Loss((1,), only_copy=("a",))
+NOTHING = MessageLoss()
+LOST = MessageLoss((1,), only_copy_topics=("a",))
 ONLY = shard("a", 1)
-REPLACEMENTS: dict[str, tuple[Placement | None, bool, Loss]] = {
+REPLACEMENTS: dict[str, tuple[ShardPlacement | None, bool, MessageLoss]] = {
     "only copy": (placed(ONLY, {1: 3}), True, LOST),
     "only copy, offsets unknown": (placed(ONLY), True, LOST),
     "only copy, empty": (placed(ONLY, {1: 0}), True, NOTHING),
-    "only copy, expired": (Placement([ONLY], {(1, ONLY): Offsets(9, 9)}), True, NOTHING),
+    "only copy, expired": (ShardPlacement([ONLY], {(1, ONLY): Offsets(9, 9)}), True, NOTHING),
     "unavailable": (placed(ONLY._replace(in_sync_replicas=(), available=False)), True, LOST),
     "on another node": (placed(shard("a", 101)), True, NOTHING),
     "in-sync follower": (placed(shard("a", 1, 2), {1: 3, 2: 3}), True, NOTHING),
     "follower on a broker": (placed(shard("a", 1, 101), {1: 3}), True, NOTHING),
     "follower out of sync": (placed(shard("a", 1, replicas=(1, 2))), True, LOST),
     "follower in sync by name only": (placed(shard("a", 1, 2), {1: 3, 2: 0}), True, LOST),
-    "leader returns at once": (placed(shard("a", 1, 2)), False, Loss((1,), truncated=("a",))),
+    "leader returns at once": (placed(shard("a", 1, 2)), False, MessageLoss((1,), truncated_topics=("a",))),
     "follower returns at once": (placed(shard("a", 2, 1)), False, NOTHING),
-    "no listing": (None, True, Loss((1,), unknown=True)),
+    "no listing": (None, True, MessageLoss((1,), unknown=True)),
 }
 
 
@@ -55,23 +55,23 @@ def test_replacement_loss(case: str) -> None:
 
 
 def test_two_lost_members_lose_the_shard_that_they_share() -> None:
-    placement = Placement([shard("a", 1, 2), shard("b", 1, 3)])
-    assert shard_loss.find_replacement_loss(placement, {1: 0, 2: 1}, True) == Loss((0, 1), ("a",))
+    placement = ShardPlacement([shard("a", 1, 2), shard("b", 1, 3)])
+    assert shard_loss.find_replacement_loss(placement, {1: 0, 2: 1}, True) == MessageLoss((0, 1), ("a",))
 
 
-REMOVALS: dict[str, tuple[Placement | None, Loss]] = {
-    "only copy, even if empty": (placed(shard("a", 5), {5: 0}), Loss((5,), ("a",))),
+REMOVALS: dict[str, tuple[ShardPlacement | None, MessageLoss]] = {
+    "only copy, even if empty": (placed(shard("a", 5), {5: 0}), MessageLoss((5,), ("a",))),
     "a copy stays": (placed(shard("a", 5, 1)), NOTHING),
     "both copies leave and are moved": (placed(shard("a", 5, 4)), NOTHING),
     "segment files are not moved": (
         placed(shard("a", 5, 4, updates_in_sync_replicas=False)),
-        Loss((4, 5), ("a",)),
+        MessageLoss((4, 5), ("a",)),
     ),
     "an only copy prevents the move": (
-        Placement([shard("a", 5, 4), shard("b", 5)]),
-        Loss((4, 5), ("a", "b")),
+        ShardPlacement([shard("a", 5, 4), shard("b", 5)]),
+        MessageLoss((4, 5), ("a", "b")),
     ),
-    "no listing": (None, Loss((4, 5), unknown=True)),
+    "no listing": (None, MessageLoss((4, 5), unknown=True)),
 }
 
 
@@ -92,28 +92,31 @@ def test_removal_loss(case: str) -> None:
         (placed(shard("a", 2, replicas=(1, 2))), False),
     ],
 )
-def test_pending_handovers(placement: Placement, pending: bool) -> None:
+def test_pending_handovers(placement: ShardPlacement, pending: bool) -> None:
     assert bool(shard_loss.find_pending_handovers(placement, 1)) == pending
 
 
 @pytest.mark.parametrize("confirmed, refused", [((), True), ((4,), True), ((3,), True), ((4, 5), False)])
 def test_a_confirmation_covers_only_the_pods_that_it_names(confirmed: tuple[int, ...], refused: bool) -> None:
-    reasons = shard_loss.check_confirmation(Loss((4, 5), ("orders",)), "pc", confirmed, "scale")
+    reasons = shard_loss.check_confirmation(MessageLoss((4, 5), ("orders",)), "pc", confirmed, "scale")
     assert [reason.code for reason in reasons] == ["messages_at_risk"] * refused
     assert all("orders" in reason.message and reason.message.endswith("pc-4,pc-5") for reason in reasons)
 
 
 def test_only_members_with_all_raft_records_list_shards() -> None:
     seen = look(5, leaders="333", instead=[silent(2)], content={4: RecordComparison(9, missing=1)}).seen
-    assert [m.ordinal for m in shard_loss.rank_sources(seen, "metadata_0", excluded=[5])] == [3, 1]
+    assert [m.ordinal for m in shard_loss.rank_shard_list_sources(seen, "metadata_0", excluded=[5])] == [3, 1]
 
 
 def test_a_member_that_bootstrapped_alone_is_asked_last() -> None:
     seen = look(leaders="222", instead=[well(1, voters=1)]).seen
-    assert [m.ordinal for m in shard_loss.rank_sources(seen, "metadata_0")] == [2, 3, 1]
+    assert [m.ordinal for m in shard_loss.rank_shard_list_sources(seen, "metadata_0")] == [2, 3, 1]
 
 
 def test_status_has_one_row_for_each_member_with_an_only_copy() -> None:
-    placement = Placement([shard("a", 1), shard("b", 1), shard("c", 2, 3), shard("d", 101)])
-    rows = [shard_loss.build_row(loss) for loss in shard_loss.find_single_copies(placement, look().seen)]
+    placement = ShardPlacement([shard("a", 1), shard("b", 1), shard("c", 2, 3), shard("d", 101)])
+    rows = [
+        shard_loss.build_single_copy_row(loss)
+        for loss in shard_loss.find_single_copies(placement, look().seen)
+    ]
     assert rows == [{"member": 1, "count": 2, "topics": ["a", "b"]}]

@@ -8,19 +8,21 @@ import typing as t
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.surroundings import (
-    Said,
-    with_last_words,
-    with_room,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.related_objects import (
+    CrashLogCache,
+    add_autoscaler_status,
+    add_crash_log,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.views import seconds
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.views import parse_timestamp
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
 
 from .test_verdict import pod
 
 NOW = "2026-01-01T01:00:00Z"
-UNSCHEDULABLE = replace(pod(2, ready=False), trouble="pod_unschedulable", message="0/3 nodes are available")
+UNSCHEDULABLE = replace(
+    pod(2, ready=False), problem_code="pod_unschedulable", message="0/3 nodes are available"
+)
 
 
 class Api:
@@ -35,7 +37,7 @@ class Api:
         return ObjectList(self.events if field_selector == "involvedObject.uid=uid-2" else [], "1")
 
     def now(self) -> float:
-        return seconds(NOW) or 0.0
+        return parse_timestamp(NOW) or 0.0
 
 
 UP, NOT_UP = ("TriggeredScaleUp", "2026-01-01T00:59:00Z"), ("NotTriggerScaleUp", "2026-01-01T00:59:30Z")
@@ -50,8 +52,8 @@ CASES: list[tuple[str, list[tuple[str, str]], bool, str]] = [
 
 @pytest.mark.parametrize("said, stuck, words", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
 def test_a_member_without_a_node(said: list[tuple[str, str]], stuck: bool, words: str) -> None:
-    found = with_room(t.cast(Kube, Api(*said)), "n", UNSCHEDULABLE)
-    assert bool(found.trouble) is stuck and found.message.endswith(words)
+    found = add_autoscaler_status(t.cast(Kube, Api(*said)), "n", UNSCHEDULABLE)
+    assert bool(found.problem_code) is stuck and found.message.endswith(words)
 
 
 PANIC = """thread 'main' panicked at src/config.rs:9:5:
@@ -81,14 +83,14 @@ class Logs:
 def test_what_a_server_says_at_its_end_is_told(text: str | None, words: str) -> None:
     ended = {"name": "init", "restartCount": 3, "state": {"waiting": {"reason": "CrashLoopBackOff"}}}
     found = {"status": {"initContainerStatuses": [ended], "containerStatuses": [{"name": "pc"}]}}
-    crashing = replace(pod(2, ready=False), trouble="pod_crashing", message="exit code 101")
-    logs, said = Logs(text), t.cast(Said, {})
+    crashing = replace(pod(2, ready=False), problem_code="pod_crashing", message="exit code 101")
+    logs, said = Logs(text), t.cast(CrashLogCache, {})
     for restarts, asked in ((3, 1), (3, 1), (4, 2)):  # each end is read once, however often it is looked at
         ended["restartCount"] = restarts
-        told = with_last_words(t.cast(Kube, logs), "n", crashing, found, said).message
+        told = add_crash_log(t.cast(Kube, logs), "n", crashing, found, said).message
         assert words in told and told.startswith(crashing.message) and logs.asked == asked
         assert (told != crashing.message) is bool(words)
 
 
 def test_nobody_is_asked_about_a_member_that_has_one() -> None:
-    assert with_room(t.cast(Kube, None), "n", pod(2)) == pod(2)
+    assert add_autoscaler_status(t.cast(Kube, None), "n", pod(2)) == pod(2)

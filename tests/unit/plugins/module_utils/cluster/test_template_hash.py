@@ -32,7 +32,10 @@ def stored_by_earlier_release(template):
 def statefulset(template, **annotations):
     found = copy.deepcopy(CONTRACT_SET)
     found["spec"]["template"] = copy.deepcopy(template)
-    found["metadata"] |= {"uid": "u", "annotations": {names.PREFIX + k: v for k, v in annotations.items()}}
+    found["metadata"] |= {
+        "uid": "u",
+        "annotations": {names.KEY_PREFIX + k: v for k, v in annotations.items()},
+    }
     return found
 
 
@@ -40,33 +43,41 @@ STORED = [stored_by_earlier_release(on_1_33(ON_1_34)), stored_by_earlier_release
 
 
 def test_the_hash_is_the_same_on_both_versions():
-    assert views.digest(on_1_33(ON_1_34)) == views.digest(ON_1_34) == stored_by_earlier_release(ON_1_34)
+    assert (
+        views.hash_pod_template(on_1_33(ON_1_34))
+        == views.hash_pod_template(ON_1_34)
+        == stored_by_earlier_release(ON_1_34)
+    )
 
 
 @pytest.mark.parametrize("stored", STORED)
 @pytest.mark.parametrize("served", [on_1_33(ON_1_34), ON_1_34], ids=["1.33", "1.34"])
 def test_a_staged_template_is_recognised(stored, served):
     live = statefulset(served, staged=stored, state="paused")
-    view = views.set_view(live, PROFILES["contract"])
-    assert view.annotations[names.STAGED] == view.template
+    view = views.parse_statefulset(live, PROFILES["contract"])
+    assert view.annotations[names.STAGED_ANNOTATION] == view.template_hash
     assert not Staged(live, live, {}).changed
-    assert history.unfinished(live)
-    assert not history.unfinished(statefulset(served, staged=stored, finished=view.template, state="paused"))
+    assert history.has_unfinished_rollout(live)
+    assert not history.has_unfinished_rollout(
+        statefulset(served, staged=stored, finished=view.template_hash, state="paused")
+    )
 
 
 @pytest.mark.parametrize("stored", STORED)
 def test_a_changed_template_is_not_taken_for_the_staged_one(stored):
     live = statefulset(ON_1_34, staged=stored)
     live["spec"]["template"]["spec"]["containers"][0]["image"] = "another:1"
-    view = views.set_view(live, PROFILES["contract"])
-    assert view.annotations[names.STAGED] != view.template
+    view = views.parse_statefulset(live, PROFILES["contract"])
+    assert view.annotations[names.STAGED_ANNOTATION] != view.template_hash
     assert Staged(live, live, {}).changed
 
 
 def test_a_cluster_that_hibernated_on_1_33_wakes():
     stored = stored_by_earlier_release(on_1_33(look().live["spec"]["template"]))
     asleep = notes.Asleep(1, 2, stored, ["pv-1", "pv-2", "pv-3"], [{}] * 3, [{"data_0": 5000}] * 3)
-    assert "foreign_change" not in describe(sleep.wake(look(noted={names.ASLEEP: notes.text(asleep)}), ()))
+    assert "foreign_change" not in describe(
+        sleep.wake(look(noted={names.HIBERNATION_ANNOTATION: notes.text(asleep)}), ())
+    )
 
 
 def test_scaling_that_began_on_1_33_continues():

@@ -7,11 +7,13 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+    evaluate_health,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Member,
     Observation,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import (
     ProbeResult,
     RaftGroupView,
@@ -74,7 +76,7 @@ def without_fact(field: str, nothing: object = None) -> Loss:
 
 def unmeasured(m: Member, group: str) -> Member:
     """Nobody knows what room its volume has."""
-    return m if m.claim is None else dataclasses.replace(m, claim=dataclasses.replace(m.claim, usage=None))
+    return m if m.pvc is None else dataclasses.replace(m, pvc=dataclasses.replace(m.pvc, usage=None))
 
 
 LOSSES: list[Loss] = [
@@ -92,7 +94,7 @@ LOSSES: list[Loss] = [
 
 @given(whole(), st.data())
 def test_without_any_answer_of_any_members_nobody_is_healthy(seen: Observation, data: st.DataObject) -> None:
-    verdict = judge(seen, LIMITS)
+    verdict = evaluate_health(seen, LIMITS)
     assert verdict.healthy, verdict.reasons
 
     profile = PROFILES[seen.profile]
@@ -101,7 +103,7 @@ def test_without_any_answer_of_any_members_nobody_is_healthy(seen: Observation, 
     group = data.draw(st.sampled_from(profile.raft_groups))
     silent = data.draw(st.sets(st.sampled_from([m.id for m in seen.members]), min_size=1))
     members = tuple(lose(m, group) if m.id in silent else m for m in seen.members)
-    left = judge(dataclasses.replace(seen, members=members), LIMITS)
+    left = evaluate_health(dataclasses.replace(seen, members=members), LIMITS)
     assert not left.healthy and left.reasons
 
 
@@ -109,6 +111,6 @@ def test_without_any_answer_of_any_members_nobody_is_healthy(seen: Observation, 
 def test_a_group_of_which_nobody_tells_is_a_reason(seen: Observation, data: st.DataObject) -> None:
     group = data.draw(st.sampled_from(PROFILES[seen.profile].raft_groups))
     members = tuple(without_group(m, group) for m in seen.members)
-    reasons = judge(dataclasses.replace(seen, members=members), LIMITS).reasons
+    reasons = evaluate_health(dataclasses.replace(seen, members=members), LIMITS).reasons
     nothing_else = len(PROFILES[seen.profile].raft_groups) == 1 and not members[0].raft
     assert any(r.code == "no_answer" if nothing_else else r.group == group for r in reasons)

@@ -16,23 +16,23 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
     content as cluster_content,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import report
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
-    verdict as cluster_verdict,
+    evaluation as cluster_verdict,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import report
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
-    Budget,
-    Claim,
+    DisruptionBudget,
+    Health,
     Member,
     Node,
     Observation,
     Pod,
+    Pvc,
     Reason,
-    SetView,
-    Usage,
-    Verdict,
+    StatefulSetView,
+    VolumeUsage,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import Limits
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import HealthLimits
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import metrics
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import (
     ProbeResult,
@@ -50,7 +50,7 @@ from hypothesis import strategies as st
 from tests.messages import mentions
 
 RECORDED = pathlib.Path(__file__).parents[1] / "recorded"
-LIMITS = Limits()
+LIMITS = HealthLimits()
 OK, SILENT = ProbeResult(True), ProbeResult(False, "port_closed", "connection refused")
 
 
@@ -71,22 +71,22 @@ def pod(ordinal: int, ready: bool = True) -> Pod:
     )
 
 
-def claim(ordinal: int) -> Claim:
-    return Claim(
+def claim(ordinal: int) -> Pvc:
+    return Pvc(
         name=f"data-pc-{ordinal}",
         ordinal=ordinal,
         uid=f"claim-{ordinal}",
         phase="Bound",
-        size="1Gi",
+        requested_size="1Gi",
         capacity="1Gi",
         volume=f"pv-{ordinal}",
         usage=usage(),
     )
 
 
-def usage(free: int = 900, inodes_free: int = 990) -> Usage:
+def usage(free: int = 900, inodes_free: int = 990) -> VolumeUsage:
     """Of a thousand bytes and inodes, measured just now whatever the time of a test."""
-    return Usage(1000, free, 1000, inodes_free, "2100-01-01T00:00:00Z")
+    return VolumeUsage(1000, free, 1000, inodes_free, "2100-01-01T00:00:00Z")
 
 
 def member(ordinal: int, raft: t.Mapping[str, RaftGroupView] | None, ready: bool = True) -> Member:
@@ -105,14 +105,14 @@ def member(ordinal: int, raft: t.Mapping[str, RaftGroupView] | None, ready: bool
 def observation(members: t.Iterable[Member]) -> Observation:
     found = tuple(members)
     return Observation(
-        at=0.0,
-        took_ms=1,
-        requests=1,
-        set=SetView("pc", "u", len(found), 1, True, 0, "rev", "rev", "img:1"),
+        timestamp=0.0,
+        duration_ms=1,
+        request_count=1,
+        sts=StatefulSetView("pc", "u", len(found), 1, True, 0, "rev", "rev", "img:1"),
         members=found,
         nodes={"node": Node("node", True)},
-        budgets=(Budget("pc", 1),),
-        served={"pc": frozenset(m.pod.uid for m in found if m.pod and m.pod.ready)},
+        pdbs=(DisruptionBudget("pc", 1),),
+        ready_endpoints={"pc": frozenset(m.pod.uid for m in found if m.pod and m.pod.ready)},
     )
 
 
@@ -132,7 +132,7 @@ def recorded(name: str) -> Observation:
     return observation(one(i) for i in sorted(said))
 
 
-def codes(verdict: Verdict) -> set[str]:
+def codes(verdict: Health) -> set[str]:
     return {r.code for r in verdict.reasons}
 
 
@@ -149,18 +149,20 @@ WHOLE = [
 
 @pytest.mark.parametrize("name", WHOLE)
 def test_a_whole_cluster_is_healthy_and_any_one_member_may_restart(name: str) -> None:
-    verdict = cluster_verdict.judge(recorded(name), LIMITS)
+    verdict = cluster_verdict.evaluate_health(recorded(name), LIMITS)
     assert verdict.healthy, verdict.reasons
-    assert [r.ordinal for r in verdict.restarts if r.ok] == [1, 2, 3]
+    assert [r.ordinal for r in verdict.restart_safety if r.is_safe] == [1, 2, 3]
     assert all(g.writes_possible for g in verdict.groups)
 
 
 def test_a_member_without_room_is_no_reason_to_let_another_go() -> None:
     seen = recorded("whole")
     used = dataclasses.replace(claim(1), usage=usage(free=0))
-    members = (dataclasses.replace(seen.members[0], claim=used), *seen.members[1:])
-    verdict = cluster_verdict.judge(dataclasses.replace(seen, members=members), Limits(min_free_percent=10))
-    assert [r.ordinal for r in verdict.restarts if r.ok] == [members[0].ordinal]
+    members = (dataclasses.replace(seen.members[0], pvc=used), *seen.members[1:])
+    verdict = cluster_verdict.evaluate_health(
+        dataclasses.replace(seen, members=members), HealthLimits(min_free_percent=10)
+    )
+    assert [r.ordinal for r in verdict.restart_safety if r.is_safe] == [members[0].ordinal]
 
 
 @pytest.mark.parametrize(
@@ -174,17 +176,20 @@ def test_a_member_without_room_is_no_reason_to_let_another_go() -> None:
     ids=["one is not measured yet", "another is full", "nobody may ask", "all are measured"],
 )
 def test_only_what_a_kubelet_will_measure_is_worth_waiting_for(
-    usages: tuple[Usage | Reason | None, ...], wanted: bool
+    usages: tuple[VolumeUsage | Reason | None, ...], wanted: bool
 ) -> None:
     seen = recorded("whole")
     known = (*usages, usage())
     members = tuple(
-        dataclasses.replace(m, claim=dataclasses.replace(claim(m.ordinal), usage=u))
+        dataclasses.replace(m, pvc=dataclasses.replace(claim(m.ordinal), usage=u))
         for m, u in zip(seen.members, known)
     )
     seen = dataclasses.replace(seen, members=members)
     assert (
-        cluster_verdict.unmeasured(seen, cluster_verdict.judge(seen, Limits(min_free_percent=10))) is wanted
+        cluster_verdict.is_only_waiting_for_volume_stats(
+            seen, cluster_verdict.evaluate_health(seen, HealthLimits(min_free_percent=10))
+        )
+        is wanted
     )
 
 
@@ -214,27 +219,27 @@ def test_a_broken_cluster_says_what_is_broken_and_which_member_could_be_spared(
     name: str, wanted: set[str], writable: set[str], spare: set[int]
 ) -> None:
     seen = recorded(name)
-    verdict = cluster_verdict.judge(seen, LIMITS)
+    verdict = cluster_verdict.evaluate_health(seen, LIMITS)
     assert not verdict.healthy
     assert wanted <= codes(verdict)
     assert {g.name for g in verdict.groups if g.writes_possible} == writable
     answering = {m.ordinal for m in seen.members if m.raft}
-    assert {r.ordinal for r in verdict.restarts if r.ok} & answering == spare
+    assert {r.ordinal for r in verdict.restart_safety if r.is_safe} & answering == spare
 
 
 def test_a_dead_leader_is_no_leader_although_two_members_name_it() -> None:
-    verdict = cluster_verdict.judge(recorded("leader-dead-3s"), LIMITS)
+    verdict = cluster_verdict.evaluate_health(recorded("leader-dead-3s"), LIMITS)
     assert {r.group for r in verdict.reasons if r.code == "no_leader"} == {"data_0", "metadata_0", "offset_0"}
     assert all(mentions(r.message, r.group, [1]) for r in verdict.reasons if r.code == "no_leader")
 
 
 def test_only_the_groups_of_a_stopped_leader_are_without_one() -> None:
-    verdict = cluster_verdict.judge(recorded("leader-stopped-3s-leaders-split"), LIMITS)
+    verdict = cluster_verdict.evaluate_health(recorded("leader-stopped-3s-leaders-split"), LIMITS)
     assert {r.group for r in verdict.reasons if r.code == "no_leader"} == {"metadata_0", "offset_0"}
 
 
 def test_a_half_joined_member_is_named_with_its_group() -> None:
-    verdict = cluster_verdict.judge(recorded("half-joined"), LIMITS)
+    verdict = cluster_verdict.evaluate_health(recorded("half-joined"), LIMITS)
     assert {(r.member, r.group) for r in verdict.reasons if r.code == "not_voter"} == {(2, "metadata_0")}
 
 
@@ -305,31 +310,33 @@ FINDINGS = [
 
 @pytest.mark.parametrize("changed, wanted", [c[1:] for c in FINDINGS], ids=[c[0] for c in FINDINGS])
 def test_one_fault_has_its_own_code(changed: dict[str, t.Any], wanted: set[str]) -> None:
-    found = codes(cluster_verdict.judge(three(**changed), LIMITS))
+    found = codes(cluster_verdict.evaluate_health(three(**changed), LIMITS))
     assert found == wanted if not wanted else wanted <= found
 
 
 def test_a_restart_is_judged_without_the_member_itself() -> None:
-    verdict = cluster_verdict.judge(
+    verdict = cluster_verdict.evaluate_health(
         three(m3={"applied": 0, "last_log": 0}, m1={"last_log": 9000, "applied": 9000}, m2={"applied": 9000}),
         LIMITS,
     )
-    assert [r.ordinal for r in verdict.restarts if r.ok] == [3]
+    assert [r.ordinal for r in verdict.restart_safety if r.is_safe] == [3]
 
 
 def test_a_member_that_calls_itself_unfit_is_not_counted_though_kubernetes_still_says_ready() -> None:
     members = list(three().members)
     members[2] = dataclasses.replace(members[2], ready=ProbeResult(False, "storage_error", "says so itself"))
-    verdict = cluster_verdict.judge(observation(members), LIMITS)
-    assert [r.ordinal for r in verdict.restarts if r.ok] == [3] and codes(verdict) == {"storage_error"}
+    verdict = cluster_verdict.evaluate_health(observation(members), LIMITS)
+    assert [r.ordinal for r in verdict.restart_safety if r.is_safe] == [3] and codes(verdict) == {
+        "storage_error"
+    }
 
 
 def test_no_set_is_not_healthy() -> None:
-    verdict = cluster_verdict.judge(Observation(0.0, 1, 1, None, ()), LIMITS)
+    verdict = cluster_verdict.evaluate_health(Observation(0.0, 1, 1, None, ()), LIMITS)
     assert not verdict.healthy and codes(verdict) == {"set_missing"}
 
 
-def told(verdict: Verdict) -> dict[str, str]:
+def told(verdict: Health) -> dict[str, str]:
     """The concerns about raft, by code."""
     return {r.code: r.message for r in verdict.concerns}
 
@@ -376,12 +383,12 @@ APART = [
 def test_leaders_apart_are_a_concern_until_they_stand_in_the_way(
     seen: Observation, concern: bool, reason: bool
 ) -> None:
-    verdict = cluster_verdict.judge(seen, LIMITS)
+    verdict = cluster_verdict.evaluate_health(seen, LIMITS)
     assert ("leaders_apart" in told(verdict), "join_blocked" in codes(verdict)) == (concern, reason)
 
 
 def test_leaders_apart_say_who_leads_what_and_what_it_forbids() -> None:
-    verdict = cluster_verdict.judge(recorded("whole-leaders-split"), LIMITS)
+    verdict = cluster_verdict.evaluate_health(recorded("whole-leaders-split"), LIMITS)
     assert verdict.healthy and told(verdict).keys() == {"leaders_apart"}
     assert re.search(r"metadata_0, offset_0\D+2\b.*data_0\D+3\b", told(verdict)["leaders_apart"])
 
@@ -409,16 +416,16 @@ UNSEEN = [
 def test_what_a_snapshot_does_not_carry_is_told_where_one_may_have_been_taken(
     carry: str, seen: Observation, wanted: bool
 ) -> None:
-    seen = dataclasses.replace(seen, snapshots=RaftSnapshotBehavior(carry, 1000))
-    verdict = cluster_verdict.judge(seen, Limits(proof=False))
+    seen = dataclasses.replace(seen, snapshot_behavior=RaftSnapshotBehavior(carry, 1000))
+    verdict = cluster_verdict.evaluate_health(seen, HealthLimits(require_verified_content=False))
     text = told(verdict).get("content_unknown", "")
-    assert mentions(text, 1000, *cluster_content.FAULTS[carry]) if wanted else not text
+    assert mentions(text, 1000, *cluster_content.SNAPSHOT_DEFECT_DESCRIPTIONS[carry]) if wanted else not text
     assert verdict.healthy == (SILENT not in {m.raft_error for m in seen.members})
 
 
 def test_it_is_one_line_and_the_last() -> None:
     seen = dataclasses.replace(
-        three_groups(1, 2), snapshots=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), budgets=()
+        three_groups(1, 2), snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), pdbs=()
     )
     members = tuple(
         dataclasses.replace(
@@ -427,9 +434,9 @@ def test_it_is_one_line_and_the_last() -> None:
         for m in seen.members
     )
     seen = dataclasses.replace(seen, members=members)
-    verdict = cluster_verdict.judge(seen, LIMITS)
+    verdict = cluster_verdict.evaluate_health(seen, LIMITS)
     assert [r.code for r in verdict.concerns] == ["budget_missing", "leaders_apart", "content_unknown"]
-    assert report.screen(seen, verdict)[-1]["text"].startswith("content_unknown: ")
+    assert report.build_status_screen(seen, verdict)[-1]["text"].startswith("content_unknown: ")
 
 
 WINDOWS = [
@@ -445,7 +452,7 @@ WINDOWS = [
 def test_a_plan_says_how_fast_may_be_written(
     snapshots: RaftSnapshotBehavior, away: int, rate: int | None
 ) -> None:
-    said = cluster_content.window(snapshots, away)
+    said = cluster_content.format_log_window_warning(snapshots, away)
     assert bool(said) == (rate is not None) and (
         not said or mentions(said[0], rate, snapshots.lag_threshold_entries)
     )
@@ -476,8 +483,8 @@ def test_adding_faults_or_removing_knowledge_never_makes_it_healthy_nor_frees_a_
         members[i - 1] = dataclasses.replace(
             members[i - 1], raft=worse, raft_error=SILENT if worse is None else ProbeResult(None)
         )
-        verdict = cluster_verdict.judge(observation(members), LIMITS)
+        verdict = cluster_verdict.evaluate_health(observation(members), LIMITS)
         assert not verdict.healthy
-        now = sum(r.ok for r in verdict.restarts)
+        now = sum(r.is_safe for r in verdict.restart_safety)
         assert now <= free
         free = now

@@ -175,21 +175,21 @@ TROUBLE: list[tuple[str, dict[str, t.Any], str, str]] = [
 
 @pytest.mark.parametrize("found, code, words", [c[1:] for c in TROUBLE], ids=[c[0] for c in TROUBLE])
 def test_trouble(found: dict[str, t.Any], code: str, words: str) -> None:
-    view = views.pod_view(found, NAME)
-    assert view.trouble == code and words in view.message and view.image == "pc:1"
+    view = views.parse_pod(found, NAME)
+    assert view.problem_code == code and words in view.message and view.image == "pc:1"
 
 
 def test_that_a_member_is_not_ready_is_not_said_twice() -> None:
     itself = kept("Ready", f"containers with unready status: [{NAME}]")
-    assert views.pod_view(pod("Running", "False", {"running": {}}, conditions=[itself]), NAME).message == ""
+    assert views.parse_pod(pod("Running", "False", {"running": {}}, conditions=[itself]), NAME).message == ""
 
 
 def test_a_member_in_a_container_of_another_name_is_seen_to_run() -> None:
     found = pod()
     found["spec"]["containers"] = [{"name": "meta", "image": "pc:1"}]
     found["status"]["containerStatuses"][0]["name"] = "meta"
-    view = views.pod_view(found, NAME)
-    assert (view.started, view.restarts, view.image) == (True, 2, "pc:1")
+    view = views.parse_pod(found, NAME)
+    assert (view.container_running, view.restart_count, view.image) == (True, 2, "pc:1")
 
 
 LIVENESS = {"livenessProbe": {"initialDelaySeconds": 30, "periodSeconds": 10, "failureThreshold": 3}}
@@ -207,7 +207,7 @@ def test_how_long_a_container_may_take_to_start(probes: dict[str, t.Any], passed
     found = pod()
     found["spec"]["containers"][1] |= probes
     found["status"]["containerStatuses"][0]["started"] = passed
-    assert views.pod_view(found, NAME).grace == seconds
+    assert views.parse_pod(found, NAME).startup_grace_seconds == seconds
 
 
 EACH_SECOND = {"startupProbe": {"periodSeconds": 1}, "readinessProbe": {"periodSeconds": 1}}
@@ -230,20 +230,29 @@ def test_how_long_a_container_took_to_be_ready(
     found["status"]["conditions"] = [
         {"type": "Ready", "status": ready, "lastTransitionTime": "2026-12-21T13:03:45Z"}
     ]
-    assert views.pod_view(found, NAME).ready_after == seconds
+    assert views.parse_pod(found, NAME).seconds_to_ready == seconds
 
 
 def test_absent_fields_are_no_knowledge_and_no_error() -> None:
     bare = {"metadata": {"name": "p", "uid": "u"}, "spec": {"containers": [{"name": "x", "image": "y"}]}}
-    view = views.pod_view(bare, NAME)
-    assert (view.phase, view.ready, view.started, view.restarts) == ("Unknown", False, False, 0)
+    view = views.parse_pod(bare, NAME)
+    assert (view.phase, view.ready, view.container_running, view.restart_count) == (
+        "Unknown",
+        False,
+        False,
+        0,
+    )
 
 
 def test_a_set_that_its_controller_has_not_seen_is_not_observed() -> None:
     fresh = {**CONTRACT_SET, "metadata": {**CONTRACT_SET["metadata"], "uid": "u", "generation": 2}}
-    assert not views.set_view({**fresh, "status": {"observedGeneration": 1}}, PROFILES["contract"]).observed
-    assert not views.set_view(fresh, PROFILES["contract"]).observed
-    assert views.set_view({**fresh, "status": {"observedGeneration": 2}}, PROFILES["contract"]).observed
+    assert not views.parse_statefulset(
+        {**fresh, "status": {"observedGeneration": 1}}, PROFILES["contract"]
+    ).generation_observed
+    assert not views.parse_statefulset(fresh, PROFILES["contract"]).generation_observed
+    assert views.parse_statefulset(
+        {**fresh, "status": {"observedGeneration": 2}}, PROFILES["contract"]
+    ).generation_observed
 
 
 def event(reason: str, at: str, message: str = "", about: str = "pc-0") -> dict[str, t.Any]:
@@ -277,7 +286,7 @@ def test_the_controllers_last_word_on_making_a_pod_counts(events: list[dict[str,
 
 
 def test_only_the_last_minutes_warnings_about_the_members_are_kept_oldest_first() -> None:
-    now = views.seconds("2026-01-01T01:00:00Z")
+    now = views.parse_timestamp("2026-01-01T01:00:00Z")
     assert now is not None
     given = [
         event("Late", "2026-01-01T00:59:00Z"),
@@ -285,7 +294,7 @@ def test_only_the_last_minutes_warnings_about_the_members_are_kept_oldest_first(
         event("Old", "2026-01-01T00:10:00Z"),
         event("Foreign", "2026-01-01T00:59:00Z", about="other"),
     ]
-    assert [e.reason for e in views.events(given, {"pc-0"}, now)] == ["Early", "Late"]
+    assert [e.reason for e in views.parse_recent_events(given, {"pc-0"}, now)] == ["Early", "Late"]
 
 
 def test_a_node_that_says_nothing_of_itself_is_not_ready() -> None:
@@ -294,13 +303,13 @@ def test_a_node_that_says_nothing_of_itself_is_not_ready() -> None:
             "conditions": [{"type": "Ready", "status": "True"}, {"type": "DiskPressure", "status": "True"}]
         }
     }
-    assert views.node_view("n", None).ready is False
-    assert views.node_view("n", {}).ready is False
+    assert views.parse_node("n", None).ready is False
+    assert views.parse_node("n", {}).ready is False
     assert (
-        views.node_view("n", {"status": {"conditions": [{"type": "Ready", "status": "Unknown"}]}}).ready
+        views.parse_node("n", {"status": {"conditions": [{"type": "Ready", "status": "Unknown"}]}}).ready
         is False
     )
-    assert views.node_view("n", pressed).pressures == ("DiskPressure",)
+    assert views.parse_node("n", pressed).pressure_conditions == ("DiskPressure",)
 
 
 SELECTORS: list[tuple[dict[str, t.Any] | None, bool]] = [
@@ -326,7 +335,7 @@ SELECTORS: list[tuple[dict[str, t.Any] | None, bool]] = [
 @pytest.mark.parametrize("selector, covers", SELECTORS)
 def test_a_budget_covers_what_its_selector_takes_in(selector: dict[str, t.Any] | None, covers: bool) -> None:
     budget = {"metadata": {"name": "b"}, "spec": {"selector": selector}, "status": {"disruptionsAllowed": 1}}
-    assert bool(views.budgets([budget], {"app": "robustmq"})) is covers
+    assert bool(views.parse_matching_pdbs([budget], {"app": "robustmq"})) is covers
 
 
 def test_a_pod_that_mounts_a_members_claim_is_an_intruder_until_it_has_ended() -> None:
@@ -339,9 +348,9 @@ def test_a_pod_that_mounts_a_members_claim_is_an_intruder_until_it_has_ended() -
         }
 
     pods = [mounting("pc-1", "Running", "set"), mounting("copy", "Pending"), mounting("done", "Succeeded")]
-    mounts = views.mounts(pods, {"metadata": {"name": "pc", "uid": "set"}})
-    assert views.intruders(mounts["data-pc-1"], 1) == ("copy",)
-    assert views.intruders(mounts["data-pc-1"], 0) == ("pc-1", "copy"), "another member is one too"
+    mounts = views.find_pvc_mounts(pods, {"metadata": {"name": "pc", "uid": "set"}})
+    assert views.list_foreign_writers(mounts["data-pc-1"], 1) == ("copy",)
+    assert views.list_foreign_writers(mounts["data-pc-1"], 0) == ("pc-1", "copy"), "another member is one too"
 
 
 @pytest.mark.parametrize(
@@ -360,5 +369,5 @@ def test_a_pod_that_only_reads_a_members_claim_harms_nobody(
     containers = [{"volumeMounts": [{"name": "v", **mount} for mount in each]} for each in mounts]
     volumes = [{"name": "v", "persistentVolumeClaim": {"claimName": "data-pc-1", **volume}}]
     pod = {"metadata": {"name": "k8up"}, "spec": {"volumes": volumes, "containers": containers}}
-    found = views.mounts([pod], None)["data-pc-1"]
-    assert found[0].pod == "k8up" and bool(views.intruders(found, 1)) is writes
+    found = views.find_pvc_mounts([pod], None)["data-pc-1"]
+    assert found[0].pod == "k8up" and bool(views.list_foreign_writers(found, 1)) is writes

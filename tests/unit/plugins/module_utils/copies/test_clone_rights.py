@@ -10,9 +10,11 @@ from types import SimpleNamespace
 
 import pytest
 import yaml
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names, verdict
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import HELD
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.places import OUT_OF_SERVICE
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation, names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PHASE_HELD
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.scheduling import (
+    OUT_OF_SERVICE_TAINT,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import Mover
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.snapshot_clone import (
     VolumeCopier,
@@ -113,8 +115,8 @@ def granted(file: str, *roles: str) -> set[Right]:
 def copying() -> tuple[Recorded, VolumeCopier, State]:
     """An API server with a cluster, who copies its volumes, and a look at it."""
     seen = hollow().look()
-    look = State(seen, verdict.judge(seen, LIMITS), None)
-    volumes = [m.claim.volume for m in seen.members if m.claim]
+    look = State(seen, evaluation.evaluate_health(seen, LIMITS), None)
+    volumes = [m.pvc.volume for m in seen.members if m.pvc]
     template = {"metadata": {}, "spec": {"containers": [{"name": "placement-center", "image": "pc:1"}]}}
     claims = [{"metadata": {"name": "data"}, "spec": {"resources": {"requests": {"storage": "1Gi"}}}}]
     meta = {"name": "pc", "namespace": "n", "uid": "s", "resourceVersion": "1"}
@@ -132,7 +134,7 @@ def copying() -> tuple[Recorded, VolumeCopier, State]:
         namespace="n",
         name="pc",
         profile=PROFILES["v0_4"],
-        raft=lambda _pod: (seen.members[2].raft, ProbeResult(True)),
+        read_raft_status=lambda _pod: (seen.members[2].raft, ProbeResult(True)),
     )
     mover = Mover("n", {}, {}, {})
     copier = VolumeCopier(t.cast(t.Any, kube), t.cast(t.Any, observer), "", print, Waiter(1.0), mover)
@@ -142,7 +144,7 @@ def copying() -> tuple[Recorded, VolumeCopier, State]:
 def test_a_copy_uses_what_its_roles_grant_and_all_of_it() -> None:
     kube, copier, look = copying()
     members = look.seen.members
-    note = names.ReplacementNote(1, "c", (), HELD, by_copy=True)
+    note = names.ReplacementRecord(1, "c", (), PHASE_HELD, by_copy=True)
 
     assert copier.rehearse(look, members[1]) == []
     seed = copier.make(members[2], look, note)
@@ -164,7 +166,7 @@ NODES: list[tuple[str, Object, list[str]]] = [
     ("nobody reaches it", {"status": {"conditions": AWAY}, "spec": {}}, ["node_not_ready"]),
     (
         "a person says that nothing runs there",
-        {"status": {"conditions": AWAY}, "spec": {"taints": [{"key": OUT_OF_SERVICE}]}},
+        {"status": {"conditions": AWAY}, "spec": {"taints": [{"key": OUT_OF_SERVICE_TAINT}]}},
         [],
     ),
 ]

@@ -10,13 +10,13 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
-    verdict as cluster_verdict,
+    evaluation as cluster_verdict,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
+    Health,
     Member,
     Observation,
     Reason,
-    Verdict,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import commit_index
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
@@ -37,17 +37,17 @@ Views = dict[str, dict[str, t.Any]]
 VOTERS = (frozenset({1, 2, 3}),)
 
 
-def look(**changed: t.Any) -> tuple[Observation, Verdict]:
+def look(**changed: t.Any) -> tuple[Observation, Health]:
     seen = three(**changed)
-    return seen, cluster_verdict.judge(seen, LIMITS)
+    return seen, cluster_verdict.evaluate_health(seen, LIMITS)
 
 
-def groups(*leaders: int) -> tuple[Observation, Verdict]:
+def groups(*leaders: int) -> tuple[Observation, Health]:
     """Three members of as many groups as leaders are named."""
     seen = observation(
         member(i, {f"g{n}": view(i, leader) for n, leader in enumerate(leaders)}) for i in (1, 2, 3)
     )
-    return seen, cluster_verdict.judge(seen, LIMITS)
+    return seen, cluster_verdict.evaluate_health(seen, LIMITS)
 
 
 def chosen(found: Member | Reason) -> int | str:
@@ -59,7 +59,7 @@ def chosen(found: Member | Reason) -> int | str:
 
 @pytest.mark.parametrize("name", WHOLE)
 def test_nothing_speaks_against_a_copy_of_a_whole_cluster(name: str) -> None:
-    assert commit_index.blockers(cluster_verdict.judge(recorded(name), LIMITS)) == ()
+    assert commit_index.blockers(cluster_verdict.evaluate_health(recorded(name), LIMITS)) == ()
 
 
 BARS = {
@@ -78,7 +78,7 @@ BARS = {
 
 @pytest.mark.parametrize("name", [c[0] for c in BROKEN])
 def test_what_bars_a_copy_of_a_broken_cluster(name: str) -> None:
-    found = {r.code for r in commit_index.blockers(cluster_verdict.judge(recorded(name), LIMITS))}
+    found = {r.code for r in commit_index.blockers(cluster_verdict.evaluate_health(recorded(name), LIMITS))}
     barring = {code for code, rule in RULES.items() if rule.blocks_backup}
     assert BARS[name] <= found <= barring and bool(found) == bool(BARS[name]), found
 
@@ -112,8 +112,10 @@ HOLLOW: list[tuple[str, dict[int, RecordComparison], int | str, list[int | str]]
 def test_no_copy_is_made_of_a_member_that_may_lack_records(
     found: dict[int, RecordComparison], wanted: int | str, asked: list[int | str]
 ) -> None:
-    seen = replace(three(), snapshots=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), content=found)
-    verdict = cluster_verdict.judge(seen, LIMITS)
+    seen = replace(
+        three(), snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), content_comparisons=found
+    )
+    verdict = cluster_verdict.evaluate_health(seen, LIMITS)
     assert chosen(commit_index.voter(seen, verdict, LIMITS)) == wanted
     assert [chosen(commit_index.voter(seen, verdict, LIMITS, ordinal)) for ordinal in (1, 2, 3)] == asked
 
@@ -155,10 +157,10 @@ def test_nothing_is_copied_of_a_claim_that_somebody_has_deleted(
     whole = three()
     members = []
     for m in whole.members:
-        claim = m.claim and replace(m.claim, terminating=m.ordinal in going)
-        members.append(replace(m, claim=claim))
+        claim = m.pvc and replace(m.pvc, terminating=m.ordinal in going)
+        members.append(replace(m, pvc=claim))
     seen = replace(whole, members=tuple(members))
-    verdict = cluster_verdict.judge(seen, LIMITS)
+    verdict = cluster_verdict.evaluate_health(seen, LIMITS)
     assert chosen(commit_index.voter(seen, verdict, LIMITS)) == wanted
     assert chosen(commit_index.voter(seen, verdict, LIMITS, 3)) == "voter_not_fit"
     assert chosen(commit_index.voter(seen, verdict, LIMITS, 1)) == asked
@@ -193,7 +195,7 @@ CLAIMS: list[tuple[str, dict[str, t.Any]]] = [
 def test_a_member_without_a_volume_of_its_own_cannot_be_copied(changed: dict[str, t.Any]) -> None:
     seen = three()
     seen = replace(seen, members=(*seen.members[:2], replace(seen.members[2], **changed)))
-    assert chosen(commit_index.voter(seen, cluster_verdict.judge(seen, LIMITS), LIMITS)) == 2
+    assert chosen(commit_index.voter(seen, cluster_verdict.evaluate_health(seen, LIMITS), LIMITS)) == 2
 
 
 def test_a_member_that_stops_is_not_copied() -> None:
@@ -203,7 +205,7 @@ def test_a_member_that_stops_is_not_copied() -> None:
     seen = replace(
         seen, members=(*seen.members[:2], replace(going, pod=replace(going.pod, terminating=True)))
     )
-    assert chosen(commit_index.voter(seen, cluster_verdict.judge(seen, LIMITS), LIMITS)) == 2
+    assert chosen(commit_index.voter(seen, cluster_verdict.evaluate_health(seen, LIMITS), LIMITS)) == 2
 
 
 VIEWS = st.fixed_dictionaries(
@@ -233,7 +235,7 @@ def test_no_learner_and_no_lagging_voter_is_ever_chosen(
     if isinstance(found, Reason):
         return
     assert wanted in (None, found.ordinal)
-    lead = cluster_verdict.heads(seen, verdict)["g"]
+    lead = cluster_verdict.get_leader_views(seen, verdict)["g"]
     mine = (found.raft or {})["g"]
     assert mine.state in ("Leader", "Follower") and found.id in lead.voters[-1] and mine.running
     assert (mine.leader, mine.term) == (lead.id, lead.term)
@@ -322,7 +324,7 @@ def test_two_looks_make_a_bracket_only_if_leader_term_and_voters_agree(one: View
         return {name: (v.id, v.term, v.voters) for name, v in views.items()}
 
     if not commit_index.moved(before, after):
-        a, b = told(cluster_verdict.heads(*before)), told(cluster_verdict.heads(*after))
+        a, b = told(cluster_verdict.get_leader_views(*before)), told(cluster_verdict.get_leader_views(*after))
         assert all(b.get(name) == facts for name, facts in a.items())
         assert not commit_index.blockers(after[1])
 

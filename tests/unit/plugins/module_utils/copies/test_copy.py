@@ -14,8 +14,8 @@ from dataclasses import replace
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
-    INDEX,
-    data_template,
+    POD_INDEX_LABEL,
+    find_data_pvc_template,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import (
     commit_index as backup_fence,
@@ -128,7 +128,7 @@ def test_nothing_probes_it_and_it_stops_at_once() -> None:
 def test_it_is_that_member_on_another_claim() -> None:
     made = opened(DRESSED)
     spec, was = made["spec"], CONTRACT_SET["spec"]["template"]["spec"]
-    assert spec["hostname"] == "placement-center-2" and made["metadata"]["labels"][INDEX] == "2"
+    assert spec["hostname"] == "placement-center-2" and made["metadata"]["labels"][POD_INDEX_LABEL] == "2"
     assert {"name": "data", "persistentVolumeClaim": {"claimName": "pc-b-proof"}} in spec["volumes"]
     assert [
         v["persistentVolumeClaim"]["claimName"] for v in spec["volumes"] if "persistentVolumeClaim" in v
@@ -157,7 +157,7 @@ def test_the_set_that_it_is_made_of_is_not_touched() -> None:
 def test_the_template_that_holds_the_data(names: list[str], wanted: str) -> None:
     sts = live()
     sts["spec"]["volumeClaimTemplates"] = [{"metadata": {"name": name}} for name in names]
-    assert data_template(sts) == wanted
+    assert find_data_pvc_template(sts) == wanted
 
 
 # What the server finds

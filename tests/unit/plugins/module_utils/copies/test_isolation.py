@@ -72,7 +72,7 @@ def opened(api: Api, groups: Object) -> t.Any:
         namespace="n",
         name="placement-center",
         profile=PROFILES["contract"],
-        raft=lambda _pod: (said, ProbeResult(True)),
+        read_raft_status=lambda _pod: (said, ProbeResult(True)),
     )
     opener = Opener(t.cast(t.Any, observer), {}, Waiter(1.0))
     return opener.open(CONTRACT_SET, 0, "claim", "open", groups)

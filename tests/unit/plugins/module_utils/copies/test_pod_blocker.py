@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import SEED
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import SEED_LABEL
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import pod_blocker
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 
@@ -21,7 +21,9 @@ def held() -> tuple[Recorded, pod_blocker.Holder]:
     kube, copier, _look = copying()
     kube.live["StatefulSet", "pc"]["status"] = {"observedGeneration": 1, "updateRevision": "r"}
     spec = {"containers": [{"name": "hold", "image": "pc:1"}]}
-    kube.create({"kind": "Pod", "metadata": {"name": "pc-seed-hold", "labels": {SEED: "pc"}}, "spec": spec})
+    kube.create(
+        {"kind": "Pod", "metadata": {"name": "pc-seed-hold", "labels": {SEED_LABEL: "pc"}}, "spec": spec}
+    )
     return kube, pod_blocker.Holder(t.cast(t.Any, kube), copier.observer, 1, 1.0)
 
 

@@ -59,7 +59,7 @@ def test_a_short_copy_is_made_once_more(
     observer = SimpleNamespace(name="pc", profile=SimpleNamespace(unwritten_seconds=unwritten))
     nothing = t.cast(t.Any, None)
     copier = Copier(nothing, t.cast(t.Any, observer), "", lambda _line: None, Waiter(1.0), nothing)
-    note = names.ReplacementNote(1)
+    note = names.ReplacementRecord(1)
     if reason:
         with pytest.raises(Refused) as told:
             copier.make(nothing, nothing, note)

@@ -193,7 +193,7 @@ def test_the_name_of_a_copy_tells_nothing_without_the_secret_of_the_tokens(passw
     one, two = (admin.Login("ops", password, JWT + more) for more in ("", "."))
     names = [admin.copy_name(cluster("v0_4"), login) for login in (one, two)]
     assert names[0] != names[1] and all(
-        cluster_names.is_admin_copy(name, "placement-center") for name in names
+        cluster_names.is_admin_secret_copy(name, "placement-center") for name in names
     )
     assert admin.copy_name(cluster("v0_4"), one) == names[0]
     assert len(password) < 4 or password not in repr(one)
@@ -216,7 +216,7 @@ def params(**statefulset: t.Any) -> dict[str, t.Any]:
 def test_a_new_cluster_gets_the_copy_and_a_template_that_names_it() -> None:
     made = apply.wanted(cluster("v0_4"), params(), facts(secret(**GOOD)))
     (copy,) = (o for o in made if o["kind"] == "Secret")
-    assert copy["immutable"] is True and cluster_names.is_admin_copy(
+    assert copy["immutable"] is True and cluster_names.is_admin_secret_copy(
         copy["metadata"]["name"], "placement-center"
     )
     (members,) = (o for o in made if o["kind"] == "StatefulSet")

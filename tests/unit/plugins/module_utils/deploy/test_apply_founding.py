@@ -7,7 +7,9 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import CLAIMS
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
+    PVC_RECORD_ANNOTATION,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import founding, plan, settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
@@ -24,7 +26,7 @@ CLAIMS_THERE = [f"data-placement-center-{ordinal}" for ordinal in range(3)]
         ({"status": {"readyReplicas": 1}}, CLAIMS_THERE[:1], False),
         ({"status": {}}, CLAIMS_THERE[:2], False),
         ({"status": {}}, [CLAIMS_THERE[0], CLAIMS_THERE[2]], False),
-        ({"metadata": {"annotations": {CLAIMS: "{}"}}}, CLAIMS_THERE[:1], False),
+        ({"metadata": {"annotations": {PVC_RECORD_ANNOTATION: "{}"}}}, CLAIMS_THERE[:1], False),
         (None, [], False),
     ],
 )

@@ -8,14 +8,14 @@ import dataclasses
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import verdict
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Member,
     Observation,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
-    BOOTSTRAP,
-    bootstrap_target,
+    BOOTSTRAP_ANNOTATION,
+    get_bootstrap_replicas,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
     bootstrap,
@@ -40,7 +40,7 @@ WHOLE = recorded("whole").members
 
 def decide(*members: Member, target: int = 3) -> bootstrap.Action:
     seen: Observation = observation(members)
-    return bootstrap.decide(seen, verdict.judge(seen, LIMITS), target)
+    return bootstrap.decide(seen, evaluation.evaluate_health(seen, LIMITS), target)
 
 
 def changed(original: Member, groups: t.Container[str] = (), **fields: t.Any) -> Member:
@@ -115,7 +115,9 @@ def test_no_member_starts_that_could_not_join() -> None:
 def test_a_join_that_was_interrupted_before_the_member_had_data_is_blocked() -> None:
     joining = changed(ALONE, ["metadata_0"], voters=(frozenset({1}), frozenset({1, 2})))
     starting = member(2, None, ready=False)
-    crashing = dataclasses.replace(starting, pod=dataclasses.replace(starting.pod, trouble="pod_crashing"))
+    crashing = dataclasses.replace(
+        starting, pod=dataclasses.replace(starting.pod, problem_code="pod_crashing")
+    )
     action = decide(joining, crashing)
     assert isinstance(action, Wait) and action.blocked and action.reason.code == "join_blocked"
     assert not decide(joining, starting).blocked
@@ -125,8 +127,8 @@ def test_a_join_that_was_interrupted_before_the_member_had_data_is_blocked() -> 
 def test_the_final_statefulset_is_the_one_without_a_bootstrap() -> None:
     final = manifests.stateful_set(cluster("v0_4"), DEFAULTS, "c", {})
     first = bootstrap.starting(final, None)
-    assert (first["spec"]["replicas"], bootstrap_target(first)) == (1, 3)
-    assert bootstrap.finished(first) == final and BOOTSTRAP not in final["metadata"]["annotations"]
+    assert (first["spec"]["replicas"], get_bootstrap_replicas(first)) == (1, 3)
+    assert bootstrap.finished(first) == final and BOOTSTRAP_ANNOTATION not in final["metadata"]["annotations"]
 
     assert bootstrap.starting(final, final)["spec"]["replicas"] == 1
     first["spec"]["replicas"] = 2

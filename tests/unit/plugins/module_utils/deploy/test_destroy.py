@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import GUARD
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import GUARD_FINALIZER
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.claims import delete_claim
 
@@ -42,7 +42,7 @@ def claim(uid: str = "u", version: str = "1") -> Object:
             "namespace": "n",
             "uid": uid,
             "resourceVersion": version,
-            "finalizers": [GUARD],
+            "finalizers": [GUARD_FINALIZER],
         }
     }
 

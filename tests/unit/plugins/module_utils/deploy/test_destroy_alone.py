@@ -114,11 +114,11 @@ class Copied(Cluster):
         super().__init__()
         self.forbidden = forbidden
         for kind, name in self.COPIES:
-            meta = {"name": name, "namespace": "n", "uid": name, "labels": {names.SEED: "pc"}}
+            meta = {"name": name, "namespace": "n", "uid": name, "labels": {names.SEED_LABEL: "pc"}}
             self.live[kind, name] = {"metadata": meta, "spec": {}}
 
     def list_objects(self, kind: str, *where: str, **how: str) -> ObjectList:
-        if f"{names.SEED}=pc" not in where:
+        if f"{names.SEED_LABEL}=pc" not in where:
             return super().list_objects(kind, *where, **how)
         return ObjectList([each for (other, _name), each in self.live.items() if other == kind], "1")
 

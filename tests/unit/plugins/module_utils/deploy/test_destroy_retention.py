@@ -145,7 +145,7 @@ GOING = {"deletionTimestamp": "2026-12-21T10:00:00Z"}
         (GOING, "stays", False),
         (GOING, "gone", False),
         (GOING, "", False),
-        ({**GOING, "finalizers": [names.GUARD]}, "goes", False),
+        ({**GOING, "finalizers": [names.GUARD_FINALIZER]}, "goes", False),
         ({**GOING, "finalizers": ["kubernetes.io/pvc-protection"]}, "goes", True),
     ],
 )
@@ -162,7 +162,7 @@ class Left:
 
     def __init__(self, claim: str, given_up: str) -> None:
         ref = {"namespace": "n", "name": NAMES[0], "uid": claim}
-        notes = {names.GIVEN_UP: given_up} if given_up else {}
+        notes = {names.RETIRED_VOLUME_ANNOTATION: given_up} if given_up else {}
         meta = {"name": "v", "resourceVersion": "7", "annotations": notes}
         self.volume: Object = {"metadata": meta, "spec": {"claimRef": ref}}
 
@@ -177,4 +177,4 @@ class Left:
 def test_a_volume_is_given_up_with_the_claim_that_it_had_last(before: str, marked: list[str]) -> None:
     kube = Left("new", before)
     assert destroy.give_up(t.cast(t.Any, kube), "n", {"v": NAMES[0]}, False) == marked
-    assert kube.volume["metadata"]["annotations"] == {names.GIVEN_UP: "new"}
+    assert kube.volume["metadata"]["annotations"] == {names.RETIRED_VOLUME_ANNOTATION: "new"}

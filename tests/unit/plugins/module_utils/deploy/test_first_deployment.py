@@ -7,7 +7,10 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import AUTO, FIRST_POD
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
+    AUTO_PROFILE,
+    FIRST_POD_ANNOTATION,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
     bootstrap,
     broker_access,
@@ -51,7 +54,7 @@ DIGEST = "@sha256:" + "a" * 64
 )
 def test_the_image_selects_the_profile(image: str, expected: str) -> None:
     try:
-        assert founding.desired_profile(None, AUTO, image).name == expected
+        assert founding.desired_profile(None, AUTO_PROFILE, image).name == expected
     except Refused as refused:
         assert refused.reason == expected and "pc_profile" in refused.hint
     assert founding.desired_profile(None, "v0_1", image).name == "v0_1"
@@ -70,7 +73,7 @@ def test_a_statefulset_keeps_its_profile_unless_the_image_is_of_another_server(
     profile: str, current: str, named: str, expected: str
 ) -> None:
     live = manifests.stateful_set(cluster(profile), {**DEFAULTS, "image": current}, "c", {})
-    assert founding.desired_profile(live, AUTO, named).name == expected
+    assert founding.desired_profile(live, AUTO_PROFILE, named).name == expected
 
 
 def pvc(annotations: t.Any = None, **spec: t.Any) -> t.Any:
@@ -104,8 +107,8 @@ VOLUMES = {
     "the image lacks the binary": (pvc(), [ended("StartError")], True),
     "no node": (pvc(), [pod(node="", state={})], True),
     "no volume": (pvc(volumeName=""), [], True),
-    "a later pod that was recorded": (pvc({FIRST_POD: "p"}), [pod("10:00")], True),
-    "a later pod": (pvc({FIRST_POD: "other"}), [pod("10:00")], False),
+    "a later pod that was recorded": (pvc({FIRST_POD_ANNOTATION: "p"}), [pod("10:00")], True),
+    "a later pod": (pvc({FIRST_POD_ANNOTATION: "other"}), [pod("10:00")], False),
     "no pod": (pvc(), [], False),
     "crashed": (pvc(), [ended("Error")], False),
     "running": (pvc(), [pod(state={"running": {}})], False),

@@ -9,7 +9,9 @@ import dataclasses
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.members import orphans
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.members import (
+    find_orphaned_pods,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import founding, settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import Facts, Step
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
@@ -45,7 +47,7 @@ def pod(name: str, claim: str = "", revision: str = "r1", **meta: t.Any) -> Obje
     ],
 )
 def test_an_orphan_has_a_members_name_and_claim_and_no_controller(found: Object, ordinals: list[int]) -> None:
-    assert list(orphans([found], NAME)) == ordinals
+    assert list(find_orphaned_pods([found], NAME)) == ordinals
 
 
 def with_env(value: str) -> Object:

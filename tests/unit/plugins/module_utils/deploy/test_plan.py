@@ -9,7 +9,9 @@ import dataclasses
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PROFILE
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
+    PROFILE_ANNOTATION,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import plan, settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import Facts, Step
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
@@ -34,7 +36,10 @@ def set_with(**spec: t.Any) -> dict[str, t.Any]:
 
 
 def of_profile(name: str) -> dict[str, t.Any]:
-    return {**CONTRACT_SET, "metadata": {**CONTRACT_SET["metadata"], "annotations": {PROFILE: name}}}
+    return {
+        **CONTRACT_SET,
+        "metadata": {**CONTRACT_SET["metadata"], "annotations": {PROFILE_ANNOTATION: name}},
+    }
 
 
 def claims_of(size: str, kind: str = "ssd") -> list[dict[str, t.Any]]:

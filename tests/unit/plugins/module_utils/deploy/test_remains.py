@@ -38,9 +38,9 @@ WAITS = {"uid": None}
         ([volume("new", 0, at=2), volume("old", 0, at=1)], {"data-pc-0": Left("new")}),
         ([volume("a", 0, ref=WAITS), volume("b", 0, at=1)], {"data-pc-0": Left("a", waits=True)}),
         ([volume("made by hand", 0, ref=WAITS, meta={"annotations": None})], {}),
-        ([volume("given up", 0, meta={"annotations": {names.GIVEN_UP: "old"}})], {}),
+        ([volume("given up", 0, meta={"annotations": {names.RETIRED_VOLUME_ANNOTATION: "old"}})], {}),
         (
-            [volume("used since", 0, meta={"annotations": {names.GIVEN_UP: "older"}})],
+            [volume("used since", 0, meta={"annotations": {names.RETIRED_VOLUME_ANNOTATION: "older"}})],
             {"data-pc-0": Left("used since")},
         ),
         ([volume("goes with its claim", 0, persistentVolumeReclaimPolicy="Delete")], {}),
@@ -92,7 +92,7 @@ def test_who_would_start_empty_beside_data_is_refused(
     assert [each.reason for each in found] == [reason] * bool(reason)
 
 
-@pytest.mark.parametrize("finalizer, ours", [(names.GUARD, True), ("somebody.example/x", False)])
+@pytest.mark.parametrize("finalizer, ours", [(names.GUARD_FINALIZER, True), ("somebody.example/x", False)])
 def test_what_to_do_about_a_claim_that_goes_depends_on_who_keeps_it(finalizer: str, ours: bool) -> None:
     (found,) = remains.refusals(WHERE, {"data-pc-0": claim(0, finalizers=[finalizer], **GOING)}, {})
     assert finalizer in str(found) and found.hint and mentions(found.hint, "restore") is ours

@@ -8,7 +8,7 @@ import json
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PREFIX
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import KEY_PREFIX
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import existing, settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.security import (
     OPENSHIFT_UID_RANGE_ANNOTATION,
@@ -20,7 +20,7 @@ NEWER = "robustmq/placement-center:0.4.0"
 
 def live(*containers: tuple[str, str], **notes: str) -> dict[str, t.Any]:
     each = [{"name": name, "image": image} for name, image in containers]
-    annotations = {f"{PREFIX}{name}": value for name, value in notes.items()}
+    annotations = {f"{KEY_PREFIX}{name}": value for name, value in notes.items()}
     return {"metadata": {"annotations": annotations}, "spec": {"template": {"spec": {"containers": each}}}}
 
 

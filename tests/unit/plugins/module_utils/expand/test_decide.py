@@ -9,13 +9,13 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
-    Claim,
-    Mount,
+    Health,
     Observation,
+    Pvc,
+    PvcMount,
     Reason,
-    SetView,
-    Usage,
-    Verdict,
+    StatefulSetView,
+    VolumeUsage,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.expand.decide import (
     Action,
@@ -54,30 +54,30 @@ from ..volumes.test_findings import DATA, NOW, OWNER, claim, facts, without
 
 GIB = 1 << 30
 GOAL = Goal("2Gi", stable_seconds=3, step_timeout=60, stuck_timeout=5)
-SET = SetView("pc", "set", 3, 0, True, 0, "r1", "r1", "image")
+SET = StatefulSetView("pc", "set", 3, 0, True, 0, "r1", "r1", "image")
 SEEN = Observation(0.0, 1, 1, SET, ())
-WELL = Verdict(True, (), (), ())
+WELL = Health(True, (), (), ())
 STEADY = Memory(at=0.0, healthy_for=10.0)
 NEW = replace(OWNER, templates=(replace(DATA, size="2Gi"),))
 
 
-def grown(ordinal: int, **other: t.Any) -> Claim:
-    return claim(ordinal, size="2Gi", capacity="2Gi", **other)
+def grown(ordinal: int, **other: t.Any) -> Pvc:
+    return claim(ordinal, requested_size="2Gi", capacity="2Gi", **other)
 
 
 def measured(seen: Facts, *ordinals: int) -> Facts:
     """The kubelet has measured the new size of these."""
-    now = Usage(2 * GIB, GIB, 1000, 900, "2026-01-01T00:00:00Z")
+    now = VolumeUsage(2 * GIB, GIB, 1000, 900, "2026-01-01T00:00:00Z")
     found = {n: replace(c, usage=now) for n, c in seen.claims.items() if c.ordinal in ordinals}
     return replace(seen, claims={**seen.claims, **found})
 
 
-def look(seen: Facts, memory: Memory = STEADY, verdict: Verdict = WELL, **other: t.Any) -> State:
+def look(seen: Facts, memory: Memory = STEADY, verdict: Health = WELL, **other: t.Any) -> State:
     return State(seen, SEEN, verdict, memory, **other)
 
 
-def ill(*reasons: Reason) -> Verdict:
-    return Verdict(not reasons, reasons, (), ())
+def ill(*reasons: Reason) -> Health:
+    return Health(not reasons, reasons, (), ())
 
 
 def asked(action: Action) -> int | None:
@@ -90,14 +90,14 @@ def code(action: Action) -> str:
 
 ALL = measured(facts(grown(0), grown(1), grown(2)), 0, 1, 2)
 ONE = measured(facts(grown(2)), 2)
-PENDING = facts(claim(2, size="2Gi", resize="NodeResizePending"))
-BROKEN = facts(claim(2, size="2Gi", conditions={"ControllerResizeError": "the pool is full"}))
+PENDING = facts(claim(2, requested_size="2Gi", resize_status="NodeResizePending"))
+BROKEN = facts(claim(2, requested_size="2Gi", conditions={"ControllerResizeError": "the pool is full"}))
 WARNED = claim(
     2,
-    size="2Gi",
-    resize="ControllerResizeInProgress",
-    words="VolumeResizeFailed: the pool is full",
-    heard=NOW - 20,
+    requested_size="2Gi",
+    resize_status="ControllerResizeInProgress",
+    event_message="VolumeResizeFailed: the pool is full",
+    event_timestamp=NOW - 20,
 )
 
 
@@ -129,7 +129,7 @@ TABLE: list[tuple[str, State, type, str]] = [
     ),
     (
         "and where its driver tells no kubelet",
-        look(facts(grown(2, usage=None, mounts=(Mount("pc-2", "node", 2, "2020-01-01T00:00:00Z"),)))),
+        look(facts(grown(2, usage=None, mounts=(PvcMount("pc-2", "node", 2, "2020-01-01T00:00:00Z"),)))),
         Ask,
         "",
     ),
@@ -149,13 +149,13 @@ TABLE: list[tuple[str, State, type, str]] = [
     ),
     (
         "one of a driver that has succeeded since is none",
-        look(facts(replace(WARNED, resize="NodeResizePending")), replace(STEADY, failed_for=5)),
+        look(facts(replace(WARNED, resize_status="NodeResizePending")), replace(STEADY, failed_for=5)),
         Wait,
         "resize_pending",
     ),
     (
         "an old warning is none",
-        look(facts(replace(WARNED, heard=NOW - 100)), replace(STEADY, failed_for=5)),
+        look(facts(replace(WARNED, event_timestamp=NOW - 100)), replace(STEADY, failed_for=5)),
         Wait,
         "resize_pending",
     ),
@@ -192,7 +192,7 @@ def test_one_look_one_action(seen: State, kind: type, reason: str) -> None:
 
 def test_the_highest_ordinal_goes_first_and_a_full_volume_before_it() -> None:
     assert asked(decide(look(facts()), GOAL)) == 2 and asked(decide(look(ONE), GOAL)) == 1
-    brim = facts(claim(0, usage=Usage(GIB, 0, 1000, 900, "2026-01-01T00:00:00Z")))
+    brim = facts(claim(0, usage=VolumeUsage(GIB, 0, 1000, 900, "2026-01-01T00:00:00Z")))
     sick = ill(Reason("storage_error", "no space left on device", 0), Reason("pod_not_ready", "p", 0))
     assert asked(decide(look(brim, verdict=sick), GOAL)) == 0, "growth is the cure"
     assert code(decide(look(brim, verdict=ill(Reason("pod_not_ready", "p", 1))), GOAL)) == "pod_not_ready"
@@ -319,13 +319,17 @@ def test_whatever_happens_one_claim_grows_at_a_time_and_the_template_last(
         now = replace(now, memory=memory)
         action = decide(now, GOAL)
         under_way = [
-            c for c in ordered(seen) if c.size == "2Gi" and not (c.capacity == "2Gi" and _fs(c) == 2 * GIB)
+            c
+            for c in ordered(seen)
+            if c.requested_size == "2Gi" and not (c.capacity == "2Gi" and _fs(c) == 2 * GIB)
         ]
         assert len(under_way) <= 1
         wrote = isinstance(action, (Ask, Recreate))
         if isinstance(action, Ask):
-            assert verdict.healthy and not under_way and action.claim.size == "1Gi"
-            seen = replace(seen, claims={**seen.claims, action.claim.name: replace(action.claim, size="2Gi")})
+            assert verdict.healthy and not under_way and action.claim.requested_size == "1Gi"
+            seen = replace(
+                seen, claims={**seen.claims, action.claim.name: replace(action.claim, requested_size="2Gi")}
+            )
         if isinstance(action, (Recreate, Done)):
             assert all(_fs(c) == 2 * GIB for c in ordered(seen))
         if isinstance(action, Recreate):
@@ -333,13 +337,13 @@ def test_whatever_happens_one_claim_grows_at_a_time_and_the_template_last(
             seen = replace(seen, set=NEW)
 
 
-def _fs(c: Claim) -> int:
-    return c.usage.capacity if isinstance(c.usage, Usage) else 0
+def _fs(c: Pvc) -> int:
+    return c.usage.capacity_bytes if isinstance(c.usage, VolumeUsage) else 0
 
 
 def _happens(what: str, ordinal: int, seen: Facts) -> Facts:
     c = seen.claims[f"data-pc-{ordinal}"]
-    if c.size == "1Gi":
+    if c.requested_size == "1Gi":
         return seen
     if what == "measure" and c.capacity == "2Gi":
         return measured(seen, ordinal)
@@ -369,7 +373,8 @@ def test_a_growth_that_gains_nothing_ends_in_a_hold(how: str) -> None:
             seen = replace(
                 seen,
                 claims={
-                    n: replace(c, resize=words) if c.size == "2Gi" else c for n, c in seen.claims.items()
+                    n: replace(c, resize_status=words) if c.requested_size == "2Gi" else c
+                    for n, c in seen.claims.items()
                 },
             )
         verdict = ill(Reason(UNREST[turn % 3], "now this")) if how == "restless" and turn % 2 else WELL
@@ -381,6 +386,8 @@ def test_a_growth_that_gains_nothing_ends_in_a_hold(how: str) -> None:
         wrote = isinstance(action, (Ask, Recreate))
         writes += wrote
         if isinstance(action, Ask) and how != "shrunk_again":
-            seen = replace(seen, claims={**seen.claims, action.claim.name: replace(action.claim, size="2Gi")})
+            seen = replace(
+                seen, claims={**seen.claims, action.claim.name: replace(action.claim, requested_size="2Gi")}
+            )
     assert isinstance(action, Hold) and action.reasons[0].code in ("step_timeout", "no_progress"), action
     assert writes <= WRITES + 1

@@ -10,13 +10,13 @@ from dataclasses import replace
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import Object
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.content import Pace
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Member
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import Limits
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import (
-    judge,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.content import WriteRate
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+    evaluate_health,
     without_reasons,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Member
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import HealthLimits
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import steps
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
     Gain,
@@ -96,21 +96,25 @@ def look(
     """:param gone: names of objects. :param rate: entries a second."""
     every = {i: well(i, leaders, voters=voters or count) for i in range(1, count + 1)}
     seen = observation((every | {m.ordinal: m for m in instead}).values())
-    assert seen.set
-    sts = replace(seen.set, annotations=noted or {}, config_map="pc-config-0")
-    seen = replace(seen, set=sts, profile=PROFILE.name, snapshots=PROFILE.raft_snapshots, **seen_too)
-    verdict = without_reasons(judge(seen, Limits()), ("scale_unfinished", "asleep", "member_fenced"))
+    assert seen.sts
+    sts = replace(seen.sts, annotations=noted or {}, config_map="pc-config-0")
+    seen = replace(seen, sts=sts, profile=PROFILE.name, snapshot_behavior=PROFILE.raft_snapshots, **seen_too)
+    verdict = without_reasons(
+        evaluate_health(seen, HealthLimits()), ("scale_unfinished", "asleep", "member_fenced")
+    )
 
     config = {PROFILE.config_file: toml.render(PROFILE.build_base_config("pc", addresses(count or 3)))}
     there = [thing("ConfigMap", sts.config_map, data=config), *(o for i in every for o in objects(i)), *more]
     named = {(o["kind"], o["metadata"]["name"]): o for o in there if o["metadata"]["name"] not in gone}
-    template = {"spec": {"containers": [{"name": names.MEMBER}]}}
+    template = {"spec": {"containers": [{"name": names.MEMBER_CONTAINER}]}}
     spec = {"replicas": count, "template": template, "volumeClaimTemplates": [{"metadata": {"name": "data"}}]}
     spec["ordinals"] = {"start": PROFILE.first_ordinal}
 
     ill = {reason.member for reason in verdict.reasons}
     roll = Stability(
-        gain=Gain(waited=waited), steady=dict.fromkeys(every.keys() - ill, 9.0), pace=Pace(rates=(rate,))
+        gain=Gain(waited=waited),
+        steady=dict.fromkeys(every.keys() - ill, 9.0),
+        pace=WriteRate(entries_per_second=(rate,)),
     )
     return Look(
         seen, verdict, thing("StatefulSet", "pc", "u", spec=spec), named, Times(stable_seconds=5), roll
@@ -141,7 +145,7 @@ def _flatten(key: str, value: t.Any) -> t.Iterator[str]:
         value = json.loads(value)
     if isinstance(value, dict):
         for name, inner in value.items():
-            yield from _flatten(name.removeprefix(names.PREFIX), inner)
+            yield from _flatten(name.removeprefix(names.KEY_PREFIX), inner)
     elif isinstance(value, list):
         for inner in value:
             yield from _flatten(key, inner)

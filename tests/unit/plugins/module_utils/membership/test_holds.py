@@ -46,7 +46,7 @@ TWO = GOAL._replace(absent=frozenset({3}))
         (look(leaders="112", instead=[silent(3)]), TWO, "Hold writes_would_stop"),
         (look(leaders="112", instead=[silent(3)]), TWO._replace(confirmed=True), "Create ordinal=2"),
         (look(leaders="112", content={3: RecordComparison(9, missing=1)}), TWO, "Hold content_missing"),
-        (look(leaders="112", nowhere_to_go={2: "cordoned"}), GOAL, "Hold pause_impossible"),
+        (look(leaders="112", unschedulable_reasons={2: "cordoned"}), GOAL, "Hold pause_impossible"),
     ],
 )
 def test_who_is_held(seen: Look, goal: gather.Goal, facts: str) -> None:
@@ -112,7 +112,7 @@ def test_members_that_are_all_down_are_not_called_gathered() -> None:
 
 def asleep(applied: int = 5000, **more: t.Any) -> dict[str, str]:
     note = notes.Asleep(1, 2, "", ["pv-1", "pv-2", "pv-3"], [{}] * 3, [{"data_0": applied}] * 3)
-    return {names.ASLEEP: notes.text(note._replace(**more))}
+    return {names.HIBERNATION_ANNOTATION: notes.text(note._replace(**more))}
 
 
 @pytest.mark.parametrize(
@@ -124,7 +124,7 @@ def test_the_leader_stops_last_and_what_is_noted_is_of_now(noted: dict[str, str]
         "replicas": 1,
         "ordinals": {"start": 2},
     }
-    assert '"data_0": 5000' in action.patch["metadata"]["annotations"][names.ASLEEP]
+    assert '"data_0": 5000' in action.patch["metadata"]["annotations"][names.HIBERNATION_ANNOTATION]
 
 
 @pytest.mark.parametrize(
@@ -143,7 +143,7 @@ def test_only_the_cluster_that_has_stopped_wakes(seen: Look, facts: str) -> None
 
 
 def fenced(end: int, *others: Member, gone: str = "") -> Look:
-    noted = {names.FENCED: notes.text(notes.Held(2, "", dict.fromkeys(PROFILE.raft_groups, end)))}
+    noted = {names.FENCED_ANNOTATION: notes.text(notes.Held(2, "", dict.fromkeys(PROFILE.raft_groups, end)))}
     return look(
         noted=noted, instead=[silent(2), *others], gone=["pc-2", gone], more=[thing("Pod", "pc-fence")]
     )

@@ -37,12 +37,15 @@ from ..membership.looks import PROFILE, describe, look, objects, silent, well
 
 
 def noted(**fields: t.Any) -> dict[str, str]:
-    return {names.SCALING: notes.text(notes.Scaling(0, peers.shape(look()), **fields))}
+    return {names.SCALING_ANNOTATION: notes.text(notes.Scaling(0, peers.shape(look()), **fields))}
 
 
 def marked(i: int) -> list[Object]:
     pod, claim, volume = objects(i)
-    volume["metadata"]["annotations"] = {names.LEFT_RAFT: f"pc-{i}", names.GIVEN_UP: f"claim-{i}"}
+    volume["metadata"]["annotations"] = {
+        names.LEFT_RAFT_ANNOTATION: f"pc-{i}",
+        names.RETIRED_VOLUME_ANNOTATION: f"claim-{i}",
+    }
     return [pod, claim, volume]
 
 
@@ -161,6 +164,8 @@ def test_what_is_refused(seen: Look, replicas: int, code: str) -> None:
     st.none() | st.booleans() | st.lists(st.integers()) | st.just(10**9),
 )
 def test_a_note_with_a_value_of_another_kind_is_not_followed(field: str, value: object) -> None:
-    text = json.dumps({**json.loads(LEAVES[names.SCALING]), field: value})
-    with pytest.raises(Refused, check=lambda error: error.reason == "note_damaged", match=names.SCALING):
-        scale.decide(look(noted={names.SCALING: text}), joins.Goal(3))
+    text = json.dumps({**json.loads(LEAVES[names.SCALING_ANNOTATION]), field: value})
+    with pytest.raises(
+        Refused, check=lambda error: error.reason == "note_damaged", match=names.SCALING_ANNOTATION
+    ):
+        scale.decide(look(noted={names.SCALING_ANNOTATION: text}), joins.Goal(3))

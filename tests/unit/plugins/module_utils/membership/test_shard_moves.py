@@ -7,7 +7,9 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.shard_loss import Placement
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.shard_loss import (
+    ShardPlacement,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import joins, scale
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.shard_moves import (
     ShardState,
@@ -46,7 +48,7 @@ CASES: dict[str, tuple[Shard | None, bool, bool, float, type]] = {
 @pytest.mark.parametrize("case", CASES)
 def test_the_action_before_a_member_leaves(case: str) -> None:
     one, confirmed, called, waited, expected = CASES[case]
-    state = ShardState(Placement([one]) if one else None, frozenset([5] * confirmed))
+    state = ShardState(ShardPlacement([one]) if one else None, frozenset([5] * confirmed))
     observed = replace(look(5, noted=LEAVES, waited=waited), written=CALLED if called else ())
     action = scale.decide(observed, joins.Goal(3), state)
     assert action.__class__ is expected
@@ -56,7 +58,9 @@ def test_the_action_before_a_member_leaves(case: str) -> None:
 
 def decide_after_stop(written: tuple[Unregister, ...], *shards: Shard, confirmed: bool = False) -> Action:
     stopped = replace(look(4, noted=LEAVES, more=marked(5), gone=["pc-5"]), written=written)
-    return scale.decide(stopped, joins.Goal(3), ShardState(Placement(shards), frozenset([5] * confirmed)))
+    return scale.decide(
+        stopped, joins.Goal(3), ShardState(ShardPlacement(shards), frozenset([5] * confirmed))
+    )
 
 
 @pytest.mark.parametrize("written", [CALLED, ()], ids=["the same run", "a later run, or no shards"])

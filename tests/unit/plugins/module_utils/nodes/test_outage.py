@@ -5,9 +5,13 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import Limits
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.shard_loss import Placement
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+    evaluate_health,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import HealthLimits
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.shard_loss import (
+    ShardPlacement,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import (
     outage,
@@ -68,7 +72,7 @@ def test_a_loss_is_weighed_by_who_leads_and_who_is_well(
     state: str, place: str, stopped: tuple[str, ...], elections: tuple[str, ...]
 ) -> None:
     seen = recorded(state)
-    found = outage.what_if(place, around("abbc", "012"), seen, judge(seen, Limits()))
+    found = outage.what_if(place, around("abbc", "012"), seen, evaluate_health(seen, HealthLimits()))
     assert (found.stopped, found.elections) == (stopped, elections)
     line = outage.lines("pc", found, 30_000)[0]
     assert mentions(line, place, *stopped, *elections) and mentions(line, 30) == bool(elections)
@@ -76,8 +80,10 @@ def test_a_loss_is_weighed_by_who_leads_and_who_is_well(
 
 @pytest.mark.parametrize("place, topics", [("n0", ("first",)), ("n1", ()), ("b", ("pair",)), ("n3", ())])
 def test_an_outage_names_the_topics_whose_copies_are_all_there(place: str, topics: tuple[str, ...]) -> None:
-    seen, placement = recorded("whole"), Placement([shard("first", 1), shard("pair", 2, 3)])
-    found = outage.what_if(place, around("abbc", "012"), seen, judge(seen, Limits()), placement)
+    seen, placement = recorded("whole"), ShardPlacement([shard("first", 1), shard("pair", 2, 3)])
+    found = outage.what_if(
+        place, around("abbc", "012"), seen, evaluate_health(seen, HealthLimits()), placement
+    )
     assert found.topics == topics
     assert all(topic in outage.lines("pc", found, 30_000)[-1] for topic in topics)
 
@@ -85,4 +91,4 @@ def test_an_outage_names_the_topics_whose_copies_are_all_there(place: str, topic
 def test_a_place_that_does_not_exist_is_not_called_harmless() -> None:
     seen = recorded("whole")
     with pytest.raises(Refused, check=lambda error: error.reason == "node_missing" and mentions(error, "x")):
-        outage.what_if("x", around("abc", "012"), seen, judge(seen, Limits()))
+        outage.what_if("x", around("abc", "012"), seen, evaluate_health(seen, HealthLimits()))

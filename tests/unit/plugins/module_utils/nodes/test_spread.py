@@ -5,10 +5,10 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import places
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.places import (
-    HOST,
-    ZONE,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import scheduling
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.scheduling import (
+    HOSTNAME_LABEL,
+    ZONE_LABEL,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import (
     spread,
@@ -28,7 +28,7 @@ def nodes(zones: str) -> list[Object]:
         {
             "metadata": {
                 "name": f"n{n}",
-                "labels": {HOST: f"n{n}"} | ({} if zone == "-" else {ZONE: zone.lower()}),
+                "labels": {HOSTNAME_LABEL: f"n{n}"} | ({} if zone == "-" else {ZONE_LABEL: zone.lower()}),
             },
             "spec": {"unschedulable": zone.isupper()},
             "status": {"conditions": [{"type": "Ready", "status": "True"}]},
@@ -38,7 +38,7 @@ def nodes(zones: str) -> list[Object]:
 
 
 def wanted(replicas: int = 3) -> Object:
-    template = pod(topologySpreadConstraints=[spread.rule(HOST, SOFT, LABELS)])
+    template = pod(topologySpreadConstraints=[spread.rule(HOSTNAME_LABEL, SOFT, LABELS)])
     return {"spec": {"replicas": replicas, "selector": {"matchLabels": LABELS}, "template": template}}
 
 
@@ -75,16 +75,21 @@ def test_no_soft_rule_has_min_domains_which_kubernetes_refuses(zones: str) -> No
 
 @given(st.text("abcd", min_size=1, max_size=9))
 def test_new_volumes_are_in_as_many_zones_and_nodes_as_there_are(zones: str) -> None:
-    taken: dict[str, set[str]] = {ZONE: set(), HOST: set()}
+    taken: dict[str, set[str]] = {ZONE_LABEL: set(), HOSTNAME_LABEL: set()}
     for affinity in spread.dealt(pod(), nodes(zones), range(3)).values():
         for term in affinity["nodeAffinity"]["preferredDuringSchedulingIgnoredDuringExecution"]:
             (wish,) = term["preference"]["matchExpressions"]
             taken[wish["key"]].update(wish["values"])
-    assert (len(taken[ZONE]), len(taken[HOST])) == (min(3, len(set(zones))), min(3, len(zones)))
+    assert (len(taken[ZONE_LABEL]), len(taken[HOSTNAME_LABEL])) == (
+        min(3, len(set(zones))),
+        min(3, len(zones)),
+    )
 
 
 def test_no_volume_is_made_outside_the_members_pool() -> None:
-    pool = {places.REQUIRED: volume(HOST, "n2")["spec"]["nodeAffinity"]["required"]}
+    pool = {
+        scheduling.REQUIRED_AFFINITY_FIELD: volume(HOSTNAME_LABEL, "n2")["spec"]["nodeAffinity"]["required"]
+    }
     found = spread.dealt(pod(affinity={"nodeAffinity": pool}), nodes("abc"), range(3))
     assert list(found) == [0]
     assert pool.items() <= found[0]["nodeAffinity"].items() and "n0" not in str(found)

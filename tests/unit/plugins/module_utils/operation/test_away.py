@@ -82,7 +82,7 @@ FIRST: list[tuple[str, str, list[int | None], int, float]] = [
 def test_the_first_update_forecasts_from_the_pods_that_are_there(
     profile: str, prepared: list[int | None], wanted: int, off: float
 ) -> None:
-    pods = [replace(pod(n), prepared=took) for n, took in enumerate(prepared)]
+    pods = [replace(pod(n), sandbox_setup_seconds=took) for n, took in enumerate(prepared)]
     assert abs(away.restart(PROFILES[profile].restart_downtime_ms, [*pods, None]) - wanted) <= off * wanted
 
 
@@ -99,7 +99,7 @@ def test_the_first_update_forecasts_from_the_pods_that_are_there(
 def test_a_slow_machine_shows_in_how_long_its_members_took_to_start(
     seconds: list[int | None], wanted: int
 ) -> None:
-    pods = [replace(pod(n), prepared=1, ready_after=took) for n, took in enumerate(seconds)]
+    pods = [replace(pod(n), sandbox_setup_seconds=1, seconds_to_ready=took) for n, took in enumerate(seconds)]
     assert away.restart(PROFILES["v0_4"].restart_downtime_ms, pods) == wanted
 
 

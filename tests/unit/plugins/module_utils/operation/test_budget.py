@@ -9,8 +9,12 @@ import typing as t
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import CLOSED
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.views import budgets
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
+    EVICTIONS_BLOCKED_ANNOTATION,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.views import (
+    parse_matching_pdbs,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import budget
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.run_context import (
@@ -63,8 +67,8 @@ class Cluster:
 
     @property
     def closed(self) -> bool:
-        (seen,) = budgets([self.kept[budget.KIND]], LABELS)
-        return seen.closed
+        (seen,) = parse_matching_pdbs([self.kept[budget.KIND]], LABELS)
+        return seen.evictions_blocked
 
 
 def run(cluster: Cluster, closes: bool = True) -> list[str]:
@@ -99,7 +103,7 @@ def test_one_that_was_left_closed_is_opened_by_the_next_operation(closes: bool) 
 )
 def test_one_whose_note_somebody_has_written_over_allows_what_is_usual(note: str) -> None:
     cluster = Cluster({"maxUnavailable": 0})
-    cluster.kept[budget.KIND]["metadata"]["annotations"] = {CLOSED: note}
+    cluster.kept[budget.KIND]["metadata"]["annotations"] = {EVICTIONS_BLOCKED_ANNOTATION: note}
     run(cluster, closes=False)
     assert cluster.allows == {"maxUnavailable": 1}
 
@@ -111,7 +115,7 @@ def test_one_that_somebody_has_opened_meanwhile_stays_as_he_wants_it() -> None:
         cluster.merge_patch(budget.KIND, "ns", "pc", {"spec": spec})
         assert not cluster.closed
     assert cluster.allows == {"minAvailable": 2}
-    assert CLOSED not in cluster.kept[budget.KIND]["metadata"]["annotations"]
+    assert EVICTIONS_BLOCKED_ANNOTATION not in cluster.kept[budget.KIND]["metadata"]["annotations"]
 
 
 def test_who_has_lost_the_lease_leaves_it_to_the_next() -> None:

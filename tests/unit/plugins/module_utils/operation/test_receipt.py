@@ -165,7 +165,7 @@ def test_no_secret_gets_into_a_receipt(words: str) -> None:
 
 
 def test_a_hold_is_written_as_results_have_it() -> None:
-    step = StepReceipt(2, BEGUN, BEFORE, holds=(Reason("volume_full", "full", 1, claim="data-pc-1"),))
+    step = StepReceipt(2, BEGUN, BEFORE, holds=(Reason("volume_full", "full", 1, pvc="data-pc-1"),))
     (told,) = operation_receipt.build(receipt(steps=(step,)))["steps"]
     assert told["holds"] == [{"code": "volume_full", "message": "full", "member": 1, "group": None}]
 

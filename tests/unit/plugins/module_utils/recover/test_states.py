@@ -8,7 +8,7 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import Object
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import claim_findings, names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names, pvc_findings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import (
     CLAIM,
     Look,
@@ -20,8 +20,8 @@ from tests.messages import mentions
 from ..membership.looks import describe, look, silent, thing, well
 
 EVERY = range(1, 4)
-RECORD = claim_findings.claims_note(
-    {}, {f"data-pc-{i}": claim_findings.BoundClaim(f"claim-{i}", f"pv-{i}") for i in EVERY}
+RECORD = pvc_findings.build_pvc_record_annotation(
+    {}, {f"data-pc-{i}": pvc_findings.PvcBinding(f"claim-{i}", f"pv-{i}") for i in EVERY}
 )
 
 
@@ -35,7 +35,7 @@ def remade(*ordinals: int) -> list[Object]:
     ]
 
 
-BLOCKED_PVC = f"PersistentVolumeClaim data-pc-1 finalizers={names.HOLD}"
+BLOCKED_PVC = f"PersistentVolumeClaim data-pc-1 finalizers={names.REPLACING_FINALIZER}"
 CASES: dict[str, tuple[Look, list[int], list[int], list[int], str]] = {
     "a volume is gone": (down(gone=["data-pc-1", "pv-1"]), [], [1], [], f"Create {BLOCKED_PVC}"),
     "only its claim is": (down(gone=["data-pc-1"]), [], [], [1], "Patch pv-1 name=data-pc-1 uid=None"),

@@ -8,12 +8,14 @@ import typing as t
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.places import (
-    HOST,
-    OUT_OF_SERVICE,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+    evaluate_health,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import Limits
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import HealthLimits
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.scheduling import (
+    HOSTNAME_LABEL,
+    OUT_OF_SERVICE_TAINT,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
     Gain,
     Hold,
@@ -42,20 +44,22 @@ def look(
     steady: float | None = None,
 ) -> dead_node.State:
     """Of node n2 and member 3. :param answer: why that gives none; empty where it does."""
-    places = around("abc", "012")._replace(volumes={3: volume(HOST, "n2") if local else {"spec": {}}})
+    places = around("abc", "012")._replace(
+        volumes={3: volume(HOSTNAME_LABEL, "n2") if local else {"spec": {}}}
+    )
     node = places.nodes["n2"]
     node["status"]["conditions"][0]["status"] = ready
-    node["spec"]["taints"] = [{"key": OUT_OF_SERVICE, "effect": "NoExecute"}] if tainted else []
+    node["spec"]["taints"] = [{"key": OUT_OF_SERVICE_TAINT, "effect": "NoExecute"}] if tainted else []
 
     seen = recorded("whole")
     *others, m = seen.members
     assert m.pod
-    m = replace(m, pod=replace(m.pod, node=on, terminating=going, trouble=trouble))
+    m = replace(m, pod=replace(m.pod, node=on, terminating=going, problem_code=trouble))
     if answer:
         m = replace(m, raft=None, raft_error=ProbeResult(False, answer))
     seen = replace(seen, members=(*others, m))
     roll = Stability(gain=Gain(waited=watched), steady={} if steady is None else {3: steady})
-    return dead_node.State(seen, judge(seen, Limits()), places, pod(), roll, watched)
+    return dead_node.State(seen, evaluate_health(seen, HealthLimits()), places, pod(), roll, watched)
 
 
 MOVED: Object = {"tainted": True, "on": "n0", "answer": ""}

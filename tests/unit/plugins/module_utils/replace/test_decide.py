@@ -10,26 +10,26 @@ import typing as t
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import verdict
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
-    Claim,
     Member,
-    Mount,
     Observation,
     Pod,
+    Pvc,
+    PvcMount,
     Reason,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
-    DONE,
-    GUARD,
-    HELD,
-    HOLD,
-    LEFT,
-    RELEASED,
-    REPLACING,
-    ReplacementNote,
+    GUARD_FINALIZER,
+    PHASE_DONE,
+    PHASE_HELD,
+    PHASE_LEFT,
+    PHASE_RELEASED,
+    REPLACING_ANNOTATION,
+    REPLACING_FINALIZER,
+    ReplacementRecord,
+    build_replacement_patch,
     read_replacement,
-    replacement_patch,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
@@ -88,12 +88,14 @@ OK = ProbeResult(True)
 WHOLE, TWO = frozenset({1, 2, 3}), frozenset({1, 3})
 LIVE = {"spec": {"volumeClaimTemplates": [{"metadata": {"name": "data"}}]}}
 GOAL = Goal(1, stable_seconds=3, step_timeout=60, stuck_timeout=5, limits=LIMITS)
-OLD = replace(bound(1), uid="old", version="7", finalizers=("kubernetes.io/pvc-protection",))
-FENCED = replace(OLD, finalizers=(*OLD.finalizers, HOLD))
+OLD = replace(bound(1), uid="old", resource_version="7", finalizers=("kubernetes.io/pvc-protection",))
+FENCED = replace(OLD, finalizers=(*OLD.finalizers, REPLACING_FINALIZER))
 GOING = replace(FENCED, terminating=True)
-GUARDED = replace(OLD, finalizers=(*OLD.finalizers, GUARD), terminating=True)
+GUARDED = replace(OLD, finalizers=(*OLD.finalizers, GUARD_FINALIZER), terminating=True)
 NEW = replace(OLD, uid="new", volume="pv-new")
-BROKEN = replace(running(1, ready=False), trouble="pod_crashing", message="CrashLoopBackOff", started=False)
+BROKEN = replace(
+    running(1, ready=False), problem_code="pod_crashing", message="CrashLoopBackOff", container_running=False
+)
 RETAINED, DELETED = (
     Volume("Bound", "Retain", "ebs", "old", version="3"),
     Volume("Bound", "Delete", "ebs", "old", version="3"),
@@ -119,7 +121,7 @@ def view(member: int, leader: int = 1, voters: frozenset[int] = WHOLE, **other: 
 
 
 def member(
-    ordinal: int, raft: dict[str, RaftGroupView] | None, pod: Pod | None = None, claim: Claim | None = None
+    ordinal: int, raft: dict[str, RaftGroupView] | None, pod: Pod | None = None, claim: Pvc | None = None
 ) -> Member:
     answer = OK if raft else SILENT
     return Member(
@@ -130,8 +132,8 @@ def member(
 def seen(
     mine: dict[str, RaftGroupView] | None = None,
     pod: Pod | None = BROKEN,
-    claim: Claim | None = OLD,
-    note: ReplacementNote | None = None,
+    claim: Pvc | None = OLD,
+    note: ReplacementRecord | None = None,
     voters: frozenset[int] = WHOLE,
     leaders: tuple[int, ...] = (1,),
 ) -> Observation:
@@ -139,8 +141,8 @@ def seen(
     said = {i: {f"g{n}": view(i, leader, voters) for n, leader in enumerate(leaders)} for i in (1, 3)}
     others = [member(o, said[o + 1], running(o), bound(o)) for o in (0, 2)]
     found = observation([others[0], member(1, mine, pod, claim), others[1]])
-    notes = replacement_patch("", note)["metadata"]["annotations"] if note else {}
-    return replace(found, set=replace(t.cast(t.Any, found.set), annotations=notes, first_ordinal=0))
+    notes = build_replacement_patch("", note)["metadata"]["annotations"] if note else {}
+    return replace(found, sts=replace(t.cast(t.Any, found.sts), annotations=notes, first_ordinal=0))
 
 
 def look(
@@ -151,15 +153,15 @@ def look(
 ) -> State:
     found = found or seen()
     memory = memory or Memory(model.Stability(at=0.0, healthy_for=10.0))
-    return State(found, without_own(verdict.judge(found, LIMITS)), volume, memory, **other)
+    return State(found, without_own(evaluation.evaluate_health(found, LIMITS)), volume, memory, **other)
 
 
 def waited(seconds: float, **other: t.Any) -> Memory:
     return Memory(model.Stability(at=0.0, gain=Gain(waited=seconds), healthy_for=10.0), **other)
 
 
-def note(phase: str, claim: str = "old") -> ReplacementNote:
-    return ReplacementNote(1, claim, ("pv-1",), phase, node=BROKEN.node)
+def note(phase: str, claim: str = "old") -> ReplacementRecord:
+    return ReplacementRecord(1, claim, ("pv-1",), phase, node=BROKEN.node)
 
 
 def code(action: Action) -> str:
@@ -173,7 +175,7 @@ def split(found: Observation) -> Observation:
 SERVES = {"g0": view(2)}
 EMPTY = {"g0": view(2, voters=frozenset(), nodes={}, applied=None, last_log=None, leader=1, state="Learner")}
 GONE = {"pod": None, "claim": GOING}
-JOINED = {"pod": running(1), "claim": NEW, "note": note(RELEASED)}
+JOINED = {"pod": running(1), "claim": NEW, "note": note(PHASE_RELEASED)}
 HALF: dict[str, RaftGroupView] = {"g0": view(2), "g1": EMPTY["g0"]}
 
 
@@ -187,13 +189,13 @@ def half_joined() -> Observation:
 
 
 TABLE: list[tuple[str, State, type, str]] = [
-    ("nothing there", look(replace(seen(), set=None)), Hold, "set_missing"),
+    ("nothing there", look(replace(seen(), sts=None)), Hold, "set_missing"),
     ("no such member", look(replace(seen(), members=seen().members[:1])), Hold, "ordinal_unknown"),
     ("a lost volume: it begins", look(), WriteNote, ""),
     ("a member that serves is left alone", look(seen(SERVES, running(1))), Hold, "nothing_to_replace"),
     (
         "so is one whose image is missing",
-        look(seen(pod=replace(BROKEN, trouble="pod_image"))),
+        look(seen(pod=replace(BROKEN, problem_code="pod_image"))),
         Hold,
         "pod_image",
     ),
@@ -206,13 +208,15 @@ TABLE: list[tuple[str, State, type, str]] = [
     ),
     (
         "no node would take it with its volume: it gets another",
-        look(replace(seen(), nowhere_to_go={1: "node n has the taint node.kubernetes.io/unreachable"})),
+        look(
+            replace(seen(), unschedulable_reasons={1: "node n has the taint node.kubernetes.io/unreachable"})
+        ),
         WriteNote,
         "",
     ),
     (
         "who reads its volume would keep the claim",
-        look(seen(claim=replace(OLD, mounts=(Mount("reads", "n", None, reads=True),)))),
+        look(seen(claim=replace(OLD, mounts=(PvcMount("reads", "n", None, read_only=True),)))),
         Hold,
         "claim_shared",
     ),
@@ -224,98 +228,117 @@ TABLE: list[tuple[str, State, type, str]] = [
     ),
     (
         "another member's is under way",
-        look(seen(note=ReplacementNote(2, "x", (), HELD))),
+        look(seen(note=ReplacementRecord(2, "x", (), PHASE_HELD))),
         Hold,
         "replacement_unfinished",
     ),
     (
         "a note that cannot be read",
-        look(replace(seen(), set=replace(t.cast(t.Any, seen().set), annotations={REPLACING: "?"}))),
+        look(
+            replace(seen(), sts=replace(t.cast(t.Any, seen().sts), annotations={REPLACING_ANNOTATION: "?"}))
+        ),
         Hold,
         "replacement_unfinished",
     ),
-    ("its volume is kept first", look(seen(note=note(HELD)), DELETED), Keep, ""),
+    ("its volume is kept first", look(seen(note=note(PHASE_HELD)), DELETED), Keep, ""),
     (
         "not if that may not be known",
-        look(seen(note=note(HELD)), Reason("forbidden", "no")),
+        look(seen(note=note(PHASE_HELD)), Reason("forbidden", "no")),
         Hold,
         "forbidden",
     ),
-    ("then its claim is held", look(seen(note=note(HELD))), AddFinalizer, ""),
-    ("a volume that is gone need not be kept", look(seen(note=note(HELD)), None), AddFinalizer, ""),
-    ("then deleted", look(seen(claim=FENCED, note=note(HELD))), DeleteClaim, ""),
-    ("then its pod goes", look(seen(claim=GOING, note=note(HELD))), Stop, ""),
+    ("then its claim is held", look(seen(note=note(PHASE_HELD))), AddFinalizer, ""),
+    ("a volume that is gone need not be kept", look(seen(note=note(PHASE_HELD)), None), AddFinalizer, ""),
+    ("then deleted", look(seen(claim=FENCED, note=note(PHASE_HELD))), DeleteClaim, ""),
+    ("then its pod goes", look(seen(claim=GOING, note=note(PHASE_HELD))), Stop, ""),
     (
         "which is waited for",
-        look(seen(pod=replace(BROKEN, terminating=True), claim=GOING, note=note(HELD))),
+        look(seen(pod=replace(BROKEN, terminating=True), claim=GOING, note=note(PHASE_HELD))),
         Wait,
         "pod_terminating",
     ),
     (
         "not for ever",
-        look(seen(pod=replace(BROKEN, terminating=True), claim=GOING, note=note(HELD)), memory=waited(61)),
+        look(
+            seen(pod=replace(BROKEN, terminating=True), claim=GOING, note=note(PHASE_HELD)), memory=waited(61)
+        ),
         Hold,
         "step_timeout",
     ),
-    ("then it leaves", look(seen(note=note(HELD), **GONE)), Leave, ""),
+    ("then it leaves", look(seen(note=note(PHASE_HELD), **GONE)), Leave, ""),
     (
         "a refusal is not borne for ever",
-        look(seen(note=note(HELD), **GONE), memory=waited(61, refused="no")),
+        look(seen(note=note(PHASE_HELD), **GONE), memory=waited(61, refused="no")),
         Hold,
         "step_timeout",
     ),
-    ("leaders apart meanwhile: it waits", look(split(seen(note=note(HELD), **GONE))), Wait, "join_blocked"),
+    (
+        "leaders apart meanwhile: it waits",
+        look(split(seen(note=note(PHASE_HELD), **GONE))),
+        Wait,
+        "join_blocked",
+    ),
     (
         "and then holds for that",
-        look(split(seen(note=note(HELD), **GONE)), memory=waited(6)),
+        look(split(seen(note=note(PHASE_HELD), **GONE)), memory=waited(6)),
         Hold,
         "join_blocked",
     ),
-    ("it has left", look(seen(note=note(HELD), voters=TWO, **GONE)), WriteNote, ""),
-    ("the claim is held no longer", look(seen(note=note(LEFT), voters=TWO, **GONE)), RemoveFinalizer, ""),
+    ("it has left", look(seen(note=note(PHASE_HELD), voters=TWO, **GONE)), WriteNote, ""),
+    (
+        "the claim is held no longer",
+        look(seen(note=note(PHASE_LEFT), voters=TWO, **GONE)),
+        RemoveFinalizer,
+        "",
+    ),
     (
         "one that somebody deleted, and its guard keeps: it leaves at once",
-        look(seen(pod=None, claim=GUARDED, note=note(HELD))),
+        look(seen(pod=None, claim=GUARDED, note=note(PHASE_HELD))),
         Leave,
         "",
     ),
-    ("or its pod goes first", look(seen(claim=GUARDED, note=note(HELD))), Stop, ""),
+    ("or its pod goes first", look(seen(claim=GUARDED, note=note(PHASE_HELD))), Stop, ""),
     (
         "and the guard goes with it",
-        look(seen(pod=None, claim=GUARDED, note=note(LEFT), voters=TWO)),
+        look(seen(pod=None, claim=GUARDED, note=note(PHASE_LEFT), voters=TWO)),
         RemoveFinalizer,
         "",
     ),
     (
         "but not while it could lose the quorum",
-        look(split(seen(note=note(LEFT), voters=TWO, **GONE))),
+        look(split(seen(note=note(PHASE_LEFT), voters=TWO, **GONE))),
         Wait,
         "join_blocked",
     ),
-    ("not while it votes", look(seen(note=note(LEFT), **GONE)), WriteNote, ""),
-    ("a pod that slipped in goes first", look(seen(claim=GOING, note=note(LEFT), voters=TWO)), Stop, ""),
+    ("not while it votes", look(seen(note=note(PHASE_LEFT), **GONE)), WriteNote, ""),
+    (
+        "a pod that slipped in goes first",
+        look(seen(claim=GOING, note=note(PHASE_LEFT), voters=TWO)),
+        Stop,
+        "",
+    ),
     (
         "what others keep is waited for",
-        look(seen(pod=None, claim=replace(GOING, finalizers=("other",)), note=note(LEFT), voters=TWO)),
+        look(seen(pod=None, claim=replace(GOING, finalizers=("other",)), note=note(PHASE_LEFT), voters=TWO)),
         Wait,
         "claim_terminating",
     ),
     (
         "its claim is gone: the controller is told",
-        look(seen(pod=None, claim=None, note=note(LEFT), voters=TWO)),
+        look(seen(pod=None, claim=None, note=note(PHASE_LEFT), voters=TWO)),
         WriteNote,
         "",
     ),
-    ("its claim is new", look(seen(claim=NEW, note=note(LEFT), voters=TWO)), WriteNote, ""),
+    ("its claim is new", look(seen(claim=NEW, note=note(PHASE_LEFT), voters=TWO)), WriteNote, ""),
     (
         "it is waited for",
-        look(seen(pod=None, claim=None, note=note(RELEASED), voters=TWO)),
+        look(seen(pod=None, claim=None, note=note(PHASE_RELEASED), voters=TWO)),
         Wait,
         "pod_missing",
     ),
     (
         "not for ever",
-        look(seen(pod=None, claim=None, note=note(RELEASED), voters=TWO), memory=waited(61)),
+        look(seen(pod=None, claim=None, note=note(PHASE_RELEASED), voters=TWO), memory=waited(61)),
         Hold,
         "step_timeout",
     ),
@@ -332,39 +355,39 @@ TABLE: list[tuple[str, State, type, str]] = [
         "not_stable",
     ),
     ("it has proven itself", look(seen(SERVES, **JOINED)), WriteNote, ""),
-    ("all is done", look(seen(SERVES, running(1), NEW, note(DONE, "new"))), Done, ""),
+    ("all is done", look(seen(SERVES, running(1), NEW, note(PHASE_DONE, "new"))), Done, ""),
     (
         "done once, and its volume is lost since",
-        look(seen(SERVES, running(1), replace(NEW, phase="Lost"), note(DONE, "new"))),
+        look(seen(SERVES, running(1), replace(NEW, phase="Lost"), note(PHASE_DONE, "new"))),
         Hold,
         "nothing_to_replace",
     ),
-    ("done once is not done for another claim", look(seen(claim=NEW, note=note(DONE))), WriteNote, ""),
+    ("done once is not done for another claim", look(seen(claim=NEW, note=note(PHASE_DONE))), WriteNote, ""),
     ("half a join is given time", look(half_joined()), Wait, "member_empty"),
     ("and then finished", look(half_joined(), memory=Memory(half="stalled", half_for=5.0)), Join, ""),
     (
         "back by itself: the claim is held no longer",
-        look(seen(SERVES, running(1), FENCED, note(HELD))),
+        look(seen(SERVES, running(1), FENCED, note(PHASE_HELD))),
         RemoveFinalizer,
         "",
     ),
-    ("and nothing was given up", look(seen(SERVES, running(1), OLD, note(HELD))), WriteNote, ""),
+    ("and nothing was given up", look(seen(SERVES, running(1), OLD, note(PHASE_HELD))), WriteNote, ""),
     (
         "a claim that is going cannot be given back",
-        look(seen(SERVES, running(1), GOING, note(HELD))),
+        look(seen(SERVES, running(1), GOING, note(PHASE_HELD))),
         Stop,
         "",
     ),
-    ("another claim, while it votes", look(seen(claim=NEW, note=note(HELD))), WriteNote, ""),
+    ("another claim, while it votes", look(seen(claim=NEW, note=note(PHASE_HELD))), WriteNote, ""),
     (
         "no claim that could be held: its volume is kept first",
-        look(seen(claim=replace(OLD, terminating=True), note=note(HELD)), DELETED),
+        look(seen(claim=replace(OLD, terminating=True), note=note(PHASE_HELD)), DELETED),
         Keep,
         "",
     ),
     (
         "then it leaves before its pod goes",
-        look(seen(claim=replace(OLD, terminating=True), note=note(HELD))),
+        look(seen(claim=replace(OLD, terminating=True), note=note(PHASE_HELD))),
         Leave,
         "",
     ),
@@ -377,33 +400,41 @@ def test_one_look_one_action(found: State, kind: type, reason: str) -> None:
     assert isinstance(action, kind) and code(action) == reason, action
 
 
-WRITTEN: list[tuple[str, State, ReplacementNote | None]] = [
-    ("it begins with the claim that it has", look(), note(HELD)),
-    ("it has left", look(seen(note=note(HELD), voters=TWO, **GONE)), note(LEFT)),
-    ("it has joined again by itself on its old claim", look(seen(note=note(LEFT), **GONE)), note(HELD)),
-    ("the controller is told", look(seen(pod=None, claim=None, note=note(LEFT), voters=TWO)), note(RELEASED)),
-    ("done", look(seen(SERVES, **JOINED)), note(DONE, "new")),
-    ("given back", look(seen(SERVES, running(1), OLD, note(HELD))), None),
+WRITTEN: list[tuple[str, State, ReplacementRecord | None]] = [
+    ("it begins with the claim that it has", look(), note(PHASE_HELD)),
+    ("it has left", look(seen(note=note(PHASE_HELD), voters=TWO, **GONE)), note(PHASE_LEFT)),
+    (
+        "it has joined again by itself on its old claim",
+        look(seen(note=note(PHASE_LEFT), **GONE)),
+        note(PHASE_HELD),
+    ),
+    (
+        "the controller is told",
+        look(seen(pod=None, claim=None, note=note(PHASE_LEFT), voters=TWO)),
+        note(PHASE_RELEASED),
+    ),
+    ("done", look(seen(SERVES, **JOINED)), note(PHASE_DONE, "new")),
+    ("given back", look(seen(SERVES, running(1), OLD, note(PHASE_HELD))), None),
     (
         "a volume that is gone is not kept",
         look(volume=None),
-        ReplacementNote(1, "old", (), HELD, node=BROKEN.node),
+        ReplacementRecord(1, "old", (), PHASE_HELD, node=BROKEN.node),
     ),
     (
         "another claim is set aside too",
-        look(seen(claim=NEW, note=note(HELD))),
-        note(HELD, "new")._replace(volumes=("pv-1", "pv-new"), rounds=2),
+        look(seen(claim=NEW, note=note(PHASE_HELD))),
+        note(PHASE_HELD, "new")._replace(volumes=("pv-1", "pv-new"), rounds=2),
     ),
 ]
 
 
 @pytest.mark.parametrize("found, wanted", [row[1:] for row in WRITTEN], ids=[row[0] for row in WRITTEN])
-def test_the_note_says_what_cannot_be_seen(found: State, wanted: ReplacementNote | None) -> None:
+def test_the_note_says_what_cannot_be_seen(found: State, wanted: ReplacementRecord | None) -> None:
     assert decide(found, GOAL) == WriteNote(wanted)
 
 
 def test_what_the_leader_has_not_yet_settled_is_waited_for() -> None:
-    found = seen(note=note(LEFT), voters=TWO, **GONE)
+    found = seen(note=note(PHASE_LEFT), voters=TWO, **GONE)
     for m in found.members:
         if m.raft:
             t.cast(dict[str, RaftGroupView], m.raft)["g0"] = replace(m.raft["g0"], membership_log_index=101)
@@ -413,17 +444,18 @@ def test_what_the_leader_has_not_yet_settled_is_waited_for() -> None:
 def test_a_member_that_serves_is_replaced_only_if_it_is_meant() -> None:
     found = look(seen(SERVES, running(1)))
     assert isinstance(decide(found, replace(GOAL, discard=True)), WriteNote)
-    again = look(seen(SERVES, running(1), NEW, note(DONE, "new")))
+    again = look(seen(SERVES, running(1), NEW, note(PHASE_DONE, "new")))
     assert isinstance(decide(again, replace(GOAL, discard=True)), WriteNote)
     assert isinstance(
-        decide(look(seen(SERVES, running(1), FENCED, note(HELD))), replace(GOAL, discard=True)), DeleteClaim
+        decide(look(seen(SERVES, running(1), FENCED, note(PHASE_HELD))), replace(GOAL, discard=True)),
+        DeleteClaim,
     )
 
 
 def test_a_member_with_data_that_no_group_knows_begins_anew() -> None:
     found = seen(SERVES, voters=TWO, **JOINED)
     assert decide(look(found, memory=Memory(half="outside", half_for=5.0)), GOAL) == WriteNote(
-        note(HELD, "new")._replace(volumes=("pv-1", "pv-new"), rounds=2, node=running(1).node)
+        note(PHASE_HELD, "new")._replace(volumes=("pv-1", "pv-new"), rounds=2, node=running(1).node)
     )
 
 
@@ -442,18 +474,18 @@ def test_how_long_a_join_stands_still_is_remembered(mine: dict[str, RaftGroupVie
     )
     memory = remember(Memory(), look(found), GOAL)
     assert memory.half == now
-    later = remember(memory, look(replace(found, at=4.0)), GOAL)
+    later = remember(memory, look(replace(found, timestamp=4.0)), GOAL)
     assert later.half_for == (4.0 if now else 0.0)
-    assert remember(later, look(replace(found, at=8.0)), GOAL, wrote=True).half_for == 0.0
+    assert remember(later, look(replace(found, timestamp=8.0)), GOAL, wrote=True).half_for == 0.0
 
 
 CANNOT: list[tuple[str, State, dict[str, t.Any] | None, set[str]]] = [
-    ("no set", look(replace(seen(), set=None)), None, {"set_missing"}),
+    ("no set", look(replace(seen(), sts=None)), None, {"set_missing"}),
     ("other claim templates", look(), {"spec": {}}, {"no_claim_template"}),
     ("no such member", look(replace(seen(), members=seen().members[:1])), LIVE, {"ordinal_unknown"}),
     (
         "another's is under way",
-        look(seen(note=ReplacementNote(2, "x", (), HELD))),
+        look(seen(note=ReplacementRecord(2, "x", (), PHASE_HELD))),
         LIVE,
         {"replacement_unfinished"},
     ),
@@ -482,7 +514,7 @@ def test_what_cannot_work_is_refused_and_all_of_it_is_told(
 
 def test_what_can_work_is_not_refused() -> None:
     assert refusals(look(), GOAL, LIVE) == []
-    assert refusals(look(seen(SERVES, running(1), FENCED, note(HELD))), GOAL, LIVE) == [], (
+    assert refusals(look(seen(SERVES, running(1), FENCED, note(PHASE_HELD))), GOAL, LIVE) == [], (
         "what was begun is gone on with"
     )
 
@@ -492,10 +524,10 @@ def test_the_plan_has_the_steps_that_are_left() -> None:
         return [row["step"] for row in plan(found, GOAL)]
 
     assert steps(look(volume=DELETED)) == ["keep", "hold", "delete", "stop", "leave", "release", "join"]
-    assert steps(look(seen(note=note(HELD), **GONE))) == ["leave", "release", "join"]
-    assert steps(look(seen(note=note(LEFT), voters=TWO, **GONE))) == ["release", "join"]
+    assert steps(look(seen(note=note(PHASE_HELD), **GONE))) == ["leave", "release", "join"]
+    assert steps(look(seen(note=note(PHASE_LEFT), voters=TWO, **GONE))) == ["release", "join"]
     assert steps(look(seen(SERVES, **JOINED))) == ["join"]
-    assert steps(look(seen(SERVES, running(1), NEW, note(DONE, "new")))) == []
+    assert steps(look(seen(SERVES, running(1), NEW, note(PHASE_DONE, "new")))) == []
     assert plan(look(half_joined()), GOAL) == [{"step": "join", "object": "pc-1", "groups": ["g1"]}]
 
 
@@ -508,10 +540,12 @@ def test_a_name_that_is_not_the_members_is_refused_before_anything_is_read() -> 
 
 
 def test_the_note_is_read_as_it_was_written() -> None:
-    for phase in (HELD, LEFT, RELEASED, DONE):
-        assert read_replacement(replacement_patch("7", note(phase))["metadata"]["annotations"]) == note(phase)
+    for phase in (PHASE_HELD, PHASE_LEFT, PHASE_RELEASED, PHASE_DONE):
+        assert read_replacement(build_replacement_patch("7", note(phase))["metadata"]["annotations"]) == note(
+            phase
+        )
     assert read_replacement({}) is None and kept(None) == []
-    (row,) = kept(note(DONE))
+    (row,) = kept(note(PHASE_DONE))
     assert row["volume"] == "pv-1" and row["remove"].startswith("kubectl patch pv pv-1 ")
 
 
@@ -519,14 +553,14 @@ def test_a_line_for_each_step_and_for_nothing_else() -> None:
     told, said = Reported(), list[str]()
     story = [
         (look(), WriteNote, ["pv-1"]),
-        (look(seen(note=note(HELD))), AddFinalizer, []),
-        (look(seen(claim=FENCED, note=note(HELD))), DeleteClaim, []),
-        (look(seen(claim=GOING, note=note(HELD))), Stop, []),
-        (look(seen(note=note(HELD), **GONE)), Leave, ["pc-0"]),
-        (look(seen(note=note(HELD), voters=TWO, **GONE)), WriteNote, ["g0 [1, 3]"]),
-        (look(seen(note=note(LEFT), voters=TWO, **GONE)), RemoveFinalizer, []),
-        (look(seen(pod=None, claim=None, note=note(LEFT), voters=TWO)), WriteNote, []),
-        (look(seen(pod=None, claim=None, note=note(RELEASED), voters=TWO)), Wait, []),
+        (look(seen(note=note(PHASE_HELD))), AddFinalizer, []),
+        (look(seen(claim=FENCED, note=note(PHASE_HELD))), DeleteClaim, []),
+        (look(seen(claim=GOING, note=note(PHASE_HELD))), Stop, []),
+        (look(seen(note=note(PHASE_HELD), **GONE)), Leave, ["pc-0"]),
+        (look(seen(note=note(PHASE_HELD), voters=TWO, **GONE)), WriteNote, ["g0 [1, 3]"]),
+        (look(seen(note=note(PHASE_LEFT), voters=TWO, **GONE)), RemoveFinalizer, []),
+        (look(seen(pod=None, claim=None, note=note(PHASE_LEFT), voters=TWO)), WriteNote, []),
+        (look(seen(pod=None, claim=None, note=note(PHASE_RELEASED), voters=TWO)), Wait, []),
         (look(seen(SERVES, **JOINED)), WriteNote, ["g0 [1, 2, 3]"]),
     ]
     for found, kind, facts in story:
@@ -548,6 +582,6 @@ def test_a_line_for_each_step_and_for_nothing_else() -> None:
 
 @pytest.mark.parametrize("seed, action", [("", Hold), ("copy", Wait)])
 def test_leaders_on_different_members_stop_a_slow_start_only_if_the_member_has_to_join(seed, action) -> None:
-    coming = note(RELEASED)._replace(seed=seed)
+    coming = note(PHASE_RELEASED)._replace(seed=seed)
     starting = seen(claim=replace(OLD, uid="new", volume=seed), note=coming, leaders=(1, 3))
     assert isinstance(decide(look(starting, memory=waited(6)), GOAL), action)

@@ -9,13 +9,16 @@ from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names, verdict
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.content import Pace
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation, names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.content import WriteRate
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Member,
     Observation,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import HELD, RELEASED
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
+    PHASE_HELD,
+    PHASE_RELEASED,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
     Gain,
@@ -65,7 +68,7 @@ def said(seen: Observation, ordinal: int | None = None, **facts: t.Any) -> Obser
 
 
 def judged(seen: Observation) -> State:
-    return State(seen, without_own(verdict.judge(seen, LIMITS)), None)
+    return State(seen, without_own(evaluation.evaluate_health(seen, LIMITS)), None)
 
 
 KEEPS = RaftSnapshotBehavior(SNAPSHOT_KEEPS_DELETED, 1000)
@@ -93,7 +96,7 @@ def test_a_copy_is_made_where_the_others_might_not_fill_an_empty_member(
     given: bool | None,
 ) -> None:
     seen = said(Hollow([Group(leader) for leader in leaders]).look(), purged=purged)
-    state = judged(replace(seen, snapshots=snapshots))
+    state = judged(replace(seen, snapshot_behavior=snapshots))
     case = t.cast(Case, case_of(state, SEEDS))
     assert seed.chosen(fill, case.membership, state.seen, state.verdict) is given
 
@@ -114,7 +117,7 @@ def test_where_no_copy_can_be_made_or_is_not_worth_it_a_member_joins(
     monkeypatch: pytest.MonkeyPatch, profile: str, refusals: list[Refused], much: int | None, copied: bool
 ) -> None:
     monkeypatch.setattr(act.calls, "measure_record_bytes", lambda *_who: much)
-    state = judged(replace(said(hollow().look(), purged=4000), snapshots=KEEPS))
+    state = judged(replace(said(hollow().look(), purged=4000), snapshot_behavior=KEEPS))
     asked: list[int] = []
 
     def rehearse(_look: State, m: Member) -> list[Refused]:
@@ -129,7 +132,7 @@ def test_where_no_copy_can_be_made_or_is_not_worth_it_a_member_joins(
 
 
 def test_a_member_whose_snapshot_never_ends_is_replaced_without_a_further_word() -> None:
-    seen = replace(hollow(missing=0).look(), snapshots=KEEPS, content=None)
+    seen = replace(hollow(missing=0).look(), snapshot_behavior=KEEPS, content_comparisons=None)
     assert [r.reason for r in refusals(judged(seen), SEEDS, LIVE)] == ["nothing_to_replace"]
     stands = dict.fromkeys(("last_log", "applied", "snapshot", "purged"), 4200)
     state = judged(said(seen, TARGET - 1, **stands))
@@ -138,30 +141,32 @@ def test_a_member_whose_snapshot_never_ends_is_replaced_without_a_further_word()
 
 
 def test_writers_are_too_fast_sooner_where_a_returned_member_is_cut_off() -> None:
-    paced = Memory(Stability(pace=Pace(rates=(20.0,))))
-    state = replace(judged(replace(hollow().look(), snapshots=KEEPS)), memory=paced)
+    paced = Memory(Stability(pace=WriteRate(entries_per_second=(20.0,))))
+    state = replace(judged(replace(hollow().look(), snapshot_behavior=KEEPS)), memory=paced)
     assert list(seed.blockers(state, SEEDS)) == []
     found = seed.blockers(state, replace(SEEDS, cut_off_seconds=140))
     assert [reason.code for reason in found] == ["log_window"]
 
 
 def test_one_that_comes_back_to_such_a_snapshot_is_given_another_copy() -> None:
-    note = names.ReplacementNote(1, "old", ("before",), RELEASED, by_copy=True, seed="v0", seeds=1)
-    made = hollow(missing=0, annotations=names.replacement_patch("1", note)["metadata"]["annotations"])
+    note = names.ReplacementRecord(1, "old", ("before",), PHASE_RELEASED, by_copy=True, seed="v0", seeds=1)
+    made = hollow(missing=0, annotations=names.build_replacement_patch("1", note)["metadata"]["annotations"])
     stands = dict.fromkeys(("last_log", "applied", "snapshot", "purged"), 4200)
-    state = judged(said(replace(made.look(), snapshots=KEEPS), TARGET - 1, **stands))
+    state = judged(said(replace(made.look(), snapshot_behavior=KEEPS), TARGET - 1, **stands))
     assert isinstance(decide(state, SEEDS), Wait), "a small one ends in a moment"
     late = Memory(Stability(gain=Gain(waited=SEEDS.stuck_timeout)))
     action = decide(replace(state, memory=late), SEEDS)
     assert (
-        isinstance(action, WriteNote) and action.note and (action.note.phase, action.note.rounds) == (HELD, 2)
+        isinstance(action, WriteNote)
+        and action.note
+        and (action.note.phase, action.note.rounds) == (PHASE_HELD, 2)
     )
 
 
 def test_whoever_goes_on_waits_for_an_election() -> None:
     """The member that was stopped may have led; a run that is killed then is run again at once."""
-    note = names.ReplacementNote(1, "c0", (), HELD, by_copy=True)
-    made = hollow(pod=None, annotations=names.replacement_patch("1", note)["metadata"]["annotations"])
+    note = names.ReplacementRecord(1, "c0", (), PHASE_HELD, by_copy=True)
+    made = hollow(pod=None, annotations=names.build_replacement_patch("1", note)["metadata"]["annotations"])
     state = judged(said(made.look(), state="Candidate", leader=None))
     assert refusals(state, SEEDS, LIVE) == []
     assert [step["step"] for step in plan(state, SEEDS)] == ["hold", "delete", "copy", "release", "start"]

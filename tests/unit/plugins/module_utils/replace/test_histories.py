@@ -138,7 +138,7 @@ class Raft(Hollow):
                 len(head), leader, {i: diff_hashes(head, own) for i, own in lists.items()}
             )
 
-        seen = replace(super().look(), content={i - 1: each for i, each in found.items()})
+        seen = replace(super().look(), content_comparisons={i - 1: each for i, each in found.items()})
         if judged(seen).verdict.healthy:
             assert all(self.acknowledged <= disk.values for disk in self.disks.values()), "a false green"
         return seen

@@ -7,11 +7,11 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Claim
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import HELD
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Pvc
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PHASE_HELD
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.shard_loss import (
-    Loss,
-    Placement,
+    MessageLoss,
+    ShardPlacement,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.seed_options import (
@@ -28,7 +28,7 @@ from ..cluster.test_shard_loss import shard
 from ..membership import looks
 from .test_decide import GOAL, GOING, GUARDED, OLD, TWO, code, look, member, note, seen, waited
 
-LEADS = Placement([shard("a", 2, 3)])  # the member with ordinal 1 has node id 2
+LEADS = ShardPlacement([shard("a", 2, 3)])  # the member with ordinal 1 has node id 2
 
 
 @pytest.mark.parametrize(
@@ -41,12 +41,12 @@ LEADS = Placement([shard("a", 2, 3)])  # the member with ordinal 1 has node id 2
         (None, 0, True, Wait),
         (None, 55, False, Hold),
         (None, 55, True, WriteNote),
-        (Placement([shard("a", 3, replicas=(2, 3))]), 0, False, WriteNote),
-        (Placement([shard("a", 2)]), 0, False, WriteNote),
+        (ShardPlacement([shard("a", 3, replicas=(2, 3))]), 0, False, WriteNote),
+        (ShardPlacement([shard("a", 2)]), 0, False, WriteNote),
     ],
 )
-def test_handover(placement: Placement | None, seconds: int, confirmed: bool, expected: type) -> None:
-    stopped = seen(pod=None, claim=GOING, note=note(HELD), voters=TWO)
+def test_handover(placement: ShardPlacement | None, seconds: int, confirmed: bool, expected: type) -> None:
+    stopped = seen(pod=None, claim=GOING, note=note(PHASE_HELD), voters=TWO)
     state = look(stopped, memory=waited(seconds), placement=placement)
     action = decide(state, replace(GOAL, discard_messages=confirmed))
     assert action.__class__ is expected
@@ -54,7 +54,7 @@ def test_handover(placement: Placement | None, seconds: int, confirmed: bool, ex
 
 
 def test_no_copy_is_made_before_the_handover() -> None:
-    stopped = seen(pod=None, claim=GOING, note=note(HELD)._replace(by_copy=True))
+    stopped = seen(pod=None, claim=GOING, note=note(PHASE_HELD)._replace(by_copy=True))
     assert code(decide(look(stopped, placement=LEADS), GOAL)) == "messages_at_risk"
 
 
@@ -62,14 +62,14 @@ def test_no_copy_is_made_before_the_handover() -> None:
     "claim, expected",
     [(OLD, True), (GOING, True), (GUARDED, True), (replace(OLD, terminating=True), False), (None, False)],
 )
-def test_only_our_finalizers_keep_a_member_stopped(claim: Claim | None, expected: bool) -> None:
+def test_only_our_finalizers_keep_a_member_stopped(claim: Pvc | None, expected: bool) -> None:
     assert messages.can_stay_stopped(member(1, None, claim=claim)) == expected
 
 
 def test_the_refusal_says_when_an_intact_volume_cannot_be_repaired() -> None:
     observation = looks.look(content={1: RecordComparison(9, missing=1)}).seen
     for m in observation.members[:2]:
-        (reason,) = messages.check_loss(Loss((m.ordinal,), ("a",)), m, observation, GOAL)
+        (reason,) = messages.check_loss(MessageLoss((m.ordinal,), ("a",)), m, observation, GOAL)
         assert (messages.NO_REPAIR in reason.message) == (m.ordinal == 1)
 
 

@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.content import Pace
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.content import WriteRate
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Member, Pod
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Stability
@@ -42,12 +42,12 @@ from .test_simulation import IDS, TARGET, Group, Run
 FAST = 300  # entries a second
 ASKS = replace(SEEDS, away_ms=2000)
 MAY = replace(ASKS, pause_seconds=30)
-HELD = names.ReplacementNote(1, "c0", (), names.HELD, by_copy=True)
+HELD = names.ReplacementRecord(1, "c0", (), names.PHASE_HELD, by_copy=True)
 
 
 def writing(rate: float, made: Hollow | None = None, **seen: t.Any) -> State:
     state = judged(replace((made or hollow()).look(), **seen))
-    return replace(state, memory=Memory(Stability(pace=Pace(rates=(rate,)))))
+    return replace(state, memory=Memory(Stability(pace=WriteRate(entries_per_second=(rate,)))))
 
 
 # entries a second, the goal, what else is seen -> the refusal, and words of it
@@ -115,13 +115,15 @@ def test_nobody_is_stopped_who_would_come_back_on_another_revision(updated: int 
 
     made = hollow(pod=None)
     state = writing(FAST, made, members=tuple(map(revised, made.look().members)))
-    action = seed.copy(state, MAY, replace(bound(1), terminating=True, finalizers=(names.HOLD,)), HELD)
+    action = seed.copy(
+        state, MAY, replace(bound(1), terminating=True, finalizers=(names.REPLACING_FINALIZER,)), HELD
+    )
     assert isinstance(action, CopyVolume) and (action.source.ordinal, action.hold_seconds) == (source, 28)
 
 
 @pytest.mark.parametrize("source", [1, 7, -1])
 def test_a_note_that_names_no_other_member_makes_no_pod(source: int) -> None:
-    planted = names.replacement_patch("1", HELD._replace(source=source))["metadata"]["annotations"]
+    planted = names.build_replacement_patch("1", HELD._replace(source=source))["metadata"]["annotations"]
     assert decide(writing(0, hollow(pod=None, annotations=planted)), MAY) == WriteNote(HELD)
 
 
@@ -174,7 +176,7 @@ class Ordered(Hollow):
         found = super()._member(i)
         if i != self.source:
             return found
-        waits = replace(running(i - 1, ready=False), node="", started=False)
+        waits = replace(running(i - 1, ready=False), node="", container_running=False)
         return replace(found, pod=waits if self.source_pod else None)
 
     def hold(self) -> Pod | None:
@@ -201,7 +203,7 @@ class Ordered(Hollow):
 
     def _copy_stopped(self, action: CopyVolume) -> None:
         writes, self.dies_after = self.dies_after or 5, 0
-        note = t.cast(names.ReplacementNote, names.read_replacement(self.annotations))
+        note = t.cast(names.ReplacementRecord, names.read_replacement(self.annotations))
         super().act(WriteNote(note._replace(source=action.source.ordinal)))
         if writes > 1:
             self.hold_ends = self.now + action.hold_seconds
@@ -271,17 +273,17 @@ def test_a_source_is_not_stopped_whose_node_was_closed_since_it_was_chosen() -> 
     source = writing(0).seen.members[2]
     assert pause.pod_to_stop(source, writing(0)) == source.pod
     with pytest.raises(Refused, match="cordoned"):
-        pause.pod_to_stop(source, writing(0, nowhere_to_go={2: "cordoned"}))
+        pause.pod_to_stop(source, writing(0, unschedulable_reasons={2: "cordoned"}))
 
 
 def test_who_goes_on_without_consent_is_refused_before_the_member_stops() -> None:
-    begun = hollow(annotations=names.replacement_patch("1", HELD)["metadata"]["annotations"])
+    begun = hollow(annotations=names.build_replacement_patch("1", HELD)["metadata"]["annotations"])
     refusals = checks.refusals(writing(0, begun), replace(ASKS, file_bytes=1), LIVE)
     assert [refused.reason for refused in refusals] == ["no_snapshot_class"]
 
 
 def test_a_planted_note_stops_nobody_whom_the_majority_needs() -> None:
-    note = HELD._replace(phase=names.SEEDED, source=2)
+    note = HELD._replace(phase=names.PHASE_SEEDED, source=2)
     made = Ordered([Group(1)], down={3: 10_000})
     made.act(WriteNote(note))
     assert driven(made) == "step_timeout" and made.pod == "p0"

@@ -10,13 +10,13 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names, verdict
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.content import whole
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
-    Claim,
-    Observation,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation, names
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.content import has_all_records
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation, Pvc
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
+    PHASE_HELD,
+    PHASE_SEEDED,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import HELD, SEEDED
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import replace_run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import away
@@ -104,11 +104,11 @@ class Hollow(World):
     def look(self) -> Observation:
         held = {0: RecordComparison(900), 1: RecordComparison(900, self.missing), 2: RecordComparison(900)}
         up = {i - 1: held[i - 1] for i in IDS if self.up(i)}
-        return replace(super().look(), snapshots=HOLLOW, content=up)
+        return replace(super().look(), snapshot_behavior=HOLLOW, content_comparisons=up)
 
     def act(self, action: Action) -> None:
         if isinstance(action, CopyVolume):
-            claim = t.cast(Claim, self.claim)
+            claim = t.cast(Pvc, self.claim)
             assert self.pod is None and claim.terminating, "it had not stopped"
             assert action.source.ordinal != TARGET - 1
             assert all(g.leader != TARGET for g in self.groups), "the copy's vote names the member itself"
@@ -116,15 +116,15 @@ class Hollow(World):
             for _second in range(COPYING):
                 self.tick()
             self.copy = Volume("Bound", "Delete", "ebs", "seed-claim", claim="seed-claim")
-            note = t.cast(names.ReplacementNote, names.read_replacement(self.annotations))
+            note = t.cast(names.ReplacementRecord, names.read_replacement(self.annotations))
             marks = {f"g{n}": self.copy_ends for n in range(len(self.groups))}
-            said = note._replace(phase=SEEDED, seed="seed", seeds=note.seeds + 1, marks=marks)
-            self.annotations = names.replacement_patch("1", said)["metadata"]["annotations"]
+            said = note._replace(phase=PHASE_SEEDED, seed="seed", seeds=note.seeds + 1, marks=marks)
+            self.annotations = names.build_replacement_patch("1", said)["metadata"]["annotations"]
         elif isinstance(action, HandOver):
             self.copy = Volume("Available", "Retain", "ebs", "", claim=action.claim)
         elif isinstance(action, DiscardCopy):
             self.copy = None
-            self.annotations = names.replacement_patch("1", action.note)["metadata"]["annotations"]
+            self.annotations = names.build_replacement_patch("1", action.note)["metadata"]["annotations"]
         else:
             super().act(action)
 
@@ -211,9 +211,13 @@ def test_where_two_sides_disagree_a_person_decides() -> None:
     made = hollow()
     seen = replace(
         made.look(),
-        content={0: RecordComparison(900), 1: RecordComparison(900, 5), 2: RecordComparison(900, 0, 700)},
+        content_comparisons={
+            0: RecordComparison(900),
+            1: RecordComparison(900, 5),
+            2: RecordComparison(900, 0, 700),
+        },
     )
-    state = State(seen, without_own(verdict.judge(seen, LIMITS)), None)
+    state = State(seen, without_own(evaluation.evaluate_health(seen, LIMITS)), None)
     assert "content_surplus" in {reason.code for reason in seed.blockers(state, SEEDS)}
 
 
@@ -248,8 +252,8 @@ def test_a_source_is_refused_by_its_name(
     source: int, first: RecordComparison, last: RecordComparison, codes: list[str]
 ) -> None:
     made = hollow()
-    seen = replace(made.look(), content={0: first, 1: RecordComparison(900, 5), 2: last})
-    state = State(seen, without_own(verdict.judge(seen, LIMITS)), None)
+    seen = replace(made.look(), content_comparisons={0: first, 1: RecordComparison(900, 5), 2: last})
+    state = State(seen, without_own(evaluation.evaluate_health(seen, LIMITS)), None)
     goal = replace(SEEDS, source=source)
     assert [reason.code for reason in seed.blockers(state, goal)] == codes
     assert [reason.code for reason in seed.source_blockers(state, goal)] == codes, "also for who goes on"
@@ -273,9 +277,9 @@ def test_whoever_is_named_is_copied(source: int | None, copied: int) -> None:
     made = hollow()
     made.pod = None
     seen = made.look()
-    state = State(seen, without_own(verdict.judge(seen, LIMITS)), None)
-    held = replace(bound(1), terminating=True, finalizers=(names.HOLD,))
-    note = names.ReplacementNote(1, "c", (), HELD, by_copy=True)
+    state = State(seen, without_own(evaluation.evaluate_health(seen, LIMITS)), None)
+    held = replace(bound(1), terminating=True, finalizers=(names.REPLACING_FINALIZER,))
+    note = names.ReplacementRecord(1, "c", (), PHASE_HELD, by_copy=True)
     action = seed.copy(state, replace(SEEDS, source=source), held, note)
     assert isinstance(action, CopyVolume) and action.source.ordinal == copied
 
@@ -290,8 +294,8 @@ def test_quick_writers_are_named_before_anybody_stops() -> None:
 def test_writers_that_grow_quicker_meanwhile_cost_three_copies_at_most() -> None:
     made = hollow(rush=140)
     assert ended(made) == "log_window" and made.copies == away.SEEDS
-    note = t.cast(names.ReplacementNote, names.read_replacement(made.annotations))
-    assert note.phase == HELD and made.pod is None, "nobody starts on what is too old"
+    note = t.cast(names.ReplacementRecord, names.read_replacement(made.annotations))
+    assert note.phase == PHASE_HELD and made.pod is None, "nobody starts on what is too old"
     made.rush = 0
     assert ended(made) == "done" and made.missing == 0, "once they are slower the next run goes on"
 
@@ -304,14 +308,14 @@ def test_writers_that_grow_quicker_meanwhile_cost_three_copies_at_most() -> None
 def test_who_holds_more_than_its_leader_may_be_the_right_one(carry: str, surplus: int, right: bool) -> None:
     seen = hollow().look()
     held = RecordComparison(900, 0 if surplus else 5, surplus)
-    seen = replace(seen, snapshots=RaftSnapshotBehavior(carry, 1000), content={1: held})
-    assert whole(seen.members[1], seen) is right
+    seen = replace(seen, snapshot_behavior=RaftSnapshotBehavior(carry, 1000), content_comparisons={1: held})
+    assert has_all_records(seen.members[1], seen) is right
 
 
 def test_limits_are_those_of_every_look() -> None:
     made = hollow()
     seen = made.look()
-    state = State(seen, without_own(verdict.judge(seen, LIMITS)), None)
+    state = State(seen, without_own(evaluation.evaluate_health(seen, LIMITS)), None)
     assert list(seed.blockers(state, Goal(1, by_copy=True))) == []
 
 
@@ -319,11 +323,13 @@ def test_of_two_that_lack_records_the_first_is_healed_so_that_the_second_can_be(
     class Two(Hollow):
         def look(self) -> Observation:
             seen = super().look()
-            return replace(seen, content={**(seen.content or {}), 2: RecordComparison(900, 5)})
+            return replace(
+                seen, content_comparisons={**(seen.content_comparisons or {}), 2: RecordComparison(900, 5)}
+            )
 
     made = Two([Group(1)])
     assert ended(made) == "done" and made.missing == 0
-    assert names.replacement_under_way(made.annotations) is None
+    assert names.read_unfinished_replacement(made.annotations) is None
 
 
 def test_one_that_starts_too_late_is_not_stopped_again_for_a_copy_that_would_be_too_old() -> None:

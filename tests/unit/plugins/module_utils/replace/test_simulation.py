@@ -14,14 +14,16 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names, verdict
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import evaluation, names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
-    Claim,
     Member,
     Observation,
     Pod,
+    Pvc,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import HOLD
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
+    REPLACING_FINALIZER,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.raft_membership import (
     without_own,
@@ -81,7 +83,7 @@ class World:
     groups: list[Group]
     broken: bool = True  # the target's volume: its process ends at every start
     data: set[int] = field(default_factory=set)  # groups of which the target's volume has anything
-    claim: Claim | None = field(default_factory=lambda: replace(bound(1), uid="c0", volume="v0"))
+    claim: Pvc | None = field(default_factory=lambda: replace(bound(1), uid="c0", volume="v0"))
     reclaim: str = "Delete"
     pod: str | None = "p0"
     stops_at: int | None = None
@@ -130,7 +132,12 @@ class World:
         self.now += 1
         if self.stops_at is not None and self.now >= self.stops_at:
             self.pod = self.stops_at = None
-        if self.claim and self.claim.terminating and self.pod is None and HOLD not in self.claim.finalizers:
+        if (
+            self.claim
+            and self.claim.terminating
+            and self.pod is None
+            and REPLACING_FINALIZER not in self.claim.finalizers
+        ):
             self.claim = None
         if self.pod is None and not (self.claim and self.claim.terminating):
             self._make()
@@ -189,9 +196,12 @@ class World:
         members = [self._member(i) for i in IDS]
         found = observation(members)
         sts = replace(
-            t.cast(t.Any, found.set), annotations=dict(self.annotations), first_ordinal=0, version="1"
+            t.cast(t.Any, found.sts),
+            annotations=dict(self.annotations),
+            first_ordinal=0,
+            resource_version="1",
         )
-        return replace(found, at=float(self.now), set=sts)
+        return replace(found, timestamp=float(self.now), sts=sts)
 
     def _member(self, i: int) -> Member:
         up = self.up(i)
@@ -201,11 +211,16 @@ class World:
         if i == TARGET:
             ready = up and all(TARGET in g.voters for g in self.groups)
             pod = (
-                replace(running(1, ready), uid=self.pod, started=up, terminating=self.stops_at is not None)
+                replace(
+                    running(1, ready),
+                    uid=self.pod,
+                    container_running=up,
+                    terminating=self.stops_at is not None,
+                )
                 if self.pod
                 else None
             )
-            pod = replace(pod, trouble="pod_crashing") if pod and self.broken else pod
+            pod = replace(pod, problem_code="pod_crashing") if pod and self.broken else pod
         return Member(
             i - 1,
             i,
@@ -253,7 +268,7 @@ class World:
 
     def act(self, action: Action) -> None:
         """Carry it out; the truth must have been with it."""
-        claim = t.cast(Claim, self.claim)
+        claim = t.cast(Pvc, self.claim)
         if isinstance(action, (AddFinalizer, DeleteClaim, Stop, Leave)) or (
             isinstance(action, RemoveFinalizer) and claim.terminating
         ):
@@ -261,15 +276,15 @@ class World:
         if isinstance(action, WriteNote):
             self.annotations = {
                 k: v
-                for k, v in names.replacement_patch("1", action.note)["metadata"]["annotations"].items()
+                for k, v in names.build_replacement_patch("1", action.note)["metadata"]["annotations"].items()
                 if v is not None
             }
         elif isinstance(action, Keep):
             self.reclaim = "Retain"
         elif isinstance(action, AddFinalizer):
-            self.claim = replace(claim, finalizers=(HOLD,))
+            self.claim = replace(claim, finalizers=(REPLACING_FINALIZER,))
         elif isinstance(action, DeleteClaim):
-            assert self.reclaim == "Retain" and HOLD in claim.finalizers
+            assert self.reclaim == "Retain" and REPLACING_FINALIZER in claim.finalizers
             self.claim = replace(claim, terminating=True)
         elif isinstance(action, Stop):
             assert action.pod.uid == self.pod and action.pod.name == "pc-1"
@@ -297,7 +312,7 @@ class Run:
     def _look(self, memory: Memory, wrote: bool) -> State:
         seen, claim = self.world.look(), self.world.claim
         volume = Volume("Bound", self.world.reclaim, "ebs", claim.uid, version="1") if claim else None
-        found = State(seen, without_own(verdict.judge(seen, LIMITS)), volume, memory)
+        found = State(seen, without_own(evaluation.evaluate_health(seen, LIMITS)), volume, memory)
         return replace(found, memory=remember(memory, found, self.goal, wrote))
 
     def step(self) -> None:
@@ -366,8 +381,8 @@ def _ends_right(made: World) -> None:
         and made.claim
         and not made.claim.terminating
     )
-    assert HOLD not in made.claim.finalizers and made.claim.uid != "c0"
-    assert names.replacement_under_way(made.annotations) is None
+    assert REPLACING_FINALIZER not in made.claim.finalizers and made.claim.uid != "c0"
+    assert names.read_unfinished_replacement(made.annotations) is None
     assert Run(made).ended == "done", "there is nothing left to do"
 
 
@@ -428,7 +443,7 @@ def test_one_that_never_joins_ends_in_a_hold_and_costs_two_volumes_at_most(
             run.step()
         assert run.ended in ("begun_anew", "step_timeout", "no_progress"), (run.ended, made)
     assert made.volumes <= 2
-    note = names.replacement_under_way(made.annotations)
+    note = names.read_unfinished_replacement(made.annotations)
     assert note is not None and len(note.volumes) <= 2, "all that was set aside is named"
 
 

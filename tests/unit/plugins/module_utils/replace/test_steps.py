@@ -6,25 +6,23 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import claim_findings, names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.claim_findings import (
-    BoundClaim,
-)
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import DONE
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names, pvc_findings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PHASE_DONE
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import PvcBinding
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import steps
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import decide
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import State, WriteNote
 
 from .test_decide import GOAL, JOINED, NEW, SERVES, look, seen
 
-BEFORE = {"data-pc-0": BoundClaim("uid-0", "pv-0"), NEW.name: BoundClaim("old", "pv-1")}
+BEFORE = {"data-pc-0": PvcBinding("uid-0", "pv-0"), NEW.name: PvcBinding("old", "pv-1")}
 
 
 def written(found: State) -> dict[str, str]:
     """The annotations that the next action writes."""
-    action, sts = decide(found, GOAL), found.seen.set
+    action, sts = decide(found, GOAL), found.seen.sts
     assert isinstance(action, WriteNote) and sts is not None
-    sts = replace(sts, annotations=claim_findings.claims_note({}, BEFORE))
+    sts = replace(sts, annotations=pvc_findings.build_pvc_record_annotation({}, BEFORE))
     patch = steps.note_patch(sts, action.note, found.seen.members)
     annotations: dict[str, str] = patch["metadata"]["annotations"]
     return annotations
@@ -33,9 +31,9 @@ def written(found: State) -> dict[str, str]:
 def test_the_claim_from_which_a_member_serves_is_recorded_when_it_has_proven_itself() -> None:
     annotations = written(look(seen(SERVES, **JOINED)))
     note = names.read_replacement(annotations)
-    assert note is not None and note.phase == DONE
-    assert claim_findings.read_claims(annotations) == {**BEFORE, NEW.name: BoundClaim(NEW.uid, NEW.volume)}
+    assert note is not None and note.phase == PHASE_DONE
+    assert pvc_findings.read_pvc_record(annotations) == {**BEFORE, NEW.name: PvcBinding(NEW.uid, NEW.volume)}
 
 
 def test_no_claim_is_recorded_on_the_way() -> None:
-    assert names.CLAIMS not in written(look())
+    assert names.PVC_RECORD_ANNOTATION not in written(look())

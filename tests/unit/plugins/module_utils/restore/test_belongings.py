@@ -126,7 +126,7 @@ def test_an_ordinary_pod_has_none() -> None:
 def test_a_service_that_was_gone_when_the_backup_was_made_is_made_with_a_set_of_ours(
     ours: bool, made: list[str]
 ) -> None:
-    notes = {names.PROFILE: "contract"} if ours else {}
+    notes = {names.PROFILE_ANNOTATION: "contract"} if ours else {}
     deployed = {**STS, "metadata": {**STS["metadata"], "annotations": notes}}
     paper = {"objects": [deployed, obj("Service", "pc-headless")]}
     where = Cluster("ns", "pc", 3, "cluster.local", PROFILES["contract"])

@@ -10,10 +10,10 @@ import typing as t
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.claim_findings import (
-    read_claims,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Reason
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import (
+    read_pvc_record,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import (
     journal as restore_journal,
@@ -254,7 +254,7 @@ def test_the_members_start_on_claims_that_are_recorded_as_theirs() -> None:
         if action == model.Scale(3):
             break
         memory = remember(memory, look, action, world.act(action))
-    recorded = read_claims(model.recorded_claims(look, world.j)) or {}
+    recorded = read_pvc_record(model.recorded_claims(look, world.j)) or {}
     assert recorded == {name: (claim.uid, claim.volume) for name, claim in world.claims.items()}
     assert {world.volumes[claim.volume].holds for claim in recorded.values()} == {"copy"}
 

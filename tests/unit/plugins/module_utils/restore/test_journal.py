@@ -9,7 +9,7 @@ import typing as t
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import JOURNAL
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import JOURNAL_KEY
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal, observe, plan
@@ -68,14 +68,14 @@ def test_a_journal_of_something_else_is_refused_whoever_has_signed_it(planted: O
 )
 def test_a_journal_with_other_types_is_damaged(damage: Object) -> None:
     found = journal.note(WANTED)
-    found["data"][JOURNAL] = json.dumps({**json.loads(found["data"][JOURNAL]), **damage})
+    found["data"][JOURNAL_KEY] = json.dumps({**json.loads(found["data"][JOURNAL_KEY]), **damage})
     assert refused(Seal("ns", "pc"), found) == "journal_damaged"
 
 
 @pytest.mark.parametrize("text", ["", "[]", "7", "[" * 100_000, "null"], ids=lambda text: text[:4])
 def test_a_text_that_is_no_journal_is_damaged(text: str) -> None:
     found = journal.note(WANTED)
-    found["data"][JOURNAL] = text
+    found["data"][JOURNAL_KEY] = text
     assert refused(Seal("ns", "pc"), found) == "journal_damaged"
 
 
@@ -84,17 +84,17 @@ def test_a_journal_that_is_signed_is_read_and_a_letter_of_it_changed_is_not() ->
     assert SEAL.read(found) == WANTED
     older = replace(SEAL, keys=SEAL.keys[1:]).note(WANTED)
     assert SEAL.read(older) == WANTED and older != found, "a key that is still accepted"
-    found["data"][JOURNAL] = found["data"][JOURNAL].replace('"stopped": false', '"stopped": true')
+    found["data"][JOURNAL_KEY] = found["data"][JOURNAL_KEY].replace('"stopped": false', '"stopped": true')
     assert refused(SEAL, found) == "journal_unproven"
     found["data"][SIGNATURE] = "é"
     assert refused(SEAL, found) == "journal_unproven"
-    assert refused(replace(SEAL, accepted=found["data"][JOURNAL]), found) == "journal_unproven"
+    assert refused(replace(SEAL, accepted=found["data"][JOURNAL_KEY]), found) == "journal_unproven"
 
 
 def test_a_journal_without_a_signature_is_gone_on_with_where_the_operator_says_so() -> None:
     found = journal.note(WANTED)
     assert refused(SEAL, found) == "journal_unproven"
-    accepting = replace(SEAL, accepted=found["data"][JOURNAL])
+    accepting = replace(SEAL, accepted=found["data"][JOURNAL_KEY])
     assert accepting.read(found) == WANTED == Seal("ns", "pc").read(found)
     assert refused(accepting, journal.note(replace(WANTED, back=True))) == "journal_unproven", (
         "only that text"

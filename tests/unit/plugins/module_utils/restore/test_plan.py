@@ -12,7 +12,9 @@ import typing as t
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PROFILE
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
+    PROFILE_ANNOTATION,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import client_access
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import (
     belongings,
@@ -131,7 +133,7 @@ def sts(**changes: t.Any) -> Object:
 
 
 def says(profile: str) -> Object:
-    return {"metadata__annotations": {PROFILE: profile}}
+    return {"metadata__annotations": {PROFILE_ANNOTATION: profile}}
 
 
 DELETES = {"whenScaled": "Delete"}

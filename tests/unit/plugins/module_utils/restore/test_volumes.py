@@ -9,7 +9,7 @@ from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import SetView
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import StatefulSetView
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import model
@@ -67,7 +67,7 @@ def test_anothers_volume_is_refused(namespace: str, claim: str) -> None:
     assert refused.value.reason == "volume_foreign" and kube.patches == []
 
 
-SET = SetView("pc", "u", 3, 0, True, 0, "r", "r", "img:1")
+SET = StatefulSetView("pc", "u", 3, 0, True, 0, "r", "r", "img:1")
 
 
 @pytest.mark.parametrize(
@@ -81,7 +81,7 @@ SET = SetView("pc", "u", 3, 0, True, 0, "r", "r", "img:1")
     ],
 )
 def test_a_restore_is_not_done_once_what_it_made_is_gone(
-    live: SetView | None, ordinals: t.Iterable[int], there: bool
+    live: StatefulSetView | None, ordinals: t.Iterable[int], there: bool
 ) -> None:
     claims = t.cast(t.Any, {f"data-pc-{ordinal}": None for ordinal in ordinals})
     assert model.stands(model.State(0.0, JOURNAL, live, claims), JOURNAL) is there

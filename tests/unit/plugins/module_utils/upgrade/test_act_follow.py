@@ -10,10 +10,12 @@ import dataclasses
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.members import leaving
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.members import (
+    is_about_to_terminate,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PAUSED
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import _again
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PAUSED_ANNOTATION
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import _refresh_member
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.candidates import uneventful
 
 from ..cluster.test_verdict import pod
@@ -30,9 +32,17 @@ CASES: list[tuple[str, Observation, bool]] = [
     ("another has restarted", look("aab", 2, m2=GONE, m1={"pod": {"restarts": 1}}), False),
     ("another is going", look("aab", 2, m2=GONE, m1=LEAVING), False),
     ("somebody let the partition down", look("aab", 0, m2=GONE), False),
-    ("somebody changed the template", look("aab", 2, m2=GONE, spec={"template": "other"}), False),
-    ("somebody paused it", look("aab", 2, m2=GONE, spec={"annotations": {PAUSED: "true"}}), False),
-    ("the set is gone", dataclasses.replace(look("aab", 2, m2=GONE), set=None), False),
+    (
+        "somebody changed the template",
+        look("aab", 2, m2=GONE, inherited_pod_spec={"template": "other"}),
+        False,
+    ),
+    (
+        "somebody paused it",
+        look("aab", 2, m2=GONE, inherited_pod_spec={"annotations": {PAUSED_ANNOTATION: "true"}}),
+        False,
+    ),
+    ("the set is gone", dataclasses.replace(look("aab", 2, m2=GONE), sts=None), False),
 ]
 
 
@@ -55,14 +65,14 @@ LEAVES: list[tuple[str, t.Any, int, bool]] = [
 
 @pytest.mark.parametrize("fields, partition, gone", [c[1:] for c in LEAVES], ids=[c[0] for c in LEAVES])
 def test_who_is_not_waited_for(fields: dict[str, t.Any], partition: int, gone: bool) -> None:
-    sts = look("aaa", partition).set
-    assert sts is not None and leaving(2, dataclasses.replace(pod(2), **fields), sts) is gone
+    sts = look("aaa", partition).sts
+    assert sts is not None and is_about_to_terminate(2, dataclasses.replace(pod(2), **fields), sts) is gone
 
 
 def test_what_a_process_said_holds_for_that_process_only() -> None:
     said = one(2, "a")
     assert said.pod is not None and said.raft is not None
-    assert _again(said, said.pod, None).raft == said.raft
+    assert _refresh_member(said, said.pod, None).raft == said.raft
     for other in ({"uid": "new"}, {"restarts": 1}, {"started": False}):
-        assert _again(said, dataclasses.replace(said.pod, **other), None).raft is None
-    assert _again(said, None, None).raft is None
+        assert _refresh_member(said, dataclasses.replace(said.pod, **other), None).raft is None
+    assert _refresh_member(said, None, None).raft is None

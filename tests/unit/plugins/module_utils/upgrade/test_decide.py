@@ -8,14 +8,19 @@ import dataclasses
 import typing as t
 
 import pytest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+    evaluate_health,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Member,
     Observation,
     Reason,
-    SetView,
+    StatefulSetView,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PAUSED, STAGED
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
+    PAUSED_ANNOTATION,
+    STAGED_ANNOTATION,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
     Gain,
     Hold,
@@ -52,7 +57,9 @@ def one(ordinal: int, revision: str, **change: t.Any) -> Member:
     body = (
         None
         if podded is None
-        else dataclasses.replace(pod(ordinal), revision=revision, created=f"2026-01-0{4 - ordinal}T00:00:00Z")
+        else dataclasses.replace(
+            pod(ordinal), revision=revision, created_at=f"2026-01-0{4 - ordinal}T00:00:00Z"
+        )
     )
     body = body and dataclasses.replace(body, **podded)
     views = (
@@ -97,13 +104,15 @@ def look(revisions: str, partition: int = 3, at: float = 100.0, **more: t.Any) -
         one(o, r, **{"leader": more.get("leader", 1), **more.get(f"m{o}", {})})
         for o, r in enumerate(revisions)
     ]
-    sts = SetView("pc", "u", 3, 0, True, partition, **{"image": "img:1", **spec})
-    return dataclasses.replace(observation(members), set=sts, at=at, unknown=more.get("unknown", ()))
+    sts = StatefulSetView("pc", "u", 3, 0, True, partition, **{"image": "img:1", **spec})
+    return dataclasses.replace(
+        observation(members), sts=sts, timestamp=at, read_errors=more.get("unknown", ())
+    )
 
 
 def missing(seen: Observation) -> Observation:
     """The same without the ConfigMap that members mount."""
-    return dataclasses.replace(seen, missing=("pc-config",))
+    return dataclasses.replace(seen, missing_config_maps=("pc-config",))
 
 
 def after(
@@ -118,15 +127,15 @@ def after(
     memory, at = Stability(), 0.0
     seen = looks[-1]
     for seen in [*looks, *[looks[-1]] * 4]:
-        seen, at = dataclasses.replace(seen, at=at), at + every
-        verdict = judge(seen, LIMITS)
+        seen, at = dataclasses.replace(seen, timestamp=at), at + every
+        verdict = evaluate_health(seen, LIMITS)
         memory = remember(memory, seen, verdict, GOAL)
-    return decide(State(seen, judge(seen, LIMITS), memory, gap), goal)
+    return decide(State(seen, evaluate_health(seen, LIMITS), memory, gap), goal)
 
 
 def at_once(seen: Observation, goal: Goal = GOAL, **roll: t.Any) -> Action:
     """What is decided at the first look of a run."""
-    verdict = judge(seen, LIMITS)
+    verdict = evaluate_health(seen, LIMITS)
     return decide(State(seen, verdict, remember(Stability(), seen, verdict, GOAL), **roll), goal)
 
 
@@ -149,12 +158,12 @@ def test_a_set_that_somebody_has_replaced_is_no_update_that_ended(
 ) -> None:
     """Its template is an older one, and all notes are gone."""
     goal = dataclasses.replace(GOAL, staged="t")
-    replaced = look(revisions, partition=0, spec={"template": "old"})
+    replaced = look(revisions, partition=0, inherited_pod_spec={"template": "old"})
     assert told(after(replaced, goal=goal)) == (*found, "foreign_change")
 
 
-ANNOTATED = {"annotations": {PAUSED: "true", STAGED: "t"}}
-FOREIGN = {"annotations": {STAGED: "another"}}
+ANNOTATED = {"annotations": {PAUSED_ANNOTATION: "true", STAGED_ANNOTATION: "t"}}
+FOREIGN = {"annotations": {STAGED_ANNOTATION: "another"}}
 ON_DELETE = {"strategy": "OnDelete"}
 BACK = {"current_revision": "b"}
 
@@ -164,23 +173,31 @@ STEPS: list[tuple[str, Observation, tuple[t.Any, ...]]] = [
     ("and the last", look("abb", 1), ("move", 0, "")),
     ("all are there and the partition is not at rest", look("bbb", 3), ("rest", 0)),
     ("all are there and the partition is at rest", look("bbb", 0), ("done",)),
-    ("all are there and deleting is still the strategy", look("bbb", 0, spec=ON_DELETE), ("rest", 0)),
-    ("no set", dataclasses.replace(look("aaa"), set=None), ("hold", "set_missing")),
+    (
+        "all are there and deleting is still the strategy",
+        look("bbb", 0, inherited_pod_spec=ON_DELETE),
+        ("rest", 0),
+    ),
+    ("no set", dataclasses.replace(look("aaa"), sts=None), ("hold", "set_missing")),
     (
         "the controller lags",
-        dataclasses.replace(look("aaa"), set=dataclasses.replace(look("aaa").set, observed=False)),
+        dataclasses.replace(look("aaa"), sts=dataclasses.replace(look("aaa").sts, generation_observed=False)),
         ("wait", "set_not_observed"),
     ),
-    ("no revision is named yet", look("aaa", spec={"update_revision": ""}), ("wait", "set_not_observed")),
-    ("the template is another's", look("aaa", spec=FOREIGN), ("hold", "foreign_change")),
+    (
+        "no revision is named yet",
+        look("aaa", inherited_pod_spec={"update_revision": ""}),
+        ("wait", "set_not_observed"),
+    ),
+    ("the template is another's", look("aaa", inherited_pod_spec=FOREIGN), ("hold", "foreign_change")),
     (
         "the template is another's and the controller would go on with it",
-        look("aac", 1, spec=FOREIGN),
+        look("aac", 1, inherited_pod_spec=FOREIGN),
         ("park", 3, "foreign_change"),
     ),
     (
         "another's template, one on its way with it",
-        look("aac", 1, spec=FOREIGN, m2=LEAVING),
+        look("aac", 1, inherited_pod_spec=FOREIGN, m2=LEAVING),
         ("park", 2, "foreign_change"),
     ),
     ("the partition was let down to all", look("aaa", 0), ("park", 3, "foreign_change")),
@@ -203,46 +220,54 @@ STEPS: list[tuple[str, Observation, tuple[t.Any, ...]]] = [
     ),
     (
         "Kubernetes could not be asked everything",
-        look("aaa", unknown=(Reason("unknown_fact", "budgets"),)),
+        look("aaa", read_errors=(Reason("unknown_fact", "budgets"),)),
         ("wait", "unknown_fact"),
     ),
-    ("paused", look("aab", 2, spec=ANNOTATED), ("hold", "paused")),
+    ("paused", look("aab", 2, inherited_pod_spec=ANNOTATED), ("hold", "paused")),
     ("what members mount is gone", missing(look("aab", 2)), ("hold", "named_missing")),
     ("what members mount is gone, nobody is left to go", missing(look("bbb", 3)), ("rest", 0)),
-    ("paused inside a step", look("aab", 2, spec=ANNOTATED, m2=UNREADY), ("wait", "pod_not_ready")),
-    ("paused where nobody is left to go", look("bbb", 3, spec=ANNOTATED), ("rest", 0)),
+    (
+        "paused inside a step",
+        look("aab", 2, inherited_pod_spec=ANNOTATED, m2=UNREADY),
+        ("wait", "pod_not_ready"),
+    ),
+    ("paused where nobody is left to go", look("bbb", 3, inherited_pod_spec=ANNOTATED), ("rest", 0)),
     ("the next in line is broken", look("aaa", m2=UNREADY), ("move", 2, "")),
-    ("the next in line is broken, and paused", look("aaa", m2=UNREADY, spec=ANNOTATED), ("hold", "paused")),
+    (
+        "the next in line is broken, and paused",
+        look("aaa", m2=UNREADY, inherited_pod_spec=ANNOTATED),
+        ("hold", "paused"),
+    ),
     ("a broken one has been let go", look("aaa", 2, m2=UNREADY), ("move", 2, "uid-2")),
     ("the broken one is not next in line", look("aaa", m0=UNREADY), ("wait", "pod_not_ready")),
     ("two are broken", look("aaa", m2=UNREADY, m1=UNREADY), ("wait", "pod_not_ready")),
     ("two are broken and one is let go", look("aaa", 2, m2=UNREADY, m1=UNREADY), ("wait", "pod_not_ready")),
     (
         "by hand, any broken one first",
-        look("aaa", 0, spec=ON_DELETE, m0=UNREADY, leader=2),
+        look("aaa", 0, inherited_pod_spec=ON_DELETE, m0=UNREADY, leader=2),
         ("move", 0, "uid-0"),
     ),
     (
         "by hand, a broken one whose identity is in doubt",
-        look("aaa", 0, spec=ON_DELETE, m1={**UNREADY, "raft": {"id": 9}}),
+        look("aaa", 0, inherited_pod_spec=ON_DELETE, m1={**UNREADY, "raft": {"id": 9}}),
         ("wait", "wrong_id"),
     ),
     (
         "on the way back the newest goes first, by hand",
-        look("abb", 3, spec={**BACK, "update_revision": "a", "current_revision": "a"}),
+        look("abb", 3, inherited_pod_spec={**BACK, "update_revision": "a", "current_revision": "a"}),
         ("move", 1, "uid-1"),
     ),
     (
         "on the way back the broken one goes first",
-        look("abb", 3, spec={"update_revision": "a"}, m2=DEAD),
+        look("abb", 3, inherited_pod_spec={"update_revision": "a"}, m2=DEAD),
         ("move", 2, "uid-2"),
     ),
     (
         "on the way back the partition is of no use",
-        look("aab", 3, spec={"update_revision": "a"}),
+        look("aab", 3, inherited_pod_spec={"update_revision": "a"}),
         ("move", 2, "uid-2"),
     ),
-    ("on the way back, all there", look("aaa", 3, spec={"update_revision": "a"}), ("rest", 0)),
+    ("on the way back, all there", look("aaa", 3, inherited_pod_spec={"update_revision": "a"}), ("rest", 0)),
 ]
 
 
@@ -261,9 +286,9 @@ def test_no_member_is_moved_and_no_end_declared_at_the_first_look(seen: Observat
     assert told(at_once(seen)) in {("wait", "not_stable"), ("hold", "paused")}
 
 
-@pytest.mark.parametrize("seen", [c[1] for c in STEPS if c[1].set], ids=[c[0] for c in STEPS if c[1].set])
+@pytest.mark.parametrize("seen", [c[1] for c in STEPS if c[1].sts], ids=[c[0] for c in STEPS if c[1].sts])
 def test_what_is_not_known_moves_nobody(seen: Observation) -> None:
-    blind = dataclasses.replace(seen, unknown=(Reason("unknown_fact", "claims could not be read"),))
+    blind = dataclasses.replace(seen, read_errors=(Reason("unknown_fact", "claims could not be read"),))
     for back in (False, True):
         assert not isinstance(
             after(blind, goal=dataclasses.replace(GOAL, back=back)),
@@ -282,7 +307,7 @@ ORDERS = [
 @pytest.mark.parametrize("revisions, leader, wanted", [c[1:] for c in ORDERS], ids=[c[0] for c in ORDERS])
 def test_leaders_go_last_where_deleting_is_the_strategy(revisions: str, leader: int, wanted: int) -> None:
     goal = dataclasses.replace(GOAL, leader_last=True)
-    assert told(after(look(revisions, 0, leader=leader, spec=ON_DELETE), goal=goal)) == (
+    assert told(after(look(revisions, 0, leader=leader, inherited_pod_spec=ON_DELETE), goal=goal)) == (
         "move",
         wanted,
         f"uid-{wanted}",
@@ -332,8 +357,8 @@ def test_a_member_that_comes_and_goes_is_never_stable_and_that_is_no_progress() 
     assert told(after(*looks[:100])) == ("move", 1, "")
     memory = Stability()
     for n, seen in enumerate(looks):
-        seen = dataclasses.replace(seen, at=5.0 * n)
-        verdict = judge(seen, LIMITS)
+        seen = dataclasses.replace(seen, timestamp=5.0 * n)
+        verdict = evaluate_health(seen, LIMITS)
         memory = remember(memory, seen, verdict, GOAL)
         action = told(decide(State(seen, verdict, memory), GOAL))
         assert action == ("wait", "not_stable") if 5.0 * n < 910 else action == ("hold", "step_timeout")
@@ -341,14 +366,14 @@ def test_a_member_that_comes_and_goes_is_never_stable_and_that_is_no_progress() 
 
 def test_a_majority_that_would_go_holds_the_step() -> None:
     seen = look("aaa")
-    verdict = dataclasses.replace(judge(seen, LIMITS), restarts=())
+    verdict = dataclasses.replace(evaluate_health(seen, LIMITS), restart_safety=())
     memory = dataclasses.replace(remember(Stability(), seen, verdict, GOAL), healthy_for=60.0)
     assert told(decide(State(seen, verdict, memory), GOAL)) == ("wait", "would_break_quorum")
 
 
 def test_a_claim_in_doubt_is_no_reason_to_replace_its_pod() -> None:
     seen = look("aaa", m2=UNREADY)
-    members = (*seen.members[:2], dataclasses.replace(seen.members[2], claim=None))
+    members = (*seen.members[:2], dataclasses.replace(seen.members[2], pvc=None))
     assert told(after(dataclasses.replace(seen, members=members))) == ("wait", "pod_not_ready")
 
 
@@ -356,8 +381,8 @@ def test_a_broken_one_waits_until_the_one_before_it_is_proven() -> None:
     fine, newer = look("aab", 2), look("aab", 2, m2={"pod": {"uid": "new"}}, m1=UNREADY)
     memory = Stability()
     for at, seen in enumerate([fine] * 20 + [newer] * 10):
-        seen = dataclasses.replace(seen, at=float(at))
-        verdict = judge(seen, LIMITS)
+        seen = dataclasses.replace(seen, timestamp=float(at))
+        verdict = evaluate_health(seen, LIMITS)
         memory = remember(memory, seen, verdict, GOAL)
         action = told(decide(State(seen, verdict, memory), GOAL))
     assert action == ("wait", "not_stable")
@@ -366,19 +391,29 @@ def test_a_broken_one_waits_until_the_one_before_it_is_proven() -> None:
 def test_the_way_back_replaces_two_that_are_down_the_lower_first_for_it_holds_up_the_other() -> None:
     spec = {"update_revision": "a"}
     goal = dataclasses.replace(GOAL, back=True, stuck_timeout=1000)
-    both = look("abb", 3, spec=spec, m1=DEAD, m2=DEAD)
+    both = look("abb", 3, inherited_pod_spec=spec, m1=DEAD, m2=DEAD)
     assert told(after(both, goal=goal)) == ("move", 1, "uid-1")
     assert told(after(both, goal=dataclasses.replace(goal, back=False))) == ("wait", "pod_crashing")
-    assert told(after(look("abb", 3, spec=spec, m1=DEAD, m2=GONE), goal=goal)) == ("move", 1, "uid-1")
-    assert told(after(look("aab", 3, spec=spec, m1=UNREADY, m2=DEAD), goal=goal)) == ("wait", "pod_not_ready")
-    assert told(after(look("aab", 3, spec=spec, m1=GONE, m2=DEAD), goal=goal)) == ("wait", "pod_missing")
+    assert told(after(look("abb", 3, inherited_pod_spec=spec, m1=DEAD, m2=GONE), goal=goal)) == (
+        "move",
+        1,
+        "uid-1",
+    )
+    assert told(after(look("aab", 3, inherited_pod_spec=spec, m1=UNREADY, m2=DEAD), goal=goal)) == (
+        "wait",
+        "pod_not_ready",
+    )
+    assert told(after(look("aab", 3, inherited_pod_spec=spec, m1=GONE, m2=DEAD), goal=goal)) == (
+        "wait",
+        "pod_missing",
+    )
 
 
 def drift(*steps: tuple[float, dict[str, t.Any]]) -> Stability:
     memory = Stability()
     for at, more in steps:
         seen = look("aab", 2, at=at, **more)
-        memory = remember(memory, seen, judge(seen, LIMITS), GOAL)
+        memory = remember(memory, seen, evaluate_health(seen, LIMITS), GOAL)
     return memory
 
 
@@ -448,7 +483,7 @@ def test_a_member_of_the_old_revision_that_is_behind_holds_the_next_step_though_
     None
 ):
     seen = look("aab", 2, m0={"raft": {"applied": 50}})
-    verdict = judge(seen, LIMITS)
+    verdict = evaluate_health(seen, LIMITS)
     assert verdict.healthy
     action = decide(
         State(seen, verdict, remember(Stability(), seen, verdict, GOAL)),
@@ -459,17 +494,21 @@ def test_a_member_of_the_old_revision_that_is_behind_holds_the_next_step_though_
 
 def test_waiting_begins_anew_with_what_is_gained_and_not_with_what_is_written() -> None:
     seen = look("aaa")
-    memory = remember(Stability(), seen, judge(seen, LIMITS), GOAL)
+    memory = remember(Stability(), seen, evaluate_health(seen, LIMITS), GOAL)
     assert memory.gain.waited == 0.0
     for n in range(1, 15):
         memory = remember(
-            memory, dataclasses.replace(seen, at=100.0 + 5 * n), judge(seen, LIMITS), GOAL, wrote=True
+            memory,
+            dataclasses.replace(seen, timestamp=100.0 + 5 * n),
+            evaluate_health(seen, LIMITS),
+            GOAL,
+            wrote=True,
         )
     assert (memory.gain.waited, memory.gain.writes) == (60.0, 12), (
         "the stable window came to its end after 10 s, and that was a gain"
     )
     newer = look("aab", 2, at=171.0)
-    assert remember(memory, newer, judge(newer, LIMITS), GOAL).gain.waited == 0.0
+    assert remember(memory, newer, evaluate_health(newer, LIMITS), GOAL).gain.waited == 0.0
 
 
 @pytest.mark.parametrize(
@@ -482,7 +521,7 @@ def test_waiting_begins_anew_with_what_is_gained_and_not_with_what_is_written() 
 )
 def test_writes_that_gain_nothing_come_to_an_end(gain: Gain, wanted: tuple[t.Any, ...]) -> None:
     seen = look("aaa")
-    verdict = judge(seen, LIMITS)
+    verdict = evaluate_health(seen, LIMITS)
     memory = dataclasses.replace(remember(Stability(), seen, verdict, GOAL), healthy_for=60.0, gain=gain)
     assert told(decide(State(seen, verdict, memory), GOAL)) == wanted
 

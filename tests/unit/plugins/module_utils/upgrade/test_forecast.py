@@ -5,7 +5,9 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+    evaluate_health,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.away import Costs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.forecast import (
     Forecast,
@@ -109,6 +111,10 @@ def test_a_plan_tells_how_long_a_member_that_is_back_may_be_cut_off() -> None:
     seen = observation([])
     for seconds, wanted in ((140, [140]), (0, [])):
         found = plan(
-            seen, judge(seen, LIMITS), "img:2", "ordinal", Costs(2200, OLDEST, cut_off_seconds=seconds)
+            seen,
+            evaluate_health(seen, LIMITS),
+            "img:2",
+            "ordinal",
+            Costs(2200, OLDEST, cut_off_seconds=seconds),
         )["notes"]
         assert all(mentions(note, fact) for fact, note in zip(wanted, found, strict=True))

@@ -21,5 +21,5 @@ CONTRACT = t.cast(t.Any, types.SimpleNamespace(profile=PROFILES["contract"]))
 @pytest.mark.parametrize("asked, left", [(0, 0), (3, 5), (7, 7)])
 def test_a_partition_that_guards_guards_every_member(asked: int, left: int) -> None:
     seen = look("aaa", 0)
-    five = dataclasses.replace(seen, set=dataclasses.replace(t.cast(t.Any, seen.set), replicas=5))
+    five = dataclasses.replace(seen, sts=dataclasses.replace(t.cast(t.Any, seen.sts), replicas=5))
     assert run._for_this(CONTRACT, five, Goal(rest=asked)).rest == left

@@ -6,9 +6,11 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+    evaluate_health,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import STAGED
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import STAGED_ANNOTATION
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import away
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold, Stability
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
@@ -58,17 +60,19 @@ class Forgetful(World):
     def look(self) -> Observation:
         content = {o: RecordComparison(9, missing=self.lacks.get(o, 0)) for o in self.ids if self.alive(o)}
         return replace(
-            super().look(), snapshots=RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW), content=content
+            super().look(),
+            snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, WINDOW),
+            content_comparisons=content,
         )
 
 
 def updated(world: Forgetful, deaths: frozenset[int]) -> Action:
-    world.set_spec(template="b", annotations={STAGED: "b"}, partition=SIZE)
+    world.set_spec(template="b", annotations={STAGED_ANNOTATION: "b"}, partition=SIZE)
     memory = Stability()
     for second in range(1000):
         world.tick()
         seen = world.look()
-        verdict = judge(seen, LIMITS)
+        verdict = evaluate_health(seen, LIMITS)
         memory = remember(Stability() if second in deaths else memory, seen, verdict, GOAL)
         action = decide(State(seen, verdict, memory), GOAL)
 

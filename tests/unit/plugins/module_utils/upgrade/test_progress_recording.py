@@ -8,8 +8,11 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+    compute_max_lag,
+    evaluate_health,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import behind, judge
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Stability, Wait
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import (
     Action,
@@ -26,7 +29,7 @@ GOES = ReplacePod(2, 2, "every gate is open")
 def steps(*looks: tuple[Observation, Action]) -> Steps:
     found: Steps = ()
     for seen, action in looks:
-        found = record(found, seen, judge(seen, LIMITS), Stability(), action)
+        found = record(found, seen, evaluate_health(seen, LIMITS), Stability(), action)
     return found
 
 
@@ -59,4 +62,4 @@ def test_a_change_of_the_leader_is_kept_once() -> None:
 
 def test_what_is_not_known_is_no_lag() -> None:
     seen = look("aab", m2=GONE)
-    assert behind(seen.members[2], seen, judge(seen, LIMITS)) is None
+    assert compute_max_lag(seen.members[2], seen, evaluate_health(seen, LIMITS)) is None

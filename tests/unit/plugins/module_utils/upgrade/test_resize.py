@@ -17,7 +17,9 @@ from tests.messages import are_distinct, mentions
 
 
 def template(limits: Object, **more: t.Any) -> Object:
-    return {"spec": {"containers": [{"name": names.MEMBER, "resources": {"limits": limits}, **more}]}}
+    return {
+        "spec": {"containers": [{"name": names.MEMBER_CONTAINER, "resources": {"limits": limits}, **more}]}
+    }
 
 
 OLD, MORE = {"cpu": "1", "memory": "1Gi"}, {"cpu": "2", "memory": "1024Mi"}

@@ -9,13 +9,15 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import members
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+    evaluate_health,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
-    PAUSED,
-    RESTARTING,
-    STAGED,
+    PAUSED_ANNOTATION,
+    RESTARTING_ANNOTATION,
+    STAGED_ANNOTATION,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
     Hold,
@@ -89,12 +91,12 @@ class Restarting:
         while self.world.now < BOUND:
             self.live()
             seen = marked(self.world.look(), restart)
-            verdict = judge(seen, LIMITS)
+            verdict = evaluate_health(seen, LIMITS)
             memory = remember(memory, seen, verdict, self.goal, wrote)
             action = decide(State(seen, verdict, memory), self.goal)
             if isinstance(action, (Done, Hold)):
                 self.world.set_spec(
-                    annotations={RESTARTING: "" if isinstance(action, Done) else restart.note}
+                    annotations={RESTARTING_ANNOTATION: "" if isinstance(action, Done) else restart.note}
                 )
                 return action
             wrote = isinstance(action, ReplacePod) and self.replaced(action, seen, restart)
@@ -103,10 +105,10 @@ class Restarting:
 
     def replaced(self, action: ReplacePod, seen: Observation, restart: Restart) -> bool:
         world = self.world
-        assert seen.set and action.uid and world.votes_without(action.ordinal)
+        assert seen.sts and action.uid and world.votes_without(action.ordinal)
         assert all(world.serves(other) for other in world.ids if other != action.ordinal)
         try:
-            world.patch(seen.set.version, annotations={RESTARTING: restart.note})
+            world.patch(seen.sts.resource_version, annotations={RESTARTING_ANNOTATION: restart.note})
             self.live()
             world.delete(action.ordinal, action.uid)
         except Conflict:
@@ -117,8 +119,8 @@ class Restarting:
 
 
 def marked(seen: Observation, restart: Restart) -> Observation:
-    assert seen.set
-    return dataclasses.replace(seen, set=dataclasses.replace(seen.set, restarting=restart.pods))
+    assert seen.sts
+    return dataclasses.replace(seen, sts=dataclasses.replace(seen.sts, restart_pod_uids=restart.pods))
 
 
 @pytest.mark.parametrize("leaders, order", [((1, 1, 1), [2, 1, 0]), ((3, 3, 2), [0, 1, 2])])
@@ -154,11 +156,11 @@ def test_killed_at_any_moment_and_run_again_nobody_goes_twice(ordinal: int | Non
 
 def test_a_pause_holds_it_and_it_goes_on_afterwards() -> None:
     world = World()
-    world.set_spec(annotations={PAUSED: "true"})
+    world.set_spec(annotations={PAUSED_ANNOTATION: "true"})
     restarting = Restarting(world)
     held = restarting.run()
     assert isinstance(held, Hold) and held.reasons[0].code == "paused" and not restarting.gone
-    world.set_spec(annotations={PAUSED: ""})
+    world.set_spec(annotations={PAUSED_ANNOTATION: ""})
     assert isinstance(restarting.run(), Done) and restarting.gone == [2, 1, 0]
 
 
@@ -171,7 +173,7 @@ def test_a_member_that_does_not_come_back_is_the_only_one_that_goes() -> None:
 
 
 def test_what_another_restart_has_left_is_not_gone_on_with() -> None:
-    seen = look("bbb", spec={**AT_REST, "annotations": {RESTARTING: "1 uid-1"}})
+    seen = look("bbb", inherited_pod_spec={**AT_REST, "annotations": {RESTARTING_ANNOTATION: "1 uid-1"}})
     assert begin(seen, "1", [1]) == Restart(frozenset({"uid-1"}), "1 uid-1", True)
     assert had_their_turn(seen, "all") == []
     assert begin(seen, "all", [0, 1, 2]) == Restart(
@@ -192,42 +194,56 @@ def test_what_another_restart_has_left_is_not_gone_on_with() -> None:
 )
 def test_who_has_had_a_turn_in_a_run_that_was_killed(says: str, pod: dict[str, str], turn: bool) -> None:
     noon = 1767268800.0
-    spec = {**AT_REST, "annotations": {RESTARTING: "all uid-0 uid-1 uid-2"}}
-    seen = look("bbb", at=noon, spec=spec, m1={"pod": {"created": "2026-01-01T11:59:00Z", **pod}})
+    spec = {**AT_REST, "annotations": {RESTARTING_ANNOTATION: "all uid-0 uid-1 uid-2"}}
+    seen = look(
+        "bbb", at=noon, inherited_pod_spec=spec, m1={"pod": {"created": "2026-01-01T11:59:00Z", **pod}}
+    )
     assert had_their_turn(seen, "all") == ([1] if turn else []), says
 
 
 REST = Goal(leader_last=True, stable_seconds=10, rest=None, template="t")
-OLD_NOTE = {"annotations": {STAGED: "of an update before somebody else's"}}
+OLD_NOTE = {"annotations": {STAGED_ANNOTATION: "of an update before somebody else's"}}
 
 
 @pytest.mark.parametrize(
     "says, seen, found",
     [
-        ("followers first", look("bbb", 0, spec={**AT_REST, "restarting": ALL}), ("move", 2, "uid-2")),
+        (
+            "followers first",
+            look("bbb", 0, inherited_pod_spec={**AT_REST, "restarting": ALL}),
+            ("move", 2, "uid-2"),
+        ),
         (
             "the last update failed at its last member: Kubernetes has not ended it, and the pod still goes",
-            look("bbb", 0, spec={"restarting": ALL}, m1=DEAD, leader=1),
+            look("bbb", 0, inherited_pod_spec={"restarting": ALL}, m1=DEAD, leader=1),
             ("move", 1, "uid-1"),
         ),
         (
             "whoever keeps a set on OnDelete goes on with it",
-            look("bbb", 0, spec={**AT_REST, "strategy": "OnDelete"}),
+            look("bbb", 0, inherited_pod_spec={**AT_REST, "strategy": "OnDelete"}),
             ("done",),
         ),
         (
             "somebody else's template, on which all are",
-            look("bbb", 0, spec={**AT_REST, **OLD_NOTE, "restarting": ALL}),
+            look("bbb", 0, inherited_pod_spec={**AT_REST, **OLD_NOTE, "restarting": ALL}),
             ("move", 2, "uid-2"),
         ),
         (
             "one that has come meanwhile",
-            look("bbb", 0, spec={"update_revision": "c", "template": "u", "restarting": ALL}),
+            look("bbb", 0, inherited_pod_spec={"update_revision": "c", "template": "u", "restarting": ALL}),
             ("park", 3, "foreign_change"),
         ),
         (
             "one that has come meanwhile, and was staged",
-            look("bbb", 3, spec={"update_revision": "c", "template": "u", "annotations": {STAGED: "u"}}),
+            look(
+                "bbb",
+                3,
+                inherited_pod_spec={
+                    "update_revision": "c",
+                    "template": "u",
+                    "annotations": {STAGED_ANNOTATION: "u"},
+                },
+            ),
             ("hold", "foreign_change"),
         ),
     ],
@@ -238,12 +254,14 @@ def test_what_a_restart_does_next(says: str, seen: Observation, found: tuple[t.A
 
 def test_a_member_that_waits_for_a_place_is_told_of() -> None:
     """It serves, so that no line of its own says why nothing is done."""
-    seen = look("bbb", 0, spec={**AT_REST, "restarting": frozenset({"uid-1"})})
-    seen = dataclasses.replace(seen, nowhere_to_go={1: "node b is cordoned, and no other would take it"})
+    seen = look("bbb", 0, inherited_pod_spec={**AT_REST, "restarting": frozenset({"uid-1"})})
+    seen = dataclasses.replace(
+        seen, unschedulable_reasons={1: "node b is cordoned, and no other would take it"}
+    )
     action = after(seen, goal=REST)
-    _told, lines = progress_lines(Reported(), seen, judge(seen, LIMITS), Stability(), action)
+    _told, lines = progress_lines(Reported(), seen, evaluate_health(seen, LIMITS), Stability(), action)
     (line,) = lines
-    assert mentions(line, "nowhere_to_go", 1, seen.nowhere_to_go[1])
+    assert mentions(line, "nowhere_to_go", 1, seen.unschedulable_reasons[1])
 
 
 @pytest.mark.parametrize("ordinal, replicas, code", [(7, 3, "ordinal_unknown"), (None, 0, "no_members")])
@@ -254,7 +272,7 @@ def test_nobody_is_meant(ordinal: int | None, replicas: int, code: str) -> None:
 
 
 def test_where_more_is_written_than_the_log_keeps_another_restarts_beside_it() -> None:
-    seen = look("bbb", 0, spec={**AT_REST, "restarting": ALL})
+    seen = look("bbb", 0, inherited_pod_spec={**AT_REST, "restarting": ALL})
     held = decided(seen, FAST, GOES)
     assert isinstance(held, Hold) and held.reasons[0].code == "log_window"
     both = decided(seen, FAST, MAY)
@@ -264,10 +282,13 @@ def test_where_more_is_written_than_the_log_keeps_another_restarts_beside_it() -
 def test_only_who_goes_may_be_ill_and_no_update_is_under_way() -> None:
     def refused(seen: Observation, *going: int) -> list[str]:
         first = [m for m in seen.members if m.ordinal in going]
-        found = [*members.update_under_way(seen), *checks.unhealthy(seen, judge(seen, LIMITS), first)]
+        found = [
+            *members.check_no_update_in_progress(seen),
+            *checks.unhealthy(seen, evaluate_health(seen, LIMITS), first),
+        ]
         return [each.reason for each in found]
 
-    ill = look("bbb", 0, spec=AT_REST, m1=DEAD)
+    ill = look("bbb", 0, inherited_pod_spec=AT_REST, m1=DEAD)
     assert refused(ill, 0, 1, 2) == refused(ill, 1) == []
     assert refused(ill, 2) == ["pod_crashing"]
     assert refused(look("abb", 1), 0) == ["revisions_differ"]

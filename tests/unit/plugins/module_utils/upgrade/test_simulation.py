@@ -13,12 +13,14 @@ import typing as t
 from dataclasses import dataclass, replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
-    PAUSED,
-    STAGED,
-    STATE,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+    evaluate_health,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
+    PAUSED_ANNOTATION,
+    STAGED_ANNOTATION,
+    STATE_ANNOTATION,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
     WRITES,
     Hold,
@@ -107,7 +109,7 @@ class Driver:
             if by_hand
             else {"strategy": "RollingUpdate", "partition": SIZE}
         )
-        self.world.set_spec(template=template, annotations={STAGED: template}, **spec)
+        self.world.set_spec(template=template, annotations={STAGED_ANNOTATION: template}, **spec)
         self.start()
 
     def start(self) -> None:
@@ -126,7 +128,7 @@ class Driver:
                 if fault.at == self.world.now:
                     self.befall(fault)
             if self.world.now == self.unpause_at:
-                self.world.set_spec(annotations={PAUSED: ""})
+                self.world.set_spec(annotations={PAUSED_ANNOTATION: ""})
             if self.world.now == self.script.back_at and self.wanted == "b":
                 self.roll_back()
             taken = len(self.world.taken)
@@ -157,7 +159,7 @@ class Driver:
     def meddle(self, fault: Fault) -> None:
         """What people do to the set meanwhile."""
         if fault.kind == "pause":
-            self.world.set_spec(annotations={PAUSED: "true"})
+            self.world.set_spec(annotations={PAUSED_ANNOTATION: "true"})
             self.unpause_at = self.world.now + fault.n + 1
         elif fault.kind == "template":
             self.foreign = True
@@ -172,7 +174,7 @@ class Driver:
         self.looks += 1
         w = self.world
         seen = w.look()
-        verdict = judge(seen, LIMITS)
+        verdict = evaluate_health(seen, LIMITS)
         self.memory = remember(self.memory, seen, verdict, self.goal, self.wrote)
         action = decide(State(seen, verdict, self.memory), self.goal)
         self.wrote = False
@@ -181,9 +183,9 @@ class Driver:
             wrong = self.wrongs(action) if isinstance(action, ReplacePod) else ""
             if self.looks in self.script.stale:
                 self.pass_time(1)
-            assert seen.set is not None
+            assert seen.sts is not None
             try:
-                self.perform(action, seen.set.version)
+                self.perform(action, seen.sts.resource_version)
             except Conflict:
                 return Wait(())
             assert not wrong, (f"{action}: {wrong}", self.story)
@@ -204,7 +206,7 @@ class Driver:
         elif isinstance(action, RestoreStrategy):
             w.patch(version, partition=action.index, strategy="RollingUpdate")
         elif action.uid:
-            w.patch(version, annotations={STATE: f"rolling {action.ordinal} {w.now}"})
+            w.patch(version, annotations={STATE_ANNOTATION: f"rolling {action.ordinal} {w.now}"})
             w.delete(action.ordinal, action.uid)
         else:
             w.patch(version, partition=action.index)
@@ -457,7 +459,7 @@ def test_a_pause_holds_between_steps_and_a_run_after_it_goes_on() -> None:
     held = driver.run(BOUND)
     assert isinstance(held, Hold) and held.reasons[0].code == "paused"
     assert driver.moved == [2] and driver.world.caught_up(2)
-    driver.world.set_spec(annotations={PAUSED: ""})
+    driver.world.set_spec(annotations={PAUSED_ANNOTATION: ""})
     driver.start()
     assert isinstance(driver.finish(), Done)
 

@@ -10,9 +10,11 @@ import dataclasses
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.content import Pace
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.content import WriteRate
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+    evaluate_health,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.away import Away
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
     Gain,
@@ -46,13 +48,13 @@ BACK, MAY_BACK = (dataclasses.replace(goal, back=True) for goal in (GOES, MAY))
 
 def decided(seen: Observation, rate: float, goal: t.Any) -> Action:
     """What follows when all has been well for long enough, and so much is written."""
-    seen = dataclasses.replace(seen, snapshots=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000))
+    seen = dataclasses.replace(seen, snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000))
     memory = Stability()
     for at in (0.0, 5.0, 10.0, 15.0):
-        seen = dataclasses.replace(seen, at=at)
-        memory = remember(memory, seen, judge(seen, LIMITS), goal)
-    memory = dataclasses.replace(memory, pace=Pace(rates=(rate,) * 5))
-    return decide(State(seen, judge(seen, LIMITS), memory), goal)
+        seen = dataclasses.replace(seen, timestamp=at)
+        memory = remember(memory, seen, evaluate_health(seen, LIMITS), goal)
+    memory = dataclasses.replace(memory, pace=WriteRate(entries_per_second=(rate,) * 5))
+    return decide(State(seen, evaluate_health(seen, LIMITS), memory), goal)
 
 
 BY_HAND = {"strategy": "OnDelete"}
@@ -67,25 +69,43 @@ CASES: list[tuple[str, Observation, float, t.Any, tuple[t.Any, ...]]] = [
     ("the lowest, while another leads", look("abb", 1, leader=2), FAST, MAY, ("move", 0, "uid-0", 2)),
     (
         "by hand the other one would come back on the new revision",
-        look("aaa", 0, spec=BY_HAND),
+        look("aaa", 0, inherited_pod_spec=BY_HAND),
         FAST,
         MAY,
         ("hold", "log_window"),
     ),
-    ("by hand, beside one that has it", look("aab", 0, spec=BY_HAND), FAST, MAY, ("move", 1, "uid-1", 2)),
-    ("back, slow writers", look("aaa", 0, spec=BY_HAND), 300.0, BACK, ("move", 0, "uid-0", None)),
-    ("back, fast ones", look("aaa", 0, spec=BY_HAND), FAST, BACK, ("hold", "log_window")),
+    (
+        "by hand, beside one that has it",
+        look("aab", 0, inherited_pod_spec=BY_HAND),
+        FAST,
+        MAY,
+        ("move", 1, "uid-1", 2),
+    ),
+    (
+        "back, slow writers",
+        look("aaa", 0, inherited_pod_spec=BY_HAND),
+        300.0,
+        BACK,
+        ("move", 0, "uid-0", None),
+    ),
+    ("back, fast ones", look("aaa", 0, inherited_pod_spec=BY_HAND), FAST, BACK, ("hold", "log_window")),
     (
         "back, by a partition above whoever comes back as it is",
-        look("aaa", 0, spec=BY_HAND),
+        look("aaa", 0, inherited_pod_spec=BY_HAND),
         FAST,
         MAY_BACK,
         ("move", 2, "uid-2", 1),
     ),
-    ("back, beside one that is", look("aba", 0, spec=BY_HAND), FAST, MAY_BACK, ("move", 0, "uid-0", 1)),
+    (
+        "back, beside one that is",
+        look("aba", 0, inherited_pod_spec=BY_HAND),
+        FAST,
+        MAY_BACK,
+        ("move", 0, "uid-0", 1),
+    ),
     (
         "back, and whoever is made anew has the wanted revision",
-        look("aaa", 0, spec={**BY_HAND, "current_revision": "b"}),
+        look("aaa", 0, inherited_pod_spec={**BY_HAND, "current_revision": "b"}),
         FAST,
         MAY_BACK,
         ("hold", "log_window"),
@@ -102,7 +122,9 @@ def test_who_goes(seen: Observation, rate: float, goal: t.Any, expected: tuple[t
     assert found == expected
 
 
-@pytest.mark.parametrize("seen, goal", [(look("aaa"), GOES), (look("aaa", 0, spec=BY_HAND), BACK)])
+@pytest.mark.parametrize(
+    "seen, goal", [(look("aaa"), GOES), (look("aaa", 0, inherited_pod_spec=BY_HAND), BACK)]
+)
 def test_the_refusal_names_the_seconds_that_let_it_go(seen: Observation, goal: t.Any) -> None:
     said = decided(seen, FAST, goal).reasons[0].message
     assert "pc_pause_writes=3" in said
@@ -112,15 +134,15 @@ def test_the_refusal_names_the_seconds_that_let_it_go(seen: Observation, goal: t
 
 @pytest.mark.parametrize("waited, kind", [(899.0, Wait), (900.0, Hold)])
 def test_writers_that_come_in_bursts_are_not_waited_for_for_ever(waited: float, kind: type) -> None:
-    seen = dataclasses.replace(look("aaa"), snapshots=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000))
-    verdict = judge(seen, LIMITS)
+    seen = dataclasses.replace(look("aaa"), snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000))
+    verdict = evaluate_health(seen, LIMITS)
     memory = remember(Stability(), seen, verdict, GOES)
     memory = dataclasses.replace(
         memory,
         healthy_for=GOES.stable_seconds,
         behind=frozenset(),
         gain=Gain(waited=waited),
-        pace=Pace(rates=(FAST, 0.0, 0.0, 0.0, FAST)),
+        pace=WriteRate(entries_per_second=(FAST, 0.0, 0.0, 0.0, FAST)),
     )
     assert isinstance(decide(State(seen, verdict, memory), GOES), kind)
 
@@ -156,7 +178,7 @@ class Cluster:
 def carried_out(seen: Observation, action: ReplacePod) -> list[t.Any]:
     found: t.Any = Cluster(seen)
     update = Update(found, found, LIMITS, MAY, found, found, found)
-    assert update.act(action, State(seen, judge(seen, LIMITS), Stability()))
+    assert update.act(action, State(seen, evaluate_health(seen, LIMITS), Stability()))
     return list(found.asked)
 
 
@@ -176,7 +198,7 @@ def test_the_higher_ordinal_goes_first_so_that_both_come_back_by_themselves() ->
 
 
 def test_on_the_way_back_a_partition_divides_the_two() -> None:
-    seen = look("aaa", 0, spec=BY_HAND)
+    seen = look("aaa", 0, inherited_pod_spec=BY_HAND)
     action = decided(seen, FAST, MAY_BACK)
     assert isinstance(action, ReplacePod)
     assert carried_out(seen, action) == [("partition", 2), ("delete", 2, "uid-2"), ("delete", 1, "uid-1")]

@@ -8,11 +8,11 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
-    FINISHED,
-    RESTARTING,
-    STAGED,
-    STATE,
-    WHY,
+    FINISHED_ANNOTATION,
+    REASON_ANNOTATION,
+    RESTARTING_ANNOTATION,
+    STAGED_ANNOTATION,
+    STATE_ANNOTATION,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import Cluster
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
@@ -44,15 +44,16 @@ HOOKS: list[tuple[str, dict[str, t.Any], dict[str, t.Any], dict[str, t.Any] | No
 def test_what_is_staged_is_not_finished_and_what_is_done_is() -> None:
     live = {"metadata": {"resourceVersion": "7"}, "spec": {"template": {}}, "status": {}}
     notes = upgrade_template.patch(live, {}, "digest", False, "rolling")["metadata"]["annotations"]
-    assert (notes[STAGED], notes[FINISHED]) == ("digest", None)
+    assert (notes[STAGED_ANNOTATION], notes[FINISHED_ANNOTATION]) == ("digest", None)
     assert upgrade_template.state_patch("8", "done", "", "digest")["metadata"]["annotations"] == {
-        STATE: "done",
-        WHY: None,
-        RESTARTING: None,
-        FINISHED: "digest",
+        STATE_ANNOTATION: "done",
+        REASON_ANNOTATION: None,
+        RESTARTING_ANNOTATION: None,
+        FINISHED_ANNOTATION: "digest",
     }
     assert (
-        FINISHED not in upgrade_template.state_patch("8", "held", "pod_crashing")["metadata"]["annotations"]
+        FINISHED_ANNOTATION
+        not in upgrade_template.state_patch("8", "held", "pod_crashing")["metadata"]["annotations"]
     ), "a hold of a later run takes nothing back"
 
 

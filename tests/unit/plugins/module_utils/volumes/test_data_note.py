@@ -9,7 +9,10 @@ import typing as t
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import CLAIMS, PROFILE
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
+    PROFILE_ANNOTATION,
+    PVC_RECORD_ANNOTATION,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import remains
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import Cluster
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict
@@ -156,13 +159,15 @@ def test_pods_that_go_have_written_where_their_server_ever_ran() -> None:
 def test_an_image_is_noted_as_the_set_calls_it() -> None:
     """An admission that pulls from a mirror changes it in the pods alone."""
     seen = three()
-    assert seen.set is not None
-    of_set = replace(seen.set, image="r/pc:0.4.0", update_revision="rev")
-    assert {note.image for note in data_note.of_members(replace(seen, set=of_set)).values()} == {"r/pc:0.4.0"}
+    assert seen.sts is not None
+    of_set = replace(seen.sts, image="r/pc:0.4.0", update_revision="rev")
+    assert {note.image for note in data_note.of_members(replace(seen, sts=of_set)).values()} == {"r/pc:0.4.0"}
     older = replace(of_set, update_revision="next")
-    unseen = replace(of_set, observed=False)  # the revision that it tells is of the template before
+    unseen = replace(
+        of_set, generation_observed=False
+    )  # the revision that it tells is of the template before
     for each in (older, unseen):
-        assert {note.image for note in data_note.of_members(replace(seen, set=each)).values()} == {"img:1"}
+        assert {note.image for note in data_note.of_members(replace(seen, sts=each)).values()} == {"img:1"}
 
 
 @pytest.mark.parametrize(
@@ -189,7 +194,14 @@ STOPPED = [
     ("at the second, which has no volume", ["v", ""], 3, {}, 0, False),
     ("at the second of five, which has one", ["v", "v"], 5, {}, 0, False),
     ("at the last", ["v", "v", ""], 3, {}, 3, False),
-    ("never: they have proven themselves, and lost their volumes", ["v", ""], 3, {CLAIMS: "{}"}, 3, True),
+    (
+        "never: they have proven themselves, and lost their volumes",
+        ["v", ""],
+        3,
+        {PVC_RECORD_ANNOTATION: "{}"},
+        3,
+        True,
+    ),
 ]
 
 
@@ -201,7 +213,7 @@ def test_the_first_members_of_a_deployment_that_stopped_lack_nobody(
 ) -> None:
     there = [claim(ordinal, volume=volume) for ordinal, volume in enumerate(volumes)]
     runs = pod(0, "0.4.0", {"running": {}})
-    meta = {"name": "pc", "uid": "u", "annotations": {PROFILE: "contract", **notes}}
+    meta = {"name": "pc", "uid": "u", "annotations": {PROFILE_ANNOTATION: "contract", **notes}}
     live = {"metadata": meta, "spec": {"replicas": replicas, "template": runs}}
     found = data_note.of_pods([runs], there, PROFILES["contract"], live)
     again = DataNote("r/pc:0.4.0", members)

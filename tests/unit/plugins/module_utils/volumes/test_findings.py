@@ -9,19 +9,19 @@ from dataclasses import replace
 
 import pytest
 import yaml
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.claim_findings import (
-    BoundClaim,
-    claims_note,
-)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
-    Claim,
-    Mount,
+    Pvc,
+    PvcMount,
     Reason,
-    Usage,
+    VolumeUsage,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
-    claim_name,
-    claim_ordinal,
+    format_pvc_name,
+    parse_pvc_ordinal,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import (
+    PvcBinding,
+    build_pvc_record_annotation,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import (
     findings as volumes_findings,
@@ -42,8 +42,8 @@ from tests.messages import are_distinct, mentions
 
 MODES = frozenset({"ReadWriteOnce", "Filesystem"})
 DATA = Template("data", "1Gi", "ssd", MODES)
-RECORD = claims_note(
-    {}, {f"data-pc-{o}": BoundClaim(f"uid-data-pc-{o}", f"pv-data-pc-{o}") for o in range(3)}
+RECORD = build_pvc_record_annotation(
+    {}, {f"data-pc-{o}": PvcBinding(f"uid-data-pc-{o}", f"pv-data-pc-{o}") for o in range(3)}
 )
 OWNER = Owner(
     "pc",
@@ -55,12 +55,12 @@ OWNER = Owner(
 )
 GIB = 1 << 30
 NOW = 1767225600.0  # 2026-01-01
-HALF = Usage(GIB, GIB // 2, 1000, 900, "2026-01-01T00:00:00Z")
+HALF = VolumeUsage(GIB, GIB // 2, 1000, 900, "2026-01-01T00:00:00Z")
 FORBIDDEN = Reason("forbidden", "could not get it: forbidden")
 LEAST = 10
 
 
-def claim(ordinal: int, **other: t.Any) -> Claim:
+def claim(ordinal: int, **other: t.Any) -> Pvc:
     name = f"data-pc-{ordinal}"
     fields: dict[str, t.Any] = {
         "name": name,
@@ -73,13 +73,13 @@ def claim(ordinal: int, **other: t.Any) -> Claim:
         "modes": MODES,
         "volume": f"pv-{name}",
         "labels": {"app": "robustmq"},
-        "mounts": (Mount(f"pc-{ordinal}", "node", ordinal),),
+        "mounts": (PvcMount(f"pc-{ordinal}", "node", ordinal),),
         "usage": HALF,
     }
-    return Claim(**{**fields, **other})
+    return Pvc(**{**fields, **other})
 
 
-def facts(*claims: Claim, **other: t.Any) -> Facts:
+def facts(*claims: Pvc, **other: t.Any) -> Facts:
     """Three members whose claims are whole; a claim given replaces the one of its name or is added."""
     held = {c.name: c for c in (*(claim(o) for o in range(3)), *claims)}
     fields: dict[str, t.Any] = {
@@ -111,7 +111,7 @@ def without(field: str, key: str) -> Facts:
     return replace(whole, **{field: {k: v for k, v in getattr(whole, field).items() if k != key}})
 
 
-def used(usage: Usage | Reason | None, *ordinals: int) -> Facts:
+def used(usage: VolumeUsage | Reason | None, *ordinals: int) -> Facts:
     """That was measured of these claims, or of the second."""
     return facts(*(claim(o, usage=usage) for o in ordinals or (1,)))
 
@@ -135,8 +135,8 @@ REASONS: list[tuple[str, Facts, list[str]]] = [
     ("the volume is another claim's", volume(claim_uid="other"), ["claim_lost"]),
     ("the volume is being deleted", volume(terminating=True), ["claim_terminating"]),
     ("the claim is being deleted", facts(claim(1, terminating=True)), ["claim_terminating"]),
-    ("too small", facts(claim(1, size="500Mi")), ["claim_size"]),
-    ("the same size in other words", facts(claim(1, size="1024Mi")), []),
+    ("too small", facts(claim(1, requested_size="500Mi")), ["claim_size"]),
+    ("the same size in other words", facts(claim(1, requested_size="1024Mi")), []),
     (
         "another class",
         facts(
@@ -160,37 +160,37 @@ REASONS: list[tuple[str, Facts, list[str]]] = [
     ("owned by its pod, which was scaled in", facts(claim(1, owners={"pod-1": "Pod pc-1"})), []),
     (
         "a stranger mounts it too",
-        facts(claim(1, mounts=(*claim(1).mounts, Mount("job", "node", None)))),
+        facts(claim(1, mounts=(*claim(1).mounts, PvcMount("job", "node", None)))),
         ["claim_shared"],
     ),
-    ("another member mounts it", facts(claim(1, mounts=(Mount("pc-2", "node", 2),))), ["claim_shared"]),
+    ("another member mounts it", facts(claim(1, mounts=(PvcMount("pc-2", "node", 2),))), ["claim_shared"]),
     ("it grows", facts(claim(1, conditions={"Resizing": ""})), ["resize_pending"]),
     (
         "its file system grows",
         facts(claim(1, conditions={"FileSystemResizePending": "waits for the pod"})),
         ["resize_pending"],
     ),
-    ("asked to grow, nobody has begun", facts(claim(1, size="2Gi")), ["resize_pending"]),
+    ("asked to grow, nobody has begun", facts(claim(1, requested_size="2Gi")), ["resize_pending"]),
     ("its size is unknown", facts(claim(1, capacity="")), ["resize_pending"]),
-    ("it grows on the node", facts(claim(1, resize="NodeResizePending")), ["resize_pending"]),
-    ("it cannot grow", facts(claim(1, resize="ControllerResizeInfeasible")), ["resize_failed"]),
+    ("it grows on the node", facts(claim(1, resize_status="NodeResizePending")), ["resize_pending"]),
+    ("it cannot grow", facts(claim(1, resize_status="ControllerResizeInfeasible")), ["resize_failed"]),
     (
         "it could not grow",
         facts(claim(1, conditions={"ControllerResizeError": "no room"})),
         ["resize_failed"],
     ),
     ("a condition of something else", facts(claim(1, conditions={"ModifyingVolume": ""})), []),
-    ("short of bytes", used(HALF._replace(free=GIB // 11)), ["volume_full"]),
+    ("short of bytes", used(HALF._replace(free_bytes=GIB // 11)), ["volume_full"]),
     ("short of inodes", used(HALF._replace(inodes_free=99)), ["volume_full"]),
     ("just enough", used(HALF._replace(inodes_free=100)), []),
     ("inodes are not counted there", used(HALF._replace(inodes=0, inodes_free=0)), []),
     (
         "a file system of no size",
-        used(HALF._replace(capacity=0, free=0, inodes=0, inodes_free=0)),
+        used(HALF._replace(capacity_bytes=0, free_bytes=0, inodes=0, inodes_free=0)),
         ["volume_full"],
     ),
     ("not measured for a quarter of an hour", replace(facts(), at=NOW + 901), ["free_space_unknown"] * 3),
-    ("measured nobody knows when", used(HALF._replace(measured="")), ["free_space_unknown"]),
+    ("measured nobody knows when", used(HALF._replace(measured_at="")), ["free_space_unknown"]),
     ("statistics are forbidden", used(FORBIDDEN), ["free_space_unknown"]),
     ("not measured yet", used(None), ["free_space_unknown"]),
     ("volumes are forbidden", facts(volumes=dict.fromkeys(facts().volumes, FORBIDDEN)), ["forbidden"] * 3),
@@ -219,7 +219,7 @@ CONCERNS: list[tuple[str, Facts, list[str]]] = [
         ["no_snapshot_class"],
     ),
     ("no snapshot API", facts(snapshots=None), ["no_snapshot_class"]),
-    ("larger than the template", facts(claim(1, size="2Gi", capacity="2Gi")), ["claim_larger"]),
+    ("larger than the template", facts(claim(1, requested_size="2Gi", capacity="2Gi")), ["claim_larger"]),
     ("left by a scale-in", facts(claim(3, mounts=())), ["orphan"]),
 ]
 
@@ -232,30 +232,28 @@ def test_what_is_worth_knowing_is_no_reason(seen: Facts, wanted: list[str]) -> N
 
 def test_an_orphan_that_was_made_for_something_else_is_named_as_foreign() -> None:
     found = volumes_findings.judge(facts(claim(3, labels={"app": "other"}), claim(4)), LEAST)
-    assert [f.claim for f in found.foreign] == ["data-pc-3"] and [f.claim for f in found.orphans] == [
-        "data-pc-4"
-    ]
+    assert [f.pvc for f in found.foreign] == ["data-pc-3"] and [f.pvc for f in found.orphans] == ["data-pc-4"]
     assert found.reasons == () and mentions(found.orphans[0].message, "data-pc-4", "pc-4")
 
 
 def test_ordinals_may_begin_anywhere_and_every_template_is_checked() -> None:
     owner = replace(OWNER, ordinals=range(2, 4), templates=(DATA, replace(DATA, name="log")))
     found = volumes_findings.judge(facts(set=owner), LEAST)
-    assert [(r.claim, r.member) for r in found.reasons] == [
+    assert [(r.pvc, r.member) for r in found.reasons] == [
         ("log-pc-2", 2),
         ("data-pc-3", 3),
         ("log-pc-3", 3),
     ]
-    assert [f.claim for f in found.orphans] == ["data-pc-0", "data-pc-1"]
+    assert [f.pvc for f in found.orphans] == ["data-pc-0", "data-pc-1"]
 
 
 def test_a_pending_claim_tells_the_provisioners_words_else_what_it_waits_for() -> None:
     waiting = claim(1, phase="Pending", volume="", capacity="", mounts=())
 
-    def said(one: Claim) -> str:
+    def said(one: Pvc) -> str:
         return volumes_findings.judge(facts(one), LEAST).reasons[0].message
 
-    assert said(replace(waiting, words="ProvisioningFailed: no room")).endswith(
+    assert said(replace(waiting, event_message="ProvisioningFailed: no room")).endswith(
         "Pending: ProvisioningFailed: no room"
     )
     unscheduled, unexplained = said(waiting), said(replace(waiting, mounts=claim(1).mounts))
@@ -263,7 +261,7 @@ def test_a_pending_claim_tells_the_provisioners_words_else_what_it_waits_for() -
 
 
 def test_without_the_gate_free_space_is_nobodys_concern() -> None:
-    for usage in (None, FORBIDDEN, HALF._replace(free=0)):
+    for usage in (None, FORBIDDEN, HALF._replace(free_bytes=0)):
         assert volumes_findings.judge(used(usage, 0, 1, 2), 0).reasons == ()
 
 
@@ -280,8 +278,8 @@ NAMES = [
 
 @pytest.mark.parametrize("name, ordinal", NAMES)
 def test_a_claims_name_gives_its_ordinal_or_none(name: str, ordinal: int | None) -> None:
-    assert claim_ordinal(name, "pc", "data") == ordinal
-    assert ordinal is None or claim_name("pc", ordinal) == name
+    assert parse_pvc_ordinal(name, "pc", "data") == ordinal
+    assert ordinal is None or format_pvc_name("pc", ordinal) == name
 
 
 FAULTS: list[tuple[str, t.Any]] = [
@@ -294,7 +292,7 @@ FAULTS: list[tuple[str, t.Any]] = [
     ("claims", {"modes": frozenset()}),
     ("claims", {"labels": {"app": "other"}}),
     ("claims", {"owners": {"x": "Job j"}}),
-    ("claims", {"mounts": (Mount("x", "node", None),)}),
+    ("claims", {"mounts": (PvcMount("x", "node", None),)}),
     ("claims", {"capacity": ""}),
     ("claims", {"conditions": {"NodeResizeError": ""}}),
     ("claims", {"resize": "NodeResizeInfeasible"}),
@@ -302,7 +300,7 @@ FAULTS: list[tuple[str, t.Any]] = [
     ("volumes", {"phase": "Released"}),
     ("volumes", {"claim_uid": ""}),
     ("volumes", {"terminating": True}),
-    ("claims", {"usage": HALF._replace(free=0)}),
+    ("claims", {"usage": HALF._replace(free_bytes=0)}),
     ("claims", {"usage": HALF._replace(inodes_free=0)}),
     ("claims", {"usage": None}),
     ("claims", {"usage": FORBIDDEN}),
@@ -357,7 +355,7 @@ GROWTH: list[tuple[str, dict[str, t.Any], int | None, float | None]] = [
     ("half full in half an hour", row(), GIB, 0.5),
     ("it shrinks", row(used_bytes=GIB), -GIB, None),
     ("it stands still", row(used_bytes=GIB // 2), 0, None),
-    ("not measured anew", row(measured=HALF.measured), None, None),
+    ("not measured anew", row(measured=HALF.measured_at), None, None),
     ("measured later than now", row(measured="2027-01-01T00:00:00Z"), None, None),
     ("another claim", row(uid="x"), None, None),
     ("another volume", row(volume="x"), None, None),
@@ -420,7 +418,7 @@ def test_the_answer_is_one_sentence_and_a_line_a_claim() -> None:
             "reclaim_policy": "Retain",
         }
     ]
-    full = used(HALF._replace(free=0))
+    full = used(HALF._replace(free_bytes=0))
     now = row(used_bytes=GIB - 100)
     assert report.result(full, volumes_findings.judge(full, LEAST), [now])["table"][2].endswith(
         "1.0Gi    0.0 %   200/h  0.0 h"

@@ -8,7 +8,7 @@ import time
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import views
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Mount, Reason
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import PvcMount, Reason
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Unreachable
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.event_messages import (
@@ -171,9 +171,9 @@ def test_a_pod_mounts_as_the_member_that_its_set_and_name_say() -> None:
         pod("job", "a", phase="Succeeded"),
         pod("pc-x", "b"),
     ]
-    assert views.mounts(pods, SET) == {
-        "a": (Mount("pc-1", "node", 1), Mount("pc-2", "node", None)),
-        "b": (Mount("pc-x", "node", None),),
+    assert views.find_pvc_mounts(pods, SET) == {
+        "a": (PvcMount("pc-1", "node", 1), PvcMount("pc-2", "node", None)),
+        "b": (PvcMount("pc-x", "node", None),),
     }
 
 

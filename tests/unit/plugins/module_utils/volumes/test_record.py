@@ -8,16 +8,16 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import claim_findings, names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.claim_findings import (
-    BoundClaim,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names, pvc_findings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
+    evaluate_health,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import (
     Member,
     Observation,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import Limits
-from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.verdict import judge
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import PvcBinding
+from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import HealthLimits
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict, Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
@@ -35,20 +35,20 @@ from ..cluster.test_content import SAME, three
 
 Object = dict[str, t.Any]
 NAMES = [f"data-pc-{ordinal}" for ordinal in (1, 2, 3)]
-NOW = {f"data-pc-{o}": BoundClaim(f"claim-{o}", f"pv-{o}") for o in (1, 2, 3)}
+NOW = {f"data-pc-{o}": PvcBinding(f"claim-{o}", f"pv-{o}") for o in (1, 2, 3)}
 
 
 def on_other_volumes(*ordinals: int) -> dict[str, str]:
     """The record, where these members stood on others."""
-    before = {f"data-pc-{o}": BoundClaim(f"before-{o}", f"pv-before-{o}") for o in ordinals}
-    return claim_findings.claims_note({}, {**NOW, **before})
+    before = {f"data-pc-{o}": PvcBinding(f"before-{o}", f"pv-before-{o}") for o in ordinals}
+    return pvc_findings.build_pvc_record_annotation({}, {**NOW, **before})
 
 
 def members(annotations: t.Mapping[str, str], found: Observation | None = None) -> Observation:
     """Three that hold the same, of a set with these annotations."""
     seen = found or three(SNAPSHOT_COMPLETE, SAME)
-    assert seen.set
-    return replace(seen, set=replace(seen.set, annotations=annotations))
+    assert seen.sts
+    return replace(seen, sts=replace(seen.sts, annotations=annotations))
 
 
 def alone(annotations: t.Mapping[str, str]) -> Observation:
@@ -86,16 +86,16 @@ AGAINST: list[tuple[str, Observation, set[str]]] = [
 
 @pytest.mark.parametrize("seen, wanted", [case[1:] for case in AGAINST], ids=[case[0] for case in AGAINST])
 def test_what_speaks_against_recording(seen: Observation, wanted: set[str]) -> None:
-    verdict = judge(seen, Limits(min_free_percent=0, proof=False))
+    verdict = evaluate_health(seen, HealthLimits(min_free_percent=0, require_verified_content=False))
     assert {reason.code for reason in record.against(seen, verdict, "ns")} == wanted
 
 
-LEFT: list[tuple[str, dict[str, BoundClaim], dict[str, str], tuple[str, ...]]] = [
+LEFT: list[tuple[str, dict[str, PvcBinding], dict[str, str], tuple[str, ...]]] = [
     ("all are recorded", NOW, on_other_volumes(), ()),
     ("nothing is recorded", NOW, {}, tuple(NAMES)),
     ("one has another volume", NOW, on_other_volumes(2), (NAMES[1],)),
     ("one is not there", {name: NOW[name] for name in NAMES[:2]}, on_other_volumes(), (NAMES[2],)),
-    ("the record cannot be read", NOW, {names.CLAIMS: "?"}, tuple(NAMES)),
+    ("the record cannot be read", NOW, {names.PVC_RECORD_ANNOTATION: "?"}, tuple(NAMES)),
 ]
 
 
@@ -103,7 +103,7 @@ LEFT: list[tuple[str, dict[str, BoundClaim], dict[str, str], tuple[str, ...]]] =
     "now, annotations, left", [case[1:] for case in LEFT], ids=[case[0] for case in LEFT]
 )
 def test_which_claims_are_left(
-    now: dict[str, BoundClaim], annotations: dict[str, str], left: tuple[str, ...]
+    now: dict[str, PvcBinding], annotations: dict[str, str], left: tuple[str, ...]
 ) -> None:
     assert record.unrecorded(NAMES, now, annotations) == left
 
@@ -148,7 +148,7 @@ class Api:
     def list_objects(self, _kind: str, _namespace: str) -> ObjectList:
         return ObjectList([self._claim(name, NOW[name]) for name in NAMES[: self.claims]], "1")
 
-    def _claim(self, name: str, bound: BoundClaim) -> Object:
+    def _claim(self, name: str, bound: PvcBinding) -> Object:
         spec = {"resources": {"requests": {"storage": "1Gi"}}, "volumeName": bound.volume}
         return {"metadata": {"name": name, "uid": bound.uid}, "spec": spec, "status": {"phase": "Bound"}}
 
@@ -185,7 +185,7 @@ def run(api: Api, check_mode: bool = False) -> record.Recorded:
 def test_it_is_written_once_and_a_second_run_asks_no_member() -> None:
     api = Api({"of": "somebody else"})
     assert run(api) == record.Recorded(wrote=True)
-    assert claim_findings.read_claims(api.annotations) == NOW and api.annotations["of"] == "somebody else"
+    assert pvc_findings.read_pvc_record(api.annotations) == NOW and api.annotations["of"] == "somebody else"
     assert run(api) == record.Recorded() and api.looks == 1
 
 
@@ -209,7 +209,7 @@ def test_a_set_that_changes_is_looked_at_again_but_not_for_ever() -> None:
 
 def test_a_member_that_has_just_begun_on_another_claim_is_given_time_to_follow() -> None:
     api = Api(on_other_volumes(3), joined_at=4)
-    assert run(api).wrote and api.looks == 4 and claim_findings.read_claims(api.annotations) == NOW
+    assert run(api).wrote and api.looks == 4 and pvc_findings.read_pvc_record(api.annotations) == NOW
 
 
 def test_nobody_waits_for_a_member_on_the_claim_that_it_had_nor_for_what_no_time_mends() -> None:
@@ -238,4 +238,4 @@ def test_a_claim_that_is_not_accepted_is_told_with_the_reason() -> None:
     assert refused.left == tuple(NAMES[1:]) and api.annotations == before and api.looks == 1
     (text,) = record.warnings(refused)
     assert mentions(text, "claim_unknown", 2, 3)
-    assert f"kubectl annotate statefulset pc -n ns {names.CLAIMS}-" in text
+    assert f"kubectl annotate statefulset pc -n ns {names.PVC_RECORD_ANNOTATION}-" in text

@@ -10,7 +10,7 @@ from functools import cached_property
 from ..aliases import Object, Options
 from ..errors import Forbidden
 from ..k8s.client import Kube
-from . import dress
+from . import object_defaults
 
 
 class DefaultsInjector:
@@ -36,15 +36,21 @@ class DefaultsInjector:
         """Return a copy of the object with the defaults."""
         defaults = self._defaults
         # Without a StatefulSet, a pod is only created as a dry run that shows what a member is allowed.
-        is_helper_pod = self._statefulset is not None and obj["kind"] in dress.RUNS
-        return dress.put_on(obj, defaults, self._namespace, self._limit_ranges if is_helper_pod else ())
+        is_helper_pod = self._statefulset is not None and obj["kind"] in object_defaults.HELPER_WORKLOAD_KINDS
+        return object_defaults.apply_defaults(
+            obj, defaults, self._namespace, self._limit_ranges if is_helper_pod else ()
+        )
 
     @cached_property
-    def _defaults(self) -> dress.Dress:
+    def _defaults(self) -> object_defaults.ObjectDefaults:
         return self._build_defaults()
 
-    def _build_defaults(self) -> dress.Dress:
-        return dress.like(self._statefulset, dress.told(self._params), self._read_service_selectors())
+    def _build_defaults(self) -> object_defaults.ObjectDefaults:
+        return object_defaults.inherit_from_statefulset(
+            self._statefulset,
+            object_defaults.defaults_from_options(self._params),
+            self._read_service_selectors(),
+        )
 
     @cached_property
     def _limit_ranges(self) -> list[Object]:
@@ -59,7 +65,7 @@ class DefaultsInjector:
         An account that may not read Services creates no pod that could serve clients.
         """
         statefulset = self._statefulset
-        if statefulset is None or not dress.extra(statefulset):
+        if statefulset is None or not object_defaults.has_inheritable_labels(statefulset):
             return []
 
         selectors = []
