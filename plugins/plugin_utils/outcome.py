@@ -6,7 +6,9 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.receipt import named
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.receipt import (
+    format_receipt_filename,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import sanitize_line
 
 Result = t.Mapping[str, t.Any]
@@ -76,7 +78,7 @@ def _get_receipt_name(result: Result) -> str:
     started = receipt.get("started")
     operation = receipt.get("operation")
     if started and operation:
-        return named(str(started), str(operation))
+        return format_receipt_filename(str(started), str(operation))
     return str(result.get("receipt_path") or "").rpartition("/")[2]
 
 

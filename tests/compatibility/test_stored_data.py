@@ -22,7 +22,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import Cluster
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.expand import plan
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import budget, notes
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import (
+    disruption_budget,
+    state_annotations,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report import facts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import belongings, journal
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
@@ -167,9 +170,9 @@ def test_upgrade_changes_the_probes_only_if_the_variable_changed(release):
 def test_a_pod_disruption_budget_that_blocks_evictions_has_its_earlier_limit():
     (blocking,) = load(SECOND, "canary", "PodDisruptionBudget")
     assert views.is_blocking_evictions(blocking)
-    assert budget._allowed(annotations_of(blocking)[names.EVICTIONS_BLOCKED_ANNOTATION]) == {
-        "maxUnavailable": 1
-    }
+    assert disruption_budget._parse_saved_limit(
+        annotations_of(blocking)[names.EVICTIONS_BLOCKED_ANNOTATION]
+    ) == {"maxUnavailable": 1}
 
 
 # Receipts
@@ -313,7 +316,9 @@ def test_every_phase_of_a_replacement(release, old_volume):
 
 def test_a_fenced_member():
     annotations = annotations_of(load(SECOND, "fence", "StatefulSet")[0])
-    fenced = notes.read(notes.Held, annotations, names.FENCED_ANNOTATION)
+    fenced = state_annotations.read_record(
+        state_annotations.StoppedMemberRecord, annotations, names.FENCED_ANNOTATION
+    )
     assert fenced == (2, "a0353793-ab2e-41e7-a225-616734620606", {"metadata_0": 14})
     assert [reason.code for reason in members.check_unfinished_operations(annotations)] == ["member_fenced"]
 
@@ -321,9 +326,16 @@ def test_a_fenced_member():
 def test_every_phase_of_scaling_to_five_members():
     versions = [annotations_of(statefulset) for statefulset in load(SECOND, "scale", "StatefulSet")]
     *running, finished = [
-        notes.read(notes.Scaling, annotations, names.SCALING_ANNOTATION) for annotations in versions
+        state_annotations.read_record(state_annotations.ScalingRecord, annotations, names.SCALING_ANNOTATION)
+        for annotations in versions
     ]
-    assert [each.joining for each in running] == [notes.NOBODY, 3, notes.NOBODY, 4, notes.NOBODY]
+    assert [each.joining for each in running] == [
+        state_annotations.NO_ORDINAL,
+        3,
+        state_annotations.NO_ORDINAL,
+        4,
+        state_annotations.NO_ORDINAL,
+    ]
     assert finished is None
 
 
@@ -338,7 +350,9 @@ def test_an_interrupted_restart_is_continued():
 
 def test_a_hibernating_cluster():
     statefulset = load(SECOND, "hibernate", "StatefulSet")[0]
-    asleep = notes.read(notes.Asleep, annotations_of(statefulset), names.HIBERNATION_ANNOTATION)
+    asleep = state_annotations.read_record(
+        state_annotations.HibernationRecord, annotations_of(statefulset), names.HIBERNATION_ANNOTATION
+    )
     assert (asleep.ordinals, asleep.leader, asleep.applied) == (range(3), 0, [{"metadata_0": 14}] * 3)
     assert asleep.template == views.hash_pod_template(statefulset["spec"]["template"])
     assert [reason.code for reason in members.check_unfinished_operations(annotations_of(statefulset))] == [

@@ -97,15 +97,15 @@ EDGES = {
     "membership.sleep_run",
     "module",
     "nodes.observe",
-    "operation.budget",
-    "operation.canary",
-    "operation.costs",
+    "operation.disruption_budget",
+    "operation.write_probe",
+    "operation.restart_costs",
     "operation.lease",
     "operation.reconcile",
-    "operation.records",
+    "operation.receipts_and_events",
     "operation.run_context",
     "operation.runner",
-    "operation.stepper",
+    "operation.stepwise",
     "progress",
     "recover.examine",
     "recover.run",
@@ -287,7 +287,11 @@ def test_what_an_older_python_lacks_is_taken_from_the_file_that_says_so() -> Non
 
 @pytest.mark.parametrize(
     "call, caller",
-    [("Lease", "operation.run_context"), ("Loop", "operation.runner"), ("records.leave", "operation.runner")],
+    [
+        ("Lease", "operation.run_context"),
+        ("ReconcileLoop", "operation.runner"),
+        ("receipts_and_events.save_receipt", "operation.runner"),
+    ],
 )
 def test_one_file_takes_the_lease_and_one_runs_the_loop_and_writes_the_receipt(call, caller):
     def has_call(path):

@@ -23,7 +23,7 @@ from ..errors import Conflict, Refused, TimedOut, Unreachable
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.statefulset_patch import patch_without_restart
-from ..operation import away
+from ..operation import downtime_estimates
 from ..server.profiles import RaftSnapshotBehavior
 from ..untrusted import parse_non_negative_int
 from ..wait import Waiter
@@ -69,8 +69,10 @@ class Absence:
         else:
             raise TimedOut("how fast is written could not be measured", "see what ``status`` says")
         self.since = get_leader_log_indexes(seen, verdict)
-        expected = away.restart(self.raft.observer.profile.restart_downtime_ms, [m.pod for m in seen.members])
-        self._return_seconds = away.limits(expected).at_most
+        expected = downtime_estimates.estimate_restart_downtime_ms(
+            self.raft.observer.profile.restart_downtime_ms, [m.pod for m in seen.members]
+        )
+        self._return_seconds = downtime_estimates.compute_downtime_limits(expected).max_seconds
         reason = check_write_rate(self.pace, self._snapshots, ordinal, COPY_SECONDS + self._return_seconds)
         return [Refused(reason.code, reason.message, WAY_OUT)] if reason else []
 

@@ -108,7 +108,7 @@ def maker_of(
     run: RunContext, wish: BackupOptions, store: Store, keys: Keys | None, settling: int = 0
 ) -> BackupRun:
     """All parts of one backup. :param settling: seconds between the fence and the snapshot."""
-    job, want = run.module, run.module.params
+    job, want = run.ctx, run.ctx.params
     clock_offset = job.kube.clock_offset_seconds()
     backup = new_id(time.time() + clock_offset)
     template = require_statefulset(job.kube, job.namespace, job.name)["spec"]["template"]["spec"]
@@ -223,7 +223,7 @@ def back_up(job: ModuleContext) -> dict[str, t.Any]:
         maker = maker_of(run, wish, store, known)
         left = store.leftovers(known)
         if (left or maker.cold.away()) and not job.check_mode:
-            run.take()
+            run.take_lease()
             left = store.leftovers(known)  # anew: what another run was still making may be a backup by now
             maker.snapshots.delete_with_storage(left)
             if maker.cold.bring():
@@ -239,7 +239,7 @@ def back_up(job: ModuleContext) -> dict[str, t.Any]:
         raise_first(refused)
         if job.check_mode:
             return {"changed": True, "state": "planned", **facts, **preview(maker, facts["member"])}
-        run.take()
+        run.take_lease()
 
         def attempt(settling: int) -> dict[str, t.Any]:
             if not settling:

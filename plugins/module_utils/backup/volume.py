@@ -13,7 +13,7 @@ from ..copies import copy
 from ..copies.output import File
 from ..errors import Refused, raise_first
 from ..k8s.client import require_statefulset
-from ..operation import budget
+from ..operation import disruption_budget
 from ..volumes.observe import Storage
 from . import manifest, plan
 from .make import BackupRun, Copy
@@ -118,7 +118,7 @@ class VolumeCopy:
 
         cluster = run.kube, run.store.namespace, run.store.name
         # The PodDisruptionBudget of a scaled-in StatefulSet would allow one more eviction.
-        with budget.closed(*cluster, run.say):
+        with disruption_budget.block_evictions_temporarily(*cluster, run.say):
             try:
                 run.cold.send(require_statefulset(*cluster))
                 with run.needing(run.absence.check):

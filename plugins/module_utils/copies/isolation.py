@@ -15,7 +15,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster.names import COPY_OF_LABEL, MEMBER_CONTAINER, copy_network_policy_name
 from ..cluster.views import find_server_container
-from ..operation.pods import owner
+from ..operation.pod_specs import build_owner_reference
 
 # A mesh's proxy could not reach its mesh, and the server would wait for it.
 NO_MESH = {
@@ -111,5 +111,8 @@ def reachable(groups: t.Mapping[str, t.Mapping[str, t.Any]]) -> str:
 
 def beside_members(set_object: Object, meta: Object, pod_spec: Object) -> Object:
     """A pod that goes with the set, and that no mesh takes in. :param meta: its name, labels and notes."""
-    own = {"namespace": set_object["metadata"]["namespace"], "ownerReferences": [owner(set_object)]}
+    own = {
+        "namespace": set_object["metadata"]["namespace"],
+        "ownerReferences": [build_owner_reference(set_object)],
+    }
     return {"apiVersion": "v1", "kind": "Pod", "metadata": outside_meshes(meta | own), "spec": pod_spec}

@@ -16,8 +16,8 @@ from ..cluster.observe import Observer
 from ..errors import Conflict, Refused, TimedOut, Unreachable
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.lookups import list_object_events
-from ..operation import pods
-from ..operation.stepper import next_pod
+from ..operation import pod_specs
+from ..operation.stepwise import build_next_member_pod
 from ..wait import poll_until_timeout
 from .isolation import beside_members
 from .waiting import kept
@@ -40,7 +40,7 @@ class Holder:
         """The pod that holds them."""
         live = self._pod(names.seed_blocker_pod_name(self.observer.name))
         ours = live is not None and names.is_seed_object(live, self.observer.name)
-        return views.parse_pod(live, pods.HOLD) if live and ours else None
+        return views.parse_pod(live, pod_specs.BLOCKER_CONTAINER_NAME) if live and ours else None
 
     def rehearse(self, source: Member) -> None:
         """:raises PcError: it could not be held, or not be given its pod again."""
@@ -135,18 +135,22 @@ class Holder:
         live = self._set()
         (template,) = live["spec"]["volumeClaimTemplates"]
         name = names.format_pvc_name(self.observer.name, self.ordinal, template["metadata"]["name"])
-        self.kube.create(pods.member_claim(live, template, {"name": name}))
+        self.kube.create(pod_specs.build_member_pvc(live, template, {"name": name}))
 
     def _taken(self, hold: Object, seconds: float) -> None:
         """Wait until its node counts its time, and has shown that it still gets the source's image."""
         name = hold["metadata"]["name"]
         for _attempt in poll_until_timeout(seconds, LOOK_SECONDS):
             hold = self._pod(name) or hold
-            if views.parse_pod(hold, pods.HOLD).problem_code == "pod_config":
+            if views.parse_pod(hold, pod_specs.BLOCKER_CONTAINER_NAME).problem_code == "pod_config":
                 return
 
         events = list_object_events(self.kube, self.observer.namespace, hold["metadata"]["uid"])
-        why = kept(hold, pods.HOLD, events) or views.parse_pod(hold, pods.HOLD).message or "nobody says why"
+        why = (
+            kept(hold, pod_specs.BLOCKER_CONTAINER_NAME, events)
+            or views.parse_pod(hold, pod_specs.BLOCKER_CONTAINER_NAME).message
+            or "nobody says why"
+        )
         raise Refused("pause_impossible", f"its node does not take pod {name}, so nobody is held: {why}")
 
     def _rehearse_return(self, source: Member) -> None:
@@ -161,10 +165,12 @@ class Holder:
             "name": names.seed_blocker_pod_name(self.observer.name),
             "labels": {names.SEED_LABEL: self.observer.name},
         }
-        return beside_members(live, meta, pods.hold_spec(live, self.observer.profile, held, pod, seconds))
+        return beside_members(
+            live, meta, pod_specs.build_blocker_pod_spec(live, self.observer.profile, held, pod, seconds)
+        )
 
     def _member(self, ordinal: int) -> Object:
-        return next_pod(self.kube, self._set(), self.observer.profile, ordinal)
+        return build_next_member_pod(self.kube, self._set(), self.observer.profile, ordinal)
 
     def _make_hold(self, source: Member, seconds: int, dry_run: bool = False) -> Object:
         try:

@@ -46,6 +46,6 @@ def copier_of(run: RunContext, live: Object | None) -> VolumeCopier:
 
     :param live: the StatefulSet.
     """
-    job = run.module
+    job = run.ctx
     mover = rclone_mover(job, {names.SEED_LABEL: job.name}, live["spec"]["template"]["spec"] if live else {})
     return VolumeCopier(run.kube, run.observer, job.params["snapshot_class"], run.log, run.waiter, mover)

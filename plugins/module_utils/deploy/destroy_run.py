@@ -33,7 +33,7 @@ def destroy_cluster(job: ModuleContext) -> dict[str, t.Any]:
         warnings = []
         if not job.check_mode and (found.objects or found.copies):
             try:
-                run.take()
+                run.take_lease()
             except Forbidden:  # an earlier release's Role has no right on Leases
                 warnings.append(NO_LEASE_WARNING)
             found = destroy.find(job.kube, job.namespace, job.name)  # who had it may have changed much

@@ -29,7 +29,7 @@ from ..context import ModuleContext
 from ..errors import Conflict, Refused, TimedOut
 from ..k8s.client import Kube
 from ..k8s.objects import get_true_conditions
-from ..operation.run_context import leased
+from ..operation.run_context import run_with_lease
 from ..server import versions
 from ..server.profiles import PROFILES, Profile, find_server_container
 from ..volumes import data_note
@@ -267,7 +267,7 @@ def bring_back(job: ModuleContext, where: Cluster) -> list[Object]:
     :raises Refused: another operation is at work, which may have scaled it.
     """
     if not job.check_mode:
-        with leased(job, "deploy"):
+        with run_with_lease(job, "deploy"):
             job.kube.merge_patch(
                 "StatefulSet", where.namespace, where.name, {"spec": {"replicas": where.replicas}}
             )

@@ -14,7 +14,7 @@ from ..aliases import Object
 from ..errors import Conflict, Forbidden, InvalidObject, PcError
 from ..k8s import rest
 from ..k8s.client import Kube
-from ..operation.pods import member_claim, owner
+from ..operation.pod_specs import build_member_pvc, build_owner_reference
 from ..wait import poll_until_timeout
 from . import plan
 from .plan import Step
@@ -129,7 +129,7 @@ def first_pod(sts: Object) -> Object:
         volumes.append({"name": name, "persistentVolumeClaim": {"claimName": f"{name}-{meta['name']}"}})
     named: Object = {"generateName": f"{meta['name']}-rehearsal-", "namespace": meta["namespace"]}
     if "uid" in meta:  # by which it is known for a member
-        named["ownerReferences"] = [{**owner(sts), "controller": True}]
+        named["ownerReferences"] = [{**build_owner_reference(sts), "controller": True}]
     return {
         "apiVersion": "v1",
         "kind": "Pod",
@@ -141,7 +141,7 @@ def first_pod(sts: Object) -> Object:
 def first_claims(sts: Object) -> t.Iterator[Object]:
     """Claims as the controller would make them of a set, under names that nobody has."""
     for each in sts["spec"].get("volumeClaimTemplates") or []:
-        yield member_claim(sts, each, {"generateName": f"{each['metadata']['name']}-rehearsal-"})
+        yield build_member_pvc(sts, each, {"generateName": f"{each['metadata']['name']}-rehearsal-"})
 
 
 def members(kube: Kube, steps: t.Iterable[Step], counted: bool = False) -> None:

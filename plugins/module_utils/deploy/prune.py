@@ -14,7 +14,7 @@ from ..context import ModuleContext
 from ..errors import Conflict, Forbidden, Refused
 from ..k8s.client import Kube
 from ..k8s.pod_references import KindAndName
-from ..operation.run_context import leased
+from ..operation.run_context import run_with_lease
 from . import config
 from .settings import Cluster
 
@@ -67,7 +67,7 @@ def prune(
 
     gone = []
     try:
-        with leased(job, "prune", lease_wait_seconds=0.0):
+        with run_with_lease(job, "prune", lease_wait_seconds=0.0):
             for each in spare(kube, where, coming, current):
                 kube.delete(each)
                 gone.append(each)

@@ -16,7 +16,7 @@ from ..errors import Forbidden, PcError, raise_first, report_changed_on_error
 from ..k8s.lookups import ignore_node_size_if_autoscaled
 from ..k8s.tested_versions import version_warnings
 from ..nodes.observe import unenforced
-from ..operation.run_context import leased
+from ..operation.run_context import run_with_lease
 from ..volumes import data_note, data_note_act, record, record_act
 from ..volumes.record import Recorded
 from . import (
@@ -127,7 +127,7 @@ def _write(job: ModuleContext, planned: Planned) -> None:
     apply.perform(job.kube, statefulsets, planned.force)
     if any(step.live and is_blocking_evictions(step.live) for step in planned.steps):
         # Taking the Lease allows evictions again after a killed operation. A running one does that itself.
-        with contextlib.suppress(PcError), leased(job, "deploy"):
+        with contextlib.suppress(PcError), run_with_lease(job, "deploy"):
             pass
     if moved and moved.live and (patch := object_defaults.build_metadata_patch(moved.live, moved.would_be)):
         job.kube.merge_patch("StatefulSet", job.namespace, job.name, patch)  # the rest of it is staged

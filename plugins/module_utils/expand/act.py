@@ -15,7 +15,7 @@ from ..cluster.observe import Observer
 from ..cluster.raft import HealthLimits
 from ..errors import Conflict, PcError, Refused, retry_on_conflict
 from ..k8s.client import Kube, require_statefulset
-from ..operation.reconcile import Operation, Pass
+from ..operation.reconcile import Iteration, Operation
 from ..volumes.observe import Storage
 from ..wait import Waiter
 from . import plan
@@ -33,21 +33,21 @@ class Expansion(Operation[State]):
     storage: Storage
     observer: Observer
     limits: HealthLimits
-    goal: Goal
+    options: Goal
     say: Log
     waiter: Waiter
     resumed: bool = False  # a run before this one has changed something
     phases: dict[str, str] = field(default_factory=dict)  # claim -> what was last said of it
     asked: dict[str, float] = field(default_factory=dict)  # claim -> Unix time at which it was asked to grow
     seconds: dict[str, float] = field(default_factory=dict)  # claim -> from being asked to having the size
-    ends = (Done,)
-    pause = LOOK_SECONDS
+    final_action_types = (Done,)
+    poll_interval_seconds = LOOK_SECONDS
 
-    def observe(self, before: Pass[State] | None) -> State:
+    def observe(self, before: Iteration[State] | None) -> State:
         """One look, judged and remembered."""
         if before is None:
             return self.look(Memory(wrote=self.resumed), self.resumed)
-        return self.look(before.state.memory, before.wrote)
+        return self.look(before.state.memory, before.did_write)
 
     def look(self, memory: Memory, wrote: bool) -> State:
         """One look after another that left ``memory``."""
@@ -55,15 +55,15 @@ class Expansion(Operation[State]):
         seen = self.observer.observe()
         judged = evaluation.evaluate_health(seen, self.limits)
         state = State(claims, seen, judged, memory)
-        return replace(state, memory=remember(memory, state, self.goal, wrote))
+        return replace(state, memory=remember(memory, state, self.options, wrote))
 
     def decide(self, state: State) -> Action:
         """The next action."""
-        return decide(state, self.goal)
+        return decide(state, self.options)
 
-    def lines(self, state: State, action: Action) -> t.Iterable[str]:
+    def format_progress_lines(self, state: State, action: Action) -> t.Iterable[str]:
         """What is news of each claim."""
-        self.phases, lines = progress_lines(self.phases, state, self.goal, action, self.asked)
+        self.phases, lines = progress_lines(self.phases, state, self.options, action, self.asked)
         for name, phase in self.phases.items():
             if phase != "grown" or name not in self.asked:
                 continue
@@ -71,9 +71,9 @@ class Expansion(Operation[State]):
             self.seconds.setdefault(name, took)
         return lines
 
-    def idle(self, done: Pass[State]) -> Pass[State]:
+    def wait_for_next_iteration(self, done: Iteration[State]) -> Iteration[State]:
         """A claim tells of its growth by itself, slowly."""
-        if not done.wrote:
+        if not done.did_write:
             time.sleep(LOOK_SECONDS)
         return done
 
@@ -82,7 +82,7 @@ class Expansion(Operation[State]):
         if isinstance(action, Ask):
             patch = {
                 "metadata": {"resourceVersion": action.claim.resource_version},
-                "spec": {"resources": {"requests": {"storage": self.goal.size}}},
+                "spec": {"resources": {"requests": {"storage": self.options.size}}},
             }
             self.kube.merge_patch("PersistentVolumeClaim", self.observer.namespace, action.claim.name, patch)
             self.asked[action.claim.name] = state.claims.at
@@ -97,7 +97,7 @@ class Expansion(Operation[State]):
             raise Conflict("the StatefulSet was changed since it was looked at")
         try:
             recreate(
-                self.kube, live, template.name if template else "", self.goal.size, self.say, self.waiter
+                self.kube, live, template.name if template else "", self.options.size, self.say, self.waiter
             )
         except PcError as exc:
             exc.partial_result.setdefault("changed", True)

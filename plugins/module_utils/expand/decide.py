@@ -45,7 +45,7 @@ class Memory:
     at: float | None = None
     # claim -> bytes of its file system before it was asked to grow
     before: t.Mapping[str, int] = field(default_factory=dict)
-    gain: model.Gain = field(default_factory=model.Gain)  # how long nothing was gained
+    gain: model.StallTracker = field(default_factory=model.StallTracker)  # how long nothing was gained
     failed_for: float = 0.0
     healthy_for: float = 0.0
     wrote: bool = False
@@ -90,7 +90,7 @@ def decide(look: State, goal: Goal) -> Action:
     """The next action; a write only as long as writes gain anything."""
     action = _next(look, goal)
     if isinstance(action, (Ask, Recreate)):
-        return model.barred(look.memory.gain, goal.step_timeout + goal.stable_seconds) or action
+        return model.check_for_stall(look.memory.gain, goal.step_timeout + goal.stable_seconds) or action
     return action
 
 
@@ -115,7 +115,9 @@ def _next(look: State, goal: Goal) -> Action:
         return _patiently(against, look, goal)
     healthy_for = look.memory.healthy_for
     if healthy_for < goal.stable_seconds:
-        return model.steadily(look.memory.gain, goal.step_timeout, healthy_for, goal.stable_seconds)
+        return model.wait_for_stable_window(
+            look.memory.gain, goal.step_timeout, healthy_for, goal.stable_seconds
+        )
 
     if todo:
         return Ask(todo[0])
@@ -228,10 +230,10 @@ def _under_way(claim: Pvc, where: str, look: State, goal: Goal) -> Action:
 def _mounted(claim: Pvc, look: State, goal: Goal) -> Wait | Hold:
     """Its node is given time to grow the file system under the member."""
     begun = claim.resize_status == "NodeResizeInProgress"
-    if look.memory.gain.waited < max(goal.stuck_timeout, 0 if begun else KUBELET_SECONDS):
+    if look.memory.gain.stalled_seconds < max(goal.stuck_timeout, 0 if begun else KUBELET_SECONDS):
         return _patiently(tuple(check_resize(claim)), look, goal)
     text = f"the file system of {claim.name} does not grow while it is mounted"
-    return Hold.of(Reason("resize_offline", text, claim.ordinal), *check_resize(claim))
+    return Hold.from_reasons(Reason("resize_offline", text, claim.ordinal), *check_resize(claim))
 
 
 def _unmeasured(claim: Pvc) -> Reason:
@@ -246,7 +248,7 @@ def _unmeasured(claim: Pvc) -> Reason:
 
 
 def _patiently(reasons: tuple[Reason, ...], look: State, goal: Goal) -> Wait | Hold:
-    return model.patiently(look.memory.gain, goal.step_timeout, reasons)
+    return model.wait_or_time_out(look.memory.gain, goal.step_timeout, reasons)
 
 
 def remember(before: Memory, look: State, goal: Goal, wrote: bool = False) -> Memory:
@@ -263,13 +265,13 @@ def remember(before: Memory, look: State, goal: Goal, wrote: bool = False) -> Me
             sizes[claim.name] = claim.usage.capacity_bytes
 
     well = not blockers(look)
-    healthy_for = model.watched(before.healthy_for, passed) if well and not wrote else 0.0
+    healthy_for = model.extend_observed_duration(before.healthy_for, passed) if well and not wrote else 0.0
     stable = healthy_for >= goal.stable_seconds if well else None
     facts = _facts(look, goal, places, stable)
     return Memory(
         at=now,
         before=sizes,
-        gain=model.counted(before.gain, facts, passed, wrote),
+        gain=model.update_stall_tracker(before.gain, facts, passed, wrote),
         failed_for=before.failed_for + passed if failing else 0.0,
         healthy_for=healthy_for,
         wrote=before.wrote or wrote,
@@ -278,7 +280,7 @@ def remember(before: Memory, look: State, goal: Goal, wrote: bool = False) -> Me
 
 def _facts(
     look: State, goal: Goal, places: t.Mapping[str, str], stable: bool | None
-) -> t.Iterator[model.Fact]:
+) -> t.Iterator[model.ProgressFact]:
     """How far the growth is. :param stable: the stable window has passed; None where something speaks against
     the members.
     """

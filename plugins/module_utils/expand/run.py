@@ -23,7 +23,7 @@ from ..errors import (
 )
 from ..k8s import option_validation
 from ..k8s.quantities import parse_quantity
-from ..operation.reconcile import Ended
+from ..operation.reconcile import LoopResult
 from ..operation.run_context import RunContext
 from ..operation.runner import Ending, Plan, Procedure, run_procedure
 from ..timing import read_timing
@@ -116,7 +116,7 @@ class _Expand(Procedure[State]):
             return False
         if job.check_mode:
             return True
-        run.take()
+        run.take_lease()
         self.changed = act.repair(job.kube, job.namespace, job.name, run.log, run.waiter)
         return self.changed
 
@@ -131,17 +131,17 @@ class _Expand(Procedure[State]):
         self._expansion.resumed = self.changed
         return self._expansion
 
-    def update_result(self, ended: Ended[State]) -> None:
+    def update_result(self, ended: LoopResult[State]) -> None:
         """Report each PVC's final size and how long it took to grow."""
         self.result["claims"] = _claims(ended.state, self._expansion.seconds)
 
-    def describe_end(self, ended: Ended[State]) -> Ending:
+    def describe_end(self, ended: LoopResult[State]) -> Ending:
         """Name the new size."""
         return Ending("done", f"every claim has {self._goal.size}")
 
-    def follow_up(self, ended: Ended[State]) -> None:
+    def follow_up(self, ended: LoopResult[State]) -> None:
         """Record which PVCs the members use. A failure to do so is only a warning."""
-        if ended.writes:
+        if ended.write_count:
             observer = self._job.new_observer(content=COMPARE_IF_LOG_PURGED)
             recorded = call_or_describe_error(Reason, record_act.record_claims, observer, False)
             warnings = [recorded.message] if isinstance(recorded, Reason) else record.warnings(recorded)

@@ -14,10 +14,10 @@ from ..cluster import content, members, names, views
 from ..cluster.model import Member, Reason
 from ..copies import jobs
 from ..copies.isolation import beside_members
-from ..operation import notes, pods, steps
+from ..operation import pod_specs, state_annotations, steps
 from ..operation.model import Hold
-from ..operation.notes import Held
-from ..operation.steps import Action, Create, Done, Look
+from ..operation.state_annotations import StoppedMemberRecord
+from ..operation.steps import Action, Create, Done, StepState
 from .gather import held_note, led
 
 # The first process of a container ends by no signal that it does not ask for.
@@ -25,137 +25,156 @@ IDLE = "trap exit TERM; while :; do sleep 1; done"
 ELECTION_SECONDS = 80.0  # two of the longest: only a leader tells whether the log has passed a member by
 
 
-def note_of(look: Look) -> Held | None:
+def note_of(look: StepState) -> StoppedMemberRecord | None:
     """Who is fenced."""
-    return notes.read(Held, look.sts.annotations, names.FENCED_ANNOTATION)
+    return state_annotations.read_record(StoppedMemberRecord, look.sts.annotations, names.FENCED_ANNOTATION)
 
 
-def _reader(look: Look) -> Object | None:
+def _reader(look: StepState) -> Object | None:
     return look.objects.get(("Pod", names.fence_pod_name(look.sts.name)))
 
 
-def _placed(look: Look, ordinal: int) -> Object | None:
+def _placed(look: StepState, ordinal: int) -> Object | None:
     """The member's pod, where it has a node."""
-    pod = look.pod(ordinal)
+    pod = look.find_pod(ordinal)
     return pod if pod and pod["spec"].get("nodeName") else None
 
 
-def refusals(look: Look, ordinal: int, fenced: bool) -> t.Iterator[Reason]:
+def refusals(look: StepState, ordinal: int, fenced: bool) -> t.Iterator[Reason]:
     """Why not. The member itself may be ill: that is what it is fenced for."""
-    note, m = note_of(look), members.find_member(look.seen, ordinal)
+    note, m = note_of(look), members.find_member(look.observation, ordinal)
     if note and note.ordinal != ordinal:
         yield Reason("member_fenced", f"it is member {note.ordinal} that is fenced", note.ordinal)
     elif m is None and (fenced or note is None):
         yield Reason("ordinal_unknown", f"there is no member {ordinal}")
-    elif m and fenced and (note is None or members.is_ordinal_running(look.seen, ordinal)):
+    elif m and fenced and (note is None or members.is_ordinal_running(look.observation, ordinal)):
         yield from _needed(look, m)
 
 
-def _needed(look: Look, m: Member) -> t.Iterator[Reason]:
-    yield from steps.ill(look, [m.ordinal])
+def _needed(look: StepState, m: Member) -> t.Iterator[Reason]:
+    yield from steps.list_health_problems(look, [m.ordinal])
     if m.pvc is None or m.pvc.phase != "Bound" or m.pvc.terminating:
         yield Reason("claim_missing", f"member {m.ordinal} has no claim that would stay", m.ordinal)
-    for each in look.verdict.restart_safety:
+    for each in look.health.restart_safety:
         if each.ordinal == m.ordinal and not each.is_safe:
             yield Reason(each.code, f"member {m.ordinal} may not go: {each.reason}", m.ordinal)
 
 
-def how_to_look(look: Look, ordinal: int) -> str:
+def how_to_look(look: StepState, ordinal: int) -> str:
     """What is said of a member that is fenced."""
     shell = f"``kubectl exec -it {names.fence_pod_name(look.sts.name)} -n {look.namespace} -- sh``"
-    return f"{look.name(ordinal)} is fenced; its files are in {jobs.SOURCE}: {shell}"
+    return f"{look.get_pod_name(ordinal)} is fenced; its files are in {jobs.SOURCE}: {shell}"
 
 
-def plan(look: Look, ordinal: int, fenced: bool) -> list[str]:
+def plan(look: StepState, ordinal: int, fenced: bool) -> list[str]:
     """What becomes of it, and of the others."""
-    note, name = note_of(look), look.name(ordinal)
+    note, name = note_of(look), look.get_pod_name(ordinal)
     if not fenced:
-        unproven = any(reason.member == ordinal for reason in look.verdict.reasons)
+        unproven = any(reason.member == ordinal for reason in look.health.reasons)
         return [f"{name}  starts again on its own volume"] if note or unproven else []
     if note and _reader(look) and not _placed(look, ordinal):
-        return ["the others are started, and proven"] if steps.ill(look, [ordinal]) else []
+        return ["the others are started, and proven"] if steps.list_health_problems(look, [ordinal]) else []
 
     lines = [f"{name}  stops, and starts no more until its fence is lifted; its volume stays as it is"]
-    if groups := led(look, t.cast(Member, members.find_member(look.seen, ordinal))):
+    if groups := led(look, t.cast(Member, members.find_member(look.observation, ordinal))):
         lines.append(f"no writes to {', '.join(groups)} until the others have elected")
     return lines
 
 
-def fence(look: Look, ordinal: int, mover: jobs.Mover) -> Action:
+def fence(look: StepState, ordinal: int, mover: jobs.Mover) -> Action:
     """The next action."""
-    name, reader = look.name(ordinal), _reader(look)
+    name, reader = look.get_pod_name(ordinal), _reader(look)
     if against := tuple(refusals(look, ordinal, True)):
-        return steps.patiently(look, *against)
+        return steps.wait_or_stop(look, *against)
 
-    m = t.cast(Member, members.find_member(look.seen, ordinal))
+    m = t.cast(Member, members.find_member(look.observation, ordinal))
     if first := _start_others(look, ordinal):
         return first
     if note_of(look) is None:
-        noted = steps.patch_set(
-            look, f"{name}  is noted as fenced", {names.FENCED_ANNOTATION: notes.text(held_note(m))}
+        noted = steps.build_statefulset_patch(
+            look,
+            f"{name}  is noted as fenced",
+            {names.FENCED_ANNOTATION: state_annotations.serialize_record(held_note(m))},
         )
-        return steps.unproven(look, [ordinal]) or noted
+        return steps.check_health_gate(look, [ordinal]) or noted
     if reader is None:
         return Create(f"{name}  its volume gets a reader", _reading(look, m, mover))
 
     view = views.parse_pod(reader, "rclone")
     if view.terminating or view.phase in ("Failed", "Succeeded"):
-        return t.cast(Action, steps.remove(look, reader, f"{view.name} has ended"))
+        return t.cast(Action, steps.plan_deletion(look, reader, f"{view.name} has ended"))
     if not view.container_running:
         text = f"{view.name} is {view.phase} {view.message}".strip()
-        return steps.patiently(look, Reason(view.problem_code or "not_started", text))
+        return steps.wait_or_stop(look, Reason(view.problem_code or "not_started", text))
 
-    stops = steps.remove(look, _placed(look, ordinal), f"{name}  stops")
-    return stops or steps.unproven(look, [ordinal]) or Done(how_to_look(look, ordinal))
+    stops = steps.plan_deletion(look, _placed(look, ordinal), f"{name}  stops")
+    return stops or steps.check_health_gate(look, [ordinal]) or Done(how_to_look(look, ordinal))
 
 
-def _start_others(look: Look, ordinal: int) -> Action | None:
+def _start_others(look: StepState, ordinal: int) -> Action | None:
     """The controller makes no pod above one that is not Ready."""
-    return steps.start(look, [m.ordinal for m in look.seen.members if m.ordinal > ordinal])
+    return steps.plan_next_pod_creation(
+        look, [m.ordinal for m in look.observation.members if m.ordinal > ordinal]
+    )
 
 
-def _reading(look: Look, m: Member, mover: jobs.Mover) -> Object:
+def _reading(look: StepState, m: Member, mover: jobs.Mover) -> Object:
     task = jobs.Task(
         names.fence_pod_name(look.sts.name),
         "rclone",
         (IDLE,),
         node=m.pod.node if m.pod else "",
-        affinity=pods.repelling(look.live, [m.ordinal]),
+        affinity=pod_specs.build_blocking_anti_affinity(look.statefulset, [m.ordinal]),
         source=look.sts.pvc_name(m.ordinal),
         command=("/bin/sh", "-c"),
     )
     made = jobs.job(mover, task)["spec"]["template"]
     meta = {**made["metadata"], "name": task.name}
-    return beside_members(look.live, meta, {**made["spec"], "restartPolicy": "Always"})
+    return beside_members(look.statefulset, meta, {**made["spec"], "restartPolicy": "Always"})
 
 
-def needs_seed(look: Look, ordinal: int) -> bool:
+def needs_seed(look: StepState, ordinal: int) -> bool:
     """Has the log passed it by, where a snapshot would not make up for that? Without a majority no copy is
     made, and the member is what brings one back.
     """
-    note, groups = note_of(look), look.verdict.groups
+    note, groups = note_of(look), look.health.groups
     if note is None or note.ordinal != ordinal or _placed(look, ordinal):
         return False
     marks = {group.name: note.marks.get(group.name, 0) for group in groups}
-    return look.takes_writes and content.would_miss_log_window(look.seen, look.verdict, look.roll.pace, marks)
+    return look.can_accept_writes and content.would_miss_log_window(
+        look.observation, look.health, look.stability.write_rate, marks
+    )
 
 
-def lift(look: Look, ordinal: int) -> Action:
+def lift(look: StepState, ordinal: int) -> Action:
     """The next action."""
-    name, reader = look.name(ordinal), _reader(look)
+    name, reader = look.get_pod_name(ordinal), _reader(look)
     if note_of(look) is None:
-        back = [m.ordinal for m in look.seen.members if m.ordinal == ordinal]
-        return steps.released(look, back) or steps.unproven(look) or Done(f"{name} serves again")
+        back = [m.ordinal for m in look.observation.members if m.ordinal == ordinal]
+        return (
+            steps.plan_start_after_unblocking(look, back)
+            or steps.check_health_gate(look)
+            or Done(f"{name} serves again")
+        )
 
     if first := _start_others(look, ordinal):
         return first
     if reader and not names.is_pvc_terminating(reader):
-        others = [m for m in look.seen.members if m.ordinal != ordinal and m.pod and not m.pod.problem_code]
-        electing = 2 * len(others) > len(look.seen.members) and look.roll.gain.waited < ELECTION_SECONDS
-        if electing and not look.takes_writes:
-            return steps.patiently(look, Reason("no_leader", "the others are yet to elect"))
+        others = [
+            m for m in look.observation.members if m.ordinal != ordinal and m.pod and not m.pod.problem_code
+        ]
+        electing = (
+            2 * len(others) > len(look.observation.members)
+            and look.stability.stall.stalled_seconds < ELECTION_SECONDS
+        )
+        if electing and not look.can_accept_writes:
+            return steps.wait_or_stop(look, Reason("no_leader", "the others are yet to elect"))
         if needs_seed(look, ordinal):
-            return Hold.of(Reason("changed_meanwhile", f"member {ordinal} needs a copy by now", ordinal))
+            return Hold.from_reasons(
+                Reason("changed_meanwhile", f"member {ordinal} needs a copy by now", ordinal)
+            )
 
-    lifted = steps.patch_set(look, f"{name}  is fenced no longer", {names.FENCED_ANNOTATION: None})
-    return steps.remove(look, reader, f"{name}  the reader of its volume goes") or lifted
+    lifted = steps.build_statefulset_patch(
+        look, f"{name}  is fenced no longer", {names.FENCED_ANNOTATION: None}
+    )
+    return steps.plan_deletion(look, reader, f"{name}  the reader of its volume goes") or lifted

@@ -15,8 +15,8 @@ from ..context import ModuleContext
 from ..copies.jobs import Mover
 from ..copies.options import rclone_mover
 from ..copies.seed_options import parse_discard_messages
-from ..operation.stepper import Stepper
-from ..operation.steps import Action, Look
+from ..operation.steps import Action, StepState
+from ..operation.stepwise import StepwiseOperation
 from ..replace.act import find_message_loss
 from ..replace.run import goal_of, replace_member
 from ..replace.seed import SEED
@@ -28,55 +28,55 @@ FENCE_RISK = (
 )
 
 
-class Fence(Stepper):
+class Fence(StepwiseOperation):
     """Of one member."""
 
-    operation = "fence"
-    own = ("member_fenced",)
-    rights = (("patch", "StatefulSet"), ("create", "Pod"), ("delete", "Pod"))
+    operation_name = "fence"
+    ignored_reason_codes = ("member_fenced",)
+    required_permissions = (("patch", "StatefulSet"), ("create", "Pod"), ("delete", "Pod"))
     mover: Mover
 
     def __init__(self, job: ModuleContext) -> None:
         self.ordinal: int = job.params["ordinal"]
         self.fenced: bool = job.params["fenced"]
-        self.operation = "fence" if self.fenced else "unfence"
+        self.operation_name = "fence" if self.fenced else "unfence"
         self.confirmed = parse_discard_messages(job)
         self.loss = MessageLoss()
         super().__init__(job)
 
     def result(self) -> Object:
         """That of ``pc_fence``."""
-        job, ordinal = self.job, self.ordinal
-        look = self.first_look()
+        job, ordinal = self.ctx, self.ordinal
+        look = self.observe_initial_state()
         if self.fenced:
-            if fence.note_of(look) is None and (m := find_member(look.seen, ordinal)):
-                self.loss = find_message_loss(self.observer, look.seen, m)
-            self.mover = rclone_mover(job, {}, look.live["spec"]["template"]["spec"])
+            if fence.note_of(look) is None and (m := find_member(look.observation, ordinal)):
+                self.loss = find_message_loss(self.observer, look.observation, m)
+            self.mover = rclone_mover(job, {}, look.statefulset["spec"]["template"]["spec"])
             return self.run(look, fence.how_to_look(look, ordinal))
 
         begun = names.read_unfinished_replacement(look.sts.annotations)
         if not fence.needs_seed(look, ordinal) and not (begun and begun.ordinal == ordinal):
-            return self.run(look, f"{look.name(ordinal)} is not fenced")
+            return self.run(look, f"{look.get_pod_name(ordinal)} is not fenced")
 
-        line = f"{look.name(ordinal)}  has missed more than the log keeps: it gets a copy; its volume is kept"
+        line = f"{look.get_pod_name(ordinal)}  has missed more than the log keeps: it gets a copy; its volume is kept"
         self.progress.log(f"plan: {line}")
         replaced = replace_member(job, goal_of(job, ordinal, discard=True), SEED)
         lost = [step["why"] for step in replaced["plan"] if step["step"] == "discard_messages"]
         return {**replaced, "plan": [line, *lost]}
 
-    def refusals(self, look: Look) -> t.Iterable[Reason]:
+    def check_preconditions(self, look: StepState) -> t.Iterable[Reason]:
         """See ``fence``."""
         yield from fence.refusals(look, self.ordinal, self.fenced)
-        action = f"fence {look.name(self.ordinal)}"
+        action = f"fence {look.get_pod_name(self.ordinal)}"
         remark = FENCE_RISK if self.loss.only_copy_topics else ""
-        yield from shard_loss.check_confirmation(self.loss, self.job.name, self.confirmed, action, remark)
+        yield from shard_loss.check_confirmation(self.loss, self.ctx.name, self.confirmed, action, remark)
 
-    def plan(self, look: Look) -> list[str]:
+    def describe_plan(self, look: StepState) -> list[str]:
         """See ``fence``."""
-        risk = [f"messages are at risk: {shard_loss.describe_loss(self.loss, self.job.name)}"]
+        risk = [f"messages are at risk: {shard_loss.describe_loss(self.loss, self.ctx.name)}"]
         return fence.plan(look, self.ordinal, self.fenced) + (risk if self.loss else [])
 
-    def step(self, look: Look) -> Action:
+    def choose_next_action(self, look: StepState) -> Action:
         """See ``fence``."""
         return fence.fence(look, self.ordinal, self.mover) if self.fenced else fence.lift(look, self.ordinal)
 

@@ -17,11 +17,11 @@ from ..cluster import content, members, names, views
 from ..cluster.members import find_restart_obstacle
 from ..cluster.model import Member, Pod, Reason
 from ..copies.isolation import beside_members
-from ..operation import notes, pods, steps
-from ..operation.away import Costs
+from ..operation import pod_specs, state_annotations, steps
+from ..operation.downtime_estimates import RestartCosts
 from ..operation.model import Hold
-from ..operation.notes import Held
-from ..operation.steps import Action, Create, Delete, Done, Look
+from ..operation.state_annotations import StoppedMemberRecord
+from ..operation.steps import Action, Create, Delete, Done, StepState
 
 HELD = f"{names.KEY_PREFIX}held"  # annotation of the pod that holds a leader
 # Election results are random. Three rounds are the average, and about 1 run in 10,000 needs more than this.
@@ -34,7 +34,7 @@ TURN = 3
 class Goal(t.NamedTuple):
     """Who may lead, and what an election costs."""
 
-    costs: Costs
+    costs: RestartCosts
     not_on: frozenset[int] = frozenset()  # ordinals that are not to lead
     absent: frozenset[int] = frozenset()  # that were not well before, and are not waited for
     confirmed: bool = False  # all writes may stop
@@ -53,33 +53,37 @@ def hold_name(name: str) -> str:
     return f"{name}-gather-hold"
 
 
-def _hold(look: Look) -> tuple[Object, Held] | None:
+def _hold(look: StepState) -> tuple[Object, StoppedMemberRecord] | None:
     live = look.objects.get(("Pod", hold_name(look.sts.name)))
-    note = notes.read(Held, live["metadata"].get("annotations") or {}, HELD) if live else None
+    note = (
+        state_annotations.read_record(StoppedMemberRecord, live["metadata"].get("annotations") or {}, HELD)
+        if live
+        else None
+    )
     return (live, note) if live and note else None
 
 
-def absent(look: Look) -> frozenset[int]:
+def absent(look: StepState) -> frozenset[int]:
     """The members that are not well, and not by a hold."""
     hold = _hold(look)
-    ill = {r.member for r in look.verdict.reasons if r.member is not None}
+    ill = {r.member for r in look.health.reasons if r.member is not None}
     if hold:  # whoever answers beside a leader that is held may have reasons for that alone
-        ill = {m.ordinal for m in look.seen.members if not m.raft} - {hold[1].ordinal}
+        ill = {m.ordinal for m in look.observation.members if not m.raft} - {hold[1].ordinal}
     return frozenset(ill)
 
 
-def led(look: Look, m: Member) -> list[str]:
+def led(look: StepState, m: Member) -> list[str]:
     """The groups that a member leads."""
-    return [group.name for group in look.verdict.groups if group.leader == m.id]
+    return [group.name for group in look.health.groups if group.leader == m.id]
 
 
-def _round(look: Look, goal: Goal) -> int:
-    return goal.rounds + sum(isinstance(each, Create) for each in look.written) + 1
+def _round(look: StepState, goal: Goal) -> int:
+    return goal.rounds + sum(isinstance(each, Create) for each in look.completed_writes) + 1
 
 
-def next_held(look: Look, goal: Goal) -> Member | None:
+def next_held(look: StepState, goal: Goal) -> Member | None:
     """Who gives up its groups next; None where one leads that may."""
-    leaders = [m for m in look.seen.members if led(look, m)]
+    leaders = [m for m in look.observation.members if led(look, m)]
     leaders.sort(key=lambda m: (len(led(look, m)), -m.ordinal))
     if unwanted := [m for m in leaders if m.ordinal in goal.not_on]:
         return unwanted[0]
@@ -88,50 +92,57 @@ def next_held(look: Look, goal: Goal) -> Member | None:
     return leaders[0 if _round(look, goal) % TURN else -1]
 
 
-def _spare(look: Look, m: Member) -> bool:
+def _spare(look: StepState, m: Member) -> bool:
     """Does every group keep a majority without it?"""
-    return any(each.is_safe for each in look.verdict.restart_safety if each.ordinal == m.ordinal)
+    return any(each.is_safe for each in look.health.restart_safety if each.ordinal == m.ordinal)
 
 
-def stop_seconds(look: Look, goal: Goal, m: Member) -> float:
+def stop_seconds(look: StepState, goal: Goal, m: Member) -> float:
     """For how long its groups take no writes; without a majority nobody is elected before it is back."""
     costs = goal.costs
     if _spare(look, m):
-        return costs.election(len(look.seen.members) - 1) / 1000
-    return (costs.election(1) + max(costs.away_ms, sum(costs.election_ms) / 2)) / 1000
+        return costs.estimate_election_ms(len(look.observation.members) - 1) / 1000
+    return (
+        costs.estimate_election_ms(1) + max(costs.downtime_ms, sum(costs.election_timeout_range_ms) / 2)
+    ) / 1000
 
 
-def _too_fast(look: Look, goal: Goal, m: Member) -> bool:
+def _too_fast(look: StepState, goal: Goal, m: Member) -> bool:
     """A member that leads every group, or that no majority does without, misses nothing meanwhile."""
     if not _spare(look, m):
         return False
-    waits = stop_seconds(look, goal, m) if len(led(look, m)) < len(look.verdict.groups) else 0.0
+    waits = stop_seconds(look, goal, m) if len(led(look, m)) < len(look.health.groups) else 0.0
     away = content.DOWNTIME_SAFETY_FACTOR * (waits + content.MEMBER_START_SECONDS)
-    return content.check_write_rate(look.roll.pace, look.seen.snapshot_behavior, m.ordinal, away) is not None
+    return (
+        content.check_write_rate(
+            look.stability.write_rate, look.observation.snapshot_behavior, m.ordinal, away
+        )
+        is not None
+    )
 
 
-def find_member_to_reseed(look: Look, goal: Goal) -> Member | None:
+def find_member_to_reseed(look: StepState, goal: Goal) -> Member | None:
     """Return the member that gets a new volume in the next round, or None if that round only restarts one."""
     m = None if _hold(look) else next_held(look, goal)
     return m if m and _too_fast(look, goal, m) else None
 
 
-def refusals(look: Look, goal: Goal) -> list[Reason]:
+def refusals(look: StepState, goal: Goal) -> list[Reason]:
     """Why no round begins; nothing keeps anybody from ending a hold."""
     if _hold(look):
         return []
     m = next_held(look, goal)
-    return list(_against(look, goal, m)) if m else steps.ill(look)
+    return list(_against(look, goal, m)) if m else steps.list_health_problems(look)
 
 
-def _against(look: Look, goal: Goal, m: Member) -> t.Iterator[Reason]:
-    yield from steps.ill(look, goal.absent - {m.ordinal})
-    yield from content.find_content_differences(look.seen)  # whoever lacks records may be elected
-    yield from content.find_unverified_content(look.seen)
+def _against(look: StepState, goal: Goal, m: Member) -> t.Iterator[Reason]:
+    yield from steps.list_health_problems(look, goal.absent - {m.ordinal})
+    yield from content.find_content_differences(look.observation)  # whoever lacks records may be elected
+    yield from content.find_unverified_content(look.observation)
 
-    if all(other.ordinal in goal.not_on | goal.absent for other in look.seen.members):
+    if all(other.ordinal in goal.not_on | goal.absent for other in look.observation.members):
         yield Reason("too_few_voters", "no member is left that may lead")
-    if why := find_restart_obstacle(m, look.seen):
+    if why := find_restart_obstacle(m, look.observation):
         yield Reason("pause_impossible", why, m.ordinal)
     elif not _spare(look, m) and not goal.confirmed:
         seconds = stop_seconds(look, goal, m)
@@ -139,10 +150,12 @@ def _against(look: Look, goal: Goal, m: Member) -> t.Iterator[Reason]:
         yield Reason("writes_would_stop", f"{text} in each round (pc_confirm={look.sts.name})", m.ordinal)
 
 
-def plan(look: Look, goal: Goal) -> list[str]:
+def plan(look: StepState, goal: Goal) -> list[str]:
     """The first round, and what it costs."""
     if hold := _hold(look):
-        return [f"{look.name(hold[1].ordinal)}  was held by a run before this one, which is gone on with"]
+        return [
+            f"{look.get_pod_name(hold[1].ordinal)}  was held by a run before this one, which is gone on with"
+        ]
     m = next_held(look, goal)
     if m is None:
         return []
@@ -154,28 +167,30 @@ def plan(look: Look, goal: Goal) -> list[str]:
     return [*lines, rounds]
 
 
-def _cost(look: Look, goal: Goal, m: Member) -> str:
+def _cost(look: StepState, goal: Goal, m: Member) -> str:
     groups = ", ".join(led(look, m)) if _spare(look, m) else "all groups"
-    return (
-        f"{look.name(m.ordinal)}  is held: no writes to {groups} for some {stop_seconds(look, goal, m):.0f} s"
-    )
+    return f"{look.get_pod_name(m.ordinal)}  is held: no writes to {groups} for some {stop_seconds(look, goal, m):.0f} s"
 
 
-def decide(look: Look, goal: Goal) -> Action:
+def decide(look: StepState, goal: Goal) -> Action:
     """The next action."""
     if hold := _hold(look):
         return _holding(look, goal, *hold)
 
-    present = [m.ordinal for m in look.seen.members if m.ordinal not in goal.absent]
-    if first := steps.released(look, present) or steps.unproven(look, goal.absent):
+    present = [m.ordinal for m in look.observation.members if m.ordinal not in goal.absent]
+    if first := steps.plan_start_after_unblocking(look, present) or steps.check_health_gate(
+        look, goal.absent
+    ):
         return first
 
     m = next_held(look, goal)
     if m is None:
-        leader = next(each for each in look.seen.members if led(look, each))
-        return Done(f"{look.name(leader.ordinal)} leads every group")
+        leader = next(each for each in look.observation.members if led(look, each))
+        return Done(f"{look.get_pod_name(leader.ordinal)} leads every group")
     if _round(look, goal) > ROUNDS:
-        return Hold.of(Reason("not_gathered", f"the leaders are not together after {ROUNDS} rounds"))
+        return Hold.from_reasons(
+            Reason("not_gathered", f"the leaders are not together after {ROUNDS} rounds")
+        )
     if against := tuple(_against(look, goal, m)):
         return Hold(against)
     if _too_fast(look, goal, m):
@@ -183,54 +198,59 @@ def decide(look: Look, goal: Goal) -> Action:
     return _begin(look, goal, m)
 
 
-def held_note(m: Member) -> Held:
+def held_note(m: Member) -> StoppedMemberRecord:
     """What is noted of a member before it is held."""
     marks = {name: view.last_log or 0 for name, view in (m.raft or {}).items()}
-    return Held(m.ordinal, m.pod.uid if m.pod else "", marks)
+    return StoppedMemberRecord(m.ordinal, m.pod.uid if m.pod else "", marks)
 
 
-def _begin(look: Look, goal: Goal, m: Member) -> Create:
+def _begin(look: StepState, goal: Goal, m: Member) -> Create:
     """The hold ends by itself, after a stop that takes all of its time and two elections; and before the
     log has passed the member by.
     """
-    grace = look.live["spec"]["template"]["spec"].get("terminationGracePeriodSeconds", 30)
-    seconds = grace + math.ceil(2 * goal.costs.election(1) / 1000)
+    grace = look.statefulset["spec"]["template"]["spec"].get("terminationGracePeriodSeconds", 30)
+    seconds = grace + math.ceil(2 * goal.costs.estimate_election_ms(1) / 1000)
     if (
-        content.has_incomplete_snapshots(look.seen.snapshot_behavior)
+        content.has_incomplete_snapshots(look.observation.snapshot_behavior)
         and _spare(look, m)
-        and any(rates := look.roll.pace.entries_per_second)
+        and any(rates := look.stability.write_rate.entries_per_second)
     ):
-        still = stop_seconds(look, goal, m) if len(led(look, m)) == len(look.verdict.groups) else 0.0
+        still = stop_seconds(look, goal, m) if len(led(look, m)) == len(look.health.groups) else 0.0
         within = (
             still
-            + look.seen.snapshot_behavior.lag_threshold_entries / max(rates)
+            + look.observation.snapshot_behavior.lag_threshold_entries / max(rates)
             - content.MEMBER_START_SECONDS
         )
         seconds = min(seconds, math.ceil(within))
 
-    spec = pods.hold_spec(look.live, look.profile, [m.ordinal], t.cast(Pod, m.pod), seconds)
-    meta = {"name": hold_name(look.sts.name), "annotations": {HELD: notes.text(held_note(m))}}
+    spec = pod_specs.build_blocker_pod_spec(
+        look.statefulset, look.profile, [m.ordinal], t.cast(Pod, m.pod), seconds
+    )
+    meta = {
+        "name": hold_name(look.sts.name),
+        "annotations": {HELD: state_annotations.serialize_record(held_note(m))},
+    }
     return Create(
-        f"round {_round(look, goal)}: {_cost(look, goal, m)}", beside_members(look.live, meta, spec)
+        f"round {_round(look, goal)}: {_cost(look, goal, m)}", beside_members(look.statefulset, meta, spec)
     )
 
 
-def _holding(look: Look, goal: Goal, live: Object, note: Held) -> Action:
-    hold = views.parse_pod(live, pods.HOLD)
+def _holding(look: StepState, goal: Goal, live: Object, note: StoppedMemberRecord) -> Action:
+    hold = views.parse_pod(live, pod_specs.BLOCKER_CONTAINER_NAME)
     m, pod, name = (
-        members.find_member(look.seen, note.ordinal),
-        look.pod(note.ordinal),
-        look.name(note.ordinal),
+        members.find_member(look.observation, note.ordinal),
+        look.find_pod(note.ordinal),
+        look.get_pod_name(note.ordinal),
     )
-    end = t.cast(Action, steps.remove(look, live, f"{name}  is held no longer"))
+    end = t.cast(Action, steps.plan_deletion(look, live, f"{name}  is held no longer"))
     if m is None:
         return end
 
     # The hold says whose pod may be missing, and stays until that has its next one.
     if pod is None:
-        return steps.start(look, [m.ordinal]) or end
+        return steps.plan_next_pod_creation(look, [m.ordinal]) or end
     if names.is_pvc_terminating(pod):
-        return t.cast(Action, steps.remove(look, pod, ""))
+        return t.cast(Action, steps.plan_deletion(look, pod, ""))
     if hold.terminating or hold.phase in ("Failed", "Succeeded"):
         return end
 
@@ -238,20 +258,22 @@ def _holding(look: Look, goal: Goal, live: Object, note: Held) -> Action:
         if not led(look, m) or any(_against(look, goal, m)):
             return end
         if hold.problem_code != "pod_config":  # its node counts the time, and still has the member's image
-            return steps.patiently(
+            return steps.wait_or_stop(
                 look, Reason(hold.problem_code or "not_started", f"{hold.name} is not in place")
             )
         return Delete(f"{name}  stops", pod)
 
-    late = content.would_miss_log_window(look.seen, look.verdict, look.roll.pace, note.marks)
+    late = content.would_miss_log_window(look.observation, look.health, look.stability.write_rate, note.marks)
     if pod["spec"].get("nodeName") or late or _given_up(look, goal, m):
         return end
-    return steps.patiently(look, Reason("no_leader", f"the others are yet to elect in place of {name}"))
+    return steps.wait_or_stop(look, Reason("no_leader", f"the others are yet to elect in place of {name}"))
 
 
-def _given_up(look: Look, goal: Goal, m: Member) -> bool:
+def _given_up(look: StepState, goal: Goal, m: Member) -> bool:
     """Have the others elected? Too few for that have at least begun a term in which it does not lead."""
-    others = [o.raft for o in look.seen.members if o is not m and o.raft and o.ordinal not in goal.absent]
-    if 2 * len(others) > len(look.seen.members):
-        return look.takes_writes
+    others = [
+        o.raft for o in look.observation.members if o is not m and o.raft and o.ordinal not in goal.absent
+    ]
+    if 2 * len(others) > len(look.observation.members):
+        return look.can_accept_writes
     return all(view.leader != m.id for said in others for view in said.values())

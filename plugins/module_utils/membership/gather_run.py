@@ -15,9 +15,9 @@ from ..copies.seed_options import parse_discard_messages
 from ..deploy import fresh
 from ..errors import Refused, report_changed_on_error
 from ..k8s.client import require_statefulset
-from ..operation.costs import read_costs
-from ..operation.stepper import Stepper, confirmed
-from ..operation.steps import Action, Create, Look
+from ..operation.restart_costs import read_restart_costs
+from ..operation.steps import Action, Create, StepState
+from ..operation.stepwise import StepwiseOperation, is_confirmed
 from ..replace.act import find_message_loss
 from ..replace.run import goal_of, replace_member
 from ..replace.seed import SEED
@@ -31,42 +31,48 @@ GATHER_SPEC: dict[str, t.Any] = {
 CURED = {"join_blocked", "member_leads"}
 
 
-class Gathering(Stepper):
+class Gathering(StepwiseOperation):
     """Rounds by a hold, until one leads or a round needs a copy."""
 
-    operation = "gather"
-    own = ("scale_unfinished", "replacement_unfinished", "membership_differs")  # may wait for it
-    rights = (("create", "Pod"), ("delete", "Pod"))
+    operation_name = "gather"
+    ignored_reason_codes = (
+        "scale_unfinished",
+        "replacement_unfinished",
+        "membership_differs",
+    )  # may wait for it
+    required_permissions = (("create", "Pod"), ("delete", "Pod"))
     wanted: Goal
     reseed: Reseed | None = None
     loss = MessageLoss()
 
     def result(self, not_on: t.Iterable[int], rounds: int) -> Object:
         """A module's. :param rounds: that there were already."""
-        job = self.job
-        typed = confirmed(job)
-        look = self.first_look()
-        costs = read_costs(job.kube, job.namespace, look.seen, job.profile, look.sts.config_map)
+        job = self.ctx
+        typed = is_confirmed(job)
+        look = self.observe_initial_state()
+        costs = read_restart_costs(
+            job.kube, job.namespace, look.observation, job.profile, look.sts.config_map
+        )
         self.wanted = Goal(costs, frozenset(not_on), gather.absent(look), typed, rounds)
         if m := gather.find_member_to_reseed(look, self.wanted):
-            self.loss = find_message_loss(self.observer, look.seen, m)
+            self.loss = find_message_loss(self.observer, look.observation, m)
         return self.run(look, "one member leads every group")
 
-    def refusals(self, look: Look) -> t.Iterator[Reason]:
+    def check_preconditions(self, look: StepState) -> t.Iterator[Reason]:
         """See ``gather``; and whether a member that goes would be let in again."""
         yield from gather.refusals(look, self.wanted)
-        if gather.next_held(look, self.wanted) and (words := fresh.shut_out(self.job.kube, look.live)):
+        if gather.next_held(look, self.wanted) and (words := fresh.shut_out(self.ctx.kube, look.statefulset)):
             yield Reason("pod_cannot_be_created", f"a member that goes would not come back: {words}")
-        confirmed_ordinals = parse_discard_messages(self.job)
+        confirmed_ordinals = parse_discard_messages(self.ctx)
         remark = "At this write rate the member needs a new volume; with fewer writes it keeps its own."
         action = "gather the leaders"
-        yield from shard_loss.check_confirmation(self.loss, self.job.name, confirmed_ordinals, action, remark)
+        yield from shard_loss.check_confirmation(self.loss, self.ctx.name, confirmed_ordinals, action, remark)
 
-    def plan(self, look: Look) -> list[str]:
+    def describe_plan(self, look: StepState) -> list[str]:
         """See ``gather``."""
-        return [*gather.plan(look, self.wanted), *shard_loss.format_plan_lines(self.loss, self.job.name)]
+        return [*gather.plan(look, self.wanted), *shard_loss.format_plan_lines(self.loss, self.ctx.name)]
 
-    def step(self, look: Look) -> Action:
+    def choose_next_action(self, look: StepState) -> Action:
         """See ``gather``."""
         action = gather.decide(look, self.wanted)
         self.reseed = action if isinstance(action, Reseed) else None
@@ -91,7 +97,7 @@ def gathered(job: ModuleContext, not_on: t.Sequence[int] = ()) -> Object:
             gathering = Gathering(job)
             done = gathering.result(not_on, rounds)
 
-        rounds += sum(isinstance(each, Create) for each in gathering.written)
+        rounds += sum(isinstance(each, Create) for each in gathering.completed_writes)
         plan = plan or done["plan"]
         if gathering.reseed is None:
             done["concerns"] = [*concerns, *done["concerns"]]

@@ -17,12 +17,12 @@ from ..cluster.model import Member, Reason
 from ..cluster.raft import get_leader_views
 from ..copies.commit_index import voter
 from ..k8s.volume_specs import build_reclaim_policy_patch
-from ..operation import notes, pods, raft_membership, steps
-from ..operation.away import SEEDS
+from ..operation import pod_specs, raft_membership, state_annotations, steps
+from ..operation.downtime_estimates import MAX_SEEDS_PER_RUN
 from ..operation.model import Hold
-from ..operation.notes import NOBODY, Scaling
-from ..operation.raft_membership import OUTSIDE, STALLED, Membership
-from ..operation.steps import Action, Ask, Create, Look, Patch, Write
+from ..operation.raft_membership import JOIN_OUTSIDE_CLUSTER, JOIN_STALLED, RaftMembership
+from ..operation.state_annotations import NO_ORDINAL, ScalingRecord
+from ..operation.steps import Action, Ask, Create, Patch, StepState, WriteAction
 from ..server import protocol
 from ..volumes.model import volume_view
 from . import shard_moves
@@ -39,72 +39,74 @@ class Goal(t.NamedTuple):
 
 
 @dataclass(frozen=True)
-class MakeSeed(Write):
+class MakeSeed(WriteAction):
     """Copy a whole voter's volume, prove the copy, and note it; many writes."""
 
     source: Member
-    note: Scaling
+    note: ScalingRecord
 
 
 @dataclass(frozen=True)
-class HandOver(Write):
+class HandOver(WriteAction):
     """Have the copy wait for the new member's claim."""
 
-    note: Scaling
+    note: ScalingRecord
 
 
-def noted(look: Look, note: Scaling, line: str, more: t.Mapping[str, str] | None = None) -> Patch:
+def noted(look: StepState, note: ScalingRecord, line: str, more: t.Mapping[str, str] | None = None) -> Patch:
     """Write the note. :param more: other annotations of the set."""
-    return steps.patch_set(look, line, {names.SCALING_ANNOTATION: notes.text(note), **(more or {})})
+    return steps.build_statefulset_patch(
+        look, line, {names.SCALING_ANNOTATION: state_annotations.serialize_record(note), **(more or {})}
+    )
 
 
-def votes(look: Look, ordinal: int) -> bool:
+def votes(look: StepState, ordinal: int) -> bool:
     """Has it a vote in any group, whether the set has it or not?"""
     return look.profile.member_id(ordinal) in _voters(look)
 
 
-def taken(look: Look, ordinal: int) -> t.Iterator[Reason]:
+def taken(look: StepState, ordinal: int) -> t.Iterator[Reason]:
     """A claim that a new member would meet: nobody knows what it would remember."""
-    if look.claim(ordinal) and not votes(look, ordinal):
+    if look.find_pvc(ordinal) and not votes(look, ordinal):
         text = f"claim {look.sts.pvc_name(ordinal)} is there already, and a new member starts on no old data"
         yield Reason("volume_left", text, ordinal)
 
 
-def led_wrongly(look: Look, going: t.Container[int] = ()) -> t.Iterator[Reason]:
+def led_wrongly(look: StepState, going: t.Container[int] = ()) -> t.Iterator[Reason]:
     """Why nobody could be asked to change every group. :param going: ordinals that are to leave."""
-    leaders = {group.leader for group in look.verdict.groups}
-    leading = [m.ordinal for m in look.seen.members if m.id in leaders]
+    leaders = {group.leader for group in look.health.groups}
+    leading = [m.ordinal for m in look.observation.members if m.id in leaders]
     if len(leading) > 1:
         yield Reason("join_blocked", f"joining and leaving need one leader, and members {leading} lead")
     elif leading and leading[0] in going:
         yield Reason("member_leads", f"member {leading[0]} is to leave, and leads", leading[0])
 
 
-def _unled(look: Look) -> list[Reason]:
+def _unled(look: StepState) -> list[Reason]:
     """Why it is not known who votes."""
-    if look.takes_writes:
+    if look.can_accept_writes:
         return []
-    return steps.ill(look) or [Reason("no_leader", "not every group has a leader")]
+    return steps.list_health_problems(look) or [Reason("no_leader", "not every group has a leader")]
 
 
-def _ask(look: Look, line: str, call: protocol.GrpcCall) -> Action:
+def _ask(look: StepState, line: str, call: protocol.GrpcCall) -> Action:
     if apart := list(led_wrongly(look)):
-        return steps.patiently(look, *apart)
+        return steps.wait_or_stop(look, *apart)
     return Ask(line, _find_metadata_leader(look), call)
 
 
-def _find_metadata_leader(look: Look) -> int:
+def _find_metadata_leader(look: StepState) -> int:
     """Return the ordinal that leads the raft group with the cluster's metadata. Every group must be led."""
-    leaders = {group.name: group.leader for group in look.verdict.groups}
-    leader = leaders.get(look.profile.kv_raft_group, look.verdict.groups[0].leader)
-    return next(m.ordinal for m in look.seen.members if m.id == leader)
+    leaders = {group.name: group.leader for group in look.health.groups}
+    leader = leaders.get(look.profile.kv_raft_group, look.health.groups[0].leader)
+    return next(m.ordinal for m in look.observation.members if m.id == leader)
 
 
-def _voters(look: Look) -> set[int]:
+def _voters(look: StepState) -> set[int]:
     """Raft ids of all that have a vote in any group."""
     return {
         i
-        for head in get_leader_views(look.seen, look.verdict).values()
+        for head in get_leader_views(look.observation, look.health).values()
         for config in head.voters
         for i in config
     }
@@ -113,10 +115,10 @@ def _voters(look: Look) -> set[int]:
 # Joining
 
 
-def join(look: Look, note: Scaling, goal: Goal) -> Action:
+def join(look: StepState, note: ScalingRecord, goal: Goal) -> Action:
     """The next action for the member that joins; one that is no longer wanted leaves again."""
     ordinal = note.joining
-    claim = look.claim(ordinal)
+    claim = look.find_pvc(ordinal)
     if claim is None and note.seed:
         return _on_seed(look, note)
     if ordinal >= look.sts.first_ordinal + goal.replicas:
@@ -124,102 +126,123 @@ def join(look: Look, note: Scaling, goal: Goal) -> Action:
     if claim is None:
         return _copy(look, note) if goal.by_copy else _claim(look, ordinal)
 
-    volume = look.volume(ordinal)
+    volume = look.find_bound_volume(ordinal)
     if volume and names.LEFT_RAFT_ANNOTATION in (volume["metadata"].get("annotations") or {}):
         return _undo(look, note, f"has met volume {volume['metadata']['name']} of a member that has left")
 
-    m = members.find_member(look.seen, ordinal)
+    m = members.find_member(look.observation, ordinal)
     if m is None:
         return _start(look, note, claim)
     if unled := _unled(look):
-        return steps.patiently(look, *unled)
+        return steps.wait_or_stop(look, *unled)
 
-    membership = raft_membership.membership_of(m, look.seen, look.verdict)
-    if membership.votes != membership.heads.keys():
+    membership = raft_membership.build_raft_membership(m, look.observation, look.health)
+    if membership.voter_in_groups != membership.leader_statuses.keys():
         return _take_in(look, note, membership)
-    line = f"{look.name(ordinal)}  votes in every group, and has proven itself"
-    return steps.unproven(look) or noted(look, note._replace(joining=NOBODY, seed=""), line)
+    line = f"{look.get_pod_name(ordinal)}  votes in every group, and has proven itself"
+    return steps.check_health_gate(look) or noted(look, note._replace(joining=NO_ORDINAL, seed=""), line)
 
 
-def _undo(look: Look, note: Scaling, why: str) -> Patch:
-    back = note._replace(joining=NOBODY, leaving=note.joining, seed="")
-    return noted(look, back, f"{look.name(note.joining)}  {why}")
+def _undo(look: StepState, note: ScalingRecord, why: str) -> Patch:
+    back = note._replace(joining=NO_ORDINAL, leaving=note.joining, seed="")
+    return noted(look, back, f"{look.get_pod_name(note.joining)}  {why}")
 
 
-def _copy(look: Look, note: Scaling) -> Action:
-    made = sum(isinstance(each, MakeSeed) and each.note.joining == note.joining for each in look.written)
-    if made >= SEEDS:
+def _copy(look: StepState, note: ScalingRecord) -> Action:
+    made = sum(
+        isinstance(each, MakeSeed) and each.note.joining == note.joining for each in look.completed_writes
+    )
+    if made >= MAX_SEEDS_PER_RUN:
         text = f"{made} copies were too old for the log before member {note.joining} could join on one"
-        return Hold.of(Reason("log_window", text, note.joining))
+        return Hold.from_reasons(Reason("log_window", text, note.joining))
 
-    source = voter(look.seen, look.verdict, look.times.limits)
+    source = voter(look.observation, look.health, look.options.health_limits)
     if isinstance(source, Reason):
-        return steps.patiently(look, source)
-    line = f"{look.name(note.joining)}  gets copy {made + 1} of the volume of member {source.ordinal}"
-    return steps.unproven(look) or MakeSeed(line, source, note)
+        return steps.wait_or_stop(look, source)
+    line = f"{look.get_pod_name(note.joining)}  gets copy {made + 1} of the volume of member {source.ordinal}"
+    return steps.check_health_gate(look) or MakeSeed(line, source, note)
 
 
-def _on_seed(look: Look, note: Scaling) -> Action:
-    live = look.objects.get((steps.VOLUME, note.seed))
+def _on_seed(look: StepState, note: ScalingRecord) -> Action:
+    live = look.objects.get((steps.PV_KIND, note.seed))
     if live is None:
         return noted(look, note._replace(seed=""), f"the copy on {note.seed} is gone")
 
     volume = volume_view(live)
     wanted = look.namespace, look.sts.pvc_name(note.joining)
     if (volume.namespace, volume.claim) != wanted:
-        return HandOver(f"{look.name(note.joining)}  the copy waits for its claim", note)
+        return HandOver(f"{look.get_pod_name(note.joining)}  the copy waits for its claim", note)
     if volume.claim_uid:
         return _undo(look, note, "has lost its claim")
     return _claim(look, note.joining, volumeName=note.seed)
 
 
-def _claim(look: Look, ordinal: int, **spec: str) -> Create:
+def _claim(look: StepState, ordinal: int, **spec: str) -> Create:
     """As the controller would make it, and guarded where the others are."""
-    (template,) = look.live["spec"]["volumeClaimTemplates"]
-    first = look.claim(look.sts.first_ordinal)
+    (template,) = look.statefulset["spec"]["volumeClaimTemplates"]
+    first = look.find_pvc(look.sts.first_ordinal)
     meta = {
         "name": look.sts.pvc_name(ordinal),
         "finalizers": [names.GUARD_FINALIZER] if first and names.has_guard_finalizer(first) else [],
     }
-    made = pods.member_claim(look.live, template, meta)
-    return Create(f"{look.name(ordinal)}  gets its claim", {**made, "spec": {**made["spec"], **spec}})
+    made = pod_specs.build_member_pvc(look.statefulset, template, meta)
+    return Create(f"{look.get_pod_name(ordinal)}  gets its claim", {**made, "spec": {**made["spec"], **spec}})
 
 
-def _start(look: Look, note: Scaling, claim: Object) -> Action:
+def _start(look: StepState, note: ScalingRecord, claim: Object) -> Action:
     """Who starts empty, and finds no leader, founds a cluster of its own."""
     if against := _unled(look) or list(led_wrongly(look)):
-        return steps.patiently(look, *against)
+        return steps.wait_or_stop(look, *against)
     if note.seed and claim.get("status", {}).get("phase") != "Bound":
-        return steps.patiently(look, Reason("claim_pending", "the claim waits for the copy", note.joining))
-    return steps.patch_set(look, f"{look.name(note.joining)}  starts", {}, replicas=look.sts.replicas + 1)
+        return steps.wait_or_stop(look, Reason("claim_pending", "the claim waits for the copy", note.joining))
+    return steps.build_statefulset_patch(
+        look, f"{look.get_pod_name(note.joining)}  starts", {}, replicas=look.sts.replicas + 1
+    )
 
 
-def _take_in(look: Look, note: Scaling, membership: Membership) -> Action:
+def _take_in(look: StepState, note: ScalingRecord, membership: RaftMembership) -> Action:
     """One that starts empty may join by itself, and is given time for it."""
     m, profile = membership.member, look.profile
     seeded = bool(note.seed) and m.pvc is not None and m.pvc.volume == note.seed
-    half = raft_membership.stalled_join(membership, look.times.limits, bool(profile.add_learner_path))
-    at_once = seeded or (profile.add_learner_path and half != OUTSIDE)
-    others = [r for r in steps.ill(look, [m.ordinal]) if r.member is not None]
+    half = raft_membership.classify_stalled_join(
+        membership, look.options.health_limits, bool(profile.add_learner_path)
+    )
+    at_once = seeded or (profile.add_learner_path and half != JOIN_OUTSIDE_CLUSTER)
+    others = [r for r in steps.list_health_problems(look, [m.ordinal]) if r.member is not None]
 
-    if not half or others or not (at_once or look.roll.gain.waited >= look.times.stuck_timeout):
-        own = [r for r in look.verdict.reasons if r.member == m.ordinal]
-        return steps.patiently(
+    if (
+        not half
+        or others
+        or not (at_once or look.stability.stall.stalled_seconds >= look.options.stuck_timeout)
+    ):
+        own = [r for r in look.health.reasons if r.member == m.ordinal]
+        return steps.wait_or_stop(
             look, *others, *own, Reason("not_voter", f"member {m.ordinal} joins", m.ordinal)
         )
-    if half == OUTSIDE and not seeded:
-        return Hold.of(
+    if half == JOIN_OUTSIDE_CLUSTER and not seeded:
+        return Hold.from_reasons(
             Reason("volume_left", f"member {m.ordinal} has data, and no group knows it", m.ordinal)
         )
 
-    ends = {name: view.last_log or 0 for name, view in (m.raft or {}).items() if name not in membership.known}
-    if seeded and content.would_miss_log_window(look.seen, look.verdict, look.roll.pace, ends, JOIN_SECONDS):
+    ends = {
+        name: view.last_log or 0
+        for name, view in (m.raft or {}).items()
+        if name not in membership.known_to_groups
+    }
+    if seeded and content.would_miss_log_window(
+        look.observation, look.health, look.stability.write_rate, ends, JOIN_SECONDS
+    ):
         return _undo(look, note, "has a copy that is too old for the log by now")
 
-    address, name = raft_membership.address(membership, look.seen), look.name(m.ordinal)
+    address, name = (
+        raft_membership.find_raft_address(membership, look.observation),
+        look.get_pod_name(m.ordinal),
+    )
     if not address:
-        return Hold.of(Reason("peers_unknown", "raft does not know the members by their pods' names"))
-    if profile.add_learner_path and half != STALLED:
+        return Hold.from_reasons(
+            Reason("peers_unknown", "raft does not know the members by their pods' names")
+        )
+    if profile.add_learner_path and half != JOIN_STALLED:
         return _ask(
             look, f"{name}  is made a learner", protocol.build_add_learner_call(profile, m.id, address)
         )
@@ -231,21 +254,21 @@ def _take_in(look: Look, note: Scaling, membership: Membership) -> Action:
 # Leaving
 
 
-def leave(look: Look, note: Scaling, shards: ShardState) -> Action:
+def leave(look: StepState, note: ScalingRecord, shards: ShardState) -> Action:
     """Return the next action for a leaving member: move its shards, leave raft, stop, delete its PVC."""
-    ordinal, name = note.leaving, look.name(note.leaving)
-    m = members.find_member(look.seen, ordinal)
+    ordinal, name = note.leaving, look.get_pod_name(note.leaving)
+    m = members.find_member(look.observation, ordinal)
     if unled := _unled(look):
-        return steps.patiently(look, *unled)
+        return steps.wait_or_stop(look, *unled)
 
     member = look.profile.member_id(ordinal)
     if member in _voters(look):
-        if len(_voters(look)) < raft_membership.FEWEST:
+        if len(_voters(look)) < raft_membership.MIN_VOTERS_FOR_REMOVAL:
             return noted(
-                look, note._replace(leaving=NOBODY, joining=ordinal), f"{name}  votes already, and stays"
+                look, note._replace(leaving=NO_ORDINAL, joining=ordinal), f"{name}  votes already, and stays"
             )
         if m and (against := _needed(look, m)):
-            return steps.patiently(look, *against)
+            return steps.wait_or_stop(look, *against)
         if first := shard_moves.move_shards(look, shards, ordinal, _find_metadata_leader(look)):
             return first
         return _ask(
@@ -257,35 +280,42 @@ def leave(look: Look, note: Scaling, shards: ShardState) -> Action:
     if first := _mark(look, ordinal):
         return first
     if m:
-        return steps.patch_set(look, f"{name}  stops", {}, replicas=look.sts.replicas - 1)
+        return steps.build_statefulset_patch(look, f"{name}  stops", {}, replicas=look.sts.replicas - 1)
 
-    gone = note._replace(leaving=NOBODY)
-    stops = steps.remove(look, look.pod(ordinal), f"{name}  stops")
+    gone = note._replace(leaving=NO_ORDINAL)
+    stops = steps.plan_deletion(look, look.find_pod(ordinal), f"{name}  stops")
     return (
         stops
         or shard_moves.unregister_stopped(look, shards, ordinal, _find_metadata_leader(look))
-        or steps.remove_claim(look, ordinal)
+        or steps.plan_pvc_deletion(look, ordinal)
         or noted(look, gone, f"{name}  has left")
     )
 
 
-def _needed(look: Look, m: Member) -> list[Reason]:
-    membership = raft_membership.membership_of(m, look.seen, look.verdict)
-    against = raft_membership.blockers(membership, look.seen, look.verdict, look.times.limits)
-    lacking = raft_membership.others_incomplete(m.ordinal, look.seen)
-    lacking += filter(None, [content.find_ambiguous_surplus(look.seen)])  # it may be the one that has it all
+def _needed(look: StepState, m: Member) -> list[Reason]:
+    membership = raft_membership.build_raft_membership(m, look.observation, look.health)
+    against = raft_membership.find_replacement_blockers(
+        membership, look.observation, look.health, look.options.health_limits
+    )
+    lacking = raft_membership.find_other_members_missing_records(m.ordinal, look.observation)
+    lacking += filter(
+        None, [content.find_ambiguous_surplus(look.observation)]
+    )  # it may be the one that has it all
     return [*lacking, *against, *led_wrongly(look, [m.ordinal])]
 
 
-def _mark(look: Look, ordinal: int) -> Patch | None:
+def _mark(look: StepState, ordinal: int) -> Patch | None:
     """Its volume outlives the claim, and no deployment or recovery takes it for a member's."""
-    volume = look.volume(ordinal)
+    volume = look.find_bound_volume(ordinal)
     if volume is None:
         return None
 
     seen = volume_view(volume)
-    marks = {names.LEFT_RAFT_ANNOTATION: look.name(ordinal), names.RETIRED_VOLUME_ANNOTATION: seen.claim_uid}
+    marks = {
+        names.LEFT_RAFT_ANNOTATION: look.get_pod_name(ordinal),
+        names.RETIRED_VOLUME_ANNOTATION: seen.claim_uid,
+    }
     if seen.reclaim == "Retain" and marks.items() <= (volume["metadata"].get("annotations") or {}).items():
         return None
-    line = f"{look.name(ordinal)}  its volume {volume['metadata']['name']} is kept, and marked"
+    line = f"{look.get_pod_name(ordinal)}  its volume {volume['metadata']['name']} is kept, and marked"
     return Patch(line, volume, {"metadata": {"annotations": marks}, **build_reclaim_policy_patch("Retain")})

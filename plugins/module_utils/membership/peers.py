@@ -18,7 +18,7 @@ from ..cluster.model import Reason
 from ..deploy import config, manifests
 from ..deploy.settings import Cluster
 from ..operation import steps
-from ..operation.steps import Action, Look, Patch
+from ..operation.steps import Action, Patch, StepState
 
 
 @dataclass(frozen=True)
@@ -28,61 +28,63 @@ class Configure(Patch):
     config_maps: t.Sequence[Object]
 
 
-def mounted(look: Look) -> Object | None:
+def mounted(look: StepState) -> Object | None:
     """The ConfigMap that the template names."""
     return look.objects.get(("ConfigMap", look.sts.config_map))
 
 
-def listed(look: Look) -> dict[str, str]:
+def listed(look: StepState) -> dict[str, str]:
     """Raft id -> address of the members that it lists."""
     return config.peers(look.profile, mounted(look))
 
 
-def addresses(look: Look, replicas: int) -> dict[str, str]:
+def addresses(look: StepState, replicas: int) -> dict[str, str]:
     """Raft id -> address of so many members, named as the first one is; none where it is not by its pod."""
     first = look.sts.first_ordinal
     pod, dot, rest = listed(look).get("1", "").partition(".")
-    if pod != look.name(first):
+    if pod != look.get_pod_name(first):
         return {}
-    return {str(index + 1): f"{look.name(first + index)}{dot}{rest}" for index in range(replicas)}
+    return {str(index + 1): f"{look.get_pod_name(first + index)}{dot}{rest}" for index in range(replicas)}
 
 
-def shape(look: Look) -> str:
+def shape(look: StepState) -> str:
     """A digest of the pod template that is the same with any configuration."""
     return views.hash_pod_template(_mounting(look, ""))
 
 
-def has_shape(look: Look, stored: str) -> bool:
+def has_shape(look: StepState, stored: str) -> bool:
     """Check whether the pod template still matches a stored result of ``shape``."""
     return stored in (shape(look), views.hash_pod_template_legacy(_mounting(look, "")))
 
 
-def guarded(look: Look, partition: int) -> Object:
+def guarded(look: StepState, partition: int) -> Object:
     """The set's field with this partition; nothing where its controller replaces no pod anyway."""
     rolls = look.sts.strategy == "RollingUpdate"
     return {"updateStrategy": {"rollingUpdate": {"partition": partition}}} if rolls else {}
 
 
-def update(look: Look, replicas: int) -> Action | None:
+def update(look: StepState, replicas: int) -> Action | None:
     """The next step; None once the next pod of any ordinal would know so many members."""
     sts, live = look.sts, mounted(look)
     wanted = addresses(look, replicas)
     if live is None or not wanted:
-        return steps.patiently(look, Reason("named_missing", f"ConfigMap {sts.config_map} lists no members"))
+        return steps.wait_or_stop(
+            look, Reason("named_missing", f"ConfigMap {sts.config_map} lists no members")
+        )
     if listed(look) != wanted:
         return _configure(look, config.with_peers(look.profile, live["data"], wanted), replicas)
 
-    for m in members.list_outdated_members(look.seen, sts) if sts.generation_observed else ():
-        if pod := look.pod(m.ordinal):
-            return steps.relabel(look, pod)
+    for m in members.list_outdated_members(look.observation, sts) if sts.generation_observed else ():
+        if pod := look.find_pod(m.ordinal):
+            return steps.build_revision_label_patch(look, pod)
 
     if not sts.generation_observed or not members.can_update_in_any_order(sts):
         waits = Reason("set_not_observed", "the controller has not yet counted all pods as up to date")
-        return steps.patiently(look, *steps.ill(look), waits)
+        return steps.wait_or_stop(look, *steps.list_health_problems(look), waits)
     return None
 
 
-def _configure(look: Look, data: t.Mapping[str, str], replicas: int) -> Configure:
+def _configure(look: StepState, data: t.Mapping[str, str], replicas: int) -> Configure:
     sts = look.sts
     where = Cluster(look.namespace, sts.name, replicas, "", look.profile)
     made = manifests.config_maps(where, data, versioned=sts.config_map != where.config_map)
@@ -98,10 +100,10 @@ def _configure(look: Look, data: t.Mapping[str, str], replicas: int) -> Configur
         )
     )
     patch = {"metadata": {"annotations": of_updates}, "spec": spec}
-    return Configure(f"the configuration lists {replicas} members", look.live, patch, made)
+    return Configure(f"the configuration lists {replicas} members", look.statefulset, patch, made)
 
 
-def _mounting(look: Look, config_map: str) -> Object:
-    template: Object = copy.deepcopy(look.live["spec"]["template"])
+def _mounting(look: StepState, config_map: str) -> Object:
+    template: Object = copy.deepcopy(look.statefulset["spec"]["template"])
     views.find_config_volume(template)["configMap"]["name"] = config_map
     return template

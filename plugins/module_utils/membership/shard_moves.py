@@ -18,7 +18,7 @@ from ..cluster.model import Reason
 from ..cluster.shard_loss import NO_SHARDS, ShardPlacement
 from ..operation import steps
 from ..operation.model import Hold, Wait
-from ..operation.steps import Action, Ask, Look
+from ..operation.steps import Action, Ask, StepState
 from ..server import shards
 
 RESYNC_SECONDS = 300.0  # for which a confirmed run waits for a new replica before it gives the shard up
@@ -42,18 +42,18 @@ class Unregister(Ask):
     stopped: bool
 
 
-def _count_calls(look: Look, ordinal: int, stopped: bool) -> int:
-    calls = [each for each in look.written if isinstance(each, Unregister)]
+def _count_calls(look: StepState, ordinal: int, stopped: bool) -> int:
+    calls = [each for each in look.completed_writes if isinstance(each, Unregister)]
     return sum((each.ordinal, each.stopped) == (ordinal, stopped) for each in calls)
 
 
-def _build_call(look: Look, ordinal: int, leader: int, stopped: bool) -> Unregister:
+def _build_call(look: StepState, ordinal: int, leader: int, stopped: bool) -> Unregister:
     text = "is unregistered as a storage node" if stopped else "hands its shards to other nodes"
     call = shards.build_unregister_call(look.profile.member_id(ordinal))
-    return Unregister(f"{look.name(ordinal)}  {text}", leader, call, ordinal, stopped)
+    return Unregister(f"{look.get_pod_name(ordinal)}  {text}", leader, call, ordinal, stopped)
 
 
-def move_shards(look: Look, state: ShardState, ordinal: int, leader: int) -> Action | None:
+def move_shards(look: StepState, state: ShardState, ordinal: int, leader: int) -> Action | None:
     """Return the next action before the member leaves raft, or None if the member may leave.
 
     :param leader: the ordinal of the raft leader.
@@ -76,39 +76,41 @@ def move_shards(look: Look, state: ShardState, ordinal: int, leader: int) -> Act
     ]
     if not in_use:
         return None
-    if look.roll.gain.waited >= (calls + 1) * max(look.times.stuck_timeout, 1):
+    if look.stability.stall.stalled_seconds >= (calls + 1) * max(look.options.stuck_timeout, 1):
         return _build_call(look, ordinal, leader, stopped=False)
     topics = shards.format_topics(shard.topic for shard in in_use)
-    return steps.patiently(
+    return steps.wait_or_stop(
         look, Reason("messages_at_risk", f"member {ordinal} still stores {topics}", ordinal)
     )
 
 
 def _wait_or_refuse(
-    look: Look, state: ShardState, ordinal: int, loss: shard_loss.MessageLoss
+    look: StepState, state: ShardState, ordinal: int, loss: shard_loss.MessageLoss
 ) -> Wait | Hold | None:
     """Wait while the loss may still go away. Then stop, or return None if the user has confirmed the loss."""
-    name, node, waited = look.sts.name, look.profile.member_id(ordinal), look.roll.gain.waited
-    refusals = shard_loss.check_confirmation(loss, name, state.confirmed, f"remove {look.name(ordinal)}")
+    name, node, waited = look.sts.name, look.profile.member_id(ordinal), look.stability.stall.stalled_seconds
+    refusals = shard_loss.check_confirmation(
+        loss, name, state.confirmed, f"remove {look.get_pod_name(ordinal)}"
+    )
 
     if state.placement is None:
-        timeout_seconds = look.times.stuck_timeout
+        timeout_seconds = look.options.stuck_timeout
     elif any(
         shard.updates_in_sync_replicas
         and len(shard.replicas) > 1
         and state.placement.nodes_with_good_copy(shard) == {node}
         for shard in state.placement.shards
     ):
-        timeout_seconds = look.times.step_timeout if refusals else RESYNC_SECONDS
+        timeout_seconds = look.options.step_timeout if refusals else RESYNC_SECONDS
     else:
         timeout_seconds = 0.0
 
-    if waited < min(timeout_seconds, 0.9 * look.times.step_timeout):
+    if waited < min(timeout_seconds, 0.9 * look.options.step_timeout):
         return Wait((Reason("messages_at_risk", shard_loss.describe_loss(loss, name), ordinal),))
     return Hold(tuple(refusals)) if refusals else None
 
 
-def unregister_stopped(look: Look, state: ShardState, ordinal: int, leader: int) -> Unregister | None:
+def unregister_stopped(look: StepState, state: ShardState, ordinal: int, leader: int) -> Unregister | None:
     """Return the call that keeps new shards off a member that has stopped, or None if no call is due.
 
     A running member registers again within seconds. It would be given shards until its heartbeat times out,

@@ -14,22 +14,24 @@ from ..aliases import Object
 from ..cluster import names, pvc_findings, views
 from ..cluster.members import check_no_update_in_progress
 from ..cluster.model import Reason
-from ..operation import client_access, notes, steps
+from ..operation import client_access, state_annotations, steps
 from ..operation.model import Hold
-from ..operation.notes import Asleep
-from ..operation.steps import Action, Done, Look, Patch
+from ..operation.state_annotations import HibernationRecord
+from ..operation.steps import Action, Done, Patch, StepState
 from .gather import led
 
 
-def note_of(look: Look) -> Asleep | None:
+def note_of(look: StepState) -> HibernationRecord | None:
     """What the members were when they stopped."""
-    return notes.read(Asleep, look.sts.annotations, names.HIBERNATION_ANNOTATION)
+    return state_annotations.read_record(
+        HibernationRecord, look.sts.annotations, names.HIBERNATION_ANNOTATION
+    )
 
 
-def begun(look: Look) -> Asleep | None:
+def begun(look: StepState) -> HibernationRecord | None:
     """The same, unless somebody has started all of them since, and they serve."""
     note = note_of(look)
-    return None if note and look.sts.replicas == len(note.volumes) and look.verdict.healthy else note
+    return None if note and look.sts.replicas == len(note.volumes) and look.health.healthy else note
 
 
 def ordinals_from(first: int, replicas: int) -> Object:
@@ -37,37 +39,37 @@ def ordinals_from(first: int, replicas: int) -> Object:
     return {"replicas": replicas, "ordinals": {"start": first} if first else None}
 
 
-def _running(look: Look, note: Asleep) -> dict[int, Object]:
-    return {ordinal: pod for ordinal in note.ordinals if (pod := look.pod(ordinal))}
+def _running(look: StepState, note: HibernationRecord) -> dict[int, Object]:
+    return {ordinal: pod for ordinal in note.ordinals if (pod := look.find_pod(ordinal))}
 
 
-def _last(look: Look) -> int:
-    return max(look.seen.members, key=lambda m: len(led(look, m))).ordinal
+def _last(look: StepState) -> int:
+    return max(look.observation.members, key=lambda m: len(led(look, m))).ordinal
 
 
-def hibernate_refusals(look: Look) -> t.Iterator[Reason]:
+def hibernate_refusals(look: StepState) -> t.Iterator[Reason]:
     """Why it does not stop: only what is whole can be proven when it wakes."""
     yield from pvc_findings.check_retention_policy(
         when for when in look.sts.pvc_deletion_triggers if when == "scaled in"
     )
     if begun(look) is None:
-        yield from steps.ill(look)
-        yield from (Reason(each.reason, str(each)) for each in check_no_update_in_progress(look.seen))
+        yield from steps.list_health_problems(look)
+        yield from (Reason(each.reason, str(each)) for each in check_no_update_in_progress(look.observation))
 
 
-def hibernate_plan(look: Look) -> list[str]:
+def hibernate_plan(look: StepState) -> list[str]:
     """Who stops when."""
     note = begun(look)
     if note and not look.sts.replicas and not _running(look, note):
         return []
-    last = look.name(note.leader if note else _last(look))
+    last = look.get_pod_name(note.leader if note else _last(look))
     return [f"{look.sts.name} stops, and serves nobody until it wakes", f"the followers first, then {last}"]
 
 
-def hibernate(look: Look) -> Action:
+def hibernate(look: StepState) -> Action:
     """The next action."""
     sts, note = look.sts, begun(look)
-    if note is None and (shut := steps.unproven(look)):
+    if note is None and (shut := steps.check_health_gate(look)):
         return shut
     if against := tuple(hibernate_refusals(look)):
         return Hold(against)
@@ -76,26 +78,30 @@ def hibernate(look: Look) -> Action:
         note = note or _as_it_is(look)
         alone = ordinals_from(note.leader, min(1, sts.replicas - 1))
         line = "each member's term and index are noted; the followers stop"
-        return steps.patch_set(look, line, {names.HIBERNATION_ANNOTATION: notes.text(note)}, **alone)
+        return steps.build_statefulset_patch(
+            look, line, {names.HIBERNATION_ANNOTATION: state_annotations.serialize_record(note)}, **alone
+        )
     if not sts.generation_observed:
-        return steps.patiently(look, Reason("set_not_observed", "the controller is yet to let them go"))
+        return steps.wait_or_stop(look, Reason("set_not_observed", "the controller is yet to let them go"))
 
     stopping = [pod for o, pod in _running(look, note).items() if o != note.leader or not sts.replicas]
     if stopping:
         pod = min(stopping, key=names.is_pvc_terminating)
-        return t.cast(Action, steps.remove(look, pod, f"{pod['metadata']['name']}  stops"))
+        return t.cast(Action, steps.plan_deletion(look, pod, f"{pod['metadata']['name']}  stops"))
     if sts.replicas:
-        return steps.patch_set(look, f"{look.name(note.leader)}  stops", {}, **ordinals_from(note.first, 0))
+        return steps.build_statefulset_patch(
+            look, f"{look.get_pod_name(note.leader)}  stops", {}, **ordinals_from(note.first, 0)
+        )
     return Done(f"{sts.name} is asleep")
 
 
-def _as_it_is(look: Look) -> Asleep:
-    said = [m.raft or {} for m in look.seen.members]
-    return Asleep(
+def _as_it_is(look: StepState) -> HibernationRecord:
+    said = [m.raft or {} for m in look.observation.members]
+    return HibernationRecord(
         first=look.sts.first_ordinal,
         leader=_last(look),
         template=look.sts.template_hash,
-        volumes=[m.pvc.volume if m.pvc else "" for m in look.seen.members],
+        volumes=[m.pvc.volume if m.pvc else "" for m in look.observation.members],
         terms=[{name: view.term or 0 for name, view in each.items()} for each in said],
         applied=[{name: view.applied or 0 for name, view in each.items()} for each in said],
     )
@@ -104,38 +110,39 @@ def _as_it_is(look: Look) -> Asleep:
 # Waking
 
 
-def policy(look: Look) -> Object | None:
+def policy(look: StepState) -> Object | None:
     """The members' network policy."""
     return look.objects.get(("NetworkPolicy", look.sts.name))
 
 
-def admit(look: Look) -> Patch | None:
+def admit(look: StepState) -> Patch | None:
     """Let clients in again, where they are kept away."""
     live = policy(look)
-    if live is None or not client_access.is_narrow(live):
+    if live is None or not client_access.is_blocking_clients(live):
         return None
-    return Patch("clients are let in", live, client_access.widened(live, {}))
+    return Patch("clients are let in", live, client_access.build_unblock_clients_patch(live, {}))
 
 
-def wake_refusals(look: Look) -> t.Iterator[Reason]:
+def wake_refusals(look: StepState) -> t.Iterator[Reason]:
     """Why it is not the cluster that has stopped."""
     note = note_of(look)
     if note is None:
-        yield from steps.ill(look)
+        yield from steps.list_health_problems(look)
         return
 
     if note.template not in (
         look.sts.template_hash,
-        views.hash_pod_template_legacy(look.live["spec"]["template"]),
+        views.hash_pod_template_legacy(look.statefulset["spec"]["template"]),
     ):
         text = "the pod template was changed while it slept, and all would start on that unproven; undo it"
         yield Reason("foreign_change", text)
     yield from (
-        Reason("named_missing", f"ConfigMap {name} does not exist") for name in look.seen.missing_config_maps
+        Reason("named_missing", f"ConfigMap {name} does not exist")
+        for name in look.observation.missing_config_maps
     )
 
     for ordinal, volume in zip(note.ordinals, note.volumes, strict=True):
-        claim = look.claim(ordinal)
+        claim = look.find_pvc(ordinal)
         bound = (
             claim and claim.get("status", {}).get("phase") == "Bound" and not names.is_pvc_terminating(claim)
         )
@@ -144,7 +151,7 @@ def wake_refusals(look: Look) -> t.Iterator[Reason]:
             yield Reason("volume_changed", text, ordinal)
 
 
-def wake_plan(look: Look) -> list[str]:
+def wake_plan(look: StepState) -> list[str]:
     """Who starts, and who is kept away meanwhile."""
     note = note_of(look)
     if note is None:
@@ -155,7 +162,7 @@ def wake_plan(look: Look) -> list[str]:
     return [f"{look.sts.name} wakes: {len(note.volumes)} members start in their order", away]
 
 
-def wake(look: Look, servers: t.Sequence[str]) -> Action:
+def wake(look: StepState, servers: t.Sequence[str]) -> Action:
     """The next action. :param servers: where the API server comes from."""
     sts, note = look.sts, note_of(look)
     if note is None:
@@ -163,22 +170,28 @@ def wake(look: Look, servers: t.Sequence[str]) -> Action:
     if against := tuple(wake_refusals(look)):
         return Hold(against)
 
-    if [m.ordinal for m in look.seen.members] != list(note.ordinals):
+    if [m.ordinal for m in look.observation.members] != list(note.ordinals):
         live = policy(look)
-        if live and not client_access.is_narrow(live):
-            return Patch("clients are kept away", live, client_access.narrowed(live, "wake", servers))
-        return steps.patch_set(look, "the members start", {}, **ordinals_from(note.first, len(note.volumes)))
+        if live and not client_access.is_blocking_clients(live):
+            return Patch(
+                "clients are kept away", live, client_access.build_block_clients_patch(live, "wake", servers)
+            )
+        return steps.build_statefulset_patch(
+            look, "the members start", {}, **ordinals_from(note.first, len(note.volumes))
+        )
 
-    if first := steps.start(look, note.ordinals) or steps.unproven(look):
+    if first := steps.plan_next_pod_creation(look, note.ordinals) or steps.check_health_gate(look):
         return first
     if behind := list(_behind(look, note)):
-        return steps.patiently(look, *behind)
-    return admit(look) or steps.patch_set(look, "it is noted as awake", {names.HIBERNATION_ANNOTATION: None})
+        return steps.wait_or_stop(look, *behind)
+    return admit(look) or steps.build_statefulset_patch(
+        look, "it is noted as awake", {names.HIBERNATION_ANNOTATION: None}
+    )
 
 
-def _behind(look: Look, note: Asleep) -> t.Iterator[Reason]:
+def _behind(look: StepState, note: HibernationRecord) -> t.Iterator[Reason]:
     """Members that agree may all have lost the same."""
-    for m, terms, applied in zip(look.seen.members, note.terms, note.applied):
+    for m, terms, applied in zip(look.observation.members, note.terms, note.applied):
         for name, view in (m.raft or {}).items():
             term, index = terms.get(name, 0), applied.get(name, 0)
             if (view.term or 0) < term or (view.applied or 0) < index:

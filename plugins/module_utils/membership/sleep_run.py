@@ -10,42 +10,42 @@ from ..aliases import Object
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..k8s.lookups import list_api_server_cidrs_if_allowed
-from ..operation.stepper import Stepper
-from ..operation.steps import Action, Look
+from ..operation.steps import Action, StepState
+from ..operation.stepwise import StepwiseOperation
 from . import sleep
 
 
-class Hibernation(Stepper):
+class Hibernation(StepwiseOperation):
     """Stops all members."""
 
-    operation = "hibernate"
-    own = ("asleep",)
-    rights = (("patch", "StatefulSet"), ("delete", "Pod"))
+    operation_name = "hibernate"
+    ignored_reason_codes = ("asleep",)
+    required_permissions = (("patch", "StatefulSet"), ("delete", "Pod"))
 
     def result(self) -> Object:
         """That of ``pc_hibernate``."""
-        look = self.first_look()
-        return {**self.run(look, f"{self.job.name} is asleep"), "served": sleep.begun(look) is None}
+        look = self.observe_initial_state()
+        return {**self.run(look, f"{self.ctx.name} is asleep"), "served": sleep.begun(look) is None}
 
-    def refusals(self, look: Look) -> t.Iterable[Reason]:
+    def check_preconditions(self, look: StepState) -> t.Iterable[Reason]:
         """See ``sleep``."""
         return sleep.hibernate_refusals(look)
 
-    def plan(self, look: Look) -> list[str]:
+    def describe_plan(self, look: StepState) -> list[str]:
         """See ``sleep``."""
         return sleep.hibernate_plan(look)
 
-    def step(self, look: Look) -> Action:
+    def choose_next_action(self, look: StepState) -> Action:
         """See ``sleep``."""
         return sleep.hibernate(look)
 
 
-class Waking(Stepper):
+class Waking(StepwiseOperation):
     """Starts them again."""
 
-    operation = "wake"
-    own = ("asleep",)
-    rights = (("patch", "StatefulSet"), ("create", "Pod"))
+    operation_name = "wake"
+    ignored_reason_codes = ("asleep",)
+    required_permissions = (("patch", "StatefulSet"), ("create", "Pod"))
 
     def __init__(self, job: ModuleContext) -> None:
         super().__init__(job)
@@ -53,21 +53,21 @@ class Waking(Stepper):
 
     def result(self) -> Object:
         """That of ``pc_hibernate``."""
-        return self.run(self.first_look(), f"{self.job.name} is awake")
+        return self.run(self.observe_initial_state(), f"{self.ctx.name} is awake")
 
-    def reads(self, look: Look) -> t.Iterator[Object | None]:
+    def read_extra_objects(self, look: StepState) -> t.Iterator[Object | None]:
         """The policy that keeps clients away."""
-        yield self.job.kube.get("NetworkPolicy", self.job.name, self.job.namespace)
+        yield self.ctx.kube.get("NetworkPolicy", self.ctx.name, self.ctx.namespace)
 
-    def refusals(self, look: Look) -> t.Iterable[Reason]:
+    def check_preconditions(self, look: StepState) -> t.Iterable[Reason]:
         """See ``sleep``."""
         return sleep.wake_refusals(look)
 
-    def plan(self, look: Look) -> list[str]:
+    def describe_plan(self, look: StepState) -> list[str]:
         """See ``sleep``."""
         return sleep.wake_plan(look)
 
-    def step(self, look: Look) -> Action:
+    def choose_next_action(self, look: StepState) -> Action:
         """See ``sleep``."""
         return sleep.wake(look, self._servers)
 

@@ -12,10 +12,10 @@ from ..cluster.names import KEY_PREFIX, RESTORE_LABEL
 from ..k8s.api_server_peers import build_api_server_peers, find_api_server_peers
 from ..untrusted import parse_json
 
-BEFORE = f"{KEY_PREFIX}ingress"  # annotation of a narrowed network policy: as it was
+ORIGINAL_INGRESS_ANNOTATION = f"{KEY_PREFIX}ingress"  # annotation of a narrowed network policy: as it was
 
 
-def narrowed(policy: Object, backup: str, servers: t.Sequence[str] = ()) -> Object:
+def build_block_clients_patch(policy: Object, backup: str, servers: t.Sequence[str] = ()) -> Object:
     """The patch by which only peers and the API server's proxy still get in.
 
     :param servers: where that comes from, as far as it is known.
@@ -35,12 +35,12 @@ def narrowed(policy: Object, backup: str, servers: t.Sequence[str] = ()) -> Obje
 
     before = json.dumps(policy["spec"].get("ingress"))
     return {
-        "metadata": {"annotations": {RESTORE_LABEL: backup, BEFORE: before}},
+        "metadata": {"annotations": {RESTORE_LABEL: backup, ORIGINAL_INGRESS_ANNOTATION: before}},
         "spec": {"ingress": rules or [{"from": [peers]}]},
     }
 
 
-def widened(policy: Object, original: Object) -> Object:
+def build_unblock_clients_patch(policy: Object, original: Object) -> Object:
     """The patch by which it is as it was, which the policy itself says: whoever may write a journal may not
     let anybody in.
 
@@ -48,15 +48,15 @@ def widened(policy: Object, original: Object) -> Object:
         written over.
     """
     try:
-        ingress = parse_json(policy["metadata"]["annotations"].get(BEFORE))
+        ingress = parse_json(policy["metadata"]["annotations"].get(ORIGINAL_INGRESS_ANNOTATION))
     except ValueError:
         ingress = (original.get("spec") or {}).get("ingress")
     return {
-        "metadata": {"annotations": {RESTORE_LABEL: None, BEFORE: None}},
+        "metadata": {"annotations": {RESTORE_LABEL: None, ORIGINAL_INGRESS_ANNOTATION: None}},
         "spec": {"ingress": ingress},
     }
 
 
-def is_narrow(policy: Object) -> bool:
+def is_blocking_clients(policy: Object) -> bool:
     """Is it the narrow one?"""
     return RESTORE_LABEL in policy["metadata"].get("annotations", {})

@@ -11,80 +11,83 @@ from ..aliases import Object
 from ..cluster.model import Reason
 from ..compat import UTC
 
-DURATION = 15  # seconds after which a holder that has not renewed is gone
-LONGEST = 60  # seconds that another's Lease is believed to last, whatever it says
-SKEW = 60.0  # seconds that two machines' clocks may differ
+LEASE_DURATION_SECONDS = 15  # seconds after which a holder that has not renewed is gone
+MAX_LEASE_DURATION_SECONDS = 60  # seconds that another's Lease is believed to last, whatever it says
+MAX_CLOCK_SKEW_SECONDS = 60.0  # seconds that two machines' clocks may differ
 
 
-class Turn(t.NamedTuple):
+class LeaseDecision(t.NamedTuple):
     """``action``: create, take, wait or refuse; ``seconds`` until waiting has an end."""
 
     action: str
-    seconds: float = 0.0
+    wait_seconds: float = 0.0
 
 
-def decide_lease(
-    lease: Object | None, me: str, now: float, still: float = 0.0, renewed: bool = False
-) -> Turn:
+def decide_lease_action(
+    lease: Object | None, me: str, now: float, unchanged_seconds: float = 0.0, was_renewed: bool = False
+) -> LeaseDecision:
     """What the one who wants the Lease does next.
 
     :param now: Unix seconds. :param still: how long we have seen it unchanged. :param renewed: its holder
         renewed it under our eyes.
     """
     if lease is None:
-        return Turn("create")
-    if holder_of(lease) in ("", me):
-        return Turn("take")
+        return LeaseDecision("create")
+    if get_holder_identity(lease) in ("", me):
+        return LeaseDecision("take")
 
-    duration = min(float(lease.get("spec", {}).get("leaseDurationSeconds") or DURATION), LONGEST)
-    age = age_of(lease, now)
-    if still >= duration or (age is not None and age > duration + SKEW):
-        return Turn("take")
-    return Turn("refuse") if renewed else Turn("wait", duration - still)
+    duration = min(
+        float(lease.get("spec", {}).get("leaseDurationSeconds") or LEASE_DURATION_SECONDS),
+        MAX_LEASE_DURATION_SECONDS,
+    )
+    age = get_seconds_since_renewal(lease, now)
+    if unchanged_seconds >= duration or (age is not None and age > duration + MAX_CLOCK_SKEW_SECONDS):
+        return LeaseDecision("take")
+    return LeaseDecision("refuse") if was_renewed else LeaseDecision("wait", duration - unchanged_seconds)
 
 
-def holder_of(lease: Object) -> str:
+def get_holder_identity(lease: Object) -> str:
     """Who holds it; empty when nobody does."""
     return str(lease.get("spec", {}).get("holderIdentity") or "")
 
 
-def age_of(lease: Object, now: float) -> float | None:
+def get_seconds_since_renewal(lease: Object, now: float) -> float | None:
     """Seconds since its last renewal, by the holder's clock and ours; None where it does not say."""
-    return _since(lease, "renewTime", now)
+    return _get_timestamp_age_seconds(lease, "renewTime", now)
 
 
 def describe_holder(lease: Object, now: float) -> str:
     """Who holds it, for what and since when."""
-    who, _space, operation = holder_of(lease).partition(" ")
+    who, _space, operation = get_holder_identity(lease).partition(" ")
     said = f"{operation or 'an operation'} by {who}"
 
     times = []
     for word, field in (("begun", "acquireTime"), ("last renewed", "renewTime")):
-        age = _since(lease, field, now)
+        age = _get_timestamp_age_seconds(lease, field, now)
         if age is not None:
             times.append(f"{word} {max(0, round(age))} s ago")
     return f"{said} ({', '.join(times)})" if times else said
 
 
-def micro_time(now: float) -> str:
+def format_micro_time(now: float) -> str:
     """Unix seconds as Kubernetes' MicroTime."""
     return datetime.fromtimestamp(now, UTC).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
 
 
-def taken(lease: Object | None, me: str, now: float) -> Object:
+def build_acquired_lease_spec(lease: Object | None, me: str, now: float) -> Object:
     """The ``spec`` of a Lease that is taken now."""
     before = (lease or {}).get("spec", {}).get("leaseTransitions") or 0
-    stamp = micro_time(now)
+    stamp = format_micro_time(now)
     return {
         "holderIdentity": me,
-        "leaseDurationSeconds": DURATION,
+        "leaseDurationSeconds": LEASE_DURATION_SECONDS,
         "acquireTime": stamp,
         "renewTime": stamp,
         "leaseTransitions": before if lease is None else before + 1,
     }
 
 
-def _since(lease: Object, field: str, now: float) -> float | None:
+def _get_timestamp_age_seconds(lease: Object, field: str, now: float) -> float | None:
     try:
         then = datetime.strptime(str(lease.get("spec", {}).get(field)), "%Y-%m-%dT%H:%M:%S.%fZ")
     except ValueError:
@@ -92,7 +95,7 @@ def _since(lease: Object, field: str, now: float) -> float | None:
     return now - then.replace(tzinfo=UTC).timestamp()
 
 
-def not_allowed_to_act(lease: bool, abandoned: bool) -> Reason | None:
+def find_reason_to_abort(lease: bool, abandoned: bool) -> Reason | None:
     """Why this run may not act any more; None while it may."""
     if not lease:
         return Reason("lease_lost", "another operation has taken the lease, or it could not be renewed")

@@ -21,40 +21,42 @@ from ..cluster.model import Health, Member, Observation, Reason
 from ..cluster.raft import get_leader_views
 from ..reasons import get_rule
 
-ROUNDS = 2  # how often a plan may begin, the first time included
-WRITES = 50  # without a gain; a step needs a handful
+MAX_PLAN_ATTEMPTS = 2  # how often a plan may begin, the first time included
+MAX_STALLED_WRITES = 50  # without a gain; a step needs a handful
 
 
-Fact: t.TypeAlias = t.Hashable
+ProgressFact: t.TypeAlias = t.Hashable
 
 
-class Gain(t.NamedTuple):
+class StallTracker(t.NamedTuple):
     """How an operation goes on; seconds and writes count from the last gain."""
 
-    facts: frozenset[Fact] = frozenset()  # all that this run has seen
-    waited: float = 0.0
-    writes: int = 0
+    known_facts: frozenset[ProgressFact] = frozenset()  # all that this run has seen
+    stalled_seconds: float = 0.0
+    stalled_writes: int = 0
 
 
-def counted(before: Gain, facts: t.Iterable[Fact], passed: float, wrote: bool) -> Gain:
+def update_stall_tracker(
+    before: StallTracker, facts: t.Iterable[ProgressFact], passed: float, wrote: bool
+) -> StallTracker:
     """The state after a look. :param passed: seconds since the look before. :param wrote: the action after
     that look was a write.
     """
-    known = before.facts | frozenset(facts)
-    if len(known) > len(before.facts):
-        return Gain(known)
-    return Gain(known, before.waited + passed, before.writes + wrote)
+    known = before.known_facts | frozenset(facts)
+    if len(known) > len(before.known_facts):
+        return StallTracker(known)
+    return StallTracker(known, before.stalled_seconds + passed, before.stalled_writes + wrote)
 
 
-def barred(gain: Gain, seconds: float) -> Hold | None:
+def check_for_stall(gain: StallTracker, seconds: float) -> Hold | None:
     """Why a further write may not be; None while it may. :param seconds: how long a step may last."""
-    if gain.writes < WRITES and gain.waited < seconds:
+    if gain.stalled_writes < MAX_STALLED_WRITES and gain.stalled_seconds < seconds:
         return None
-    text = f"{gain.writes} writes in {gain.waited:.0f} s, and nothing was gained by them"
-    return Hold.of(Reason("no_progress", text))
+    text = f"{gain.stalled_writes} writes in {gain.stalled_seconds:.0f} s, and nothing was gained by them"
+    return Hold.from_reasons(Reason("no_progress", text))
 
 
-def lasting(asked: float, cut_off: float, stable: float) -> float:
+def compute_effective_step_timeout(asked: float, cut_off: float, stable: float) -> float:
     """Seconds that a step may last: no fewer than a member needs that is back and cut off, of which nothing
     can be seen.
 
@@ -64,18 +66,24 @@ def lasting(asked: float, cut_off: float, stable: float) -> float:
     return max(asked, cut_off + stable) if cut_off else asked
 
 
-def patiently(gain: Gain, seconds: float, reasons: tuple[Reason, ...]) -> Wait | Hold:
+def wait_or_time_out(gain: StallTracker, seconds: float, reasons: tuple[Reason, ...]) -> Wait | Hold:
     """Wait for it, not for ever."""
-    return timed_out(gain.waited, reasons) if gain.waited >= seconds else Wait(reasons)
+    return (
+        build_timeout_hold(gain.stalled_seconds, reasons)
+        if gain.stalled_seconds >= seconds
+        else Wait(reasons)
+    )
 
 
-def steadily(gain: Gain, seconds: float, proven: float, stable: float, how: str = "healthy") -> Wait | Hold:
+def wait_for_stable_window(
+    gain: StallTracker, seconds: float, proven: float, stable: float, how: str = "healthy"
+) -> Wait | Hold:
     """Wait for the stable window; one that never comes to its end is no gain either.
 
     :param proven: seconds of it that have passed. :param stable: how long it is.
     """
     reason = Reason("not_stable", f"{how}, and {stable - proven:.0f} s of the stable window to go")
-    return patiently(gain, seconds + stable, (reason,))
+    return wait_or_time_out(gain, seconds + stable, (reason,))
 
 
 @dataclass(frozen=True)
@@ -92,67 +100,69 @@ class Hold:
     reasons: tuple[Reason, ...]
 
     @classmethod
-    def of(cls, *reasons: Reason) -> Hold:
+    def from_reasons(cls, *reasons: Reason) -> Hold:
         """For these reasons, the first of which is told."""
         return cls(reasons)
 
 
-def timed_out(waited: float, reasons: tuple[Reason, ...]) -> Hold:
+def build_timeout_hold(waited: float, reasons: tuple[Reason, ...]) -> Hold:
     """Nothing has moved for too long. :param waited: seconds."""
     last = reasons[0]
     text = f"no progress for {waited:.0f} s; last: {last.code}: {last.message}"
-    return Hold.of(Reason("step_timeout", text, last.member), *reasons)
+    return Hold.from_reasons(Reason("step_timeout", text, last.member), *reasons)
 
 
 # Time between two looks proves nothing beyond so many seconds: nobody watched.
-UNWATCHED = 10.0
+MAX_COUNTED_GAP_SECONDS = 10.0
 
 
-def watched(before: float, passed: float) -> float:
+def extend_observed_duration(before: float, passed: float) -> float:
     """Seconds for which something has held, after a look at which it holds. The time before the first such
     look proves nothing, and none does that nobody watched.
 
     :param before: as of the look before, 0 where it did not hold. :param passed: seconds since that look.
     """
-    return before + min(passed, UNWATCHED) if before else 0.001
+    return before + min(passed, MAX_COUNTED_GAP_SECONDS) if before else 0.001
 
 
 # (ordinal, pod UID, restarts, group) -> the leader's last index when this process was first seen to follow it
-Joined = t.Mapping[tuple[int, str, int, str], int]
+CatchUpTargets = t.Mapping[tuple[int, str, int, str], int]
 
 
 @dataclass(frozen=True)
 class Stability:
     """Durations in seconds, ages of the newest look."""
 
-    at: float | None = None
-    healthy_for: float = 0.0
-    stuck_for: float = 0.0
-    gain: Gain = field(default_factory=Gain)  # how long nothing was gained
-    behind: frozenset[int] = frozenset()  # have not applied what their leader had when they joined
-    stuck_code: str = ""
+    observed_at: float | None = None
+    healthy_seconds: float = 0.0
+    stuck_seconds: float = 0.0
+    stall: StallTracker = field(default_factory=StallTracker)  # how long nothing was gained
+    lagging_ordinals: frozenset[int] = frozenset()  # have not applied what their leader had when they joined
+    stuck_reason_code: str = ""
     # ordinal -> UID and restarts at the last look
-    processes: t.Mapping[int, tuple[str, int]] = field(default_factory=dict)
-    terms: tuple[tuple[str, int | None], ...] = ()  # of every group: an election breaks a window too
+    process_identities: t.Mapping[int, tuple[str, int]] = field(default_factory=dict)
+    raft_terms: tuple[tuple[str, int | None], ...] = ()  # of every group: an election breaks a window too
     # ordinal -> how long nothing has spoken against it; absent: something does
-    steady: t.Mapping[int, float] = field(default_factory=dict)
-    joined: Joined = field(default_factory=dict)
-    pace: WriteRate = field(default_factory=WriteRate)
+    healthy_seconds_by_ordinal: t.Mapping[int, float] = field(default_factory=dict)
+    catch_up_targets: CatchUpTargets = field(default_factory=dict)
+    write_rate: WriteRate = field(default_factory=WriteRate)
 
 
-def track(before: Stability, seen: Observation, verdict: Health) -> Stability:
+def update_stability(before: Stability, seen: Observation, verdict: Health) -> Stability:
     """The memory after this look, but for what was gained, which each operation knows itself."""
-    passed = 0.0 if before.at is None else max(0.0, seen.timestamp - before.at)
+    passed = 0.0 if before.observed_at is None else max(0.0, seen.timestamp - before.observed_at)
     processes = {m.ordinal: (m.pod.uid, m.pod.restart_count) for m in seen.members if m.pod}
     terms = tuple((group.name, group.term) for group in verdict.groups)
-    joined = _joined(before.joined, seen, verdict)
-    behind = frozenset(m.ordinal for m in seen.members if m.pod and _behind(m, verdict, joined))
+    joined = _update_catch_up_targets(before.catch_up_targets, seen, verdict)
+    behind = frozenset(m.ordinal for m in seen.members if m.pod and _is_catching_up(m, verdict, joined))
 
-    steady = dict.fromkeys(_well(seen, verdict) - behind, 0.0)
-    if terms == before.terms:  # an election breaks every window
-        for ordinal in steady.keys() & before.steady.keys():
-            if processes[ordinal] == before.processes[ordinal]:
-                steady[ordinal] = before.steady[ordinal] + min(passed, UNWATCHED)
+    steady = dict.fromkeys(_find_healthy_ordinals(seen, verdict) - behind, 0.0)
+    if terms == before.raft_terms:  # an election breaks every window
+        for ordinal in steady.keys() & before.healthy_seconds_by_ordinal.keys():
+            if processes[ordinal] == before.process_identities[ordinal]:
+                steady[ordinal] = before.healthy_seconds_by_ordinal[ordinal] + min(
+                    passed, MAX_COUNTED_GAP_SECONDS
+                )
 
     healthy_for = 0.0
     if verdict.healthy and not behind:
@@ -160,34 +170,36 @@ def track(before: Stability, seen: Observation, verdict: Health) -> Stability:
 
     code = find_stuck_reason_code(verdict)
     stuck_for = 0.0
-    if code and code == before.stuck_code:
-        stuck_for = before.stuck_for + passed
+    if code and code == before.stuck_reason_code:
+        stuck_for = before.stuck_seconds + passed
 
     return Stability(
-        at=seen.timestamp,
-        healthy_for=healthy_for,
-        stuck_for=stuck_for,
-        gain=before.gain,
-        behind=behind,
-        stuck_code=code,
-        processes=processes,
-        terms=terms,
-        steady=steady,
-        joined=joined,
-        pace=measure_write_rate(before.pace, seen, verdict),
+        observed_at=seen.timestamp,
+        healthy_seconds=healthy_for,
+        stuck_seconds=stuck_for,
+        stall=before.stall,
+        lagging_ordinals=behind,
+        stuck_reason_code=code,
+        process_identities=processes,
+        raft_terms=terms,
+        healthy_seconds_by_ordinal=steady,
+        catch_up_targets=joined,
+        write_rate=measure_write_rate(before.write_rate, seen, verdict),
     )
 
 
-def gained(before: Stability, now: Stability, facts: t.Iterable[Fact], wrote: bool) -> Stability:
+def record_progress(
+    before: Stability, now: Stability, facts: t.Iterable[ProgressFact], wrote: bool
+) -> Stability:
     """The memory with what this look has gained; ``wrote``: the action after the look before was a write."""
     passed = 0.0
-    if before.at is not None and now.at is not None:
-        passed = max(0.0, now.at - before.at)
-    gain = counted(before.gain, facts, passed, wrote)
-    return replace(now, gain=gain)
+    if before.observed_at is not None and now.observed_at is not None:
+        passed = max(0.0, now.observed_at - before.observed_at)
+    gain = update_stall_tracker(before.stall, facts, passed, wrote)
+    return replace(now, stall=gain)
 
 
-def _well(seen: Observation, verdict: Health) -> frozenset[int]:
+def _find_healthy_ordinals(seen: Observation, verdict: Health) -> frozenset[int]:
     """Ordinals against which nothing is said; what is said of no member in particular is said of all."""
     against = {r.member for r in verdict.reasons if not get_rule(r.code).is_side_effect}
     if None in against:
@@ -195,7 +207,7 @@ def _well(seen: Observation, verdict: Health) -> frozenset[int]:
     return frozenset(m.ordinal for m in seen.members if m.pod and m.ordinal not in against)
 
 
-def _joined(before: Joined, seen: Observation, verdict: Health) -> Joined:
+def _update_catch_up_targets(before: CatchUpTargets, seen: Observation, verdict: Health) -> CatchUpTargets:
     """Marks of the processes that are there now; a new one for each that is seen to follow for the first
     time.
 
@@ -224,7 +236,7 @@ def _joined(before: Joined, seen: Observation, verdict: Health) -> Joined:
     return found
 
 
-def _behind(m: Member, verdict: Health, joined: Joined) -> bool:
+def _is_catching_up(m: Member, verdict: Health, joined: CatchUpTargets) -> bool:
     """Is there a group of which it has not applied that much, or of which that is unknown?"""
     if m.pod is None or not verdict.groups:
         return True

@@ -27,28 +27,28 @@ from ..cluster.raft import (
 )
 from ..reasons import get_rule
 from ..server.metrics import RaftGroupView
-from . import notes
+from . import state_annotations
 
-FEWEST = 3  # voters from which one may be taken
+MIN_VOTERS_FOR_REMOVAL = 3  # voters from which one may be taken
 # How the new member stands when its join has stopped on the way.
-STALLED, OUTSIDE = "stalled", "outside"
+JOIN_STALLED, JOIN_OUTSIDE_CLUSTER = "stalled", "outside"
 # Empty, where the server is one whose new members wait to be taken in.
-WAITING = "waiting"
+JOIN_AWAITING_ADMISSION = "waiting"
 
 
 @dataclass(frozen=True)
-class Membership:
+class RaftMembership:
     """One member as the leaders of the groups see it."""
 
     member: Member
-    heads: t.Mapping[str, RaftGroupView]  # group -> what its leader says
-    votes: frozenset[str]  # groups in which it has a vote
-    known: frozenset[str]  # groups that know it at all
+    leader_statuses: t.Mapping[str, RaftGroupView]  # group -> what its leader says
+    voter_in_groups: frozenset[str]  # groups in which it has a vote
+    known_to_groups: frozenset[str]  # groups that know it at all
     # it answers as a voter of every group, follows every leader, and is not known to lack anything
-    serves: bool
+    is_serving: bool
 
 
-def membership_of(m: Member, seen: Observation, verdict: Health) -> Membership:
+def build_raft_membership(m: Member, seen: Observation, verdict: Health) -> RaftMembership:
     """Where a member stands."""
     leaders = get_leader_views(seen, verdict)
     votes = set()
@@ -59,12 +59,14 @@ def membership_of(m: Member, seen: Observation, verdict: Health) -> Membership:
         if name in votes or m.id in head.nodes:
             known.add(name)
 
-    complete = has_all_records(m, seen) is not False and not held_up(m, verdict)
-    serves = complete and _serves(m, leaders, votes, verdict)
-    return Membership(m, leaders, frozenset(votes), frozenset(known), serves)
+    complete = has_all_records(m, seen) is not False and not is_waiting_for_snapshot(m, verdict)
+    serves = complete and _is_following_as_voter(m, leaders, votes, verdict)
+    return RaftMembership(m, leaders, frozenset(votes), frozenset(known), serves)
 
 
-def _serves(m: Member, heads: t.Mapping[str, RaftGroupView], votes: set[str], verdict: Health) -> bool:
+def _is_following_as_voter(
+    m: Member, heads: t.Mapping[str, RaftGroupView], votes: set[str], verdict: Health
+) -> bool:
     if m.pod is None or m.pod.terminating or not m.raft or not verdict.groups:
         return False
     for group in verdict.groups:
@@ -78,12 +80,12 @@ def _serves(m: Member, heads: t.Mapping[str, RaftGroupView], votes: set[str], ve
     return True
 
 
-def held_up(m: Member, verdict: Health) -> bool:
+def is_waiting_for_snapshot(m: Member, verdict: Health) -> bool:
     """Does it wait for a snapshot that may never end?"""
     return any(r.code == "snapshot_unfinished" and r.member == m.ordinal for r in verdict.reasons)
 
 
-def others_incomplete(ordinal: int, seen: Observation) -> list[Reason]:
+def find_other_members_missing_records(ordinal: int, seen: Observation) -> list[Reason]:
     """What only another member's own replacement mends, which cannot begin before this one has ended."""
     others = {m.ordinal for m in seen.members if m.ordinal != ordinal and has_all_records(m, seen) is False}
     return [
@@ -93,21 +95,25 @@ def others_incomplete(ordinal: int, seen: Observation) -> list[Reason]:
     ]
 
 
-def others_aside(seen: Observation, verdict: Health) -> list[Reason]:
+def find_reasons_from_offline_members(seen: Observation, verdict: Health) -> list[Reason]:
     """The same of members whose claim is set aside, as where two of five are lost, or that are fenced."""
     aside = {m.ordinal for m in seen.members if m.pod is None and m.pvc and m.pvc.terminating}
-    aside |= {m.ordinal for m in seen.members if fenced(m, seen)}
+    aside |= {m.ordinal for m in seen.members if is_fenced(m, seen)}
     return [r for r in verdict.reasons if aside and (r.member in aside or get_rule(r.code).is_side_effect)]
 
 
-def leader(verdict: Health) -> int | None:
+def find_common_leader_id(verdict: Health) -> int | None:
     """The raft id of the one member that leads every group."""
     ids = {g.leader for g in verdict.groups}
     return ids.pop() if len(ids) == 1 else None
 
 
-def blockers(
-    membership: Membership, seen: Observation, verdict: Health, limits: HealthLimits, keeps_vote: bool = False
+def find_replacement_blockers(
+    membership: RaftMembership,
+    seen: Observation,
+    verdict: Health,
+    limits: HealthLimits,
+    keeps_vote: bool = False,
 ) -> tuple[Reason, ...]:
     """Everything against acting on this member now; nothing is a go.
 
@@ -124,19 +130,23 @@ def blockers(
     if not verdict.groups:
         found += verdict.reasons[:1]
 
-    found += [*_readers(membership.member, seen), *_quorum(membership, verdict)]
+    found += [*_check_pvc_readers(membership.member, seen), *_check_voter_configuration(membership, verdict)]
     if keeps_vote:
-        return (*found, *_followers(membership, seen, limits))
-    return (*found, *_needed(membership, verdict), *join_blockers(membership, verdict))
+        return (*found, *_check_remaining_majority(membership, seen, limits))
+    return (*found, *_check_member_can_stop(membership, verdict), *find_join_blockers(membership, verdict))
 
 
-def fenced(m: Member, seen: Observation) -> bool:
+def is_fenced(m: Member, seen: Observation) -> bool:
     """Is it the member that the playbook ``fence`` keeps from starting?"""
-    note = notes.read(notes.Held, seen.sts.annotations if seen.sts else {}, names.FENCED_ANNOTATION)
+    note = state_annotations.read_record(
+        state_annotations.StoppedMemberRecord,
+        seen.sts.annotations if seen.sts else {},
+        names.FENCED_ANNOTATION,
+    )
     return note is not None and note.ordinal == m.ordinal
 
 
-def _readers(m: Member, seen: Observation) -> t.Iterator[Reason]:
+def _check_pvc_readers(m: Member, seen: Observation) -> t.Iterator[Reason]:
     """Who only reads its volume harms no data, and keeps Kubernetes from taking the claim away."""
     fence = names.fence_pod_name(seen.sts.name) if seen.sts else ""
     for mount in m.pvc.mounts if m.pvc else ():
@@ -145,16 +155,16 @@ def _readers(m: Member, seen: Observation) -> t.Iterator[Reason]:
             yield Reason("claim_shared", text, m.ordinal)
 
 
-def _quorum(membership: Membership, verdict: Health) -> t.Iterator[Reason]:
+def _check_voter_configuration(membership: RaftMembership, verdict: Health) -> t.Iterator[Reason]:
     ordinal = membership.member.ordinal
     for group in verdict.groups:
         if group.leader is None:
             yield from (r for r in group.reasons if r.code == "no_leader")
             continue
-        head = membership.heads[group.name]
+        head = membership.leader_statuses[group.name]
         voters = frozenset().union(*head.voters)
 
-        if group.name in membership.votes and len(voters) < FEWEST:
+        if group.name in membership.voter_in_groups and len(voters) < MIN_VOTERS_FOR_REMOVAL:
             text = (
                 f"{group.name} has the voters {sorted(voters)}: without one of {len(voters)} it could not"
                 " lose another"
@@ -170,12 +180,14 @@ def _quorum(membership: Membership, verdict: Health) -> t.Iterator[Reason]:
             yield Reason("membership_changing", text, group=group.name)
 
 
-def _followers(membership: Membership, seen: Observation, limits: HealthLimits) -> t.Iterator[Reason]:
+def _check_remaining_majority(
+    membership: RaftMembership, seen: Observation, limits: HealthLimits
+) -> t.Iterator[Reason]:
     """A majority must follow without it; one that lacks records follows as well as any."""
     m = membership.member
     others = [other for other in seen.members if other.ordinal != m.ordinal and other.raft]
 
-    for name, head in membership.heads.items():
+    for name, head in membership.leader_statuses.items():
         following = set()
         for other in others:
             view = (other.raft or {}).get(name)
@@ -187,7 +199,7 @@ def _followers(membership: Membership, seen: Observation, limits: HealthLimits) 
             yield Reason("would_break_quorum", text, m.ordinal, name)
 
 
-def _needed(membership: Membership, verdict: Health) -> t.Iterator[Reason]:
+def _check_member_can_stop(membership: RaftMembership, verdict: Health) -> t.Iterator[Reason]:
     """Why the others could not do without it. That no node would take it again says nothing here: that is
     mostly about its volume, and it gets another.
     """
@@ -200,7 +212,7 @@ def _needed(membership: Membership, verdict: Health) -> t.Iterator[Reason]:
             yield Reason("would_break_quorum", text, ordinal)
 
 
-def join_blockers(membership: Membership, verdict: Health) -> t.Iterator[Reason]:
+def find_join_blockers(membership: RaftMembership, verdict: Health) -> t.Iterator[Reason]:
     """Joining and leaving go group by group on the member that is asked, and stay half done at the first
     group that it does not lead.
     """
@@ -220,7 +232,9 @@ def join_blockers(membership: Membership, verdict: Health) -> t.Iterator[Reason]
         yield Reason("join_blocked", text)
 
 
-def stalled_join(membership: Membership, limits: HealthLimits, taken_in: bool = False) -> str:
+def classify_stalled_join(
+    membership: RaftMembership, limits: HealthLimits, needs_admission: bool = False
+) -> str:
     """How a new member's join has stopped, if it looks so; one that is still being filled is on its way.
 
     ``STALLED``: some group has taken it and another has not made a voter of it. ``OUTSIDE``: it has data,
@@ -228,30 +242,30 @@ def stalled_join(membership: Membership, limits: HealthLimits, taken_in: bool = 
     voters then stands in its own configuration.
     """
     m = membership.member
-    heads = membership.heads
+    heads = membership.leader_statuses
     if m.pod is None or not m.pod.container_running or m.raft is None or not heads:
         return ""
 
-    for name in membership.known - membership.votes:
+    for name in membership.known_to_groups - membership.voter_in_groups:
         entries = compute_lag(m.raft.get(name), heads[name])
         if entries is None or entries > limits.max_lag:
             return ""
 
-    if membership.known:
-        return STALLED if membership.votes != heads.keys() else ""
-    if taken_in and all(map(has_empty_log, m.raft.values())):
-        return WAITING
-    return OUTSIDE if any(view.voters or view.applied for view in m.raft.values()) else ""
+    if membership.known_to_groups:
+        return JOIN_STALLED if membership.voter_in_groups != heads.keys() else ""
+    if needs_admission and all(map(has_empty_log, m.raft.values())):
+        return JOIN_AWAITING_ADMISSION
+    return JOIN_OUTSIDE_CLUSTER if any(view.voters or view.applied for view in m.raft.values()) else ""
 
 
-def address(membership: Membership, seen: Observation) -> str:
+def find_raft_address(membership: RaftMembership, seen: Observation) -> str:
     """Where the groups reach it: as one of them says, else as they reach the others, since pods' names differ
     by the ordinal alone.
 
     What the member says itself is not asked for: it is new, and nobody has proven yet who it is.
     """
     m = membership.member
-    nodes = [head.nodes for _group, head in sorted(membership.heads.items())]
+    nodes = [head.nodes for _group, head in sorted(membership.leader_statuses.items())]
     for known in nodes:
         if m.id in known:
             return known[m.id]
@@ -266,6 +280,6 @@ def address(membership: Membership, seen: Observation) -> str:
     return ""
 
 
-def without_own(verdict: Health) -> Health:
+def ignore_operation_reasons(verdict: Health) -> Health:
     """The verdict without what the replacement itself says, and operations that may wait for it."""
     return without_reasons(verdict, ("replacement_unfinished", "scale_unfinished", "member_fenced"))

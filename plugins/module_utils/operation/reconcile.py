@@ -18,14 +18,14 @@ from ..errors import ApiServerFailing, Conflict, PcError, Refused, Unauthorized,
 from ..timing import Timing
 from ..wait import format_api_outage, observe_or_wait
 from .lease import LeaseHolder
-from .lease_rules import not_allowed_to_act
+from .lease_rules import find_reason_to_abort
 from .model import Hold, Wait
 
 # Seconds after which an observation is not acted on: the Lease of a run that was killed is waited for.
-OLD_SECONDS = 1.0
+MAX_OBSERVATION_AGE_SECONDS = 1.0
 
 
-class State(t.Protocol):
+class OperationState(t.Protocol):
     """What one pass has seen, and what the passes before it have left; frozen."""
 
     @property
@@ -33,27 +33,29 @@ class State(t.Protocol):
         """Unix time of the observation."""
 
 
-S = t.TypeVar("S", bound=State)
+S = t.TypeVar("S", bound=OperationState)
 S_contra = t.TypeVar("S_contra", contravariant=True)
 
 
-class Pass(t.NamedTuple, t.Generic[S]):
+class Iteration(t.NamedTuple, t.Generic[S]):
     """One time round the loop."""
 
     state: S
     action: t.Any
-    wrote: bool
+    did_write: bool
 
 
 class Operation(abc.ABC, t.Generic[S]):
     """What is particular about an operation."""
 
-    ends: t.ClassVar[tuple[type, ...]]  # actions after which nothing is left to do; a Hold always is one
-    pause: t.ClassVar[float]  # seconds until an API server that is away is asked again
-    goal: Timing
+    final_action_types: t.ClassVar[
+        tuple[type, ...]
+    ]  # actions after which nothing is left to do; a Hold always is one
+    poll_interval_seconds: t.ClassVar[float]  # seconds until an API server that is away is asked again
+    options: Timing
 
     @abc.abstractmethod
-    def observe(self, before: Pass[S] | None) -> S:
+    def observe(self, before: Iteration[S] | None) -> S:
         """Reads only. :raises Unreachable: the API server is away."""
 
     @abc.abstractmethod
@@ -61,7 +63,7 @@ class Operation(abc.ABC, t.Generic[S]):
         """The next action. Pure."""
 
     @abc.abstractmethod
-    def lines(self, state: S, action: t.Any) -> t.Iterable[str]:
+    def format_progress_lines(self, state: S, action: t.Any) -> t.Iterable[str]:
         """What is news about it, for people."""
 
     @abc.abstractmethod
@@ -72,29 +74,29 @@ class Operation(abc.ABC, t.Generic[S]):
         """
 
     @abc.abstractmethod
-    def idle(self, done: Pass[S]) -> Pass[S]:
+    def wait_for_next_iteration(self, done: Iteration[S]) -> Iteration[S]:
         """Until something may have changed; at once where it wrote."""
 
-    def missed(self, before: Pass[S]) -> Pass[S]:
+    def handle_missed_observation(self, before: Iteration[S]) -> Iteration[S]:
         """What is left of the pass before, where nothing could be observed since."""
         return before
 
-    def turn_back(self, state: S, failure: PcError) -> S | None:
+    def start_rollback(self, state: S, failure: PcError) -> S | None:
         """How it goes on after a failure that would end it; None: it does not."""
         return None
 
 
-class Watcher(t.Protocol[S_contra]):
+class LoopListener(t.Protocol[S_contra]):
     """What accompanies an operation."""
 
-    def saw(self, state: S_contra, action: t.Any) -> None:
+    def on_iteration(self, state: S_contra, action: t.Any) -> None:
         """Called in each pass, before the action; the Lease is held where the action is a write."""
 
 
-class Hearer(t.Protocol):
+class ProgressLogger(t.Protocol):
     """Who is told how it goes."""
 
-    def say(self, line: str) -> None:
+    def log(self, line: str) -> None:
         """One line."""
 
     @property
@@ -103,125 +105,131 @@ class Hearer(t.Protocol):
 
 
 @dataclass(frozen=True)
-class Ended(t.Generic[S]):
+class LoopResult(t.Generic[S]):
     """How it ended: the last action, what it stood on, and the failure that it was undone for."""
 
     action: t.Any
     state: S
-    writes: int
-    cause: PcError | None = None
+    write_count: int
+    rollback_cause: PcError | None = None
 
 
-class Loop(t.Generic[S]):
+class ReconcileLoop(t.Generic[S]):
     """One run of one operation; ``writes`` counts while it goes on, for whoever reports a failure."""
 
     def __init__(
         self,
         operation: Operation[S],
         lease: LeaseHolder,
-        hearer: Hearer,
-        watchers: t.Sequence[Watcher[S]] = (),
+        hearer: ProgressLogger,
+        watchers: t.Sequence[LoopListener[S]] = (),
     ) -> None:
         self.operation = operation
         self.lease = lease
-        self.hearer = hearer
-        self.watchers = watchers
-        self.say = hearer.say
-        self.writes = 0
-        self.cause: PcError | None = None
+        self.progress = hearer
+        self.listeners = watchers
+        self.log = hearer.log
+        self.write_count = 0
+        self.rollback_cause: PcError | None = None
         # When the last pass ended, by ``time.monotonic``: what it did may have taken hours.
-        self._reached: float | None = None
-        self._unserved: float | None = None  # since when writes fail behind an API server that answers
+        self._last_iteration_ended_at: float | None = None
+        self._writes_failing_since: float | None = (
+            None  # since when writes fail behind an API server that answers
+        )
 
-    def run(self) -> Ended[S]:
+    def run(self) -> LoopResult[S]:
         """Pass after pass, until there is an end.
 
         :raises PcError: something failed, and stays as it is for the next run.
         """
-        before: Pass[S] | None = None
+        before: Iteration[S] | None = None
         while True:
-            state = self._observed(before)
+            state = self._try_observe(before)
             if state is None:
-                before = self.operation.missed(before) if before else None
+                before = self.operation.handle_missed_observation(before) if before else None
                 continue
-            done = self._pass(state)
-            if isinstance(done, Ended):
+            done = self._run_iteration(state)
+            if isinstance(done, LoopResult):
                 return done
             before = done
-            self._reached = time.monotonic()
+            self._last_iteration_ended_at = time.monotonic()
 
-    def _pass(self, state: S) -> Pass[S] | Ended[S]:
+    def _run_iteration(self, state: S) -> Iteration[S] | LoopResult[S]:
         operation = self.operation
-        action = self._decided(state)
-        if self._writes(action) and self._waited_for_lease():
-            return Pass(state, Wait(()), False)
+        action = self._decide_action(state)
+        if self._is_write_action(action) and self._take_lease_and_check_staleness():
+            return Iteration(state, Wait(()), False)
 
-        for line in operation.lines(state, action):
-            self.say(line)
-        for watcher in self.watchers:
-            watcher.saw(state, action)
+        for line in operation.format_progress_lines(state, action):
+            self.log(line)
+        for watcher in self.listeners:
+            watcher.on_iteration(state, action)
 
         try:
-            wrote = self._acted(action, state)
+            wrote = self._try_write(action, state)
         except (Unauthorized, ApiServerFailing):  # who may not write, or cannot, turns nothing back
             raise
         except PcError as failure:
-            turned = self._turned_back(state, failure)
-            self.say(f"{failure.reason}: {failure}")
-            return operation.idle(Pass(turned, action, False))
+            turned = self._roll_back_or_raise(state, failure)
+            self.log(f"{failure.reason}: {failure}")
+            return operation.wait_for_next_iteration(Iteration(turned, action, False))
 
-        self.writes += wrote
+        self.write_count += wrote
         if wrote:
             action = getattr(action, "then", action)
-        if isinstance(action, operation.ends):
-            return Ended(action, state, self.writes, self.cause)
+        if isinstance(action, operation.final_action_types):
+            return LoopResult(action, state, self.write_count, self.rollback_cause)
         if isinstance(action, Hold):
-            return self._held(state, action)
-        return operation.idle(Pass(state, action, wrote))
+            return self._stop_or_roll_back(state, action)
+        return operation.wait_for_next_iteration(Iteration(state, action, wrote))
 
-    def _held(self, state: S, hold: Hold) -> Pass[S] | Ended[S]:
+    def _stop_or_roll_back(self, state: S, hold: Hold) -> Iteration[S] | LoopResult[S]:
         first = hold.reasons[0]
         failure = Refused(first.code, first.message)
-        turned = self.operation.turn_back(state, failure)
+        turned = self.operation.start_rollback(state, failure)
         if turned is None:
-            return Ended(hold, state, self.writes, self.cause)
-        self.cause = failure
-        return self.operation.idle(Pass(turned, hold, False))
+            return LoopResult(hold, state, self.write_count, self.rollback_cause)
+        self.rollback_cause = failure
+        return self.operation.wait_for_next_iteration(Iteration(turned, hold, False))
 
-    def _decided(self, state: S) -> t.Any:
+    def _decide_action(self, state: S) -> t.Any:
         """The next action; a hold where this run may not act any more."""
         action = self.operation.decide(state)
-        if isinstance(action, self.operation.ends):
+        if isinstance(action, self.operation.final_action_types):
             return action
-        barred = not_allowed_to_act(not self.lease.lost, self.hearer.abandoned)
-        return Hold.of(barred) if barred else action
+        barred = find_reason_to_abort(not self.lease.lease_lost_to, self.progress.abandoned)
+        return Hold.from_reasons(barred) if barred else action
 
-    def _observed(self, before: Pass[S] | None) -> S | None:
+    def _try_observe(self, before: Iteration[S] | None) -> S | None:
         """None while the API server does not answer, for as long as a step may last."""
         operation = self.operation
-        seconds = operation.goal.step_timeout
+        seconds = operation.options.step_timeout
         state = observe_or_wait(
-            lambda: operation.observe(before), self._reached, seconds, self.say, operation.pause
+            lambda: operation.observe(before),
+            self._last_iteration_ended_at,
+            seconds,
+            self.log,
+            operation.poll_interval_seconds,
         )
         if state is None:  # what has to start again has its time again
-            self._unserved = None
+            self._writes_failing_since = None
         return state
 
-    def _writes(self, action: t.Any) -> bool:
-        return not isinstance(action, (Wait, Hold, *self.operation.ends))
+    def _is_write_action(self, action: t.Any) -> bool:
+        return not isinstance(action, (Wait, Hold, *self.operation.final_action_types))
 
-    def _waited_for_lease(self) -> bool:
+    def _take_lease_and_check_staleness(self) -> bool:
         """Takes the Lease; True if that lasted so long that what was observed has grown old.
 
         :raises Refused: another operation has it.
         """
         asked = time.monotonic()
-        self.lease.take()
-        return time.monotonic() - asked > OLD_SECONDS
+        self.lease.take_lease()
+        return time.monotonic() - asked > MAX_OBSERVATION_AGE_SECONDS
 
-    def _acted(self, action: t.Any, state: S) -> bool:
+    def _try_write(self, action: t.Any, state: S) -> bool:
         """True if it wrote."""
-        if not self._writes(action) or not self.lease.held:
+        if not self._is_write_action(action) or not self.lease.has_lease:
             return False
         try:
             wrote = self.operation.act(action, state)
@@ -229,22 +237,22 @@ class Loop(t.Generic[S]):
             return False
         except Unreachable as away:
             # Half of it is done, and only the next run knows how to go on; or it has failed for long enough.
-            if away.partial_result.get("changed") or self._waited_in_vain(away):
+            if away.partial_result.get("changed") or self._has_write_retry_expired(away):
                 raise
             return False
-        self._unserved = None
+        self._writes_failing_since = None
         return wrote
 
-    def _waited_in_vain(self, away: Unreachable) -> bool:
+    def _has_write_retry_expired(self, away: Unreachable) -> bool:
         now = time.monotonic()
-        if self._unserved is None:
-            self._unserved = now
-            self.say(format_api_outage(away))
-        return now - self._unserved > away.max_retry_seconds
+        if self._writes_failing_since is None:
+            self._writes_failing_since = now
+            self.log(format_api_outage(away))
+        return now - self._writes_failing_since > away.max_retry_seconds
 
-    def _turned_back(self, state: S, failure: PcError) -> S:
-        turned = self.operation.turn_back(state, failure)
+    def _roll_back_or_raise(self, state: S, failure: PcError) -> S:
+        turned = self.operation.start_rollback(state, failure)
         if turned is None:
             raise failure
-        self.cause = failure
+        self.rollback_cause = failure
         return turned

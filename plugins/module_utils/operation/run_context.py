@@ -17,9 +17,9 @@ from ..errors import Refused, raise_first
 from ..k8s.client import Kube
 from ..timing import STABLE_SECONDS_SPEC, STEP_TIMEOUT_SPEC, STUCK_TIMEOUT_SPEC
 from ..wait import Waiter
-from . import budget
-from .lease import WAIT_SECONDS, Lease, unfinished_restore
-from .lease_rules import not_allowed_to_act
+from . import disruption_budget
+from .lease import STALE_LEASE_WAIT_SECONDS, Lease, check_for_unfinished_restore
+from .lease_rules import find_reason_to_abort
 
 # The options of every operation that waits for members and leaves a receipt.
 WAIT_SPEC: dict[str, t.Any] = {
@@ -44,7 +44,7 @@ class RunContext(contextlib.ExitStack):
         operation: str,
         blocks_evictions: bool = False,
         lease_scope: str = "",
-        lease_wait_seconds: float = WAIT_SECONDS,
+        lease_wait_seconds: float = STALE_LEASE_WAIT_SECONDS,
     ) -> None:
         """Prepare a run. Nothing is read or written yet.
 
@@ -54,7 +54,7 @@ class RunContext(contextlib.ExitStack):
         :param lease_wait_seconds: how long to wait for another run's Lease that is no longer renewed.
         """
         super().__init__()
-        self.module = job
+        self.ctx = job
         self.operation = operation
         self.log: Log = job.progress.log
         self._blocks_evictions = blocks_evictions
@@ -65,17 +65,17 @@ class RunContext(contextlib.ExitStack):
     @property
     def kube(self) -> Kube:
         """The API client."""
-        return self.module.kube
+        return self.ctx.kube
 
     @cached_property
     def waiter(self) -> Waiter:
         """Waits for at most ``step_timeout``, and stops when the Lease is lost or the playbook has ended."""
-        return Waiter(self.module.params["step_timeout"], self._check_may_continue)
+        return Waiter(self.ctx.params["step_timeout"], self._check_may_continue)
 
     @cached_property
     def observer(self) -> Observer:
         """Observes a cluster whose members this run stops and starts."""
-        job = self.module
+        job = self.ctx
         return job.new_observer(
             measure=job.health_limits().min_free_percent > 0,
             leaving=members.is_about_to_terminate,
@@ -85,43 +85,47 @@ class RunContext(contextlib.ExitStack):
     def reject_unfinished_restore(self) -> None:
         """Raise Refused while a restore is unfinished, unless this run is the restore."""
         if self.operation != "restore":
-            raise_first(unfinished_restore(self.kube, self.module.namespace, self.module.name))
+            raise_first(check_for_unfinished_restore(self.kube, self.ctx.namespace, self.ctx.name))
 
-    def take(self) -> None:
+    def take_lease(self) -> None:
         """Take the Lease, unless this run already has it.
 
         :raises Refused: another operation has the Lease, or a restore is unfinished.
         """
         if self._lease is not None:
             return
-        namespace = self.module.namespace
+        namespace = self.ctx.namespace
         lease = Lease(
             self.kube, namespace, self._lease_scope, self.operation, self._lease_wait_seconds, self.log
         )
         self._lease = self.enter_context(lease)
         if self._blocks_evictions:
-            name = self.module.name
-            self.enter_context(budget.closed(self.kube, namespace, name, self.log, lambda: self.held))
+            name = self.ctx.name
+            self.enter_context(
+                disruption_budget.block_evictions_temporarily(
+                    self.kube, namespace, name, self.log, lambda: self.has_lease
+                )
+            )
 
     @property
-    def lost(self) -> str:
+    def lease_lost_to(self) -> str:
         """Who has the Lease instead of this run; empty if it was not lost."""
-        return self._lease.lost if self._lease else ""
+        return self._lease.lost_to if self._lease else ""
 
     @property
-    def held(self) -> bool:
+    def has_lease(self) -> bool:
         """Whether this run has the Lease and may write."""
-        return self._lease is not None and self._lease.held
+        return self._lease is not None and self._lease.is_held
 
     def _check_may_continue(self) -> None:
-        reason = not_allowed_to_act(not self.lost, self.module.progress.abandoned)
+        reason = find_reason_to_abort(not self.lease_lost_to, self.ctx.progress.abandoned)
         if reason is not None:
             raise Refused(reason.code, f"stopped: {reason.message}")
 
 
 @contextlib.contextmanager
-def leased(job: ModuleContext, operation: str, **settings: t.Any) -> t.Iterator[RunContext]:
+def run_with_lease(job: ModuleContext, operation: str, **settings: t.Any) -> t.Iterator[RunContext]:
     """Hold the Lease for the length of a ``with`` block. The settings are those of ``RunContext``."""
     with RunContext(job, operation, **settings) as run:
-        run.take()
+        run.take_lease()
         yield run

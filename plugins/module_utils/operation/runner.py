@@ -18,10 +18,10 @@ import typing as t
 from ..aliases import Object, ReadOnlyDict
 from ..cluster.model import Reason
 from ..errors import PcError, Refused
-from . import records
+from . import receipts_and_events
 from .model import Hold
 from .receipt import Receipt
-from .reconcile import Ended, Loop, Operation, S, Watcher
+from .reconcile import LoopListener, LoopResult, Operation, ReconcileLoop, S
 from .run_context import RunContext
 
 
@@ -56,7 +56,7 @@ class Procedure(abc.ABC, t.Generic[S]):
         self.run = run
         self.result: Object = {"receipt_path": "", "concerns": []}  # the return values known so far
         self.changed = False  # set by a procedure that writes outside the loop
-        self.watchers: t.Sequence[Watcher[S]] = ()
+        self.watchers: t.Sequence[LoopListener[S]] = ()
 
     @abc.abstractmethod
     def plan(self) -> Plan:
@@ -75,11 +75,11 @@ class Procedure(abc.ABC, t.Generic[S]):
     def clean_up(self) -> None:
         """Undo what must not outlast the loop. Called however the loop ends."""
 
-    def update_result(self, ended: Ended[S]) -> None:
+    def update_result(self, ended: LoopResult[S]) -> None:
         """Add what the last observation shows to ``result``."""
 
     @abc.abstractmethod
-    def describe_end(self, ended: Ended[S]) -> Ending:
+    def describe_end(self, ended: LoopResult[S]) -> Ending:
         """Describe a loop that reached its end."""
 
     def describe_stop(self, hold: Hold) -> Ending:
@@ -93,7 +93,7 @@ class Procedure(abc.ABC, t.Generic[S]):
 
     def build_receipt(self, ending: Ending, started_at: float, ended_at: float) -> Receipt:
         """Return the receipt. Times are Unix seconds."""
-        job = self.run.module
+        job = self.run.ctx
         return Receipt(
             self.run.operation,
             job.name,
@@ -110,7 +110,7 @@ class Procedure(abc.ABC, t.Generic[S]):
         """Add warnings to ``result``, in the form that the module documents."""
         self.result["concerns"] = [*self.result["concerns"], *(each.message for each in concerns)]
 
-    def follow_up(self, ended: Ended[S]) -> None:
+    def follow_up(self, ended: LoopResult[S]) -> None:
         """Do what comes after a success. The receipt is written, and the Lease is still held."""
 
 
@@ -120,7 +120,7 @@ def run_procedure(procedure: Procedure[S]) -> Object:
     :raises PcError: a precondition failed, the operation stopped, or a request failed.
     """
     with procedure.run as run:
-        loop: Loop[S] | None = None
+        loop: ReconcileLoop[S] | None = None
         started_at = run.kube.now()
         try:
             plan = procedure.plan()
@@ -128,11 +128,11 @@ def run_procedure(procedure: Procedure[S]) -> Object:
                 run.reject_unfinished_restore()
                 procedure.check()
             if not _begin(procedure, plan):
-                state = "planned" if run.module.check_mode else "done"
+                state = "planned" if run.ctx.check_mode else "done"
                 return {"changed": plan.has_changes, "state": state, **procedure.result, **plan.result}
 
             started_at = run.kube.now()
-            loop = Loop(procedure.start(), run, run.module.progress, procedure.watchers)
+            loop = ReconcileLoop(procedure.start(), run, run.ctx.progress, procedure.watchers)
             ended = _run_loop(procedure, loop)
         except PcError as error:
             procedure.changed |= bool(error.partial_result.get("changed"))
@@ -151,25 +151,25 @@ def run_procedure(procedure: Procedure[S]) -> Object:
 def _begin(procedure: Procedure[S], plan: Plan) -> bool:
     """Take the Lease if it is needed now, and return whether the loop must run."""
     run = procedure.run
-    if run.module.check_mode:
+    if run.ctx.check_mode:
         return False
 
     # Taking the Lease also repairs a PodDisruptionBudget that a killed run left at 0.
     if plan.evictions_blocked or (plan.has_changes and not procedure.always_loops):
         procedure.prepare()
-        run.take()
+        run.take_lease()
     return plan.has_changes or procedure.always_loops
 
 
-def _run_loop(procedure: Procedure[S], loop: Loop[S]) -> Ended[S]:
+def _run_loop(procedure: Procedure[S], loop: ReconcileLoop[S]) -> LoopResult[S]:
     try:
         return loop.run()
     finally:
-        procedure.changed |= loop.writes > 0
+        procedure.changed |= loop.write_count > 0
         procedure.clean_up()
 
 
-def _finish(procedure: Procedure[S], ended: Ended[S], started_at: float) -> Object:
+def _finish(procedure: Procedure[S], ended: LoopResult[S], started_at: float) -> Object:
     """Record a loop that ended or stopped, and return the result or raise the failure."""
     procedure.update_result(ended)
     action = ended.action
@@ -191,16 +191,18 @@ def _record(procedure: Procedure[S], ending: Ending, started_at: float, ended_at
     """Write the receipt and the Event. A failure to write either is a warning, and hides no other error."""
     if not procedure.needs_receipt(ending):
         return
-    job = procedure.run.module
+    job = procedure.run.ctx
     receipt = procedure.build_receipt(ending, started_at, ended_at)
-    procedure.result["receipt_path"], concerns = records.leave(job.kube, receipt, job.params["receipt_dest"])
+    procedure.result["receipt_path"], concerns = receipts_and_events.save_receipt(
+        job.kube, receipt, job.params["receipt_dest"]
+    )
     procedure.add_concerns([*concerns, *_write_event(procedure.run, ending)])
 
 
 def _write_event(run: RunContext, ending: Ending) -> list[Reason]:
     """Write the Event on the StatefulSet, and return a warning if that failed."""
     try:
-        statefulset = run.kube.get("StatefulSet", run.module.name, run.module.namespace)
+        statefulset = run.kube.get("StatefulSet", run.ctx.name, run.ctx.namespace)
     except PcError as error:
         return [Reason("event_not_written", str(error))]
     if statefulset is None:
@@ -208,7 +210,7 @@ def _write_event(run: RunContext, ending: Ending) -> list[Reason]:
 
     kind = "Warning" if ending.code else "Normal"
     reason = ending.code or ending.event_reason or run.operation
-    warning = records.tell(run.kube, statefulset, kind, reason, ending.summary)
+    warning = receipts_and_events.emit_event(run.kube, statefulset, kind, reason, ending.summary)
     return [warning] if warning else []
 
 

@@ -21,7 +21,7 @@ from ..copies import commit_index, copy
 from ..copies.copy import Opener
 from ..errors import Refused, raise_first
 from ..k8s.volume_specs import ReadySnapshot
-from ..operation.steps import Look
+from ..operation.steps import StepState
 from ..server import versions
 from ..server.calls import read_member_records
 from ..server.content import RecordLists, build_record_digest
@@ -45,17 +45,17 @@ class Examiner:
     """Of one cluster's volumes; ``peers`` are raft id -> address, as its configuration has them."""
 
     maker: BackupRun
-    look: Look
+    look: StepState
     peers: t.Mapping[str, str]
 
     def rehearse(self, ordinal: int) -> str:
         """The snapshot class for a volume. :raises Refused: there is none, or a newer server wrote it."""
         look = self.look
-        if note := data_note.read(t.cast(Object, look.claim(ordinal))):
+        if note := data_note.read(t.cast(Object, look.find_pvc(ordinal))):
             raise_first(
                 list(versions.check_version_change(look.profile, [note.image], look.sts.image, False, False))
             )
-        volume = look.volume(ordinal)
+        volume = look.find_bound_volume(ordinal)
         driver = volume_view(volume).driver if volume else ""
         return self.maker.snapshots.choose_snapshot_class(driver, self.maker.snapshot_class)
 
@@ -66,7 +66,9 @@ class Examiner:
         claim = t.cast(Pvc, m.pvc)
 
         settling = (
-            look.profile.disk_flush_delay_seconds if members.is_ordinal_running(look.seen, ordinal) else 0
+            look.profile.disk_flush_delay_seconds
+            if members.is_ordinal_running(look.observation, ordinal)
+            else 0
         )
         with copy.on_disk(maker.runner, maker.ref.named(f"sync{ordinal}"), m, settling):
             name = maker.ref.named(f"s{ordinal}")
@@ -90,10 +92,10 @@ class Examiner:
     def _member(self, ordinal: int) -> Member:
         """Also one that the set does not have now."""
         look = self.look
-        claim = views.parse_pvc(t.cast(Object, look.claim(ordinal)), ordinal)
+        claim = views.parse_pvc(t.cast(Object, look.find_pvc(ordinal)), ordinal)
         silent = CONTAINER_NOT_STARTED, CONTAINER_NOT_STARTED, None, CONTAINER_NOT_STARTED
         stopped = Member(ordinal, look.profile.member_id(ordinal), None, claim, *silent)
-        return members.find_member(look.seen, ordinal) or stopped
+        return members.find_member(look.observation, ordinal) or stopped
 
     def _opened(self, ordinal: int, claim: str) -> Survivor:
         maker, observer = self.maker, self.maker.raft.observer
@@ -104,7 +106,9 @@ class Examiner:
 
         opener = Opener(observer, maker.ref.labels, maker.waiter)
         known = {"": {"nodes": self.peers}}
-        said = opener.open(self.look.live, ordinal, claim, maker.ref.named(f"open{ordinal}"), known, ask)
+        said = opener.open(
+            self.look.statefulset, ordinal, claim, maker.ref.named(f"open{ordinal}"), known, ask
+        )
         maker.drop(claim)
         if isinstance(said, str):
             raise Refused("not_opened", f"the copy of member {ordinal} could not be opened: {said}")
@@ -122,8 +126,8 @@ class Examiner:
         data = maker.keep(Content(untouched, files, like["claim"], taken=taken))
 
         ends = {name: view.last_log or 0 for name, view in survivor.groups.items()}
-        then = self.look.seen, self.look.verdict
-        live = self.look.live
+        then = self.look.observation, self.look.health
+        live = self.look.statefulset
         whole = {**live, "spec": {**live["spec"], "replicas": len(every), "ordinals": {"start": every.start}}}
         facts = {"data": data, "source": like, **self._facts(survivor)}
         paper = describe(maker, whole, Copy(m, ends, then, then, taken), files, facts)

@@ -33,9 +33,9 @@ from ..k8s.volume_specs import build_reserve_for_pvc_patch
 from ..k8s.volumes import ClaimRef, make_claim_ref_matcher, patch_owned_pv
 from ..membership import peers
 from ..membership.gather_run import after_gathering
-from ..operation.lease import unfinished_restore
-from ..operation.stepper import Stepper, confirmed
-from ..operation.steps import CLAIM, VOLUME, Action, Look
+from ..operation.lease import check_for_unfinished_restore
+from ..operation.steps import PV_KIND, PVC_KIND, Action, StepState
+from ..operation.stepwise import StepwiseOperation, is_confirmed
 from ..replace.run import goal_of, replace_member
 from ..replace.seed import AUTO
 from ..server.shards import stores_messages
@@ -57,7 +57,7 @@ def recovered(job: ModuleContext) -> Object:
     parse_discard_messages(job)  # a wrong name fails before anything is changed
 
     # Without the word it is a plan, for which copies may be opened.
-    looking = replace(job, check_mode=not confirmed(job) or job.check_mode)
+    looking = replace(job, check_mode=not is_confirmed(job) or job.check_mode)
     if backup := _being_restored(looking):
         done = _handed_on(
             looking, [f"the restore of a survivor's copy, {backup}, goes on"], "restore", id=backup
@@ -86,17 +86,17 @@ def _being_restored(job: ModuleContext) -> str:
     )
     papers = Store(job.kube, job.namespace, job.name).here() if backup else []
     if backup and not any(each.id == backup and SURVIVOR in each.paper for each in papers):
-        raise_first(unfinished_restore(job.kube, job.namespace, job.name))
+        raise_first(check_for_unfinished_restore(job.kube, job.namespace, job.name))
     return backup
 
 
 def _without_set(job: ModuleContext) -> Object:
     """Volumes whose claims are gone wait for new ones, and a deployment meets them."""
     kube = job.kube
-    claims = {each["metadata"]["name"]: each for each in kube.list_objects(CLAIM, job.namespace).items}
+    claims = {each["metadata"]["name"]: each for each in kube.list_objects(PVC_KIND, job.namespace).items}
     count = job.params["replicas"] or data_note.members_of(job.name, None, claims.values())
     where = settings.Cluster(job.namespace, job.name, count or settings.REPLICAS, "", job.profile)
-    volumes = kube.list_objects(VOLUME).items
+    volumes = kube.list_objects(PV_KIND).items
     left = remains.left(where, claims, volumes)
     raise_first(list(_ambiguous(where, claims, volumes, counted=bool(count))))
 
@@ -142,46 +142,48 @@ def _ambiguous(
             yield Refused("volumes_left", text, hint)
 
 
-class Recovery(Stepper):
+class Recovery(StepwiseOperation):
     """Of a cluster whose StatefulSet is there."""
 
-    operation = "recover"
-    rights = (
-        *((verb, kind) for verb in ("create", "delete") for kind in (CLAIM, "Pod")),
-        *(("patch", kind) for kind in ("StatefulSet", CLAIM, VOLUME)),
+    operation_name = "recover"
+    required_permissions = (
+        *((verb, kind) for verb in ("create", "delete") for kind in (PVC_KIND, "Pod")),
+        *(("patch", kind) for kind in ("StatefulSet", PVC_KIND, PV_KIND)),
     )
     found: Damage
     message_lines: t.Sequence[str] = ()
 
     def result(self, may_copy: bool) -> Object:
         """A module's. :param may_copy: copies may be made and opened, also for a plan."""
-        want = self.job.params
-        look = self.first_look()
+        want = self.ctx.params
+        look = self.observe_initial_state()
         every = states.ordinals(look, want["replicas"])
         if unknown := sorted(set(want["lost"]) - set(every)):
             hint = f"name some of {list(every)} in ``pc_lost``"
             raise Refused("ordinal_unknown", f"there is no member {unknown[0]}", hint)
 
         found = self.found = states.damage(look, every, want["lost"])
-        raise_first([Refused(r.code, r.message) for r in self.refusals(look)])
+        raise_first([Refused(r.code, r.message) for r in self.check_preconditions(look)])
         if not found.lost and not found.released and (other := self._with_all_volumes(look)):
             return other
 
-        if not found.majority and not self.plan(look):
-            with self.context:
+        if not found.majority and not self.describe_plan(look):
+            with self.run_context:
                 return self._from_survivor(look, may_copy)
 
         if found.majority:
             self.message_lines = self._describe_message_loss(look, found.lost, hands_over=True)
         done = self.run(look, "every member has its volume, and serves")
-        if self.job.check_mode:
+        if self.ctx.check_mode:
             return done
         with report_changed_on_error(changed=done["changed"]):
-            rest = self._replaced() if found.majority else Recovery(self.job).result(may_copy)
+            rest = self._replaced() if found.majority else Recovery(self.ctx).result(may_copy)
         concerns = [*done["concerns"], *rest.get("concerns", ())]
         return {**done, **rest, "concerns": concerns, "changed": done["changed"] or bool(rest)}
 
-    def _describe_message_loss(self, look: Look, ordinals: t.Collection[int], hands_over: bool) -> list[str]:
+    def _describe_message_loss(
+        self, look: StepState, ordinals: t.Collection[int], hands_over: bool
+    ) -> list[str]:
         """Return the plan's line about the messages that are lost with these members' volumes, or nothing.
 
         This never refuses: ``pc_confirm`` confirms the whole plan, including a loss that is unknown.
@@ -189,17 +191,17 @@ class Recovery(Stepper):
         if not ordinals:
             return []
         nodes = {look.profile.member_id(ordinal): ordinal for ordinal in ordinals}
-        placement = survey_shards(self.observer, look.seen, nodes, distrusted=self.found.lost)
+        placement = survey_shards(self.observer, look.observation, nodes, distrusted=self.found.lost)
         # A member that already runs on an empty volume may have made its followers truncate.
-        stopped = not any(m.raft for m in look.seen.members if m.ordinal in ordinals)
-        has_failover = has_shard_failover(self.job.kube, look.profile, self.job.namespace, self.job.name)
+        stopped = not any(m.raft for m in look.observation.members if m.ordinal in ordinals)
+        has_failover = has_shard_failover(self.ctx.kube, look.profile, self.ctx.namespace, self.ctx.name)
         loss = shard_loss.find_replacement_loss(placement, nodes, hands_over and stopped and has_failover)
-        return shard_loss.format_plan_lines(loss, self.job.name)
+        return shard_loss.format_plan_lines(loss, self.ctx.name)
 
-    def _with_all_volumes(self, look: Look) -> Object | None:
+    def _with_all_volumes(self, look: StepState) -> Object | None:
         """What is wrong where no volume is lost; None: nothing, or members have no pods."""
-        job = self.job
-        if states.rolled_past(look) and look.seen.members:
+        job = self.ctx
+        if states.rolled_past(look) and look.observation.members:
             line = "a template was rolled out past the gates: the members go back to the one before"
             return _handed_on(job, [line], "rollback")
 
@@ -212,8 +214,8 @@ class Recovery(Stepper):
                 raise Refused("volume_full", text, f"name more than {template.size}: ``pc_storage_size``")
             return _handed_on(job, [f"{text}: all grow to {job.params['size']}"], "expand")
 
-        if look.verdict.reasons and not self.plan(look):
-            first = look.verdict.reasons[0]
+        if look.health.reasons and not self.describe_plan(look):
+            first = look.health.reasons[0]
             raise Refused(
                 "nothing_to_recover", f"no volume is seen to be lost; {first.code}: {first.message}"
             )
@@ -221,7 +223,7 @@ class Recovery(Stepper):
 
     def _replaced(self) -> Object:
         """Each lost member's new volume; one that was begun first."""
-        job, kept, concerns = self.job, list[Object](), list[str]()
+        job, kept, concerns = self.ctx, list[Object](), list[str]()
         begun = names.read_unfinished_replacement(self.observe(None).sts.annotations)
         for ordinal in sorted(self.found.lost, key=lambda each: not (begun and begun.ordinal == each)):
             goal = replace(goal_of(job, ordinal, discard=True), discard_messages=True)
@@ -231,26 +233,26 @@ class Recovery(Stepper):
         summary = "every member has a volume, and serves"
         return {"kept": kept, "concerns": concerns, "summary": summary} if self.found.lost else {}
 
-    def _from_survivor(self, look: Look, may_copy: bool) -> Object:
+    def _from_survivor(self, look: StepState, may_copy: bool) -> Object:
         """Too few volumes are left to elect."""
-        job, found = self.job, self.found
+        job, found = self.ctx, self.found
         left = self._candidates()
         store = Store(job.kube, job.namespace, job.name)
         keys = store.keys(job.params["signing_key_file"])
-        maker = maker_of(self.context, SNAPSHOT, store, keys)
+        maker = maker_of(self.run_context, SNAPSHOT, store, keys)
         examiner = Examiner(maker, look, peers.listed(look))
         for ordinal in left:
             examiner.rehearse(ordinal)
 
         plan = [f"{len(found.survivors)} of {len(found.ordinals)} volumes are there: too few to elect"]
-        plan += [f"{look.name(ordinal)}  {why}" for ordinal, why in found.lost.items()]
+        plan += [f"{look.get_pod_name(ordinal)}  {why}" for ordinal, why in found.lost.items()]
         way = "a survivor's copy is rehearsed apart, then goes to every member; volumes of before are kept"
         if not may_copy:
             overwritten = [each for each in found.ordinals if [each] != left]  # any survivor may be chosen
             plan += self._describe_message_loss(look, overwritten, hands_over=False)
             return _handed_on(job, [*plan, way, "without --check it opens copies, and tells what is lost"])
 
-        self.context.take()
+        self.run_context.take_lease()
         maker.snapshots.delete_with_storage(store.leftovers(keys))
         backup = next((b.paper for b in store.all(keys) if not catalog.reason(b, keys) and not b.lost), None)
         try:
@@ -270,31 +272,31 @@ class Recovery(Stepper):
 
     def _candidates(self) -> list[int]:
         """Whose volumes are opened. :raises Refused: one is named that has none."""
-        left, named = self.found.survivors, self.job.params["survivor"]
+        left, named = self.found.survivors, self.ctx.params["survivor"]
         if named is not None and named not in left:
             raise Refused(
                 "ordinal_unknown", f"member {named} is no survivor", f"name one of {left}: ``pc_survivor``"
             )
         return left if named is None else [named]
 
-    def reads(self, look: Look) -> t.Iterator[Object | None]:
+    def read_extra_objects(self, look: StepState) -> t.Iterator[Object | None]:
         """Every volume that a member has or had, the configuration, and the network policy."""
-        kube, sts = self.job.kube, look.sts
-        claims = names.filter_cluster_pvcs(look.claims, sts.name, look.live, ())
+        kube, sts = self.ctx.kube, look.sts
+        claims = names.filter_cluster_pvcs(look.pvcs, sts.name, look.statefulset, ())
         named = {*states.recorded(look).values(), *(each["spec"].get("volumeName") for each in claims)}
-        yield from (kube.get(VOLUME, name) for name in named if name)
-        yield kube.get("NetworkPolicy", sts.name, self.job.namespace)
+        yield from (kube.get(PV_KIND, name) for name in named if name)
+        yield kube.get("NetworkPolicy", sts.name, self.ctx.namespace)
         if sts.config_map:
-            yield kube.get("ConfigMap", sts.config_map, self.job.namespace)
+            yield kube.get("ConfigMap", sts.config_map, self.ctx.namespace)
 
-    def refusals(self, look: Look) -> t.Iterable[Reason]:
+    def check_preconditions(self, look: StepState) -> t.Iterable[Reason]:
         """See ``states``."""
         return states.refusals(look, self.found)
 
-    def plan(self, look: Look) -> list[str]:
+    def describe_plan(self, look: StepState) -> list[str]:
         """See ``states``."""
         return [*states.plan(look, self.found), *self.message_lines]
 
-    def step(self, look: Look) -> Action:
+    def choose_next_action(self, look: StepState) -> Action:
         """See ``states``."""
-        return states.decide(look, self.found, self.job.params["lost"])
+        return states.decide(look, self.found, self.ctx.params["lost"])

@@ -15,9 +15,9 @@ from ..cluster import members, names, pvc_findings
 from ..cluster.model import Member, Reason
 from ..k8s.volume_specs import build_reclaim_policy_patch, build_reserve_for_pvc_patch
 from ..membership import peers, sleep
-from ..operation import pods, steps
+from ..operation import pod_specs, steps
 from ..operation.model import Hold
-from ..operation.steps import Action, Create, Delete, Done, Look, Patch
+from ..operation.steps import Action, Create, Delete, Done, Patch, StepState
 from ..volumes import data_note
 from ..volumes.model import volume_view
 
@@ -42,22 +42,24 @@ class Damage(t.NamedTuple):
         return 2 * len(self.survivors) > len(self.ordinals)
 
 
-def ordinals(look: Look, asked: int | None) -> range:
+def ordinals(look: StepState, asked: int | None) -> range:
     """Those that the cluster has, however its set is scaled now. :param asked: how many a person says."""
     if note := sleep.note_of(look):
         return note.ordinals
-    count = asked or data_note.members_of(look.sts.name, look.live, look.claims) or len(peers.listed(look))
+    count = (
+        asked or data_note.members_of(look.sts.name, look.statefulset, look.pvcs) or len(peers.listed(look))
+    )
     return range(look.profile.first_ordinal, look.profile.first_ordinal + count)
 
 
-def recorded(look: Look) -> dict[str, str]:
+def recorded(look: StepState) -> dict[str, str]:
     """Claim -> the volume on which its member was proven."""
     return {
         name: each.volume for name, each in (pvc_findings.read_pvc_record(look.sts.annotations) or {}).items()
     }
 
 
-def damage(look: Look, every: range, named: t.Container[int]) -> Damage:
+def damage(look: StepState, every: range, named: t.Container[int]) -> Damage:
     """A member gets the volume back on which it was proven where it has no claim. Where it has another, or
     one that is being deleted, it does only if there is no majority without: else a new one is fresher.
 
@@ -66,8 +68,8 @@ def damage(look: Look, every: range, named: t.Container[int]) -> Damage:
     lost, released, spare = {}, {}, {}
     for ordinal in every:
         m, claim, own = (
-            members.find_member(look.seen, ordinal),
-            look.claim(ordinal),
+            members.find_member(look.observation, ordinal),
+            look.find_pvc(ordinal),
             _proven_on(look, ordinal),
         )
         if ordinal in named and not (m and _answers(look, m)):
@@ -85,21 +87,21 @@ def damage(look: Look, every: range, named: t.Container[int]) -> Damage:
     return Damage(every, {o: why for o, why in lost.items() if o not in spare}, released | spare)
 
 
-def _answers(look: Look, m: Member) -> bool:
-    return bool(m.raft) and not any(r.member == m.ordinal and r.code in DAMAGED for r in look.verdict.reasons)
+def _answers(look: StepState, m: Member) -> bool:
+    return bool(m.raft) and not any(r.member == m.ordinal and r.code in DAMAGED for r in look.health.reasons)
 
 
-def _proven_on(look: Look, ordinal: int) -> Object | None:
+def _proven_on(look: StepState, ordinal: int) -> Object | None:
     """The volume that is recorded for a member, where that is still there and its own."""
     name = look.sts.pvc_name(ordinal)
-    live = look.objects.get((steps.VOLUME, recorded(look).get(name, "")))
+    live = look.objects.get((steps.PV_KIND, recorded(look).get(name, "")))
     note = names.read_unfinished_replacement(look.sts.annotations)
     if live is None or (note and note.ordinal == ordinal):
         return None
 
     volume = volume_view(live)
     own = (volume.namespace, volume.claim) == (look.namespace, name)
-    stays = (volume.reclaim == "Retain" or look.volume(ordinal) is live) and not volume.terminating
+    stays = (volume.reclaim == "Retain" or look.find_bound_volume(ordinal) is live) and not volume.terminating
     has_left = names.LEFT_RAFT_ANNOTATION in (live["metadata"].get("annotations") or {})
     return live if own and stays and not has_left else None
 
@@ -114,8 +116,8 @@ def _phase(claim: Object) -> str:
     return str(claim.get("status", {}).get("phase", "Pending"))
 
 
-def _by_claim(look: Look, ordinal: int) -> str:
-    claim = look.claim(ordinal)
+def _by_claim(look: StepState, ordinal: int) -> str:
+    claim = look.find_pvc(ordinal)
     note = names.read_unfinished_replacement(look.sts.annotations)
     if note and note.ordinal == ordinal:
         return "its volume is being replaced"
@@ -123,7 +125,7 @@ def _by_claim(look: Look, ordinal: int) -> str:
         return "it has no claim"
     if _phase(claim) != "Bound":
         return f"its claim is {_phase(claim)}"
-    if names.is_pvc_terminating(claim) and not members.is_ordinal_running(look.seen, ordinal):
+    if names.is_pvc_terminating(claim) and not members.is_ordinal_running(look.observation, ordinal):
         return "its claim is being deleted"
 
     has = claim["spec"]["volumeName"]
@@ -131,9 +133,9 @@ def _by_claim(look: Look, ordinal: int) -> str:
     return "" if had == has else f"it stands on {has}, and was proven on {had}"
 
 
-def _by_raft(look: Look, m: Member, count: int) -> str:
+def _by_raft(look: StepState, m: Member, count: int) -> str:
     """Two clusters are told apart by their voters: the one that was there first knows all."""
-    reasons = look.verdict.reasons
+    reasons = look.health.reasons
     if any(r.code == "member_empty" and r.member == m.ordinal for r in reasons):
         return "its volume is empty"
 
@@ -141,19 +143,23 @@ def _by_raft(look: Look, m: Member, count: int) -> str:
         return all(len(config) == count for view in (each.raft or {}).values() for config in view.voters)
 
     split = any(r.code == "split_brain" for r in reasons)
-    if split and not knows_all(m) and any(other.raft and knows_all(other) for other in look.seen.members):
+    if (
+        split
+        and not knows_all(m)
+        and any(other.raft and knows_all(other) for other in look.observation.members)
+    ):
         return "it has founded a cluster of its own, whose writes stay on its volume"
     return ""
 
 
-def serves(look: Look, found: Damage) -> bool:
+def serves(look: StepState, found: Damage) -> bool:
     """Does every group take writes, with the survivors among its voters?"""
-    groups = look.verdict.groups
+    groups = look.health.groups
     ids = {look.profile.member_id(ordinal) for ordinal in found.survivors}
     return bool(groups and ids) and all(g.writes_possible and ids <= set(g.voters) for g in groups)
 
 
-def rolled_past(look: Look) -> bool:
+def rolled_past(look: StepState) -> bool:
     """Is a template on its way that has passed no gate, or a way back from one not at its end?"""
     sts = look.sts
     if sts.annotations.get(names.STAGED_ANNOTATION) == sts.template_hash:
@@ -163,18 +169,18 @@ def rolled_past(look: Look) -> bool:
         )
     return (
         sts.generation_observed
-        and bool(members.list_outdated_members(look.seen, sts))
+        and bool(members.list_outdated_members(look.observation, sts))
         and sts.partition < sts.replicas
     )
 
 
-def refusals(look: Look, found: Damage) -> t.Iterator[Reason]:
+def refusals(look: StepState, found: Damage) -> t.Iterator[Reason]:
     """What has to be ended first; a cluster that sleeps on all its volumes only has to wake."""
     for reason in members.check_unfinished_operations(look.sts.annotations):
         if reason.code != "asleep" or not (found.lost or found.released):
             yield reason
-    yield from look.seen.read_errors
-    yield from (r for r in look.verdict.reasons if r.code in ("claim_shared", "no_claim_template"))
+    yield from look.observation.read_errors
+    yield from (r for r in look.health.reasons if r.code in ("claim_shared", "no_claim_template"))
     if "scaled in" in look.sts.pvc_deletion_triggers and (_stops_all(look, found) or not found.majority):
         yield from pvc_findings.check_retention_policy(["scaled in"])
 
@@ -187,24 +193,24 @@ def refusals(look: Look, found: Damage) -> t.Iterator[Reason]:
 
     # A process that nobody reaches may still vote.
     gone = [*found.lost, *found.released]
-    yield from (r for r in look.verdict.reasons if r.code == "node_not_ready" and r.member in gone)
+    yield from (r for r in look.health.reasons if r.code == "node_not_ready" and r.member in gone)
     yield from _of_majority(look, found) if found.majority else _of_too_few(look, found)
 
 
-def _of_majority(look: Look, found: Damage) -> t.Iterator[Reason]:
-    answering = [m for m in look.seen.members if m.raft and m.ordinal in found.survivors]
+def _of_majority(look: StepState, found: Damage) -> t.Iterator[Reason]:
+    answering = [m for m in look.observation.members if m.raft and m.ordinal in found.survivors]
     if serves(look, found) and 2 * len(answering) <= len(found.ordinals):
         yield Reason(
             "would_break_quorum", f"it takes writes, and would not without members {list(found.lost)}"
         )
 
     for ordinal in found.survivors:
-        claim, name = look.claim(ordinal), look.sts.pvc_name(ordinal)
-        if claim and not look.pod(ordinal) and name not in recorded(look) and not data_note.read(claim):
+        claim, name = look.find_pvc(ordinal), look.sts.pvc_name(ordinal)
+        if claim and not look.find_pod(ordinal) and name not in recorded(look) and not data_note.read(claim):
             yield Reason("claim_unknown", f"nothing says that {name} has its member's data", ordinal)
 
 
-def _of_too_few(look: Look, found: Damage) -> t.Iterator[Reason]:
+def _of_too_few(look: StepState, found: Damage) -> t.Iterator[Reason]:
     if serves(look, found):
         text = f"members {list(found.lost)} have lost their volumes, and yet all groups take writes"
         yield Reason("quorum_lives", text)
@@ -214,18 +220,18 @@ def _of_too_few(look: Look, found: Damage) -> t.Iterator[Reason]:
         yield Reason("revisions_differ", "an update is under way: nobody knows on which revision they start")
 
 
-def _stops_all(look: Look, found: Damage) -> bool:
+def _stops_all(look: StepState, found: Damage) -> bool:
     """The controller would make a claim again that is to make way; a restore wants all ordinals or none."""
-    in_the_way = any((c := look.claim(o)) and not _is_for(c, own) for o, own in found.released.items())
+    in_the_way = any((c := look.find_pvc(o)) and not _is_for(c, own) for o, own in found.released.items())
     some = 0 < look.sts.replicas < len(found.ordinals)
     shifted = some or look.sts.first_ordinal != found.ordinals.start
     return (in_the_way and look.sts.replicas > 0) or (shifted and not found.majority)
 
 
-def plan(look: Look, found: Damage) -> list[str]:
+def plan(look: StepState, found: Damage) -> list[str]:
     """What is done before any volume is replaced or copied."""
     lines = [
-        f"{look.name(ordinal)}  gets its volume {volume['metadata']['name']} back"
+        f"{look.get_pod_name(ordinal)}  gets its volume {volume['metadata']['name']} back"
         for ordinal, volume in found.released.items()
     ]
     if _stops_all(look, found):
@@ -239,22 +245,30 @@ def plan(look: Look, found: Damage) -> list[str]:
     if sleep.admit(look):
         lines.append("clients are let in again")
     for ordinal, why in found.lost.items():
-        lines.append(f"{look.name(ordinal)}  gets a new volume: {why}")
-    lines += [f"{look.name(o)}  starts on its own volume" for o in found.survivors if look.pod(o) is None]
+        lines.append(f"{look.get_pod_name(ordinal)}  gets a new volume: {why}")
+    lines += [
+        f"{look.get_pod_name(o)}  starts on its own volume"
+        for o in found.survivors
+        if look.find_pod(o) is None
+    ]
     enough = f"{len(found.survivors)} of {len(found.ordinals)} volumes are there"
     return [f"{enough}: nothing that was acknowledged from them is lost", *lines] if lines else []
 
 
-def decide(look: Look, found: Damage, named: t.Container[int]) -> Action:
+def decide(look: StepState, found: Damage, named: t.Container[int]) -> Action:
     """The next action. :param found: as the plan has told it."""
-    if not look.written:
+    if not look.completed_writes:
         if damage(look, found.ordinals, named).lost.keys() != found.lost.keys():
-            return Hold.of(Reason("changed_meanwhile", "other volumes are lost than the plan has told"))
+            return Hold.from_reasons(
+                Reason("changed_meanwhile", "other volumes are lost than the plan has told")
+            )
         if against := tuple(refusals(look, found)):
             return Hold(against)
 
     if _stops_all(look, found):
-        return steps.patch_set(look, "all members stop", {}, **sleep.ordinals_from(found.ordinals.start, 0))
+        return steps.build_statefulset_patch(
+            look, "all members stop", {}, **sleep.ordinals_from(found.ordinals.start, 0)
+        )
     for ordinal in found.released:
         if first := _bind(look, ordinal):
             return first
@@ -268,37 +282,37 @@ def decide(look: Look, found: Damage, named: t.Container[int]) -> Action:
     return _start(look, found) or sleep.admit(look) or Done("a majority has elected, and takes writes")
 
 
-def _claim(look: Look, ordinal: int, **meta: t.Any) -> Object:
-    templates = {each["metadata"]["name"]: each for each in look.live["spec"]["volumeClaimTemplates"]}
-    return pods.member_claim(
-        look.live, templates[look.sts.pvc_template], {"name": look.sts.pvc_name(ordinal), **meta}
+def _claim(look: StepState, ordinal: int, **meta: t.Any) -> Object:
+    templates = {each["metadata"]["name"]: each for each in look.statefulset["spec"]["volumeClaimTemplates"]}
+    return pod_specs.build_member_pvc(
+        look.statefulset, templates[look.sts.pvc_template], {"name": look.sts.pvc_name(ordinal), **meta}
     )
 
 
-def _keep(look: Look, ordinal: int) -> Patch | None:
-    volume = look.volume(ordinal)
+def _keep(look: StepState, ordinal: int) -> Patch | None:
+    volume = look.find_bound_volume(ordinal)
     if volume is None or volume_view(volume).reclaim == "Retain":
         return None
     return Patch(
-        f"{look.name(ordinal)}  its volume {volume['metadata']['name']} is kept",
+        f"{look.get_pod_name(ordinal)}  its volume {volume['metadata']['name']} is kept",
         volume,
         build_reclaim_policy_patch("Retain"),
     )
 
 
-def _bind(look: Look, ordinal: int) -> Action | None:
+def _bind(look: StepState, ordinal: int) -> Action | None:
     """The steps by which a member gets its own volume back; None once it has it."""
-    volume, there, claim = _proven_on(look, ordinal), look.claim(ordinal), look.sts.pvc_name(ordinal)
+    volume, there, claim = _proven_on(look, ordinal), look.find_pvc(ordinal), look.sts.pvc_name(ordinal)
     if volume is None:
-        return Hold.of(Reason("changed_meanwhile", f"the volume of {claim} is gone", ordinal))
+        return Hold.from_reasons(Reason("changed_meanwhile", f"the volume of {claim} is gone", ordinal))
 
     name = volume["metadata"]["name"]
     if there and not _is_for(there, volume):
-        stops = steps.remove(look, look.pod(ordinal), f"{look.name(ordinal)}  stops")
-        return _keep(look, ordinal) or stops or steps.remove_claim(look, ordinal)
+        stops = steps.plan_deletion(look, look.find_pod(ordinal), f"{look.get_pod_name(ordinal)}  stops")
+        return _keep(look, ordinal) or stops or steps.plan_pvc_deletion(look, ordinal)
     if there:
         waits = Reason("claim_pending", f"{claim} is not bound to {name} yet", ordinal)
-        return None if _phase(there) == "Bound" else steps.patiently(look, waits)
+        return None if _phase(there) == "Bound" else steps.wait_or_stop(look, waits)
 
     if volume_view(volume).claim_uid:
         return Patch(
@@ -309,9 +323,9 @@ def _bind(look: Look, ordinal: int) -> Action | None:
     return Create(f"{claim} is made for {name}", {**made, "spec": {**made["spec"], "volumeName": name}})
 
 
-def _set_aside(look: Look, ordinal: int) -> Action | None:
+def _set_aside(look: StepState, ordinal: int) -> Action | None:
     """The controller makes no pod for a claim that is being deleted, and our finalizer keeps it so."""
-    name, claim = look.name(ordinal), look.claim(ordinal)
+    name, claim = look.get_pod_name(ordinal), look.find_pvc(ordinal)
     held = f"{name}  is kept from starting"
     if claim is None:
         return Create(held, _claim(look, ordinal, finalizers=[names.REPLACING_FINALIZER]))
@@ -323,32 +337,36 @@ def _set_aside(look: Look, ordinal: int) -> Action | None:
         hold = {"metadata": {"finalizers": [*finalizers, names.REPLACING_FINALIZER]}}
         return Delete(held, claim) if names.REPLACING_FINALIZER in finalizers else Patch(held, claim, hold)
 
-    stops = steps.remove(look, look.pod(ordinal), f"{name}  stops")
-    return stops or (None if names.has_collection_finalizer(finalizers) else steps.remove(look, claim, held))
+    stops = steps.plan_deletion(look, look.find_pod(ordinal), f"{name}  stops")
+    return stops or (
+        None if names.has_collection_finalizer(finalizers) else steps.plan_deletion(look, claim, held)
+    )
 
 
-def _start(look: Look, found: Damage) -> Action | None:
+def _start(look: StepState, found: Damage) -> Action | None:
     every = found.ordinals
     for ordinal in found.survivors:
         if why := _by_claim(look, ordinal):
-            return Hold.of(
+            return Hold.from_reasons(
                 Reason("changed_meanwhile", f"member {ordinal} has lost its volume too: {why}", ordinal)
             )
 
-    if [m.ordinal for m in look.seen.members] != list(
+    if [m.ordinal for m in look.observation.members] != list(
         every
     ) or names.HIBERNATION_ANNOTATION in look.sts.annotations:
         size = sleep.ordinals_from(every.start, len(every))
-        return steps.patch_set(
+        return steps.build_statefulset_patch(
             look, f"the set has {len(every)} members again", {names.HIBERNATION_ANNOTATION: None}, **size
         )
-    if first := steps.start(look, found.survivors):
+    if first := steps.plan_next_pod_creation(look, found.survivors):
         return first
     if not found.lost:
-        return steps.unproven(look)
+        return steps.check_health_gate(look)
 
     # What is said of the whole is said of those that are lost, too.
-    own = [r for r in look.verdict.reasons if r.member in found.survivors]
+    own = [r for r in look.health.reasons if r.member in found.survivors]
     if own or not serves(look, found):
-        return steps.patiently(look, *own, Reason("no_leader", "the members that are left are yet to elect"))
+        return steps.wait_or_stop(
+            look, *own, Reason("no_leader", "the members that are left are yet to elect")
+        )
     return None

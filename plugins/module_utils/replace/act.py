@@ -35,8 +35,8 @@ from ..k8s.client import Kube, require_statefulset
 from ..k8s.volume_specs import build_reclaim_policy_patch
 from ..k8s.volumes import ClaimRef, make_claim_ref_matcher, patch_owned_pv
 from ..operation.model import Stability
-from ..operation.raft_membership import without_own
-from ..operation.reconcile import Operation, Pass
+from ..operation.raft_membership import ignore_operation_reasons
+from ..operation.reconcile import Iteration, Operation
 from ..server import calls, protocol
 from ..volumes.model import Volume, volume_view
 from . import decide, messages, pause, seed, steps
@@ -74,34 +74,34 @@ class Replacement(Operation[State]):
     kube: Kube
     observer: Observer
     copier: VolumeCopier
-    goal: Goal
+    options: Goal
     fill: str = seed.AUTO
     pace: WriteRate = field(default_factory=WriteRate)  # as it was measured for the plan
     held: int | None = None  # the source for which this run has made a hold
     reported: Reported = field(default_factory=Reported)
     refused: str = ""  # the words of a leader that has refused the last call, or of the silence after it
     copied: bool | None = None  # where nobody asked for a copy or against it; None: not yet decided
-    ends = (Done,)
-    pause = LOOK_SECONDS
+    final_action_types = (Done,)
+    poll_interval_seconds = LOOK_SECONDS
 
     @property
     def holder(self) -> Holder:
         """Who stops the source of a copy."""
-        return Holder(self.kube, self.observer, self.goal.ordinal, self.goal.step_timeout)
+        return Holder(self.kube, self.observer, self.options.ordinal, self.options.step_timeout)
 
-    def observe(self, before: Pass[State] | None) -> State:
+    def observe(self, before: Iteration[State] | None) -> State:
         """One look, judged and remembered."""
         if before is None:
-            return self.look(Memory(Stability(pace=self.pace)))
-        state = self.look(before.state.memory, before.wrote, self.refused)
+            return self.look(Memory(Stability(write_rate=self.pace)))
+        state = self.look(before.state.memory, before.did_write, self.refused)
         self.refused = ""
         return state
 
     def look(self, memory: Memory, wrote: bool = False, refused: str = "") -> State:
         """One look, judged and remembered."""
         seen = self.observer.observe()
-        verdict = without_own(cluster_verdict.evaluate_health(seen, self.goal.limits))
-        m = members.find_member(seen, self.goal.ordinal)
+        verdict = ignore_operation_reasons(cluster_verdict.evaluate_health(seen, self.options.limits))
+        m = members.find_member(seen, self.options.ordinal)
         note = names.read_replacement(seen.sts.annotations) if seen.sts else None
         look = State(
             seen,
@@ -122,16 +122,18 @@ class Replacement(Operation[State]):
             look = replace(look, placement=survey_shards(self.observer, seen, [m.id]))
 
         by_copy = self._by_copy(look)
-        goes_on = memory.roll.at is None and note is not None and note.by_copy and note.phase != PHASE_DONE
-        if (by_copy and not self.goal.by_copy) or goes_on:
+        goes_on = (
+            memory.roll.observed_at is None and note is not None and note.by_copy and note.phase != PHASE_DONE
+        )
+        if (by_copy and not self.options.by_copy) or goes_on:
             sizes = [bytes_to_copy(self.copier, source) for source in self._sources(look)]
-            self.goal = replace(self.goal, file_bytes=max(filter(None, sizes), default=None))
-        self.goal = replace(self.goal, by_copy=by_copy)
-        return replace(look, memory=decide.remember(memory, look, self.goal, wrote, refused))
+            self.options = replace(self.options, file_bytes=max(filter(None, sizes), default=None))
+        self.options = replace(self.options, by_copy=by_copy)
+        return replace(look, memory=decide.remember(memory, look, self.options, wrote, refused))
 
     def _by_copy(self, look: State) -> bool:
         """Whether a replacement that begins now begins with a copy."""
-        case = decide.case_of(look, self.goal)
+        case = decide.case_of(look, self.options)
         if case is None:
             return False
         chosen = seed.chosen(self.fill, case.membership, look.seen, look.verdict)
@@ -147,12 +149,12 @@ class Replacement(Operation[State]):
             return False
 
         against = {refused.reason for refused in self.copier.rehearse(look, m)}
-        return not against or (against == {"no_snapshot_class"} and self.goal.pause_seconds > 0)
+        return not against or (against == {"no_snapshot_class"} and self.options.pause_seconds > 0)
 
     def _sources(self, look: State) -> list[Member]:
         """Whose volume may be copied."""
-        others = [m for m in look.seen.members if m.ordinal != self.goal.ordinal and m.pvc]
-        return [m for m in others if self.goal.source in (None, m.ordinal)]
+        others = [m for m in look.seen.members if m.ordinal != self.options.ordinal and m.pvc]
+        return [m for m in others if self.options.source in (None, m.ordinal)]
 
     def _small(self, look: State, m: Member) -> bool:
         """Do the others say that they hold little?"""
@@ -172,16 +174,16 @@ class Replacement(Operation[State]):
 
     def decide(self, state: State) -> Action:
         """The next action."""
-        return decide.decide(state, self.goal)
+        return decide.decide(state, self.options)
 
-    def lines(self, state: State, action: Action) -> t.Iterable[str]:
+    def format_progress_lines(self, state: State, action: Action) -> t.Iterable[str]:
         """What is news of the member."""
-        self.reported, lines = progress_lines(self.reported, state, self.goal, action)
+        self.reported, lines = progress_lines(self.reported, state, self.options, action)
         return lines
 
-    def idle(self, done: Pass[State]) -> Pass[State]:
+    def wait_for_next_iteration(self, done: Iteration[State]) -> Iteration[State]:
         """Until a pod changes."""
-        if not done.wrote:
+        if not done.did_write:
             self.kube.wait_for_change(
                 "Pod", self.observer.namespace, done.state.seen.pods_resource_version, LOOK_SECONDS
             )
@@ -207,7 +209,7 @@ class Replacement(Operation[State]):
         """Check again just before a volume is given up: messages may have arrived since the plan was made."""
         m = self._member(state)
         loss = find_message_loss(self.observer, state.seen, m)
-        refusals = messages.check_loss(loss, m, state.seen, self.goal)
+        refusals = messages.check_loss(loss, m, state.seen, self.options)
         raise_first([Refused(reason.code, reason.message) for reason in refusals])
 
     def _seed(self, action: CopyVolume | HandOver | DiscardCopy, look: State) -> None:
@@ -234,15 +236,15 @@ class Replacement(Operation[State]):
         try:
             return self.copier.make(source, look, note)
         except Refused as failed:
-            why = pause.wanted(look, self.goal)
-            if failed.reason in UNWRITTEN and why and (way_out := pause.refused(look, self.goal, why)):
+            why = pause.wanted(look, self.options)
+            if failed.reason in UNWRITTEN and why and (way_out := pause.refused(look, self.options, why)):
                 failed.hint = way_out.message
             raise
 
     def _copy_stopped(self, action: CopyVolume, look: State, note: ReplacementRecord) -> Seed:
         """The source is still held when this is back."""
         source = action.source
-        by_files = self.goal.file_bytes is not None
+        by_files = self.options.file_bytes is not None
         self.copier.prepare(source, look, note)
         if by_files:
             FileCopier(self.copier).rehearse(source, self._member(look), look)
@@ -253,7 +255,7 @@ class Replacement(Operation[State]):
         hold = self.holder.begin(source, action.hold_seconds)
         pod = pause.pod_to_stop(source, replace(look, seen=self.observer.observe()))
         self.copier.waiter.check()
-        self.goal = replace(self.goal, pause_seconds=0)  # it was allowed once
+        self.options = replace(self.options, pause_seconds=0)  # it was allowed once
         self.holder.renew(source.ordinal, pod)
 
         copier = replace(self.copier, waiter=self.copier.waiter.with_check(self.holder.build_check(source)))
@@ -272,7 +274,7 @@ class Replacement(Operation[State]):
 
     def _member(self, look: State) -> Member:
         """The one that an action was decided on."""
-        return t.cast(Member, members.find_member(look.seen, self.goal.ordinal))
+        return t.cast(Member, members.find_member(look.seen, self.options.ordinal))
 
     def _note(self, before: ReplacementRecord, said: ReplacementRecord) -> None:
         """Write the note after something that has lasted: the set has another version after every change of
@@ -335,7 +337,7 @@ class Replacement(Operation[State]):
 
     def _request(self, action: Leave | Join, look: State) -> protocol.GrpcCall:
         profile = self.observer.profile
-        member = profile.member_id(self.goal.ordinal)
+        member = profile.member_id(self.options.ordinal)
         voters = {voter for group in look.verdict.groups for voter in group.voters}
         if isinstance(action, Leave):
             return protocol.build_leave_call(profile, member, voters)
@@ -349,13 +351,13 @@ class Replacement(Operation[State]):
 
         :raises Unreachable: it cannot be asked.
         """
-        case = decide.case_of(look, self.goal)
+        case = decide.case_of(look, self.options)
         if case is None or (case.note and case.note.source is not None):
             return []
         m = case.membership.member
         released = case.note is not None and case.note.phase == PHASE_RELEASED
 
-        begun = steps.begun(m, look, self.goal)
+        begun = steps.begun(m, look, self.options)
         trials: list[Action] = [WriteNote(begun)]
         claim = m.pvc
         volume = look.volume
@@ -376,12 +378,12 @@ class Replacement(Operation[State]):
 
     def _rehearse_copy(self, look: State, m: Member) -> t.Iterator[Refused | None]:
         sources = [source for source in self._sources(look) if source.pod]
-        if self.goal.file_bytes is None:
+        if self.options.file_bytes is None:
             yield from self.copier.rehearse(look, m)
         else:
             yield from (_tried(FileCopier(self.copier).rehearse, source, m, look) for source in sources)
 
-        if sources and pause.planned(look, self.goal):
+        if sources and pause.planned(look, self.options):
             yield _tried(self.holder.rehearse, sources[0])
 
 

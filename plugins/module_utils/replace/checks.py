@@ -63,7 +63,7 @@ def _against(look: State, goal: Goal, live: Object | None) -> list[Reason]:
     if note is None:
         found = list(decide.blockers(look, goal, case.membership))
     else:
-        against = raft_membership.blockers(
+        against = raft_membership.find_replacement_blockers(
             case.membership, look.seen, look.verdict, goal.limits, keeps_vote=note.by_copy
         )
         found = [r for r in against if not get_rule(r.code).is_transient]  # an election is waited for
@@ -92,7 +92,9 @@ def plan(look: State, goal: Goal) -> list[Object]:
     m = membership.member
     note = names.read_unfinished_replacement(case.sts.annotations) or begun(m, look, goal)
     name = f"{case.sts.name}-{goal.ordinal}"
-    voting = bool(membership.votes) or not membership.heads  # nobody denies it while nobody leads
+    voting = (
+        bool(membership.voter_in_groups) or not membership.leader_statuses
+    )  # nobody denies it while nobody leads
     copied = note.by_copy and voting
 
     steps: list[Object] = []
@@ -104,16 +106,18 @@ def plan(look: State, goal: Goal) -> list[Object]:
             steps += _pause(look, goal)
             why = seed.against_empty(membership, look.seen, look.verdict)
             steps.append({"step": "copy", "object": name, "why": why or "it was asked for"})
-        elif membership.votes:
-            steps.append({"step": "leave", "object": name, "groups": sorted(membership.votes)})
+        elif membership.voter_in_groups:
+            steps.append({"step": "leave", "object": name, "groups": sorted(membership.voter_in_groups)})
     if note.phase in (PHASE_HELD, PHASE_LEFT, PHASE_SEEDED):
         steps.append({"step": "release", "object": m.pvc.name if m.pvc else ""})
 
     if copied:
         steps.append({"step": "start", "object": name})
         return steps
-    joined = membership.votes if note.phase == PHASE_RELEASED else frozenset()
-    steps.append({"step": "join", "object": name, "groups": sorted(membership.heads.keys() - joined)})
+    joined = membership.voter_in_groups if note.phase == PHASE_RELEASED else frozenset()
+    steps.append(
+        {"step": "join", "object": name, "groups": sorted(membership.leader_statuses.keys() - joined)}
+    )
     return steps
 
 

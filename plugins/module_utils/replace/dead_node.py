@@ -159,13 +159,13 @@ def plan(look: State, goal: Goal, member: str) -> list[Object]:
 def decide(look: State, goal: Goal) -> Taint | Evict | Done | Wait | Hold:
     """The next action."""
     if reason := _against(look, goal):
-        return Hold.of(reason)
+        return Hold.from_reasons(reason)
 
     node = look.around.nodes.get(goal.node)
     if node and not is_out_of_service(node):
         if look.watched < SILENCE:
             return Wait((Reason("node_not_ready", f"node {goal.node} is watched for a sign of life"),))
-        return model.barred(look.roll.gain, goal.step_timeout + SILENCE) or Taint(node)
+        return model.check_for_stall(look.roll.stall, goal.step_timeout + SILENCE) or Taint(node)
 
     m = t.cast(Member, members.find_member(look.seen, goal.ordinal))
     if m.pod and m.pod.node == goal.node:
@@ -179,37 +179,39 @@ def decide(look: State, goal: Goal) -> Taint | Evict | Done | Wait | Hold:
 
 def _going(pod: Pod, look: State, goal: Goal) -> Evict | Wait | Hold:
     if not pod.terminating:
-        return model.barred(look.roll.gain, goal.step_timeout) or Evict(pod)
+        return model.check_for_stall(look.roll.stall, goal.step_timeout) or Evict(pod)
     going = Reason("pod_terminating", f"Kubernetes is yet to remove {pod.name}", goal.ordinal)
-    return model.patiently(look.roll.gain, goal.step_timeout, (going,))
+    return model.wait_or_time_out(look.roll.stall, goal.step_timeout, (going,))
 
 
 def _stranded(m: Member, look: State, goal: Goal) -> Done | Wait | Hold:
     """No node reaches its volume; a pod is in no trouble while an autoscaler says that it brings one."""
-    if look.roll.gain.waited >= SILENCE and (m.pod is None or m.pod.problem_code):
+    if look.roll.stall.stalled_seconds >= SILENCE and (m.pod is None or m.pod.problem_code):
         return Done(moved=False)
     text = f"a node may yet be added that reaches the volume of member {m.ordinal}"
-    return model.patiently(
-        look.roll.gain, goal.step_timeout + SILENCE, (Reason("pod_unschedulable", text, m.ordinal),)
+    return model.wait_or_time_out(
+        look.roll.stall, goal.step_timeout + SILENCE, (Reason("pod_unschedulable", text, m.ordinal),)
     )
 
 
 def _coming(m: Member, look: State, goal: Goal) -> Done | Wait | Hold:
     """It starts elsewhere; after a long absence it may lack records for good."""
     own = [reason for reason in look.verdict.reasons if reason.member == goal.ordinal]
-    if m.ordinal not in look.roll.behind and content.has_all_records(m, look.seen) is False:
+    if m.ordinal not in look.roll.lagging_ordinals and content.has_all_records(m, look.seen) is False:
         return Done(moved=False)
-    if goal.ordinal not in look.roll.steady:
+    if goal.ordinal not in look.roll.healthy_seconds_by_ordinal:
         behind = Reason("not_caught_up", f"member {goal.ordinal} is not yet caught up", goal.ordinal)
-        return model.patiently(look.roll.gain, goal.step_timeout, (*own, *look.verdict.reasons, behind))
+        return model.wait_or_time_out(
+            look.roll.stall, goal.step_timeout, (*own, *look.verdict.reasons, behind)
+        )
 
-    proven = look.roll.steady[goal.ordinal]
+    proven = look.roll.healthy_seconds_by_ordinal[goal.ordinal]
     if proven < goal.stable_seconds:
-        return model.steadily(look.roll.gain, goal.step_timeout, proven, goal.stable_seconds)
+        return model.wait_for_stable_window(look.roll.stall, goal.step_timeout, proven, goal.stable_seconds)
     return Done(moved=True)
 
 
-def facts(look: State, goal: Goal) -> t.Iterator[model.Fact]:
+def facts(look: State, goal: Goal) -> t.Iterator[model.ProgressFact]:
     """How far it is."""
     yield "node", is_out_of_service(look.around.nodes.get(goal.node))
     yield from (

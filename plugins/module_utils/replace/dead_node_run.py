@@ -19,7 +19,7 @@ from ..nodes.observe import surroundings
 from ..operation import model
 from ..operation.model import Stability, Wait
 from ..operation.receipt import Receipt
-from ..operation.reconcile import Ended, Operation, Pass
+from ..operation.reconcile import Iteration, LoopResult, Operation
 from ..operation.run_context import RunContext
 from ..operation.runner import Ending, Plan, Procedure, run_procedure
 from . import dead_node
@@ -32,42 +32,48 @@ TAINT = {"key": OUT_OF_SERVICE_TAINT, "value": "nodeshutdown", "effect": "NoExec
 class Departure(Operation[State]):
     """Of one member from a node that is off."""
 
-    ends = (Done,)
-    pause = 1.0
-    goal: Goal
+    final_action_types = (Done,)
+    poll_interval_seconds = 1.0
+    options: Goal
 
     def __init__(self, job: ModuleContext, goal: Goal) -> None:
         self.job = job
-        self.goal = goal
+        self.options = goal
         self._observer = job.new_observer()
         self._waits_for = ""
 
-    def observe(self, before: Pass[State] | None) -> State:
+    def observe(self, before: Iteration[State] | None) -> State:
         """The members, and after them the nodes: the taint stands on their newest word."""
         job = self.job
         live = require_statefulset(job.kube, job.namespace, job.name)
         seen = self._observer.observe()
         look = State(
             seen,
-            evaluate_health(seen, self.goal.limits),
+            evaluate_health(seen, self.options.limits),
             surroundings(job.kube, live, seen),
             live["spec"]["template"],
         )
 
         earlier = before.state.roll if before else Stability()
-        tracked = model.track(earlier, seen, look.verdict)
-        roll = model.gained(earlier, tracked, dead_node.facts(look, self.goal), bool(before and before.wrote))
-        watched = model.watched(before.state.watched, seen.timestamp - before.state.at) if before else 0.0
+        tracked = model.update_stability(earlier, seen, look.verdict)
+        roll = model.record_progress(
+            earlier, tracked, dead_node.facts(look, self.options), bool(before and before.did_write)
+        )
+        watched = (
+            model.extend_observed_duration(before.state.watched, seen.timestamp - before.state.at)
+            if before
+            else 0.0
+        )
         return replace(look, roll=roll, watched=watched)
 
     def decide(self, state: State) -> t.Any:
         """See ``dead``."""
-        return dead_node.decide(state, self.goal)
+        return dead_node.decide(state, self.options)
 
-    def lines(self, state: State, action: t.Any) -> t.Iterator[str]:
+    def format_progress_lines(self, state: State, action: t.Any) -> t.Iterator[str]:
         """The taint, and each new thing that is waited for."""
         if isinstance(action, Taint):
-            yield f"node {self.goal.node} is taken out of service"
+            yield f"node {self.options.node} is taken out of service"
         if isinstance(action, Wait) and action.reasons[0].code != self._waits_for:
             self._waits_for = action.reasons[0].code
             yield f"waits: {self._waits_for}: {action.reasons[0].message}"
@@ -87,11 +93,11 @@ class Departure(Operation[State]):
             "metadata": {} if dry_run else {"resourceVersion": node["metadata"]["resourceVersion"]},
             "spec": {"taints": [*(node["spec"].get("taints") or ()), TAINT]},
         }
-        self.job.kube.merge_patch("Node", "", self.goal.node, patch, dry_run)
+        self.job.kube.merge_patch("Node", "", self.options.node, patch, dry_run)
 
-    def idle(self, done: Pass[State]) -> Pass[State]:
+    def wait_for_next_iteration(self, done: Iteration[State]) -> Iteration[State]:
         """Nobody says when a node stays silent."""
-        time.sleep(0 if done.wrote else self.pause)
+        time.sleep(0 if done.did_write else self.poll_interval_seconds)
         return done
 
 
@@ -125,7 +131,7 @@ class _LeaveNode(Procedure[State]):
         self.needs_volume = False
         self._departure = departure
         self._check_messages = check_messages
-        goal = departure.goal
+        goal = departure.options
         self._node = goal.node
         self._member = f"{departure.job.name}-{goal.ordinal}"
         command = f"kubectl taint node {goal.node} {OUT_OF_SERVICE_TAINT}-"
@@ -135,7 +141,7 @@ class _LeaveNode(Procedure[State]):
 
     def plan(self) -> Plan:
         """Check that the node is really off, and dry-run its taint."""
-        departure, goal = self._departure, self._departure.goal
+        departure, goal = self._departure, self._departure.options
         state = departure.observe(None)
         if reason := dead_node.refusal(state, goal):
             raise Refused(reason.code, reason.message)
@@ -155,12 +161,12 @@ class _LeaveNode(Procedure[State]):
         """Return the operation."""
         return self._departure
 
-    def update_result(self, ended: Ended[State]) -> None:
+    def update_result(self, ended: LoopResult[State]) -> None:
         """Remind the user of the taint."""
-        if ended.writes:
+        if ended.write_count:
             self.run.log(self._reminder)
 
-    def describe_end(self, ended: Ended[State]) -> Ending:
+    def describe_end(self, ended: LoopResult[State]) -> Ending:
         """Name the member and the node."""
         return Ending(
             "done", f"{self._member} has left node {self._node}, and serves", event_reason=RECEIPT_NAME
@@ -170,6 +176,6 @@ class _LeaveNode(Procedure[State]):
         """Return a receipt with its own name, because a replacement of the volume may follow."""
         return replace(super().build_receipt(ending, started_at, ended_at), operation=RECEIPT_NAME)
 
-    def follow_up(self, ended: Ended[State]) -> None:
+    def follow_up(self, ended: LoopResult[State]) -> None:
         """Remember whether the member could take its volume along."""
         self.needs_volume = not ended.action.moved

@@ -56,10 +56,10 @@ def wait_for_handover(state: State, goal: Goal, m: Member) -> Wait | Hold | None
         return None
 
     # The wait ends before the step timeout, so that a confirmed run has time left for its next write.
-    if state.gain.waited < min(HANDOVER_SECONDS, 0.9 * goal.step_timeout):
+    if state.gain.stalled_seconds < min(HANDOVER_SECONDS, 0.9 * goal.step_timeout):
         return Wait((Reason("messages_at_risk", text, m.ordinal),))
     if goal.discard_messages:
         return None
     pod = shard_loss.format_pods(state.seen.sts.name if state.seen.sts else "", [m.ordinal])
     advice = f"Run again to wait longer. To let the followers truncate, set pc_discard_messages={pod}"
-    return Hold.of(Reason("messages_at_risk", f"{text}. {advice}", m.ordinal))
+    return Hold.from_reasons(Reason("messages_at_risk", f"{text}. {advice}", m.ordinal))

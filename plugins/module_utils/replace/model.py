@@ -68,12 +68,12 @@ class State:
     @property
     def at(self) -> float | None:
         """Unix time of the observation."""
-        return self.memory.roll.at
+        return self.memory.roll.observed_at
 
     @property
-    def gain(self) -> model.Gain:
+    def gain(self) -> model.StallTracker:
         """How long nothing was gained."""
-        return self.memory.roll.gain
+        return self.memory.roll.stall
 
 
 @dataclass(frozen=True)

@@ -16,8 +16,8 @@ from ..cluster import content, members
 from ..cluster.members import find_restart_obstacle
 from ..cluster.model import Member, Pod, Reason
 from ..errors import Refused
-from ..operation import away
-from ..operation.away import AGE_SECONDS
+from ..operation import downtime_estimates
+from ..operation.downtime_estimates import SEED_AGE_SECONDS
 from .model import Goal, State
 
 MEMBERS = 3  # of more, two are not enough to stop writes
@@ -47,7 +47,7 @@ def forecast(look: State, goal: Goal) -> Pause:
 def _restart_ms(look: State, goal: Goal) -> int:
     """By the others' pods: that of the member itself goes on the way, and must not change what was told."""
     pods = [m.pod for m in look.seen.members if m.ordinal != goal.ordinal]
-    return away.restart(goal.away_ms, pods)
+    return downtime_estimates.estimate_restart_downtime_ms(goal.away_ms, pods)
 
 
 def needed(look: State, goal: Goal) -> Reason | None:
@@ -56,7 +56,7 @@ def needed(look: State, goal: Goal) -> Reason | None:
         size = math.ceil(goal.file_bytes / (1 << 20))
         text = f"the storage has no VolumeSnapshotClass, so up to {size} MiB are copied file by file"
         return Reason("no_snapshot_class", text, goal.ordinal)
-    return _too_fast(look, goal, AGE_SECONDS)
+    return _too_fast(look, goal, SEED_AGE_SECONDS)
 
 
 def blockers(look: State, goal: Goal) -> t.Iterator[Reason]:
@@ -80,7 +80,9 @@ def planned(look: State, goal: Goal) -> Reason | None:
 
 def _too_fast(look: State, goal: Goal, seconds: float) -> Reason | None:
     absence = seconds + goal.cut_off_seconds
-    return content.check_write_rate(look.memory.roll.pace, look.seen.snapshot_behavior, goal.ordinal, absence)
+    return content.check_write_rate(
+        look.memory.roll.write_rate, look.seen.snapshot_behavior, goal.ordinal, absence
+    )
 
 
 def refused(look: State, goal: Goal, why: Reason) -> Reason | None:
@@ -102,7 +104,9 @@ def refused(look: State, goal: Goal, why: Reason) -> Reason | None:
 def _against(look: State, goal: Goal) -> str:
     if len(look.seen.members) != MEMBERS:
         return f"that is done where there are {MEMBERS}"
-    if _too_fast(look, goal, away.limits(_restart_ms(look, goal)).open):
+    if _too_fast(
+        look, goal, downtime_estimates.compute_downtime_limits(_restart_ms(look, goal)).writable_seconds
+    ):
         return "whoever is back later than the other would miss more than the log keeps"
 
     others = [m for m in look.seen.members if m.ordinal != goal.ordinal]

@@ -11,9 +11,9 @@ from dataclasses import dataclass
 
 from ..cluster import names
 from ..cluster.names import PHASE_DONE, PHASE_LEFT, PHASE_RELEASED, PHASE_SEEDED
-from ..operation import progress
+from ..operation import member_progress
 from ..operation.model import Hold, Wait
-from ..operation.raft_membership import Membership
+from ..operation.raft_membership import RaftMembership
 from ..reasons import get_rule
 from . import decide
 from .model import (
@@ -73,12 +73,14 @@ def progress_lines(told: Reported, look: State, goal: Goal, action: Action) -> t
     phase = ""
     if case.note and case.note.phase == PHASE_RELEASED and not step:
         m = case.membership.member
-        phase, detail = progress.state_of(m, case.sts, look.verdict, look.memory.roll, look.seen)
+        phase, detail = member_progress.describe_member_state(
+            m, case.sts, look.verdict, look.memory.roll, look.seen
+        )
         line = detail if phase != told.phase else ""
 
     lines = []
     if line and line != told.line:
-        passed = progress.elapsed(look.seen.timestamp - since if since is not None else 0)
+        passed = member_progress.format_elapsed_time(look.seen.timestamp - since if since is not None else 0)
         lines.append(f"{case.sts.name}-{goal.ordinal}  {line}, {passed}")
 
     whole = _whole(action, bool(phase))
@@ -170,10 +172,10 @@ def groups(look: State, goal: Goal) -> list[dict[str, t.Any]]:
     ]
 
 
-def _part(group: str, membership: Membership) -> str:
+def _part(group: str, membership: RaftMembership) -> str:
     """What the member is in a group; unknown where nobody leads it."""
-    if group in membership.votes:
+    if group in membership.voter_in_groups:
         return "voter"
-    if group in membership.known:
+    if group in membership.known_to_groups:
         return "learner"
-    return "none" if group in membership.heads else "unknown"
+    return "none" if group in membership.leader_statuses else "unknown"

@@ -20,10 +20,10 @@ from ..copies.seed_options import copier_of, parse_discard_messages
 from ..deploy import destroy
 from ..errors import Refused, raise_first, report_changed_on_error
 from ..operation import raft_membership
-from ..operation.reconcile import Ended
+from ..operation.reconcile import LoopResult
 from ..operation.run_context import RunContext
 from ..operation.runner import Ending, Plan, Procedure, run_procedure
-from ..operation.stepper import times_of
+from ..operation.stepwise import read_step_options
 from ..volumes import data_note_act
 from . import checks, dead_node, dead_node_run, decide, messages, seed
 from .act import Replacement, find_message_loss
@@ -33,7 +33,7 @@ from .progress import groups
 
 def goal_of(job: ModuleContext, ordinal: int, discard: bool, source: int | None = None) -> Goal:
     """The goal that the options of ``SEED_SPEC`` mean for a member."""
-    times, profile = times_of(job), job.profile
+    times, profile = read_step_options(job), job.profile
     return Goal(
         ordinal,
         discard,
@@ -42,7 +42,7 @@ def goal_of(job: ModuleContext, ordinal: int, discard: bool, source: int | None 
         stuck_timeout=times.stuck_timeout,
         taken_in=bool(profile.add_learner_path),
         namespace=job.namespace,
-        limits=times.limits,
+        limits=times.health_limits,
         pause_seconds=job.params["pause_writes"],
         away_ms=profile.restart_downtime_ms,
         syncs=not profile.disk_flush_delay_seconds,
@@ -83,7 +83,7 @@ class _Replace(Procedure[State]):
     @property
     def _goal(self) -> Goal:
         """The first observation completes the goal, so read this only after ``_first``."""
-        return self._replacement.goal
+        return self._replacement.options
 
     def plan(self) -> Plan:
         """List the steps that are left, and the messages that they would lose."""
@@ -122,14 +122,14 @@ class _Replace(Procedure[State]):
 
     def clean_up(self) -> None:
         """Let a source member that was stopped for the copy start again."""
-        if not self.run.lost:
+        if not self.run.lease_lost_to:
             self._replacement.end_pause()
 
-    def update_result(self, ended: Ended[State]) -> None:
+    def update_result(self, ended: LoopResult[State]) -> None:
         """Report the member's raft groups and the volumes that were retained."""
         self.result |= _facts(ended.state, self._goal, self._earlier_volumes)
 
-    def describe_end(self, ended: Ended[State]) -> Ending:
+    def describe_end(self, ended: LoopResult[State]) -> Ending:
         """Name the member and the retained volumes."""
         return Ending("undone" if ended.action.undone else "done", self._format_summary())
 
@@ -137,11 +137,11 @@ class _Replace(Procedure[State]):
         retained = "".join(f"; volume {each['volume']} is kept" for each in self.result["kept"])
         return f"{self._member} serves{retained}"
 
-    def follow_up(self, ended: Ended[State]) -> None:
+    def follow_up(self, ended: LoopResult[State]) -> None:
         """Annotate the new PVC, and fail if another member is still missing records."""
-        if ended.writes:
+        if ended.write_count:
             self.add_concerns(data_note_act.note_new(self._job.new_observer()))
-        for other in raft_membership.others_incomplete(self._goal.ordinal, ended.state.seen):
+        for other in raft_membership.find_other_members_missing_records(self._goal.ordinal, ended.state.seen):
             hint = f"run ``replace_member`` for that one now: ``pc_ordinal={other.member}``"
             raise Refused(other.code, f"{self._format_summary()}; but {other.message}", hint)
 
@@ -149,12 +149,12 @@ class _Replace(Procedure[State]):
 def _measured(replacement: Replacement) -> State:
     """The look that a plan stands on: how a copy is made hangs on how fast is written."""
     look = replacement.look(Memory())
-    goal = replacement.goal
+    goal = replacement.options
     urgent = decide.note_of(look).source is not None
     if goal.by_copy and seed.unmeasured(look) and not urgent and not checks.finished(look, goal):
         time.sleep(MIN_RATE_SAMPLE_SECONDS)
         look = replacement.look(look.memory)
-        replacement.pace = look.memory.roll.pace
+        replacement.pace = look.memory.roll.write_rate
     return look
 
 

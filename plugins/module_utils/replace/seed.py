@@ -19,9 +19,9 @@ from ..cluster.model import Health, Member, Observation, Pvc, Reason
 from ..cluster.names import PHASE_HELD, PHASE_RELEASED, ReplacementRecord
 from ..copies.commit_index import incomplete_members, voter
 from ..operation import raft_membership
-from ..operation.away import SEEDS
+from ..operation.downtime_estimates import MAX_SEEDS_PER_RUN
 from ..operation.model import Hold, Wait
-from ..operation.raft_membership import Membership
+from ..operation.raft_membership import RaftMembership
 from ..server.profiles import SNAPSHOT_EMPTY, SNAPSHOT_KEEPS_DELETED
 from . import pause
 from .model import Action, CopyVolume, DiscardCopy, Goal, HandOver, RemoveFinalizer, State, WriteNote
@@ -32,7 +32,7 @@ LARGE = 2 << 20  # bytes of records; a snapshot of 5 MB was seen that is never d
 AUTO, SEED, JOIN = FILLS = "auto", "seed", "join"
 
 
-def chosen(fill: str, membership: Membership, seen: Observation, verdict: Health) -> bool | None:
+def chosen(fill: str, membership: RaftMembership, seen: Observation, verdict: Health) -> bool | None:
     """Is a member that is replaced from now on given a seed? None: if it is worth one that can be made.
 
     :param fill: one of ``FILLS``; ``auto`` seeds where something speaks against an empty volume.
@@ -51,17 +51,18 @@ def by_size(m: Member, seen: Observation, verdict: Health) -> bool:
     """Does it hang on how much there is whether one is made? Where snapshots end, if they are small, a member
     is back sooner that joins anew: one that keeps its vote may be cut off for minutes.
     """
-    return seen.snapshot_behavior.completeness == SNAPSHOT_KEEPS_DELETED and not raft_membership.held_up(
-        m, verdict
+    return (
+        seen.snapshot_behavior.completeness == SNAPSHOT_KEEPS_DELETED
+        and not raft_membership.is_waiting_for_snapshot(m, verdict)
     )
 
 
-def against_empty(membership: Membership, seen: Observation, verdict: Health) -> str:
+def against_empty(membership: RaftMembership, seen: Observation, verdict: Health) -> str:
     """Why the others might not fill an empty volume, in words; nothing where they do."""
     fault = (
         FAULTS.get(seen.snapshot_behavior.completeness, "") if content.has_purged_log(seen.members) else ""
     )
-    if not fault and any(raft_membership.join_blockers(membership, verdict)):
+    if not fault and any(raft_membership.find_join_blockers(membership, verdict)):
         return "it could neither leave nor join while different members lead the groups"
     return fault
 
@@ -83,7 +84,7 @@ def unmeasured(look: State) -> Wait | None:
     """What is waited for before anybody says how a copy is made."""
     if (
         content.has_incomplete_snapshots(look.seen.snapshot_behavior)
-        and not look.memory.roll.pace.entries_per_second
+        and not look.memory.roll.write_rate.entries_per_second
     ):
         return Wait((Reason("not_stable", "how fast is written is being measured"),))
     return None
@@ -136,8 +137,8 @@ def copy(look: State, goal: Goal, claim: Pvc | None, note: ReplacementRecord) ->
         return _stopped(look, goal, source)
 
     made = note.seeds - (look.memory.seeds or 0)
-    if made >= SEEDS or goal.file_bytes is not None:
-        return Hold.of(refused)
+    if made >= MAX_SEEDS_PER_RUN or goal.file_bytes is not None:
+        return Hold.from_reasons(refused)
     return CopyVolume(source)  # it has stopped already, and writers may be slower by then
 
 
@@ -182,7 +183,7 @@ def hand_over(look: State, goal: Goal, m: Member, note: ReplacementRecord) -> Ac
     if volume is None:
         return WriteNote(without)
     if note.source is None and content.would_miss_log_window(
-        look.seen, look.verdict, look.memory.roll.pace, note.marks
+        look.seen, look.verdict, look.memory.roll.write_rate, note.marks
     ):
         return DiscardCopy(note.seed, claim.name, without)
 

@@ -49,7 +49,7 @@ def note_patch(sts: StatefulSetView, note: ReplacementRecord | None, members: t.
 
 def anew(m: Member, look: State, goal: Goal, note: ReplacementRecord, why: str) -> Action:
     """Begin with the claim that it has now, unless that was tried: each time costs a volume."""
-    if note.rounds < model.ROUNDS:
+    if note.rounds < model.MAX_PLAN_ATTEMPTS:
         again = begun(m, look, goal, note)
         unused = isinstance(look.seed, Volume) and not look.seed.claim_uid
         if not unused:
@@ -60,13 +60,13 @@ def anew(m: Member, look: State, goal: Goal, note: ReplacementRecord, why: str) 
     text = f"member {m.ordinal} {why}, and the replacement has begun {note.rounds} times already"
     if note.volumes:
         text += f"; set aside: {', '.join(note.volumes)}"
-    return Hold.of(Reason("begun_anew", text, m.ordinal))
+    return Hold.from_reasons(Reason("begun_anew", text, m.ordinal))
 
 
 def set_aside(claim: Pvc, look: State) -> Action | None:
     """Its volume stays, and no pod can start on the claim; None where that is so as far as it can be."""
     if isinstance(look.volume, Reason):
-        return Hold.of(look.volume)
+        return Hold.from_reasons(look.volume)
     if look.volume is not None and look.volume.reclaim != "Retain":
         return Keep(claim.volume, look.volume)
     if claim.terminating:  # a claim that somebody else has deleted takes no finalizer any more
@@ -83,6 +83,6 @@ def stop(pod: Pod, look: State, goal: Goal) -> Action:
 def patiently(look: State, goal: Goal, *reasons: Reason) -> Action:
     """Wait, but less long for what only another operation or somebody's decision puts right."""
     lasting_first = sorted(reasons, key=lambda r: not get_rule(r.code).needs_intervention)
-    if look.gain.waited >= goal.stuck_timeout and get_rule(lasting_first[0].code).needs_intervention:
+    if look.gain.stalled_seconds >= goal.stuck_timeout and get_rule(lasting_first[0].code).needs_intervention:
         return Hold(tuple(lasting_first))
-    return model.patiently(look.gain, goal.step_timeout, reasons)
+    return model.wait_or_time_out(look.gain, goal.step_timeout, reasons)

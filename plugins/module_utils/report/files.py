@@ -10,8 +10,8 @@ import typing as t
 from .. import local_files
 from ..errors import BadInput, Refused
 from ..k8s.client import Kube
-from ..operation import records
-from ..operation.receipt import named
+from ..operation import receipts_and_events
+from ..operation.receipt import format_receipt_filename
 from ..untrusted import parse_json
 from .facts import Operation, operation
 from .page import Content, page
@@ -31,7 +31,7 @@ def stored(kube: Kube, namespace: str, name: str, wanted: t.Sequence[str]) -> li
     """
     known = [
         (found, _names(said))
-        for said in records.stored(kube, namespace, name)
+        for said in receipts_and_events.list_stored_receipts(kube, namespace, name)
         if (found := operation(said)) is not None
     ]
 
@@ -47,7 +47,7 @@ def stored(kube: Kube, namespace: str, name: str, wanted: t.Sequence[str]) -> li
 
 def _names(said: t.Mapping[str, t.Any]) -> set[str]:
     operation = str(said.get("operation"))
-    key = named(str(said.get("started")), operation)
+    key = format_receipt_filename(str(said.get("started")), operation)
     return {operation, key, key.removesuffix(".json")}
 
 

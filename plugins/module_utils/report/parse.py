@@ -10,7 +10,7 @@ from datetime import datetime
 
 from ..aliases import ReadOnlyDict
 from ..compat import UTC
-from ..operation.receipt import PHASES
+from ..operation.receipt import STEP_PHASES
 from ..redact import sanitize_line
 
 MOST = 60  # of anything
@@ -108,7 +108,7 @@ class Change(t.NamedTuple):
 def reached(step: ReadOnlyDict) -> dict[str, float]:
     """Seconds into the step at which phases ended; an older receipt says how long each took."""
     told = numbers(step.get("reached"))
-    found = {phase: told[phase] for phase in PHASES if phase in told and told[phase] >= 0}
+    found = {phase: told[phase] for phase in STEP_PHASES if phase in told and told[phase] >= 0}
     return found or _added_up(step)
 
 
@@ -118,7 +118,7 @@ def _added_up(step: ReadOnlyDict) -> dict[str, float]:
 
     found: dict[str, float] = {}
     passed = 0.0
-    for phase in PHASES:
+    for phase in STEP_PHASES:
         if phase in took:
             passed += max(0.0, took[phase])
             found[phase] = passed

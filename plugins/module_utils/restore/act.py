@@ -22,8 +22,8 @@ from ..k8s.volumes import patch_owned_pv
 from ..nodes import spread
 from ..nodes.observe import listed_nodes
 from ..operation import client_access
-from ..operation.model import Gain
-from ..operation.reconcile import Operation, Pass
+from ..operation.model import StallTracker
+from ..operation.reconcile import Iteration, Operation
 from ..reasons import get_rule
 from ..volumes import claims
 from . import belongings, clients, model, objects, plan
@@ -239,14 +239,16 @@ class Executor:
             own = journal.like["labels"]
             self.kube.create(clients.own_policy(journal, own, self.servers))
         else:
-            self._patch_policy(journal, live, client_access.narrowed(live, journal.backup, self.servers))
+            self._patch_policy(
+                journal, live, client_access.build_block_clients_patch(live, journal.backup, self.servers)
+            )
 
     def _widen(self, look: State, _action: model.AdmitClients) -> None:
         journal = _journal(look)
         policies = self.eye.seen.policies
         live = policies.get(journal.name)
-        if live is not None and client_access.is_narrow(live):
-            self._patch_policy(journal, live, client_access.widened(live, journal.policy))
+        if live is not None and client_access.is_blocking_clients(live):
+            self._patch_policy(journal, live, client_access.build_unblock_clients_patch(live, journal.policy))
 
         own = policies.get(names.restore_config_map_name(self.wanted.name))
         if own is not None:
@@ -289,24 +291,24 @@ class Restoration(Operation[State]):
 
     eye: RestoreObserver
     executor: Executor
-    goal: Goal
+    options: Goal
     undo: bool  # what cannot be gone on with is undone
     said: str = ""  # what was last said of it
-    ends = (Done,)
-    pause = LOOK_SECONDS
+    final_action_types = (Done,)
+    poll_interval_seconds = LOOK_SECONDS
 
-    def observe(self, before: Pass[State] | None) -> State:
+    def observe(self, before: Iteration[State] | None) -> State:
         """One look."""
         memory = Memory()
         if before is not None:
-            memory = remember(before.state.memory, before.state, before.action, before.wrote)
+            memory = remember(before.state.memory, before.state, before.action, before.did_write)
         return self.eye.look(memory)
 
     def decide(self, state: State) -> Action:
         """The next action."""
-        return decide(state, self.goal)
+        return decide(state, self.options)
 
-    def lines(self, state: State, action: Action) -> t.Iterable[str]:
+    def format_progress_lines(self, state: State, action: Action) -> t.Iterable[str]:
         """What is news about it."""
         line, self.said = plan.news(self.said, state, action)
         return [line] if line else []
@@ -315,23 +317,25 @@ class Restoration(Operation[State]):
         """One action; many writes where it fills copies."""
         return self.executor.act(action, state)
 
-    def idle(self, done: Pass[State]) -> Pass[State]:
+    def wait_for_next_iteration(self, done: Iteration[State]) -> Iteration[State]:
         """A restore waits for volumes, pods and the server."""
-        if not done.wrote:
+        if not done.did_write:
             time.sleep(LOOK_SECONDS)
         return done
 
-    def turn_back(self, state: State, failure: PcError) -> State | None:
+    def start_rollback(self, state: State, failure: PcError) -> State | None:
         """It is undone from here on, where that was asked for. Damage in the backup always is: nobody has
         been stopped for it yet.
         """
         journal = state.journal
-        if journal is None or journal.opened or journal.back or self.goal.back:
+        if journal is None or journal.opened or journal.back or self.options.back:
             return None
 
         if get_rule(failure.reason).control_lost:
             return None
         if not (self.undo or (failure.reason in ("data_damaged", "quorum_lives") and not journal.stopped)):
             return None
-        self.goal = replace(self.goal, back=True)
-        return replace(state, memory=replace(state.memory, gain=Gain()))  # the way back has its own time
+        self.options = replace(self.options, back=True)
+        return replace(
+            state, memory=replace(state.memory, gain=StallTracker())
+        )  # the way back has its own time

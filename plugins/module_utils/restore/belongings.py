@@ -18,7 +18,7 @@ from ..deploy.settings import Cluster
 from ..errors import Refused
 from ..k8s.pod_references import find_config_references
 from ..nodes import spread
-from ..operation.client_access import narrowed
+from ..operation.client_access import build_block_clients_patch
 from .journal import Journal
 
 # In which they are made.
@@ -181,7 +181,7 @@ def again(wanted: Object, journal: Journal, servers: t.Sequence[str] = ()) -> Ob
         template = found["spec"]["template"]
         template["spec"] = spread.elsewhere(template["spec"])
     if found["kind"] == "NetworkPolicy":
-        patch = narrowed(found, journal.backup, servers)
+        patch = build_block_clients_patch(found, journal.backup, servers)
         found["spec"] |= patch["spec"]
         meta = found["metadata"]
         meta["annotations"] = {**meta.get("annotations", {}), **patch["metadata"]["annotations"]}

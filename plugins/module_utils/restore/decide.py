@@ -53,7 +53,7 @@ def decide(look: State, goal: Goal) -> Action:
     action = _next(look, goal)
     if isinstance(action, (Done, Hold, Wait)):
         return action
-    return model.barred(look.memory.gain, goal.step_timeout + goal.stable_seconds) or action
+    return model.check_for_stall(look.memory.gain, goal.step_timeout + goal.stable_seconds) or action
 
 
 def _next(look: State, goal: Goal) -> Action:
@@ -66,7 +66,7 @@ def _next(look: State, goal: Goal) -> Action:
         return _ended(look, journal)
     foreign = not_ours(look, goal.back or journal.back)
     if foreign is not None:
-        return Hold.of(foreign)
+        return Hold.from_reasons(foreign)
     if journal.back:
         return decide_rollback(look, journal, goal)
     if goal.back:
@@ -109,7 +109,7 @@ def _copied(look: State, journal: Journal, _goal: Goal) -> Action | None:
         found = look.volumes.get(volume)
         if found is None or found.terminating:
             text = f"volume {volume}, which has the copy for {journal.claim(ordinal)}, is gone"
-            return Hold.of(Reason("volume_gone", text, ordinal))
+            return Hold.from_reasons(Reason("volume_gone", text, ordinal))
         if found.reclaim != "Retain":
             return RetainVolume(volume)
     return None
@@ -120,7 +120,9 @@ def _stopped(look: State, journal: Journal, goal: Goal) -> Action | None:
     if in_place(look, journal, journal.new):
         return None
     if goal.recovery and look.serving and not journal.stopped:
-        return Hold.of(Reason("quorum_lives", "the members take writes again, which the copy lacks"))
+        return Hold.from_reasons(
+            Reason("quorum_lives", "the members take writes again, which the copy lacks")
+        )
     if running(look) and goal.guard and look.policy == OPEN:
         return IsolateClients()
     if not journal.stopped:
@@ -168,10 +170,12 @@ def _made(look: State, _journal: Journal, _goal: Goal) -> Action | None:
 def _started(look: State, journal: Journal, goal: Goal) -> Action | None:
     """The restored members start among themselves, and are proven before anybody else may reach them."""
     if look.set is None:
-        return Hold.of(Reason("set_missing", "the StatefulSet does not exist, and the manifest has none"))
+        return Hold.from_reasons(
+            Reason("set_missing", "the StatefulSet does not exist, and the manifest has none")
+        )
     if look.set.replicas not in (0, len(goal.start_first), journal.replicas):
         text = f"{journal.name} was scaled to {look.set.replicas}, the copy knows {journal.replicas} members"
-        return Hold.of(Reason("scaled_back", text))
+        return Hold.from_reasons(Reason("scaled_back", text))
     if goal.guard and look.policy == OPEN:
         return IsolateClients()
     if look.set.replicas != journal.replicas:
@@ -185,7 +189,9 @@ def _started(look: State, journal: Journal, goal: Goal) -> Action | None:
         return patiently(look, goal, *look.unproven)
     proven = look.memory.proven_for
     if proven < goal.stable_seconds:
-        return model.steadily(look.memory.gain, goal.step_timeout, proven, goal.stable_seconds, "proven")
+        return model.wait_for_stable_window(
+            look.memory.gain, goal.step_timeout, proven, goal.stable_seconds, "proven"
+        )
     return None
 
 

@@ -28,7 +28,7 @@ from ..k8s.client import Kube
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.volume_specs import build_reserve_for_pvc_patch
 from ..k8s.volumes import ClaimRef, make_claim_ref_matcher, patch_owned_pv
-from ..operation.model import UNWATCHED
+from ..operation.model import MAX_COUNTED_GAP_SECONDS
 from ..operation.run_context import RunContext
 from ..server.calls import KeyValueClient, read_member_records
 from ..server.profiles import Profile
@@ -184,7 +184,7 @@ class Driller:
         for _attempt in self.waiter.poll(LOOK_SECONDS):
             asked = time.monotonic()
             doubts = self.waiter.retry(lambda: self._doubts(observer))
-            if doubts or time.monotonic() - asked > UNWATCHED:
+            if doubts or time.monotonic() - asked > MAX_COUNTED_GAP_SECONDS:
                 since = 0.0
             elif not since:
                 since = time.monotonic()
@@ -274,7 +274,7 @@ def privileged(job: ModuleContext, stored: Stored) -> list[Refused]:
 
 def drilled(run: RunContext, drills: Drills, profile: Profile, stored: Stored) -> tuple[str, list[str]]:
     """When it was proven, and what had been left before; what was made is removed, however it ends."""
-    job = run.module
+    job = run.ctx
     want, paper = job.params, stored.paper
     cleaned = sweep.remove(job.kube, drills, want["step_timeout"])
     sts = belongings.set_of(paper) or {}

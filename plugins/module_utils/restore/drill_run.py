@@ -11,8 +11,8 @@ from ..backup import gaps, manifest
 from ..backup.store import Store
 from ..context import ModuleContext
 from ..errors import raise_first
-from ..operation.lease import unfinished_restore
-from ..operation.run_context import leased
+from ..operation.lease import check_for_unfinished_restore
+from ..operation.run_context import run_with_lease
 from . import belongings, drill, objects, plan, source, sweep
 from .sweep import Drills
 
@@ -29,7 +29,7 @@ def run_drill(job: ModuleContext) -> dict[str, t.Any]:
     raise_first(plan.other_profile(stored.paper, profile))
     raise_first(belongings.refusals(stored.paper, job.name))
     objects.hosts(stored.paper, profile)
-    raise_first(unfinished_restore(job.kube, job.namespace, job.name))
+    raise_first(check_for_unfinished_restore(job.kube, job.namespace, job.name))
     raise_first(drill.privileged(job, stored))
     drill.check_volumes(job, stored)
     facts: dict[str, t.Any] = {
@@ -42,7 +42,7 @@ def run_drill(job: ModuleContext) -> dict[str, t.Any]:
         facts["summary"] = f"backup {stored.id} would be proven"
         return {"changed": True, "state": "planned", "proven": "", "cleaned": left, **facts}
     began = time.monotonic()
-    with leased(job, "drill", lease_scope=f"{job.name}-drill") as run:
+    with run_with_lease(job, "drill", lease_scope=f"{job.name}-drill") as run:
         proven, cleaned = drill.drilled(run, drills, profile, stored)
     if known:  # without one no backup is found
         store.prove(stored, manifest.proof(stored.id, proven, known[0]))

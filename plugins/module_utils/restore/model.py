@@ -37,7 +37,7 @@ class Memory:
     """What looks before this one have left."""
 
     at: float | None = None
-    gain: model.Gain = field(default_factory=model.Gain)  # how long nothing was gained
+    gain: model.StallTracker = field(default_factory=model.StallTracker)  # how long nothing was gained
     proven_for: float = 0.0
     stopped: bool = False  # this run has scaled the set to zero
 
@@ -123,7 +123,7 @@ def not_ours(look: State, back: bool) -> Reason | None:
 
 def patiently(look: State, goal: Goal, *reasons: Reason) -> Wait | Hold:
     """Wait for it, not for ever."""
-    return model.patiently(look.memory.gain, goal.step_timeout, reasons)
+    return model.wait_or_time_out(look.memory.gain, goal.step_timeout, reasons)
 
 
 def stop(look: State, goal: Goal) -> Action | None:
@@ -133,7 +133,7 @@ def stop(look: State, goal: Goal) -> Action | None:
             return Scale(0)
         name = look.journal.name if look.journal else "the set"
         text = f"somebody has scaled {name} to {look.set.replicas} while it is restored"
-        return Hold.of(Reason("scaled_back", text))
+        return Hold.from_reasons(Reason("scaled_back", text))
 
     if len(look.unready) > 1 and look.set is not None and look.set.generation_observed:
         return StopPod(look.unready[-1])
@@ -163,7 +163,7 @@ def bind(look: State, goal: Goal, ordinal: int, name: str, volume: str) -> Actio
         if claim.volume != volume:
             has = claim.volume or "nothing"
             text = f"{name} is bound to {has}, which was neither there before nor has the copy"
-            return Hold.of(Reason("claim_unexpected", text, ordinal))
+            return Hold.from_reasons(Reason("claim_unexpected", text, ordinal))
         if claim.phase != "Bound":
             text = f"{name} is not bound to {volume} yet"
             return patiently(look, goal, Reason("claim_pending", text, ordinal))
@@ -172,7 +172,7 @@ def bind(look: State, goal: Goal, ordinal: int, name: str, volume: str) -> Actio
     found = look.volumes.get(volume)
     if found is None or found.terminating:
         text = f"volume {volume}, which was for {name}, is gone"
-        return Hold.of(Reason("volume_gone", text, ordinal))
+        return Hold.from_reasons(Reason("volume_gone", text, ordinal))
     if (found.claim, found.claim_uid) != (name, ""):
         return ReserveVolume(volume, name)
     return CreateClaim(ordinal, volume)
@@ -183,16 +183,16 @@ def remember(before: Memory, look: State, action: Action, wrote: bool = False) -
     passed = 0.0 if before.at is None else look.at - before.at
     proven_for = 0.0
     if look.unproven == () and not wrote:
-        proven_for = model.watched(before.proven_for, passed)
+        proven_for = model.extend_observed_duration(before.proven_for, passed)
     stopped = before.stopped
     if wrote and isinstance(action, Scale):
         stopped = action.replicas == 0
 
-    gain = model.counted(before.gain, _facts(look), min(passed, LOOK_LASTS), wrote)
+    gain = model.update_stall_tracker(before.gain, _facts(look), min(passed, LOOK_LASTS), wrote)
     return Memory(look.at, gain, proven_for, stopped)
 
 
-def _facts(look: State) -> t.Iterator[model.Fact]:
+def _facts(look: State) -> t.Iterator[model.ProgressFact]:
     """How far the restore is, in either direction; nothing here is a name or a number that is new at every
     turn.
     """

@@ -170,7 +170,7 @@ class RestoreObserver:
     def _original(self, journal: Journal) -> Object:
         """The network policy as it is when no restore is under way."""
         live = self.seen.policies.get(journal.name)
-        if live is not None and not client_access.is_narrow(live):
+        if live is not None and not client_access.is_blocking_clients(live):
             return {"spec": live["spec"]}
 
         if journal.policy or not self.paper:
@@ -182,7 +182,7 @@ class RestoreObserver:
         name = self.observer.name
         live = self.seen.policies.get(name)
         if live is not None:
-            return NARROW if client_access.is_narrow(live) else OPEN
+            return NARROW if client_access.is_blocking_clients(live) else OPEN
         if cluster_names.restore_config_map_name(name) in self.seen.policies:
             return NARROW
         return NONE if journal is not None and journal.policy else OPEN

@@ -16,7 +16,7 @@ from ..context import ModuleContext
 from ..copies.runner import Runner
 from ..errors import Conflict, PcError, Refused
 from ..k8s.lookups import list_api_server_cidrs_if_allowed
-from ..operation.reconcile import Ended
+from ..operation.reconcile import LoopResult
 from ..operation.run_context import RunContext
 from ..operation.runner import Ending, Plan, Procedure, run_procedure
 from ..timing import read_timing
@@ -85,7 +85,7 @@ class _Restore(Procedure[State]):
             "there is no network policy to narrow, and where the API server comes from may not be read:"
             " clients are not kept away"
         )
-        if restoration.goal.guard:
+        if restoration.options.guard:
             text = restoration.executor.still_admitted()
         if text:
             concerns = (*self._plan.concerns, Reason("clients_not_kept_away", text))
@@ -95,14 +95,14 @@ class _Restore(Procedure[State]):
         self.result = {**_facts(self._plan, self._journal, ()), "state": "held"}
         return restoration
 
-    def update_result(self, ended: Ended[State]) -> None:
+    def update_result(self, ended: LoopResult[State]) -> None:
         """Report what was lost and which old volumes are retained."""
         self._journal = ended.state.journal or self._journal
         self.result = _facts(self._plan, self._journal, ended.state.volumes)
 
-    def describe_end(self, ended: Ended[State]) -> Ending:
+    def describe_end(self, ended: LoopResult[State]) -> Ending:
         """A rollback is a success if the user asked for it, and a failure if an error caused it."""
-        backup, cause = self._journal.backup, ended.cause
+        backup, cause = self._journal.backup, ended.rollback_cause
         if ended.action.state == DONE:
             return Ending(DONE, f"restored from backup {backup}")
 
@@ -122,7 +122,7 @@ class _Restore(Procedure[State]):
         """Add each warning with its code."""
         self.result["concerns"] += _told(concerns)
 
-    def follow_up(self, ended: Ended[State]) -> None:
+    def follow_up(self, ended: LoopResult[State]) -> None:
         """Store the manifest in the namespace if it was lost, and annotate the new PVCs."""
         if ended.action.state == DONE:
             job = self._job
@@ -131,7 +131,7 @@ class _Restore(Procedure[State]):
 
 
 def _build_restoration(run: RunContext, plan: RestorePlan) -> Restoration:
-    job, kube, params = run.module, run.kube, run.module.params
+    job, kube, params = run.ctx, run.kube, run.ctx.params
     paper, journal = plan.paper, plan.journal
     mover = source.mover_for(job, restore_journal.labels(job.name, journal.backup), paper)
     runner = Runner(kube, mover, run.log, run.waiter, adopt=True)

@@ -13,7 +13,7 @@ from ..cluster.shard_survey import survey_shards
 from ..context import ModuleContext
 from ..k8s.client import require_statefulset
 from ..nodes import observe, outage
-from ..operation.costs import read_costs
+from ..operation.restart_costs import read_restart_costs
 from ..redact import sanitize_line
 
 
@@ -48,8 +48,10 @@ def _outages(job: ModuleContext, live: Object) -> tuple[list[outage.Outage], int
     seen = observer.observe()
     verdict = evaluate_health(seen, job.health_limits(profile))
     around = observe.surroundings(job.kube, live, seen)
-    costs = read_costs(job.kube, job.namespace, seen, profile, seen.sts.config_map if seen.sts else "")
+    costs = read_restart_costs(
+        job.kube, job.namespace, seen, profile, seen.sts.config_map if seen.sts else ""
+    )
 
     placement = survey_shards(observer, seen, {m.id for m in seen.members})
     found = [outage.what_if(place, around, seen, verdict, placement) for place in job.params["what_if"]]
-    return found, costs.election(max(1, len(seen.members) - 1))
+    return found, costs.estimate_election_ms(max(1, len(seen.members) - 1))

@@ -22,7 +22,7 @@ from ..k8s.client import Kube
 from ..operation import model
 from ..operation.lease import LeaseHolder
 from ..operation.model import Hold, Stability, Wait
-from ..operation.reconcile import Hearer, Operation, Pass, Watcher
+from ..operation.reconcile import Iteration, LoopListener, Operation, ProgressLogger
 from . import candidates, template
 from .decide import (
     Action,
@@ -50,7 +50,7 @@ NEW_POD_SECONDS = 30.0  # for a pod to stop, and the next one to be made
 SETTLE = 0.07  # the services hear of a pod's readiness a little later than we
 
 
-class Recorder(Watcher[State], t.Protocol):
+class Recorder(LoopListener[State], t.Protocol):
     """What accompanies an update; it may speak against going on."""
 
     def objections(self) -> tuple[Reason, ...]:
@@ -64,18 +64,18 @@ class Update(Operation[State]):
     kube: Kube
     observer: Observer
     limits: HealthLimits
-    goal: Goal
+    options: Goal
     lease: LeaseHolder
     recorder: Recorder
-    hearer: Hearer
+    hearer: ProgressLogger
     state: str = "rolling"  # what the StatefulSet says while it goes on
     restarting: str = ""  # what the set says of a restart until it is done
     first: Observation | None = None  # the look that the goal stands on
     reported: Reported = field(default_factory=Reported)
-    ends = (Done, ReachedTarget)
-    pause = 1.0
+    final_action_types = (Done, ReachedTarget)
+    poll_interval_seconds = 1.0
 
-    def observe(self, before: Pass[State] | None) -> State:
+    def observe(self, before: Iteration[State] | None) -> State:
         """One look, judged and remembered."""
         seen = self.first or self.observer.observe()
         self.first = None
@@ -85,25 +85,25 @@ class Update(Operation[State]):
         wrote = False
         if before:
             memory = before.state.memory
-            wrote = before.wrote
-        memory = remember(memory, seen, verdict, self.goal, wrote)
+            wrote = before.did_write
+        memory = remember(memory, seen, verdict, self.options, wrote)
         return State(seen, verdict, memory, self.recorder.objections())
 
-    def missed(self, before: Pass[State]) -> Pass[State]:
+    def handle_missed_observation(self, before: Iteration[State]) -> Iteration[State]:
         """Nobody watched meanwhile: no stable window outlives it."""
-        memory = replace(before.state.memory, steady={}, healthy_for=0.0)
+        memory = replace(before.state.memory, healthy_seconds_by_ordinal={}, healthy_seconds=0.0)
         return before._replace(state=replace(before.state, memory=memory))
 
     def decide(self, state: State) -> Action:
         """The next action."""
-        return decide(state, self.goal)
+        return decide(state, self.options)
 
-    def lines(self, state: State, action: Action) -> t.Iterable[str]:
+    def format_progress_lines(self, state: State, action: Action) -> t.Iterable[str]:
         """What is news of each member."""
         self.reported, lines = progress_lines(self.reported, state.seen, state.verdict, state.memory, action)
         return lines
 
-    def idle(self, done: Pass[State]) -> Pass[State]:
+    def wait_for_next_iteration(self, done: Iteration[State]) -> Iteration[State]:
         """Until a pod changes; a member that is on its way is followed."""
         state = done.state
         ordinal = self._on_its_way(done)
@@ -111,16 +111,16 @@ class Update(Operation[State]):
             memory = self._follow(state, ordinal)
             return done._replace(state=replace(state, memory=memory))
 
-        if not done.wrote:
+        if not done.did_write:
             self.kube.wait_for_change(
                 "Pod", self.observer.namespace, state.seen.pods_resource_version, LOOK_SECONDS
             )
         return done
 
-    def _on_its_way(self, done: Pass[State]) -> int | None:
+    def _on_its_way(self, done: Iteration[State]) -> int | None:
         """The only member that is: until it is back, little needs to be asked."""
         if isinstance(done.action, ReplacePod):
-            return done.action.ordinal if done.wrote else None
+            return done.action.ordinal if done.did_write else None
         seen = done.state.seen
         if seen.sts is None or not isinstance(done.action, Wait):
             return None
@@ -136,8 +136,8 @@ class Update(Operation[State]):
         seen = full.seen
         start = time.monotonic()
         before: Observation | None = None
-        ask = ordinal in memory.behind
-        due = _due(memory, self.goal)
+        ask = ordinal in memory.lagging_ordinals
+        due = _due(memory, self.options)
 
         while not self.hearer.abandoned:
             limit = UNTAKEN_SECONDS if members.is_ordinal_serving(seen, ordinal) else due
@@ -158,22 +158,22 @@ class Update(Operation[State]):
                 break
 
             verdict = cluster_verdict.evaluate_health(seen, self.limits)
-            fresh = model.track(memory, seen, verdict)
+            fresh = model.update_stability(memory, seen, verdict)
             if ask:
-                memory = replace(memory, joined=fresh.joined)
+                memory = replace(memory, catch_up_targets=fresh.catch_up_targets)
             self._tell(State(seen, verdict, fresh))
 
             before = before or seen
             if not candidates.uneventful(before, seen, ordinal):
                 break
-            ask = ordinal in fresh.behind and members.is_ordinal_running(seen, ordinal)
+            ask = ordinal in fresh.lagging_ordinals and members.is_ordinal_running(seen, ordinal)
         return memory
 
     def _tell(self, glimpse: State) -> None:
         nothing = Wait(())
-        for line in self.lines(glimpse, nothing):
-            self.hearer.say(line)
-        self.recorder.saw(glimpse, nothing)
+        for line in self.format_progress_lines(glimpse, nothing):
+            self.hearer.log(line)
+        self.recorder.on_iteration(glimpse, nothing)
 
     def act(self, action: ReplacePod | RaisePartition | RestoreStrategy, state: State) -> bool:
         """One write, under the version that was observed."""
@@ -278,8 +278,8 @@ class Update(Operation[State]):
             ):
                 return  # there was nothing to do
 
-            self.lease.take()
-            if not self.lease.held:
+            self.lease.take_lease()
+            if not self.lease.has_lease:
                 return
 
             finished = notes.get(STAGED_ANNOTATION, "") if state == "done" else ""
@@ -299,8 +299,8 @@ class Update(Operation[State]):
 
 def _due(memory: Stability, goal: Goal) -> float:
     """Seconds until a decision may be due though nothing happens: patience ends, or the step's time."""
-    patience = goal.stuck_timeout - memory.stuck_for if memory.stuck_code else FULL_SECONDS
-    left = min(patience, goal.step_timeout - memory.gain.waited)
+    patience = goal.stuck_timeout - memory.stuck_seconds if memory.stuck_reason_code else FULL_SECONDS
+    left = min(patience, goal.step_timeout - memory.stall.stalled_seconds)
     return min(FULL_SECONDS, max(UNTAKEN_SECONDS, left))
 
 

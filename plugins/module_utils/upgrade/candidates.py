@@ -66,7 +66,7 @@ def _moves(m: Member, sts: StatefulSetView, memory: Stability) -> bool:
         return True
     if not is_up_to_date(m, sts):
         return is_released_for_update(m, sts)
-    return not m.pod.ready or m.ordinal in memory.behind
+    return not m.pod.ready or m.ordinal in memory.lagging_ordinals
 
 
 def following(

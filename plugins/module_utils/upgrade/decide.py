@@ -18,7 +18,7 @@ from ..cluster.evaluation import compute_max_lag
 from ..cluster.model import Health, Member, Observation, Reason, StatefulSetView
 from ..cluster.names import PAUSED_ANNOTATION, STAGED_ANNOTATION
 from ..operation import model
-from ..operation.away import UNASKED, Away
+from ..operation.downtime_estimates import NO_DOWNTIME_LIMIT, DowntimeLimits
 from ..operation.model import Hold, Stability, Wait
 from ..reasons import get_rule
 from ..timing import Timing
@@ -34,7 +34,7 @@ class Goal(Timing):
     most: int | None = None  # so many members may be on the update revision when it stops; None: all
     rest: int | None = 0  # the partition at rest; None: the strategy stays as it is
     back: bool = False  # a rollback: the wanted revision has served before
-    away: Away = UNASKED  # of one member
+    away: DowntimeLimits = NO_DOWNTIME_LIMIT  # of one member
     pause_seconds: float = 0.0  # for which writes may stand still, each time that a member goes
     staged: str = ""  # digest of the template that was noted as staged when it began
     template: str = ""  # digest of the only one that members may start on, whatever is noted
@@ -52,7 +52,7 @@ class State:
     @property
     def at(self) -> float | None:
         """Unix time of the observation."""
-        return self.memory.at
+        return self.memory.observed_at
 
 
 @dataclass(frozen=True)
@@ -78,7 +78,7 @@ class RaisePartition:
     @property
     def then(self) -> Hold:
         """What follows once it is written."""
-        return Hold.of(self.reason)
+        return Hold.from_reasons(self.reason)
 
 
 @dataclass(frozen=True)
@@ -115,14 +115,14 @@ def decide(state: State, goal: Goal) -> Action:
     """The next action; a write only as long as writes gain anything, but for parking, which takes nobody."""
     action = _next(state, goal)
     if isinstance(action, (ReplacePod, RestoreStrategy)):
-        return model.barred(state.memory.gain, goal.step_timeout + goal.stable_seconds) or action
+        return model.check_for_stall(state.memory.stall, goal.step_timeout + goal.stable_seconds) or action
     return action
 
 
 def _next(state: State, goal: Goal) -> Action:
     sts = state.seen.sts
     if sts is None:
-        return Hold.of(Reason("set_missing", "the StatefulSet does not exist"))
+        return Hold.from_reasons(Reason("set_missing", "the StatefulSet does not exist"))
     if not sts.generation_observed or not sts.update_revision:
         text = "the controller has not yet seen the newest specification"
         return _patiently(state, goal, Reason("set_not_observed", text))
@@ -133,7 +133,7 @@ def _next(state: State, goal: Goal) -> Action:
         return RaisePartition(members.get_partition_index(last, sts) + 1, why_park)
     if _foreign(sts, goal):
         text = "the pod template is not the one that was staged: somebody else changed it"
-        return Hold.of(Reason("foreign_change", text))
+        return Hold.from_reasons(Reason("foreign_change", text))
     return _while_moving(state, goal, sts, moving) if moving else _between_steps(state, goal, sts)
 
 
@@ -183,7 +183,7 @@ def _while_moving(state: State, goal: Goal, sts: StatefulSetView, moving: list[M
         ordinals = {m.ordinal for m in moving}
         own = [reason for reason in reasons if reason.member in ordinals]
         return _patiently(state, goal, *(own or reasons))
-    if m.ordinal in state.memory.behind:
+    if m.ordinal in state.memory.lagging_ordinals:
         return _patiently(state, goal, _not_caught_up(m.ordinal))
     text = f"the controller has not yet taken member {m.ordinal}"
     return _patiently(state, goal, Reason("set_not_observed", text, m.ordinal))
@@ -205,15 +205,15 @@ def _between_steps(state: State, goal: Goal, sts: StatefulSetView) -> Action:
     if outdated and (goal.most is None or updated < goal.most):
         after = candidates.following(verdict, sts, outdated, goal.leader_last, goal.back)
 
-    if verdict.reasons or memory.behind:
+    if verdict.reasons or memory.lagging_ordinals:
         cure = _cure(state, goal, sts, after)
         if cure:
             return _barred(state, sts) or cure
-        late = map(_not_caught_up, sorted(memory.behind))
+        late = map(_not_caught_up, sorted(memory.lagging_ordinals))
         return _patiently(state, goal, *(verdict.reasons or late))
 
-    if memory.healthy_for < goal.stable_seconds:
-        return _steadily(state, goal, memory.healthy_for)
+    if memory.healthy_seconds < goal.stable_seconds:
+        return _steadily(state, goal, memory.healthy_seconds)
 
     if not outdated:
         if goal.rest is None or (sts.strategy == "RollingUpdate" and sts.partition == goal.rest):
@@ -222,7 +222,7 @@ def _between_steps(state: State, goal: Goal, sts: StatefulSetView) -> Action:
     if after is None:
         return ReachedTarget()
     if goal.back:
-        after = next_back(state.seen, memory, after, outdated, goal.away.at_most)
+        after = next_back(state.seen, memory, after, outdated, goal.away.max_seconds)
     return _barred(state, sts) or _if_it_may(state, goal, sts, after)
 
 
@@ -230,10 +230,10 @@ def _barred(state: State, sts: StatefulSetView) -> Hold | None:
     """What keeps the next step from beginning though the cluster is well."""
     if sts.annotations.get(PAUSED_ANNOTATION) == "true":
         text = "paused; the playbook ``pause`` with pc_paused=false lifts it, then run this again"
-        return Hold.of(Reason("paused", text))
+        return Hold.from_reasons(Reason("paused", text))
     if state.seen.missing_config_maps:
         text = f"a member that goes could not start again: ConfigMap {state.seen.missing_config_maps[0]} does not exist"
-        return Hold.of(Reason("named_missing", text))
+        return Hold.from_reasons(Reason("named_missing", text))
     return Hold(state.gap_reasons) if state.gap_reasons else None
 
 
@@ -259,9 +259,11 @@ def _replace_broken(state: State, goal: Goal, sts: StatefulSetView, m: Member) -
         return None
 
     others = {other.ordinal for other in state.seen.members} - spared
-    if not others <= state.memory.steady.keys():
+    if not others <= state.memory.healthy_seconds_by_ordinal.keys():
         return None
-    proven = min((state.memory.steady[ordinal] for ordinal in others), default=goal.stable_seconds)
+    proven = min(
+        (state.memory.healthy_seconds_by_ordinal[ordinal] for ordinal in others), default=goal.stable_seconds
+    )
 
     if proven < goal.stable_seconds:
         return _steadily(state, goal, proven)
@@ -292,7 +294,7 @@ def _if_it_may(state: State, goal: Goal, sts: StatefulSetView, m: Member) -> Act
 
     index = members.get_partition_index(m, sts)
     why = "every gate is open"
-    if goal.away.at_most and members.is_serving(m):
+    if goal.away.max_seconds and members.is_serving(m):
         kept = window_kept(state.seen, state.memory, m, goal.away, goal.pause_seconds, goal.back)
         if isinstance(kept, Companion) and m.pod:
             why = f"{why}, and member {kept.ordinal} restarts beside it, so that writes stand still"
@@ -317,7 +319,7 @@ def _not_caught_up(ordinal: int) -> Reason:
 
 
 def _steadily(state: State, goal: Goal, proven: float) -> Wait | Hold:
-    return model.steadily(state.memory.gain, goal.step_timeout, proven, goal.stable_seconds)
+    return model.wait_for_stable_window(state.memory.stall, goal.step_timeout, proven, goal.stable_seconds)
 
 
 def _patiently(state: State, goal: Goal, *reasons: Reason) -> Wait | Hold:
@@ -330,41 +332,43 @@ def _patiently(state: State, goal: Goal, *reasons: Reason) -> Wait | Hold:
     if goal.back and seen.sts:
         ours |= {m.ordinal for m in members.list_outdated_members(seen, seen.sts)}
 
-    stuck_for = min(memory.stuck_for, memory.gain.waited)
+    stuck_for = min(memory.stuck_seconds, memory.stall.stalled_seconds)
     for stuck in state.verdict.reasons:
         if not get_rule(stuck.code).is_stuck or stuck.member in ours:
             continue
         if stuck_for >= goal.stuck_timeout:
             others = [reason for reason in reasons if reason != stuck]
-            return Hold.of(stuck, *others)
-    return model.patiently(memory.gain, goal.step_timeout, reasons)
+            return Hold.from_reasons(stuck, *others)
+    return model.wait_or_time_out(memory.stall, goal.step_timeout, reasons)
 
 
 def remember(
     before: Stability, seen: Observation, verdict: Health, goal: Goal, wrote: bool = False
 ) -> Stability:
     """The memory after this look; ``wrote`` is whether the action after the look before was a write."""
-    now = model.track(before, seen, verdict)
-    return model.gained(before, now, _facts(seen, verdict, now, goal), wrote)
+    now = model.update_stability(before, seen, verdict)
+    return model.record_progress(before, now, _facts(seen, verdict, now, goal), wrote)
 
 
-def _facts(seen: Observation, verdict: Health, memory: Stability, goal: Goal) -> t.Iterator[model.Fact]:
+def _facts(
+    seen: Observation, verdict: Health, memory: Stability, goal: Goal
+) -> t.Iterator[model.ProgressFact]:
     """How far the update is: who is on its revision, and how far the others are while so many are."""
     sts = seen.sts
     if sts is None:
         return
     new = sum(members.is_up_to_date(m, sts) for m in seen.members)
     yield "updated", new
-    yield "steady", new, len(memory.steady)
+    yield "steady", new, len(memory.healthy_seconds_by_ordinal)
     if sts.generation_observed:
         yield "observed", new
-    if verdict.healthy and not memory.behind:
+    if verdict.healthy and not memory.lagging_ordinals:
         yield "healthy", new
-        if memory.healthy_for >= goal.stable_seconds:
+        if memory.healthy_seconds >= goal.stable_seconds:
             yield "stable", new
 
     for m in seen.members:
         yield "member", new, m.ordinal, members.describe_pod_stage(m)
         left = compute_max_lag(m, seen, verdict)
-        if left is not None and m.ordinal in memory.behind:
+        if left is not None and m.ordinal in memory.lagging_ordinals:
             yield "behind", new, m.ordinal, left.bit_length()  # half as much is a gain, one entry is none

@@ -15,7 +15,7 @@ import typing as t
 from ..cluster import members as cluster_members
 from ..cluster.content import format_log_window_warning
 from ..cluster.model import Health, Observation
-from ..operation.away import Costs
+from ..operation.downtime_estimates import RestartCosts
 from ..server.versions import parse_image_tag
 from . import candidates
 
@@ -30,36 +30,36 @@ class Forecast(t.NamedTuple):
 
 
 def forecast(
-    order: t.Sequence[int], members: int, leads: t.Mapping[str, int | None], costs: Costs
+    order: t.Sequence[int], members: int, leads: t.Mapping[str, int | None], costs: RestartCosts
 ) -> Forecast:
     """Walk through an order: the elections of all groups, and the gap of the group that waits longest.
 
     :param order: the ordinals that will go, in turn. :param members: how many there are in all. :param leads:
         group -> the ordinal that leads it now.
     """
-    upsets = costs.upsets * len(order)
+    upsets = costs.extra_elections_per_restart * len(order)
     elections = []
     gaps = []
     for leader in leads.values():
         if leader in order:
             own, gap = _walk(order.index(leader), len(order), members, costs)
             elections.append(own + upsets)
-            gaps.append(gap + upsets * costs.election(members - 1))
+            gaps.append(gap + upsets * costs.estimate_election_ms(members - 1))
 
     return Forecast(round(sum(elections), 2), round(max(gaps, default=0)))
 
 
-def _walk(at: int, going: int, members: int, costs: Costs) -> tuple[float, float]:
+def _walk(at: int, going: int, members: int, costs: RestartCosts) -> tuple[float, float]:
     """Elections and milliseconds of one group, from the turn of its leader on."""
     followers = members - 1
-    if not followers or costs.away_ms <= costs.first_vote(followers):
-        return 0, costs.away_ms
+    if not followers or costs.downtime_ms <= costs.estimate_first_vote_ms(followers):
+        return 0, costs.downtime_ms
 
     # Each follower is as likely to be the heir, and has a turn of its own if it is still to go.
     later = [_walk(heir, going, members, costs) for heir in range(at + 1, going)]
     elections = sum(elections for elections, _gap in later) / followers
     gap = sum(gap for _elections, gap in later) / followers
-    return 1 + elections, costs.election(followers) + gap
+    return 1 + elections, costs.estimate_election_ms(followers) + gap
 
 
 def possible_orders(
@@ -73,13 +73,13 @@ def possible_orders(
     }
 
 
-def cheaper(forecasts: t.Mapping[str, t.Mapping[str, t.Any]], costs: Costs) -> str:
+def cheaper(forecasts: t.Mapping[str, t.Mapping[str, t.Any]], costs: RestartCosts) -> str:
     """The order in which writes wait less; by ordinal where it is the same, since that keeps a partition.
 
     Also where members that are back may be cut off: leaders last took 20 s on v0.1.28, and the other 3 s.
     """
     saves = forecasts["leader_last"]["write_gap_ms"] < forecasts["ordinal"]["write_gap_ms"]
-    return "leader_last" if saves and not costs.cut_off_seconds else "ordinal"
+    return "leader_last" if saves and not costs.reconnect_seconds else "ordinal"
 
 
 def plan(
@@ -87,7 +87,7 @@ def plan(
     verdict: Health,
     image: str,
     order: str,
-    costs: Costs,
+    costs: RestartCosts,
     clients_feel: str = "",
     going: t.Sequence[int] | None = None,
 ) -> dict[str, t.Any]:
@@ -119,10 +119,10 @@ def plan(
             }
         )
 
-    notes = format_log_window_warning(seen.snapshot_behavior, costs.away_ms)
-    if costs.cut_off_seconds:
+    notes = format_log_window_warning(seen.snapshot_behavior, costs.downtime_ms)
+    if costs.reconnect_seconds:
         notes.append(
-            f"a member that is back may be cut off for up to {costs.cut_off_seconds} s, while its leader"
+            f"a member that is back may be cut off for up to {costs.reconnect_seconds} s, while its leader"
             " calls the old address; the others write meanwhile"
         )
     if clients_feel:
@@ -157,7 +157,7 @@ def _expected(forecast: t.Mapping[str, t.Any]) -> str:
 
 
 def rest_of(
-    seen: Observation, verdict: Health, group: str, leader_last: bool, back: bool, costs: Costs
+    seen: Observation, verdict: Health, group: str, leader_last: bool, back: bool, costs: RestartCosts
 ) -> dict[str, t.Any]:
     """What the members that are still to go are expected to cost one group, from here on."""
     order: list[int] = []

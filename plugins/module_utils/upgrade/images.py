@@ -10,7 +10,7 @@ from ..aliases import Object
 from ..cluster.model import Pod
 from ..cluster.names import KEY_PREFIX
 from ..k8s.objects import get_container_status, get_exit_code
-from ..operation.pods import brief_spec, owner
+from ..operation.pod_specs import build_owner_reference, build_short_lived_pod_spec
 from ..server.profiles import Profile
 
 LABEL = f"{KEY_PREFIX}pull"
@@ -69,9 +69,11 @@ def pull_pod(set_object: Object, profile: Profile, image: str, node: str, second
             "generateName": f"{meta['name']}-pull-",
             "namespace": meta["namespace"],
             "labels": {LABEL: meta["name"]},
-            "ownerReferences": [owner(set_object)],
+            "ownerReferences": [build_owner_reference(set_object)],
         },
-        "spec": brief_spec(set_object, profile, {"name": PULL, "image": image}, node, seconds),
+        "spec": build_short_lived_pod_spec(
+            set_object, profile, {"name": PULL, "image": image}, node, seconds
+        ),
     }
 
 

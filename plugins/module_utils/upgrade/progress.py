@@ -10,9 +10,15 @@ from dataclasses import dataclass, field, replace
 from ..cluster.evaluation import compute_max_lag
 from ..cluster.members import find_member, is_up_to_date
 from ..cluster.model import Health, Member, Observation
+from ..operation.member_progress import MEMBER_DOWN_STATES, describe_member_state, format_elapsed_time
 from ..operation.model import Hold, Stability, Wait
-from ..operation.progress import AWAY, elapsed, state_of
-from ..operation.receipt import Lead, Side, StepReceipt, append, groups
+from ..operation.receipt import (
+    MemberStatus,
+    RaftLeaderChange,
+    StepReceipt,
+    append_lag_point,
+    collect_group_statuses,
+)
 from ..reasons import get_rule
 from ..server.versions import parse_image_tag
 from .decide import Action, Done, ReachedTarget, ReplacePod, RestoreStrategy
@@ -47,14 +53,14 @@ def progress_lines(
             phase = "goes"
             detail = action.reason
         else:
-            phase, detail = state_of(m, sts, verdict, memory, seen)
+            phase, detail = describe_member_state(m, sts, verdict, memory, seen)
 
-        if phase == "goes" or (phase in AWAY and m.ordinal not in since):
+        if phase == "goes" or (phase in MEMBER_DOWN_STATES and m.ordinal not in since):
             since[m.ordinal] = seen.timestamp
         if m.ordinal in since and phase not in ("old", phases.get(m.ordinal)):
             was, will = before.get(m.ordinal, "?"), parse_image_tag(sts.image)
             versions = will if was == will else f"{was} -> {will}"
-            passed = elapsed(seen.timestamp - since[m.ordinal])
+            passed = format_elapsed_time(seen.timestamp - since[m.ordinal])
             lines.append(f"{sts.name}-{m.ordinal}  {versions}  {detail}, {passed}")
 
         if phase == "whole":
@@ -90,7 +96,7 @@ def record(steps: Steps, seen: Observation, verdict: Health, memory: Stability, 
 
     if not isinstance(action, ReplacePod):
         return steps
-    if steps and steps[-1].ordinal == action.ordinal and "stable" not in steps[-1].reached:
+    if steps and steps[-1].ordinal == action.ordinal and "stable" not in steps[-1].phase_reached_at:
         return steps  # it goes once more
     return (*steps, _begun(action.ordinal, seen, verdict))
 
@@ -99,10 +105,10 @@ def _begun(ordinal: int, seen: Observation, verdict: Health) -> StepReceipt:
     m = find_member(seen, ordinal)
     begun = StepReceipt(
         ordinal=ordinal,
-        begun=seen.timestamp,
+        started_at=seen.timestamp,
         before=_side(m, seen, verdict),
-        reached={"gate": seen.timestamp},
-        led=tuple(group.name for group in verdict.groups if m and group.leader == m.id),
+        phase_reached_at={"gate": seen.timestamp},
+        led_groups=tuple(group.name for group in verdict.groups if m and group.leader == m.id),
     )
     return _watched(begun, seen, verdict)
 
@@ -111,48 +117,48 @@ def _watched(step: StepReceipt, seen: Observation, verdict: Health) -> StepRecei
     """What is drawn over time: how far the member is behind, and who leads."""
     m = find_member(seen, step.ordinal)
     late = compute_max_lag(m, seen, verdict) if m else None
-    step = replace(step, lag=append(step.lag, seen.timestamp, late))
+    step = replace(step, lag_series=append_lag_point(step.lag_series, seen.timestamp, late))
 
     ordinals = {m.id: m.ordinal for m in seen.members}
     leaders = []
     for group in verdict.groups:
         leader = ordinals.get(group.leader or 0)
-        leaders.append(Lead(seen.timestamp, group.name, leader, group.term))
-    return step.see(leaders)
+        leaders.append(RaftLeaderChange(seen.timestamp, group.name, leader, group.term))
+    return step.record_leaders(leaders)
 
 
-def _side(m: Member | None, seen: Observation, verdict: Health) -> Side:
-    facts = groups(seen, verdict)
+def _side(m: Member | None, seen: Observation, verdict: Health) -> MemberStatus:
+    facts = collect_group_statuses(seen, verdict)
     if m is None or m.pod is None:
-        return Side("", "", facts)
-    return Side(m.pod.revision, m.pod.image, facts)
+        return MemberStatus("", "", facts)
+    return MemberStatus(m.pod.revision, m.pod.image, facts)
 
 
 def _advanced(
     step: StepReceipt, seen: Observation, verdict: Health, memory: Stability, action: Action
 ) -> StepReceipt:
-    if "stable" in step.reached:
+    if "stable" in step.phase_reached_at:
         return step
     step = _watched(step, seen, verdict)
     if isinstance(action, Hold):
-        step = step.hold(*action.reasons)
+        step = step.record_delay_reasons(*action.reasons)
 
     m = find_member(seen, step.ordinal)
     if m is None or m.pod is None:
-        return step.reach("gone", seen.timestamp)
+        return step.record_phase("gone", seen.timestamp)
     if m.pod.terminating or seen.sts is None or not is_up_to_date(m, seen.sts):
         return step
 
-    step = step.reach("gone", seen.timestamp).reach("created", seen.timestamp)
+    step = step.record_phase("gone", seen.timestamp).record_phase("created", seen.timestamp)
     if m.pod.ready:
-        step = step.reach("ready", seen.timestamp)
+        step = step.record_phase("ready", seen.timestamp)
     votes = bool(verdict.groups) and all(m.id in group.voters for group in verdict.groups)
     if m.raft and votes:
-        step = step.reach("joined", seen.timestamp)
-    if "joined" in step.reached and m.ordinal not in memory.behind:
-        step = step.reach("caught_up", seen.timestamp)
+        step = step.record_phase("joined", seen.timestamp)
+    if "joined" in step.phase_reached_at and m.ordinal not in memory.lagging_ordinals:
+        step = step.record_phase("caught_up", seen.timestamp)
 
     another = isinstance(action, ReplacePod) and action.ordinal != step.ordinal
     if another or isinstance(action, (Done, ReachedTarget, RestoreStrategy)):
-        step = step.reach("stable", seen.timestamp)
+        step = step.record_phase("stable", seen.timestamp)
     return replace(step, after=_side(m, seen, verdict))

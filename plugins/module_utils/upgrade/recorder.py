@@ -10,12 +10,12 @@ from dataclasses import replace
 
 from ..cluster.model import Health, Observation, Reason
 from ..errors import call_or_describe_error
-from ..operation import receipt, records
-from ..operation.canary import CanaryWriter
-from ..operation.costs import read_costs
+from ..operation import receipt, receipts_and_events
 from ..operation.receipt import Receipt
-from ..operation.reconcile import Ended
+from ..operation.reconcile import LoopResult
+from ..operation.restart_costs import read_restart_costs
 from ..operation.run_context import RunContext
+from ..operation.write_probe import WriteProbe
 from ..volumes.claims import note_data
 from ..volumes.data_note import of_members
 from .decide import Action, Goal, ReplacePod, State
@@ -27,10 +27,10 @@ class UpgradeRecorder:
     """Records a receipt of the upgrade and runs the canary writer during it."""
 
     def __init__(self, run: RunContext) -> None:
-        job = self._job = run.module
+        job = self._job = run.ctx
         self._run = run
         self._goal = Goal()
-        self._writer: CanaryWriter | None = None
+        self._writer: WriteProbe | None = None
         self._concerns: list[Reason] = []
 
         self._receipt = Receipt(
@@ -54,7 +54,7 @@ class UpgradeRecorder:
         """As far as it is written; empty while nothing was done."""
         if not self._receipt.steps:
             return {}
-        return {**receipt.build(self._receipt), "concerns": [r.message for r in self._concerns]}
+        return {**receipt.build_receipt_data(self._receipt), "concerns": [r.message for r in self._concerns]}
 
     @property
     def operation_id(self) -> str:
@@ -66,14 +66,14 @@ class UpgradeRecorder:
         """Whether the restart of any member was recorded."""
         return bool(self._receipt.steps)
 
-    def saw(self, state: State, action: Action) -> None:
+    def on_iteration(self, state: State, action: Action) -> None:
         """One look and the action that follows."""
         if isinstance(action, ReplacePod):
             self._goes(state, action)
 
         steps = record(self._receipt.steps, state.seen, state.verdict, state.memory, action)
         if steps and self._writer:
-            gap = self._writer.gap_ms
+            gap = self._writer.longest_gap_ms
             latency = self._writer.latency_ms
             last = replace(steps[-1], write_gap_ms=gap, write_latency_ms=latency)
             steps = (*steps[:-1], last)
@@ -87,7 +87,7 @@ class UpgradeRecorder:
 
         again = bool(steps) and steps[-1].ordinal == action.ordinal
         if self._writer and not (again and action.uid):
-            self._writer.mark()
+            self._writer.start_measurement_window()
         self._tell(state.seen, "Normal", "step", f"member {action.ordinal} goes: {action.reason}")
 
     def objections(self) -> tuple[Reason, ...]:
@@ -102,16 +102,18 @@ class UpgradeRecorder:
         """Stop the write probe, and return a reason for each acknowledged write that is missing."""
         if not self._writer or not self.has_steps:
             return ()
-        findings = self._writer.verify()
-        self._receipt = replace(self._receipt, writer={**self._writer.totals(), "lost": _count(findings)})
+        findings = self._writer.verify_acknowledged_writes()
+        self._receipt = replace(
+            self._receipt, writer={**self._writer.build_summary(), "lost": _count(findings)}
+        )
         self._concerns += [r for r in findings if r.code != "write_lost"]
         return tuple(r for r in findings if r.code == "write_lost")
 
-    def note_data(self, ended: Ended[State]) -> None:
+    def note_data(self, ended: LoopResult[State]) -> None:
         """Note on the claims what writes to them now, also where it holds half-way; not to be able to is
         worth knowing, and no failure.
         """
-        if ended.writes:
+        if ended.write_count:
             wrote = of_members(ended.state.seen)
             said = call_or_describe_error(Reason, note_data, self._job.kube, self._job.namespace, wrote)
             self._concerns += [said] if isinstance(said, Reason) else []
@@ -131,13 +133,13 @@ class UpgradeRecorder:
         job = self._job
         goal = self._goal
         config_map = seen.sts.config_map if seen.sts else ""
-        costs = read_costs(job.kube, job.namespace, seen, job.profile, config_map)
+        costs = read_restart_costs(job.kube, job.namespace, seen, job.profile, config_map)
         expected = rest_of(seen, verdict, job.profile.kv_raft_group, goal.leader_last, goal.back, costs)
         self._receipt = replace(self._receipt, forecast=expected)
 
         if job.params["write_probe"]:
             pods = [f"{job.name}-{ordinal}" for ordinal in self._receipt.members]
-            writer = CanaryWriter(job.new_client(), job.namespace, job.profile, pods, self._receipt.operation)
+            writer = WriteProbe(job.new_client(), job.namespace, job.profile, pods, self._receipt.operation)
             self._writer = writer.start()
             self._run.callback(writer.stop)
 
@@ -153,7 +155,7 @@ class UpgradeRecorder:
             "resourceVersion": sts.resource_version,
         }
 
-        concern = records.tell(self._job.kube, {"metadata": about}, kind, code, message)
+        concern = receipts_and_events.emit_event(self._job.kube, {"metadata": about}, kind, code, message)
         self.add_concerns([concern] if concern else [])
 
 

@@ -21,14 +21,14 @@ from ..k8s.objects import get_container_status
 from ..k8s.quantities import parse_quantity
 from ..operation import steps
 from ..operation.model import Hold
-from ..operation.steps import Action, Done, Look, Write
+from ..operation.steps import Action, Done, StepState, WriteAction
 from ..server.profiles import find_server_container
 
 NOTHING: tuple[t.Any, ...] = (None, {})  # a template with these values is the same as without them
 
 
 @dataclass(frozen=True)
-class Resize(Write):
+class Resize(WriteAction):
     """Ask the kubelet for these resources."""
 
     pod: Object
@@ -83,28 +83,32 @@ def needs_restart(old: Object, new: Object) -> str:
     return "it reads its resources when it starts" if "resourceFieldRef" in json.dumps(new) else ""
 
 
-def decide(look: Look, template: str, pods: t.Container[str]) -> Action:
+def decide(look: StepState, template: str, pods: t.Container[str]) -> Action:
     """The next action. :param template: digest of what was staged. :param pods: UIDs that can be resized."""
     sts = look.sts
     if sts.template_hash != template:
-        return Hold.of(Reason("foreign_change", "somebody has changed the pod template meanwhile"))
+        return Hold.from_reasons(Reason("foreign_change", "somebody has changed the pod template meanwhile"))
     if not sts.generation_observed:
-        return steps.patiently(look, Reason("set_not_observed", "the controller has not seen the template"))
+        return steps.wait_or_stop(
+            look, Reason("set_not_observed", "the controller has not seen the template")
+        )
 
-    left = [look.pod(m.ordinal) for m in reversed(members.list_outdated_members(look.seen, sts))]
+    left = [look.find_pod(m.ordinal) for m in reversed(members.list_outdated_members(look.observation, sts))]
     pod = next((each for each in left if each and each["metadata"]["uid"] in pods), None)
     if pod is None:
         return Done("the pods have their new resources, and nobody was restarted for it")
 
-    wanted = resources(look.live["spec"]["template"])
+    wanted = resources(look.statefulset["spec"]["template"])
     if _amounts(wanted).items() <= _amounts(resources(pod)).items():
         return _asked(look, pod, wanted)
     if sts.annotations.get(names.PAUSED_ANNOTATION) == "true":
         return Done("paused")
-    return steps.unproven(look) or Resize(f"{pod['metadata']['name']}  is resized as it runs", pod, wanted)
+    return steps.check_health_gate(look) or Resize(
+        f"{pod['metadata']['name']}  is resized as it runs", pod, wanted
+    )
 
 
-def _asked(look: Look, pod: Object, wanted: Object) -> Action:
+def _asked(look: StepState, pod: Object, wanted: Object) -> Action:
     name = pod["metadata"]["name"]
     has = (
         get_container_status(pod, find_server_container(pod["spec"], names.MEMBER_CONTAINER)["name"]).get(
@@ -114,10 +118,10 @@ def _asked(look: Look, pod: Object, wanted: Object) -> Action:
     )
     said = [each for each in pod["status"].get("conditions") or () if each["type"].startswith("PodResize")]
     if not said and _amounts(wanted).items() <= _amounts(has).items():
-        return steps.relabel(look, pod)
+        return steps.build_revision_label_patch(look, pod)
 
     words = "; ".join(f"{each['reason']}: {each.get('message', '')}" for each in said if each.get("reason"))
     reason = Reason("not_resized", f"{name}: {words or 'its kubelet is at it'}")
-    if words and has and look.roll.gain.waited >= look.times.stuck_timeout:
-        return TakeBack(f"{name}  keeps the resources that it has", pod, has, Hold.of(reason))
-    return steps.patiently(look, reason)
+    if words and has and look.stability.stall.stalled_seconds >= look.options.stuck_timeout:
+        return TakeBack(f"{name}  keeps the resources that it has", pod, has, Hold.from_reasons(reason))
+    return steps.wait_or_stop(look, reason)

@@ -12,9 +12,9 @@ from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..errors import PcError, Unreachable
 from ..k8s.objects import get_true_conditions
-from ..operation.pods import REVISION
-from ..operation.stepper import Stepper
-from ..operation.steps import Action, Look, Write
+from ..operation.pod_specs import REVISION_LABEL
+from ..operation.steps import Action, StepState, WriteAction
+from ..operation.stepwise import StepwiseOperation
 from . import resize
 from .resize import Resize
 
@@ -48,7 +48,9 @@ def resized(job: ModuleContext, live: Object) -> Object:
         if resize.only_resources(old, template) and not resize.needs_restart(old, template)
     }
     pods = [
-        pod for pod in (_pods(job, live) if near else ()) if pod["metadata"]["labels"].get(REVISION) in near
+        pod
+        for pod in (_pods(job, live) if near else ())
+        if pod["metadata"]["labels"].get(REVISION_LABEL) in near
     ]
     if not pods or _refused(job, pods, template):
         return {}
@@ -85,30 +87,30 @@ def _ask(job: ModuleContext, pod: Object, wanted: Object, dry_run: bool = False)
     job.kube.merge_patch("Pod", job.namespace, pod["metadata"]["name"], patch, dry_run, subresource="resize")
 
 
-class Resizing(Stepper):
+class Resizing(StepwiseOperation):
     """Of some pods, by their UIDs, to the template of this digest."""
 
-    operation = "resize"
+    operation_name = "resize"
 
     def __init__(self, job: ModuleContext, template: str, pods: t.Container[str]) -> None:
         super().__init__(job)
         self._template = template
         self._pods = pods
 
-    def refusals(self, look: Look) -> t.Iterable[Reason]:
+    def check_preconditions(self, look: StepState) -> t.Iterable[Reason]:
         """Whoever has staged the template has refused."""
         return ()
 
-    def plan(self, look: Look) -> list[str]:
+    def describe_plan(self, look: StepState) -> list[str]:
         """The same for all."""
         return [PLAN]
 
-    def step(self, look: Look) -> Action:
+    def choose_next_action(self, look: StepState) -> Action:
         """See ``resize``."""
         return resize.decide(look, self._template, self._pods)
 
-    def write(self, action: Write, look: Look) -> None:
+    def apply_write(self, action: WriteAction, look: StepState) -> None:
         """Its own action too."""
         if isinstance(action, Resize):
-            _ask(self.job, action.pod, action.resources)
-        super().write(action, look)
+            _ask(self.ctx, action.pod, action.resources)
+        super().apply_write(action, look)

@@ -15,8 +15,8 @@ from ..errors import BadInput, Refused, raise_first, report_changed_on_error
 from ..k8s.client import require_statefulset
 from ..nodes import drain
 from ..nodes.observe import surroundings
-from ..operation.costs import read_costs
-from ..operation.run_context import leased
+from ..operation.restart_costs import read_restart_costs
+from ..operation.run_context import run_with_lease
 from ..progress import Progress
 from . import checks, forecast, restart, stage
 from .run import check_times, goal_of, roll
@@ -37,7 +37,7 @@ def restart_members(job: ModuleContext) -> dict[str, t.Any]:
 
     operation = "drain" if want["nodes"] else "restart"
     if not job.check_mode:  # whoever is at work is named, and not what it makes of the members
-        with leased(job, operation):
+        with run_with_lease(job, operation):
             pass
     live = require_statefulset(job.kube, job.namespace, job.name)
     seen, verdict = stage.look(job, records_installs=not job.check_mode)
@@ -109,7 +109,7 @@ def _go(
     """Say who goes and what it costs, and go."""
     seen, sts = before.seen, before.seen.sts
     image, config_map, template = (sts.image, sts.config_map, sts.template_hash) if sts else ("", "", "")
-    costs = read_costs(job.kube, job.namespace, seen, job.profile, config_map)
+    costs = read_restart_costs(job.kube, job.namespace, seen, job.profile, config_map)
     going = chosen.left(seen)
     plan = forecast.plan(
         seen, before.verdict, image, "leader_last", costs, job.profile.client_impact_warning, going

@@ -12,8 +12,8 @@ from ..context import ModuleContext
 from ..deploy import in_use, plan, settings
 from ..errors import raise_first
 from ..k8s.client import require_statefulset
-from ..operation.lease import unfinished_restore
-from ..operation.run_context import leased
+from ..operation.lease import check_for_unfinished_restore
+from ..operation.run_context import run_with_lease
 from ..server import versions
 from . import stage
 from .pull import bring_back
@@ -64,7 +64,7 @@ def roll_back(job: ModuleContext) -> dict[str, t.Any]:
         ),
     }
     if job.check_mode:
-        raise_first(unfinished_restore(job.kube, job.namespace, job.name))
+        raise_first(check_for_unfinished_restore(job.kube, job.namespace, job.name))
         return {
             "changed": staged.changed,
             "state": "planned",
@@ -73,7 +73,7 @@ def roll_back(job: ModuleContext) -> dict[str, t.Any]:
         }
     if staged.changed:
         say = job.progress.log
-        with leased(job, "rollback"):
+        with run_with_lease(job, "rollback"):
             bring_back(kube, job.profile, staged.would_be, wanted, pods, say)
             change.open_engine_port(dry_run=False)
             stage.apply(kube, again or stage.plain_config(kube, where, template), force=False)

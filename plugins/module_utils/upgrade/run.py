@@ -17,10 +17,10 @@ from ..context import ModuleContext
 from ..deploy.in_use import close_unused_engine_ports
 from ..errors import BadInput, Refused, call_or_describe_error, raise_first
 from ..k8s.client import require_statefulset
-from ..operation import away, model, records
+from ..operation import downtime_estimates, model, receipts_and_events
 from ..operation.model import Hold, Stability
 from ..operation.receipt import Receipt
-from ..operation.reconcile import Ended
+from ..operation.reconcile import LoopResult
 from ..operation.run_context import WAIT_SPEC, RunContext
 from ..operation.runner import Ending, Plan, Procedure, build_stop_error, run_procedure
 from ..timing import read_timing
@@ -72,10 +72,14 @@ def _for_this(job: ModuleContext, seen: Observation, aim: Goal) -> Goal:
         aim = replace(aim, rest=max(aim.rest, seen.sts.replicas))
     if not has_incomplete_snapshots(job.profile.raft_snapshots):
         return aim
-    expected = away.restart(job.profile.restart_downtime_ms, [m.pod for m in seen.members])
-    receipts = call_or_describe_error(Refused, records.stored, job.kube, job.namespace, job.name)
+    expected = downtime_estimates.estimate_restart_downtime_ms(
+        job.profile.restart_downtime_ms, [m.pod for m in seen.members]
+    )
+    receipts = call_or_describe_error(
+        Refused, receipts_and_events.list_stored_receipts, job.kube, job.namespace, job.name
+    )
     known = [] if isinstance(receipts, Refused) else receipts
-    return replace(aim, away=away.limits(expected, known))
+    return replace(aim, away=downtime_estimates.compute_downtime_limits(expected, known))
 
 
 def left_alone(job: ModuleContext) -> dict[str, t.Any]:
@@ -182,7 +186,9 @@ class _Rollout(Procedure[State]):
         goal = _for_this(job, first, self._build_goal(first))
         goal = replace(
             goal,
-            step_timeout=model.lasting(goal.step_timeout, job.profile.reconnect_seconds, goal.stable_seconds),
+            step_timeout=model.compute_effective_step_timeout(
+                goal.step_timeout, job.profile.reconnect_seconds, goal.stable_seconds
+            ),
             staged=first.sts.annotations.get(STAGED_ANNOTATION, "") if first.sts else "",
         )
         self._recorder.prepare(first, goal)
@@ -200,7 +206,7 @@ class _Rollout(Procedure[State]):
         )
         return self._update
 
-    def update_result(self, ended: Ended[State]) -> None:
+    def update_result(self, ended: LoopResult[State]) -> None:
         """Annotate the StatefulSet and the PVCs, verify the probe's writes, and report the health."""
         self._final_state = self._update.leave_state(ended.action)
         self._recorder.note_data(ended)
@@ -215,7 +221,7 @@ class _Rollout(Procedure[State]):
             "screen": report.build_status_screen(seen, verdict),
         }
 
-    def describe_end(self, ended: Ended[State]) -> Ending:
+    def describe_end(self, ended: LoopResult[State]) -> Ending:
         """The run fails even now if the write probe lost an acknowledged write."""
         return self._describe((), self._lost_writes)
 

@@ -15,9 +15,9 @@ from ..deploy import config, in_use, manifests, settings
 from ..deploy import plan as deploy_plan
 from ..errors import Refused, raise_first
 from ..k8s.client import require_statefulset
-from ..operation.costs import read_costs
-from ..operation.lease import unfinished_restore
-from ..operation.run_context import leased
+from ..operation.lease import check_for_unfinished_restore
+from ..operation.restart_costs import read_restart_costs
+from ..operation.run_context import run_with_lease
 from ..progress import Progress
 from . import resize_run, stage
 from . import template as upgrade_template
@@ -48,7 +48,7 @@ def stage_template(job: ModuleContext) -> dict[str, t.Any]:
     staged = stage.rehearse(kube, live, template, rules)
     configs = [*configs, *again]
     seen, verdict = stage.look(job, records_installs=not job.check_mode)
-    costs = read_costs(kube, job.namespace, seen, job.profile, config_map)
+    costs = read_restart_costs(kube, job.namespace, seen, job.profile, config_map)
     container = views.find_server_container(
         staged.would_be["spec"]["template"]["spec"], job.profile.container_name
     )
@@ -60,7 +60,7 @@ def stage_template(job: ModuleContext) -> dict[str, t.Any]:
         change = in_use.TemplateChange(kube, job.profile, live, staged.would_be["spec"]["template"], configs)
         raise_first(change.refusals())
         made["notes"] += resize_run.notes(job, live, staged.would_be["spec"]["template"])
-        raise_first(unfinished_restore(job.kube, job.namespace, job.name))
+        raise_first(check_for_unfinished_restore(job.kube, job.namespace, job.name))
         stage.apply(kube, configs, want["force"], dry_run=True)
         raise_first(
             [*stage.refusals(kube, job.profile, seen, verdict, staged, rules, configs), *_insurance(job)]
@@ -116,7 +116,7 @@ def _write(
         staged.would_be["spec"]["template"]["spec"], job.profile.container_name
     )["image"]
     pods = [m.pod for m in seen.members if m.pod and m.pod.node]
-    with leased(job, "stage"):
+    with run_with_lease(job, "stage"):
         if job.params["bring_image"]:
             bring_image(
                 job.kube,

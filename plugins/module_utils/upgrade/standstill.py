@@ -13,7 +13,7 @@ import typing as t
 
 from ..cluster import content, members
 from ..cluster.model import Member, Observation, Reason, StatefulSetView
-from ..operation.away import Away
+from ..operation.downtime_estimates import DowntimeLimits
 from ..operation.model import Hold, Stability, Wait
 
 MEMBERS = 3  # of more, two are not enough to stop writes
@@ -35,42 +35,42 @@ def next_back(
     """Who goes on the way back, ``m`` by rights. Where nobody could go with it, and more is written than the
     log keeps, the highest: by the partition another then comes back as it is.
     """
-    if content.check_write_rate(memory.pace, seen.snapshot_behavior, m.ordinal, away) is None or _companion(
-        seen, m
-    ):
+    if content.check_write_rate(
+        memory.write_rate, seen.snapshot_behavior, m.ordinal, away
+    ) is None or _companion(seen, m):
         return m
     highest = outdated[-1]
     return highest if members.is_serving(m) and _companion(seen, highest, back=True) else m
 
 
 def window_kept(
-    seen: Observation, memory: Stability, m: Member, away: Away, allowed: float, back: bool = False
+    seen: Observation, memory: Stability, m: Member, away: DowntimeLimits, allowed: float, back: bool = False
 ) -> Wait | Hold | Companion | None:
     """What keeps a member's absence within the log; None: nothing needs to.
 
     :param allowed: seconds for which writes may stand still.
     :param back: on the way back no other order was asked for than what is best.
     """
-    pace = memory.pace
+    pace = memory.write_rate
     snapshots = seen.snapshot_behavior
     if content.has_incomplete_snapshots(snapshots) and not pace.entries_per_second:
         return Wait((Reason("not_stable", "how fast is written is being measured"),))
 
-    reason = content.check_write_rate(pace, snapshots, m.ordinal, away.at_most)
+    reason = content.check_write_rate(pace, snapshots, m.ordinal, away.max_seconds)
     if reason is None:
         return None
 
     companion = _companion(seen, m, back)
-    still = math.ceil(away.at_most)
-    enough = companion and content.check_write_rate(pace, snapshots, m.ordinal, away.open) is None
+    still = math.ceil(away.max_seconds)
+    enough = companion and content.check_write_rate(pace, snapshots, m.ordinal, away.writable_seconds) is None
     if enough and allowed >= still:
         return companion
     if enough:
         way_out = f"; it can go if writes may stand still for {still} s meanwhile (pc_pause_writes={still})"
         reason = Reason(reason.code, reason.message + way_out, reason.member)
     return (
-        Hold.of(reason)
-        if content.is_write_rate_persistently_high(pace, snapshots, away.at_most)
+        Hold.from_reasons(reason)
+        if content.is_write_rate_persistently_high(pace, snapshots, away.max_seconds)
         else Wait((reason,))
     )
 

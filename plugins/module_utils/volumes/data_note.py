@@ -24,7 +24,7 @@ from ..cluster.names import (
 from ..cluster.views import parse_pod, parse_statefulset
 from ..errors import Refused
 from ..k8s.objects import get_desired_ordinals
-from ..operation.notes import MOST
+from ..operation.state_annotations import MAX_PLAUSIBLE_MEMBERS
 from ..server import versions
 from ..server.profiles import Profile, find_server_container
 from ..untrusted import has_typed_keys, parse_json_object
@@ -57,7 +57,7 @@ def members_of(name: str, live: Object | None, claims: t.Iterable[Object]) -> in
     as the set does. None where nothing tells it.
     """
     notes = [read(claim) for claim in filter_cluster_pvcs(claims, name, live, ())]
-    noted = {note.members for note in notes if note and note.members <= MOST} - {0}
+    noted = {note.members for note in notes if note and note.members <= MAX_PLAUSIBLE_MEMBERS} - {0}
     replicas = live["spec"].get("replicas", 1) if live else 0
     return next((count for count in (max(noted, default=0), replicas) if count % 2), None)
 

@@ -50,21 +50,21 @@ def spec_of(space: str) -> Object:
 def test_a_second_operation_is_refused_by_name_and_the_third_gets_its_turn(space: str) -> None:
     kube = Kube({})
     with Lease(kube, space, NAME, "upgrade") as mine:
-        assert mine.held and spec_of(space)["holderIdentity"] == mine.me
+        assert mine.is_held and spec_of(space)["holderIdentity"] == mine.holder_identity
         begun = time.monotonic()
         with pytest.raises(Refused) as refused, lease(kube, space):
             pass
-        assert mentions(refused.value, "upgrade", mine.me.split()[0])
+        assert mentions(refused.value, "upgrade", mine.holder_identity.split()[0])
         assert len(re.findall(r"\b\d+ s\b", str(refused.value))) >= 2, "its age, and that of its last renewal"
         assert refused.value.reason == "operation_running" and time.monotonic() - begun < 8, (
             "a sign of life ends the wait"
         )
         with pytest.raises(Refused), lease(kube, space, wait=0):
             pass
-        assert mine.held
+        assert mine.is_held
     assert "holderIdentity" not in spec_of(space)
     with lease(kube, space, wait=0) as next_one:
-        assert next_one.held and spec_of(space)["leaseTransitions"] == 1
+        assert next_one.is_held and spec_of(space)["leaseTransitions"] == 1
 
 
 @pytest.mark.core
@@ -80,7 +80,7 @@ def test_a_killed_operation_is_followed_once_its_lease_has_stood_still(space: st
     told: list[str] = []
     begun = time.monotonic()
     with lease(Kube({}), space, tell=told.append) as mine:
-        assert mine.held and 14 < time.monotonic() - begun < 20
+        assert mine.is_held and 14 < time.monotonic() - begun < 20
     assert len(told) == 1 and mentions(told[0], 15, "upgrade")
 
 
@@ -97,8 +97,8 @@ def test_a_lease_that_another_took_is_lost_at_the_next_renewal(space: str) -> No
             "-p",
             '{"spec":{"holderIdentity":"thief steal"}}',
         )
-        until(lambda: not mine.held, seconds=8)
-        assert mentions(mine.lost, "steal", "thief")
+        until(lambda: not mine.is_held, seconds=8)
+        assert mentions(mine.lost_to, "steal", "thief")
     assert spec_of(space)["holderIdentity"] == "thief steal", "what is not ours is not released"
 
 
@@ -106,7 +106,7 @@ def test_without_an_api_server_it_is_not_held_and_afterwards_it_is_ours_again(sp
     with api_server() as api, Lease(Kube(api[0], 2), space, NAME, "upgrade") as mine:
         mood = api[1]
         mood.failing = 1.0
-        until(lambda: not mine.held, seconds=14)
-        assert not mine.lost
+        until(lambda: not mine.is_held, seconds=14)
+        assert not mine.lost_to
         mood.failing = 0.0
-        until(lambda: mine.held, seconds=6)
+        until(lambda: mine.is_held, seconds=6)

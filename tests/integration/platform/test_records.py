@@ -10,9 +10,12 @@ from dataclasses import replace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import records
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import receipts_and_events
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.receipt import Receipt
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.records import store, stored
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.receipts_and_events import (
+    list_stored_receipts,
+    store_receipt_in_configmap,
+)
 
 from tests.integration.support.cluster import NAME, Object, kubectl
 
@@ -20,7 +23,10 @@ from tests.integration.support.cluster import NAME, Object, kubectl
 def test_events_are_told_by_describe_and_a_missing_right_is_a_concern(
     stateful_set: Object, space: str
 ) -> None:
-    assert records.tell(Kube({}), stateful_set, "Warning", "write_lost", "a write is gone") is None
+    assert (
+        receipts_and_events.emit_event(Kube({}), stateful_set, "Warning", "write_lost", "a write is gone")
+        is None
+    )
     assert "WriteLost" in kubectl("describe", "statefulset", NAME, "-n", space)
     kubectl("create", "serviceaccount", "nobody", "-n", space)
     token = kubectl("create", "token", "nobody", "-n", space).strip()
@@ -33,7 +39,7 @@ def test_events_are_told_by_describe_and_a_missing_right_is_a_concern(
             }
         }
     )
-    concern = records.tell(nobody, stateful_set, "Normal", "done", "all is well")
+    concern = receipts_and_events.emit_event(nobody, stateful_set, "Normal", "done", "all is well")
     assert concern and concern.code == "event_not_written" and "cannot create resource" in concern.message
 
 
@@ -42,11 +48,14 @@ def test_receipts_of_many_at_once_are_kept_up_to_ten(space: str) -> None:
     kube = Kube({})
     made = [Receipt("upgrade", NAME, space, 1_800_000_000.0 + at, None, "done") for at in range(12)]
     for receipt in made[:8]:
-        store(kube, receipt)
+        store_receipt_in_configmap(kube, receipt)
     with ThreadPoolExecutor(4) as pool:
-        list(pool.map(lambda r: store(kube, r), made[8:]))
-    assert store(kube, replace(made[11], state="held")) == "20270115T080011.000Z-upgrade.json"
-    kept = stored(kube, space, NAME)
+        list(pool.map(lambda r: store_receipt_in_configmap(kube, r), made[8:]))
+    assert (
+        store_receipt_in_configmap(kube, replace(made[11], state="held"))
+        == "20270115T080011.000Z-upgrade.json"
+    )
+    kept = list_stored_receipts(kube, space, NAME)
     assert (
         len(kept) == 10 and kept[0]["state"] == "held" and kept[-1]["started"] == "2027-01-15T08:00:02.000Z"
     )

@@ -12,7 +12,9 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.canary import CanaryWriter
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.write_probe import (
+    WriteProbe,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from tests.integration.support.access.api_proxy import api_server
@@ -27,20 +29,18 @@ CONTRACT = PROFILES["contract"]
 
 
 @contextlib.contextmanager
-def writing(
-    cluster: Cluster, profile: str = "contract", kube: Kube | None = None
-) -> t.Iterator[CanaryWriter]:
+def writing(cluster: Cluster, profile: str = "contract", kube: Kube | None = None) -> t.Iterator[WriteProbe]:
     """A writer on a whole cluster; at the end nothing that it wrote may be missing."""
     shape = PROFILES[profile]
     pods = [f"{NAME}-{shape.first_ordinal + at}" for at in range(3)]
-    writer = CanaryWriter(kube or Kube({}, 3), cluster.namespace, shape, pods, "test").start()
+    writer = WriteProbe(kube or Kube({}, 3), cluster.namespace, shape, pods, "test").start()
     try:
-        until(lambda: writer.acknowledged > 20, seconds=20)
-        writer.mark()
+        until(lambda: writer.acknowledged_count > 20, seconds=20)
+        writer.start_measurement_window()
         yield writer
     finally:
-        assert writer.verify() == (), writer.totals()
-    assert writer.requests > writer.acknowledged
+        assert writer.verify_acknowledged_writes() == (), writer.build_summary()
+    assert writer.request_count > writer.acknowledged_count
 
 
 def lead(cluster: Cluster, profile: str = "contract") -> int:
@@ -49,27 +49,29 @@ def lead(cluster: Cluster, profile: str = "contract") -> int:
     return int(next(g["leader"] for g in found["groups"] if g["name"] == PROFILES[profile].kv_raft_group))
 
 
-def calm(writer: CanaryWriter) -> None:
+def calm(writer: WriteProbe) -> None:
     """Two seconds without a gap, which a busy machine has sooner or later."""
 
     def longest() -> float:
-        writer.mark()
+        writer.start_measurement_window()
         time.sleep(2)
-        return writer.gap_ms
+        return writer.longest_gap_ms
 
     until(longest, lambda gap: gap < 500)
 
 
 @contextlib.contextmanager
-def outage(writer: CanaryWriter, longer_than_ms: int) -> t.Iterator[None]:
+def outage(writer: WriteProbe, longer_than_ms: int) -> t.Iterator[None]:
     """Wait for writes to resume after the block. The writer must report a gap that has ended."""
     started_at = time.monotonic()
-    writer.mark()
+    writer.start_measurement_window()
     yield
-    before = writer.acknowledged
-    until(lambda: writer.acknowledged > before + 20, seconds=20)
-    assert longer_than_ms < writer.gap_ms < 1000 * (time.monotonic() - started_at), writer.totals()
-    assert writer.stopped_ms >= writer.gap_ms - 1, writer.totals()
+    before = writer.acknowledged_count
+    until(lambda: writer.acknowledged_count > before + 20, seconds=20)
+    assert longer_than_ms < writer.longest_gap_ms < 1000 * (time.monotonic() - started_at), (
+        writer.build_summary()
+    )
+    assert writer.total_gap_ms >= writer.longest_gap_ms - 1, writer.build_summary()
 
 
 @pytest.mark.core
@@ -86,14 +88,14 @@ def test_the_canary_measures_what_clients_see(running: Cluster) -> None:
 
 
 def test_a_write_that_the_cluster_forgot_is_lost_by_number_and_key(running: Cluster) -> None:
-    writer = CanaryWriter(
+    writer = WriteProbe(
         Kube({}, 3), running.namespace, CONTRACT, [f"{NAME}-{o}" for o in range(3)], "test"
     ).start()
-    until(lambda: writer.acknowledged > 5, seconds=20)
+    until(lambda: writer.acknowledged_count > 5, seconds=20)
     writer.stop()
     host = running.get("pod", f"{NAME}-{lead(running)}")["status"]["podIP"]
     raw_grpc.put(host, "placement-center-canary/test/0", "2")
-    (lost,) = writer.verify()
+    (lost,) = writer.verify_acknowledged_writes()
     assert (
         lost.code == "write_lost"
         and "placement-center-canary/test/0" in lost.message
@@ -107,12 +109,12 @@ def test_silence_of_the_api_server_and_of_ourselves_is_no_gap(running: Cluster) 
         mood.failing = 1.0
         time.sleep(8)
         mood.failing = 0.0
-        before = writer.acknowledged
-        until(lambda: writer.acknowledged > before + 10, seconds=20)
-        assert writer.gap_ms < 3000, writer.totals()
-        writer.mark()
+        before = writer.acknowledged_count
+        until(lambda: writer.acknowledged_count > before + 10, seconds=20)
+        assert writer.longest_gap_ms < 3000, writer.build_summary()
+        writer.start_measurement_window()
         asleep(8)
-        assert writer.gap_ms < 3000, writer.totals()
+        assert writer.longest_gap_ms < 3000, writer.build_summary()
 
 
 def asleep(seconds: float) -> None:
@@ -130,6 +132,6 @@ def test_every_generation_takes_the_canarys_writes(
     assert run.code == 0, run.screen
     with writing(cluster, profile) as writer:
         kill(cluster, lead(cluster, profile))
-        before = writer.acknowledged
-        until(lambda: writer.acknowledged > before + 40, seconds=60)
-        assert 100 < writer.gap_ms < 45000, writer.totals()
+        before = writer.acknowledged_count
+        until(lambda: writer.acknowledged_count > before + 40, seconds=60)
+        assert 100 < writer.longest_gap_ms < 45000, writer.build_summary()

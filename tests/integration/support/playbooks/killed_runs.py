@@ -27,7 +27,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.context 
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.stepper import Stepper
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.stepwise import (
+    StepwiseOperation,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.act import Replacement
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import WriteNote
 
@@ -77,7 +79,7 @@ def once(cluster: Cluster, module: str, died: t.Iterable[str], **options: t.Any)
 @contextlib.contextmanager
 def dying(died: t.Container[str]) -> t.Iterator[None]:
     """End this process as ``kill -9`` does, once the API server has taken a write that is none of these."""
-    act, step, send = Replacement.act, Stepper.act, Kube._request_json
+    act, step, send = Replacement.act, StepwiseOperation.act, Kube._request_json
     under_way = [""]
 
     def die(write: str) -> None:
@@ -85,10 +87,10 @@ def dying(died: t.Container[str]) -> t.Iterator[None]:
             print(write, flush=True)
             os.kill(os.getpid(), signal.SIGKILL)
 
-    def stepping(operation: Stepper, action: t.Any, state: t.Any) -> bool:
+    def stepping(operation: StepwiseOperation, action: t.Any, state: t.Any) -> bool:
         wrote = step(operation, action, state)
         if wrote:
-            die(f"{type(action).__name__}: {re.sub('pvc-[-0-9a-f]+|[0-9]+', 'N', action.line)}")
+            die(f"{type(action).__name__}: {re.sub('pvc-[-0-9a-f]+|[0-9]+', 'N', action.description)}")
         return wrote
 
     def acting(operation: Replacement, action: t.Any, state: t.Any) -> bool:
@@ -113,7 +115,7 @@ def dying(died: t.Container[str]) -> t.Iterator[None]:
 
     with (
         mock.patch.object(Replacement, "act", acting),
-        mock.patch.object(Stepper, "act", stepping),
+        mock.patch.object(StepwiseOperation, "act", stepping),
         mock.patch.object(Kube, "_request_json", sending),
     ):
         yield

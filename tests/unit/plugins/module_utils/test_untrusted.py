@@ -23,7 +23,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.expand import plan
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import credential_expiry, rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import parse_quantity
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import notes
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import state_annotations
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import Redactor
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report import facts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal, verify
@@ -170,7 +170,7 @@ DOCUMENTS: t.Mapping[str, t.Any] = {
     "groups": {"g": GROUP},
     "set": SET,
     "replacement": REPLACEMENT,
-    "asleep": notes.Asleep(0, 1, "digest", ["pv"], [{"a": 2}], [{"a": 9}])._asdict(),
+    "asleep": state_annotations.HibernationRecord(0, 1, "digest", ["pv"], [{"a": 2}], [{"a": 9}])._asdict(),
     "snapshots": [SNAPSHOT],
     "status": STATUS,
     "health": {"status": "not_ready", "reason": "raft", "checks": {"raft": True}},
@@ -248,7 +248,9 @@ READERS = {
         text(lambda said: names.read_replacement({names.REPLACING_ANNOTATION: said})), "replacement"
     ),
     "a hibernation": Reader(
-        text(lambda said: notes.read(notes.Asleep, {"": said}, "")), "asleep", (Refused,)
+        text(lambda said: state_annotations.read_record(state_annotations.HibernationRecord, {"": said}, "")),
+        "asleep",
+        (Refused,),
     ),
     "an identity": Reader(text(lambda said: verify.rewritten(said, Who(1, "a"), Who(2, "b"))), "who"),
     "a receipt": Reader(lambda said: facts.operation(parse_json(said)), "journal", (ValueError,)),

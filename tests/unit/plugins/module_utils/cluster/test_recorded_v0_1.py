@@ -20,9 +20,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import raft_membership
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.raft_membership import (
-    STALLED,
-    WAITING,
-    membership_of,
+    JOIN_AWAITING_ADMISSION,
+    JOIN_STALLED,
+    build_raft_membership,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import metrics
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
@@ -85,8 +85,8 @@ def test_every_recorded_state_has_its_row() -> None:
 
 
 HALF = [
-    ("empty-outside", WAITING, "pc-2:1228"),
-    ("learner", STALLED, "pc-2:1228"),
+    ("empty-outside", JOIN_AWAITING_ADMISSION, "pc-2:1228"),
+    ("learner", JOIN_STALLED, "pc-2:1228"),
     ("joined", "", "pc-2:1228"),
 ]
 
@@ -96,9 +96,9 @@ def test_a_new_member_waits_to_be_taken_in_and_is_reached_as_its_peers_are(
     name: str, half: str, address: str
 ) -> None:
     seen = recorded(name)
-    it = membership_of(seen.members[1], seen, cluster_verdict.evaluate_health(seen, LIMITS))
-    assert raft_membership.stalled_join(it, LIMITS, taken_in=True) == half
-    assert raft_membership.address(it, seen) == address
+    it = build_raft_membership(seen.members[1], seen, cluster_verdict.evaluate_health(seen, LIMITS))
+    assert raft_membership.classify_stalled_join(it, LIMITS, needs_admission=True) == half
+    assert raft_membership.find_raft_address(it, seen) == address
 
 
 def test_an_address_is_not_taken_from_the_new_member_itself() -> None:
@@ -110,11 +110,11 @@ def test_an_address_is_not_taken_from_the_new_member_itself() -> None:
     seen = dataclasses.replace(
         seen, members=(seen.members[0], dataclasses.replace(seen.members[1], raft=raft), seen.members[2])
     )
-    it = membership_of(seen.members[1], seen, cluster_verdict.evaluate_health(seen, LIMITS))
-    assert raft_membership.address(it, seen) == "pc-2:1228"
+    it = build_raft_membership(seen.members[1], seen, cluster_verdict.evaluate_health(seen, LIMITS))
+    assert raft_membership.find_raft_address(it, seen) == "pc-2:1228"
 
 
 def test_an_emptied_voter_does_not_serve() -> None:
     seen = recorded("emptied-voter")
     verdict = cluster_verdict.evaluate_health(seen, LIMITS)
-    assert [membership_of(m, seen, verdict).serves for m in seen.members] == [True, True, False]
+    assert [build_raft_membership(m, seen, verdict).is_serving for m in seen.members] == [True, True, False]

@@ -104,12 +104,14 @@ def test_a_confirmation_covers_only_the_pods_that_it_names(confirmed: tuple[int,
 
 
 def test_only_members_with_all_raft_records_list_shards() -> None:
-    seen = look(5, leaders="333", instead=[silent(2)], content={4: RecordComparison(9, missing=1)}).seen
+    seen = look(
+        5, leaders="333", instead=[silent(2)], content={4: RecordComparison(9, missing=1)}
+    ).observation
     assert [m.ordinal for m in shard_loss.rank_shard_list_sources(seen, "metadata_0", excluded=[5])] == [3, 1]
 
 
 def test_a_member_that_bootstrapped_alone_is_asked_last() -> None:
-    seen = look(leaders="222", instead=[well(1, voters=1)]).seen
+    seen = look(leaders="222", instead=[well(1, voters=1)]).observation
     assert [m.ordinal for m in shard_loss.rank_shard_list_sources(seen, "metadata_0")] == [2, 3, 1]
 
 
@@ -117,6 +119,6 @@ def test_status_has_one_row_for_each_member_with_an_only_copy() -> None:
     placement = ShardPlacement([shard("a", 1), shard("b", 1), shard("c", 2, 3), shard("d", 101)])
     rows = [
         shard_loss.build_single_copy_row(loss)
-        for loss in shard_loss.find_single_copies(placement, look().seen)
+        for loss in shard_loss.find_single_copies(placement, look().observation)
     ]
     assert rows == [{"member": 1, "count": 2, "topics": ["a", "b"]}]

@@ -11,7 +11,7 @@ import json
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import history, names, views
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import peers, sleep
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import notes
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import state_annotations
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.stage import Staged
 
@@ -73,14 +73,16 @@ def test_a_changed_template_is_not_taken_for_the_staged_one(stored):
 
 
 def test_a_cluster_that_hibernated_on_1_33_wakes():
-    stored = stored_by_earlier_release(on_1_33(look().live["spec"]["template"]))
-    asleep = notes.Asleep(1, 2, stored, ["pv-1", "pv-2", "pv-3"], [{}] * 3, [{"data_0": 5000}] * 3)
+    stored = stored_by_earlier_release(on_1_33(look().statefulset["spec"]["template"]))
+    asleep = state_annotations.HibernationRecord(
+        1, 2, stored, ["pv-1", "pv-2", "pv-3"], [{}] * 3, [{"data_0": 5000}] * 3
+    )
     assert "foreign_change" not in describe(
-        sleep.wake(look(noted={names.HIBERNATION_ANNOTATION: notes.text(asleep)}), ())
+        sleep.wake(look(noted={names.HIBERNATION_ANNOTATION: state_annotations.serialize_record(asleep)}), ())
     )
 
 
 def test_scaling_that_began_on_1_33_continues():
     state = look()
-    assert peers.has_shape(state, stored_by_earlier_release(on_1_33(state.live["spec"]["template"])))
+    assert peers.has_shape(state, stored_by_earlier_release(on_1_33(state.statefulset["spec"]["template"])))
     assert not peers.has_shape(state, STORED[0])

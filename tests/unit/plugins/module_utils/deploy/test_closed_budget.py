@@ -9,7 +9,7 @@ import typing as t
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import apply, manifests
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import Facts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import Cluster
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import budget
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import disruption_budget
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import Lease
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
@@ -21,7 +21,7 @@ FACTS = Facts({}, None, None, None)
 
 def test_a_closed_budget_is_none_that_differs_and_the_next_lease_opens_it() -> None:
     kube = t.cast(t.Any, test_budget.Cluster({"maxUnavailable": 1}))
-    budget.close(kube, "ns", "pc")
+    disruption_budget.block_evictions(kube, "ns", "pc")
     steps = apply.rehearse(kube, WHERE, [manifests.disruption_budget(WHERE)], FACTS, force=False)
     assert [step.action for step in steps] == ["unchanged"] and kube.closed
 

@@ -39,9 +39,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.expand.p
     refusals,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
-    WRITES,
-    Gain,
+    MAX_STALLED_WRITES,
     Hold,
+    StallTracker,
     Wait,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import Class, Facts
@@ -119,7 +119,12 @@ TABLE: list[tuple[str, State, type, str]] = [
     ("the first is asked", look(facts()), Ask, ""),
     ("the next is asked once the first has grown", look(ONE), Ask, ""),
     ("a growth is waited for", look(PENDING), Wait, "resize_pending"),
-    ("not for ever", look(PENDING, replace(STEADY, gain=Gain(waited=61))), Hold, "step_timeout"),
+    (
+        "not for ever",
+        look(PENDING, replace(STEADY, gain=StallTracker(stalled_seconds=61))),
+        Hold,
+        "step_timeout",
+    ),
     ("the file system must have it too", look(facts(grown(2))), Wait, "resize_pending"),
     (
         "where nobody may measure it the claim is believed",
@@ -162,7 +167,7 @@ TABLE: list[tuple[str, State, type, str]] = [
     ("an ill cluster bars the next", look(ONE, verdict=ill(Reason("no_leader", "none"))), Wait, "no_leader"),
     (
         "not for ever either",
-        look(ONE, replace(STEADY, gain=Gain(waited=61)), ill(Reason("no_leader", "none"))),
+        look(ONE, replace(STEADY, gain=StallTracker(stalled_seconds=61)), ill(Reason("no_leader", "none"))),
         Hold,
         "step_timeout",
     ),
@@ -390,4 +395,4 @@ def test_a_growth_that_gains_nothing_ends_in_a_hold(how: str) -> None:
                 seen, claims={**seen.claims, action.claim.name: replace(action.claim, requested_size="2Gi")}
             )
     assert isinstance(action, Hold) and action.reasons[0].code in ("step_timeout", "no_progress"), action
-    assert writes <= WRITES + 1
+    assert writes <= MAX_STALLED_WRITES + 1

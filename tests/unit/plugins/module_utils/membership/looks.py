@@ -19,17 +19,17 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.raft import HealthLimits
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import steps
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
-    Gain,
     Hold,
     Stability,
+    StallTracker,
     Wait,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import (
-    CLAIM,
-    VOLUME,
+    PV_KIND,
+    PVC_KIND,
     Ask,
-    Look,
-    Times,
+    StepOptions,
+    StepState,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import toml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import RaftGroupView
@@ -75,8 +75,10 @@ def objects(i: int) -> list[Object]:
     reference = {"namespace": "mq", "name": f"data-pc-{i}", "uid": f"claim-{i}"}
     return [
         thing("Pod", f"pc-{i}", f"uid-{i}", spec={"nodeName": "node"}),
-        thing(CLAIM, f"data-pc-{i}", f"claim-{i}", spec={"volumeName": f"pv-{i}"}, status={"phase": "Bound"}),
-        thing(VOLUME, f"pv-{i}", spec={"claimRef": reference, "persistentVolumeReclaimPolicy": "Retain"}),
+        thing(
+            PVC_KIND, f"data-pc-{i}", f"claim-{i}", spec={"volumeName": f"pv-{i}"}, status={"phase": "Bound"}
+        ),
+        thing(PV_KIND, f"pv-{i}", spec={"claimRef": reference, "persistentVolumeReclaimPolicy": "Retain"}),
     ]
 
 
@@ -92,7 +94,7 @@ def look(
     waited: float = 0.0,
     rate: float = 0.0,
     **seen_too: t.Any,
-) -> Look:
+) -> StepState:
     """:param gone: names of objects. :param rate: entries a second."""
     every = {i: well(i, leaders, voters=voters or count) for i in range(1, count + 1)}
     seen = observation((every | {m.ordinal: m for m in instead}).values())
@@ -112,12 +114,12 @@ def look(
 
     ill = {reason.member for reason in verdict.reasons}
     roll = Stability(
-        gain=Gain(waited=waited),
-        steady=dict.fromkeys(every.keys() - ill, 9.0),
-        pace=WriteRate(entries_per_second=(rate,)),
+        stall=StallTracker(stalled_seconds=waited),
+        healthy_seconds_by_ordinal=dict.fromkeys(every.keys() - ill, 9.0),
+        write_rate=WriteRate(entries_per_second=(rate,)),
     )
-    return Look(
-        seen, verdict, thing("StatefulSet", "pc", "u", spec=spec), named, Times(stable_seconds=5), roll
+    return StepState(
+        seen, verdict, thing("StatefulSet", "pc", "u", spec=spec), named, StepOptions(stable_seconds=5), roll
     )
 
 
@@ -131,7 +133,7 @@ def describe(action: steps.Action) -> set[str]:
     if isinstance(action, (Wait, Hold)):
         return facts | {action.reasons[0].code}
     if isinstance(action, Ask):
-        return facts | {f"leader={action.leader}", action.call.path}
+        return facts | {f"leader={action.leader_ordinal}", action.call.path}
 
     fields = vars(action)
     if target := fields.get("live") or fields.get("wanted"):

@@ -17,11 +17,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.membersh
     gather,
     sleep,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import notes, steps
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.away import Costs
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import (
-    Look,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import (
+    state_annotations,
+    steps,
 )
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.downtime_estimates import (
+    RestartCosts,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import StepState
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 from hypothesis import given
 from hypothesis import strategies as st
@@ -30,7 +33,7 @@ from tests.messages import mentions
 
 from ..membership.looks import PROFILE, describe, look, silent, thing
 
-GOAL = gather.Goal(Costs(2500, PROFILE.election_timeout_range_ms))
+GOAL = gather.Goal(RestartCosts(2500, PROFILE.election_timeout_range_ms))
 TWO = GOAL._replace(absent=frozenset({3}))
 
 
@@ -49,7 +52,7 @@ TWO = GOAL._replace(absent=frozenset({3}))
         (look(leaders="112", unschedulable_reasons={2: "cordoned"}), GOAL, "Hold pause_impossible"),
     ],
 )
-def test_who_is_held(seen: Look, goal: gather.Goal, facts: str) -> None:
+def test_who_is_held(seen: StepState, goal: gather.Goal, facts: str) -> None:
     assert describe(gather.decide(seen, goal)) >= set(facts.split())
 
 
@@ -82,8 +85,10 @@ def test_the_limit_on_rounds_almost_never_stops_a_gathering() -> None:
 
 def test_gathering_names_the_member_and_how_long_its_groups_take_no_writes() -> None:
     assert mentions(gather.decide(look(), GOAL).summary, "pc-1")
-    assert mentions(gather.decide(look(leaders="112"), GOAL).line, "pc-2", "data_0", 33)
-    no_majority = gather.decide(look(leaders="112", instead=[silent(3)]), TWO._replace(confirmed=True)).line
+    assert mentions(gather.decide(look(leaders="112"), GOAL).description, "pc-2", "data_0", 33)
+    no_majority = gather.decide(
+        look(leaders="112", instead=[silent(3)]), TWO._replace(confirmed=True)
+    ).description
     assert mentions(no_majority, "pc-2", 50) and "data_0" not in no_majority, "every group stops"
 
 
@@ -100,7 +105,7 @@ def test_a_hold_that_nobody_ends_ends_within_the_log(rate: float) -> None:
         assert isinstance(action, steps.Create)
         assert (
             40
-            < action.wanted["spec"]["activeDeadlineSeconds"]
+            < action.desired["spec"]["activeDeadlineSeconds"]
             < PROFILE.raft_snapshots.lag_threshold_entries / rate
         )
 
@@ -111,8 +116,10 @@ def test_members_that_are_all_down_are_not_called_gathered() -> None:
 
 
 def asleep(applied: int = 5000, **more: t.Any) -> dict[str, str]:
-    note = notes.Asleep(1, 2, "", ["pv-1", "pv-2", "pv-3"], [{}] * 3, [{"data_0": applied}] * 3)
-    return {names.HIBERNATION_ANNOTATION: notes.text(note._replace(**more))}
+    note = state_annotations.HibernationRecord(
+        1, 2, "", ["pv-1", "pv-2", "pv-3"], [{}] * 3, [{"data_0": applied}] * 3
+    )
+    return {names.HIBERNATION_ANNOTATION: state_annotations.serialize_record(note._replace(**more))}
 
 
 @pytest.mark.parametrize(
@@ -138,12 +145,16 @@ def test_the_leader_stops_last_and_what_is_noted_is_of_now(noted: dict[str, str]
         (look(noted=asleep(template="another")), "Hold foreign_change"),
     ],
 )
-def test_only_the_cluster_that_has_stopped_wakes(seen: Look, facts: str) -> None:
+def test_only_the_cluster_that_has_stopped_wakes(seen: StepState, facts: str) -> None:
     assert describe(sleep.wake(seen, ())) >= set(facts.split())
 
 
-def fenced(end: int, *others: Member, gone: str = "") -> Look:
-    noted = {names.FENCED_ANNOTATION: notes.text(notes.Held(2, "", dict.fromkeys(PROFILE.raft_groups, end)))}
+def fenced(end: int, *others: Member, gone: str = "") -> StepState:
+    noted = {
+        names.FENCED_ANNOTATION: state_annotations.serialize_record(
+            state_annotations.StoppedMemberRecord(2, "", dict.fromkeys(PROFILE.raft_groups, end))
+        )
+    }
     return look(
         noted=noted, instead=[silent(2), *others], gone=["pc-2", gone], more=[thing("Pod", "pc-fence")]
     )
@@ -159,7 +170,7 @@ def fenced(end: int, *others: Member, gone: str = "") -> Look:
     ],
 )
 def test_a_member_that_the_log_may_have_passed_does_not_start_on_its_own_volume(
-    seen: Look, facts: str
+    seen: StepState, facts: str
 ) -> None:
     assert describe(fence.lift(seen, 2)) >= set(facts.split())
 

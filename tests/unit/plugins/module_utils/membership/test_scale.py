@@ -20,10 +20,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.membersh
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.shard_moves import (
     Unregister,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import notes
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import (
-    Look,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import state_annotations
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import StepState
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import (
     build_unregister_call,
@@ -37,7 +35,11 @@ from ..membership.looks import PROFILE, describe, look, objects, silent, well
 
 
 def noted(**fields: t.Any) -> dict[str, str]:
-    return {names.SCALING_ANNOTATION: notes.text(notes.Scaling(0, peers.shape(look()), **fields))}
+    return {
+        names.SCALING_ANNOTATION: state_annotations.serialize_record(
+            state_annotations.ScalingRecord(0, peers.shape(look()), **fields)
+        )
+    }
 
 
 def marked(i: int) -> list[Object]:
@@ -52,7 +54,7 @@ def marked(i: int) -> list[Object]:
 SEEDED, LEAVES = noted(joining=4, seed="pv-4"), noted(leaving=5)
 JOIN_UNDONE = "Patch StatefulSet joining=-1 leaving=4 seed="
 UNREGISTERED = Unregister("", 1, build_unregister_call(5), 5, stopped=True)
-NEXT: dict[str, tuple[Look, int, str]] = {
+NEXT: dict[str, tuple[StepState, int, str]] = {
     "it begins with a note": (look(), 5, "Patch StatefulSet joining=-1 leaving=-1 partition=5"),
     "not while one is ill": (look(instead=[silent(2)]), 5, "Wait pod_not_ready"),
     "but for one that is to leave": (
@@ -108,7 +110,7 @@ NEXT: dict[str, tuple[Look, int, str]] = {
         "Patch pv-5 left=pc-5 given-up=claim-5 persistentVolumeReclaimPolicy=Retain",
     ),
     "the claim goes last": (
-        replace(look(4, noted=LEAVES, more=marked(5), gone=["pc-5"]), written=(UNREGISTERED,)),
+        replace(look(4, noted=LEAVES, more=marked(5), gone=["pc-5"]), completed_writes=(UNREGISTERED,)),
         3,
         "Delete PersistentVolumeClaim data-pc-5",
     ),
@@ -134,7 +136,9 @@ def test_the_next_action(case: str) -> None:
 
 def test_each_cause_of_an_undone_join_has_its_own_progress_line() -> None:
     cases = [(seen, replicas) for seen, replicas, facts in NEXT.values() if facts == JOIN_UNDONE]
-    assert are_distinct(*(scale.decide(seen, joins.Goal(size, by_copy=True)).line for seen, size in cases))
+    assert are_distinct(
+        *(scale.decide(seen, joins.Goal(size, by_copy=True)).description for seen, size in cases)
+    )
 
 
 def test_the_new_configuration_lists_every_future_member() -> None:
@@ -155,12 +159,12 @@ def test_the_new_configuration_lists_every_future_member() -> None:
         (look(voters=5), 3, "voter_unexpected"),
     ],
 )
-def test_what_is_refused(seen: Look, replicas: int, code: str) -> None:
+def test_what_is_refused(seen: StepState, replicas: int, code: str) -> None:
     assert {reason.code for reason in scale.refusals(seen, joins.Goal(replicas, by_copy=True))} == {code}
 
 
 @given(
-    st.sampled_from(notes.Scaling._fields),
+    st.sampled_from(state_annotations.ScalingRecord._fields),
     st.none() | st.booleans() | st.lists(st.integers()) | st.just(10**9),
 )
 def test_a_note_with_a_value_of_another_kind_is_not_followed(field: str, value: object) -> None:

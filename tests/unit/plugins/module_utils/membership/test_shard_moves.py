@@ -49,7 +49,7 @@ CASES: dict[str, tuple[Shard | None, bool, bool, float, type]] = {
 def test_the_action_before_a_member_leaves(case: str) -> None:
     one, confirmed, called, waited, expected = CASES[case]
     state = ShardState(ShardPlacement([one]) if one else None, frozenset([5] * confirmed))
-    observed = replace(look(5, noted=LEAVES, waited=waited), written=CALLED if called else ())
+    observed = replace(look(5, noted=LEAVES, waited=waited), completed_writes=CALLED if called else ())
     action = scale.decide(observed, joins.Goal(3), state)
     assert action.__class__ is expected
     if isinstance(action, (Wait, Hold)):
@@ -57,7 +57,7 @@ def test_the_action_before_a_member_leaves(case: str) -> None:
 
 
 def decide_after_stop(written: tuple[Unregister, ...], *shards: Shard, confirmed: bool = False) -> Action:
-    stopped = replace(look(4, noted=LEAVES, more=marked(5), gone=["pc-5"]), written=written)
+    stopped = replace(look(4, noted=LEAVES, more=marked(5), gone=["pc-5"]), completed_writes=written)
     return scale.decide(
         stopped, joins.Goal(3), ShardState(ShardPlacement(shards), frozenset([5] * confirmed))
     )

@@ -9,7 +9,7 @@ import typing as t
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import away
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import downtime_estimates
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from ..cluster.test_verdict import pod
@@ -45,7 +45,7 @@ AWAY = [
 
 @pytest.mark.parametrize("receipts, wanted", [c[1:] for c in AWAY], ids=[c[0] for c in AWAY])
 def test_an_absence_is_taken_from_the_last_operations(receipts: list[dict[str, t.Any]], wanted: int) -> None:
-    assert away.measured(receipts, "g", UNKNOWN) == wanted
+    assert downtime_estimates.estimate_downtime_ms_from_receipts(receipts, "g", UNKNOWN) == wanted
 
 
 MEASURED = (1860, 1390, 1640, 1490, 2340, 3860, 2430, 2330, 2870, 1540)  # ten updates of v0.4.11 on two cores
@@ -56,7 +56,9 @@ def test_each_of_ten_measured_updates_is_forecast_from_those_before_it() -> None
     off = []
     for number, gap in enumerate(MEASURED):
         before = [{"steps": [step(("g",), each)]} for each in reversed(MEASURED[:number])]
-        off.append(abs(away.measured(before, "g", GUESSED) - gap) / gap)
+        off.append(
+            abs(downtime_estimates.estimate_downtime_ms_from_receipts(before, "g", GUESSED) - gap) / gap
+        )
     assert off[0] <= 0.35 and statistics.median(off[1:]) <= 0.25
 
 
@@ -83,7 +85,15 @@ def test_the_first_update_forecasts_from_the_pods_that_are_there(
     profile: str, prepared: list[int | None], wanted: int, off: float
 ) -> None:
     pods = [replace(pod(n), sandbox_setup_seconds=took) for n, took in enumerate(prepared)]
-    assert abs(away.restart(PROFILES[profile].restart_downtime_ms, [*pods, None]) - wanted) <= off * wanted
+    assert (
+        abs(
+            downtime_estimates.estimate_restart_downtime_ms(
+                PROFILES[profile].restart_downtime_ms, [*pods, None]
+            )
+            - wanted
+        )
+        <= off * wanted
+    )
 
 
 @pytest.mark.parametrize(
@@ -100,7 +110,9 @@ def test_a_slow_machine_shows_in_how_long_its_members_took_to_start(
     seconds: list[int | None], wanted: int
 ) -> None:
     pods = [replace(pod(n), sandbox_setup_seconds=1, seconds_to_ready=took) for n, took in enumerate(seconds)]
-    assert away.restart(PROFILES["v0_4"].restart_downtime_ms, pods) == wanted
+    assert (
+        downtime_estimates.estimate_restart_downtime_ms(PROFILES["v0_4"].restart_downtime_ms, pods) == wanted
+    )
 
 
 HELD = {"holds": [{"code": "not_ready"}]}
@@ -116,5 +128,5 @@ AT_MOST: list[tuple[str, list[dict[str, t.Any]], float]] = [
 
 @pytest.mark.parametrize("receipts, wanted", [c[1:] for c in AT_MOST], ids=[c[0] for c in AT_MOST])
 def test_a_member_is_away_for_at_most(receipts: list[dict[str, t.Any]], wanted: float) -> None:
-    found = away.limits(UNKNOWN, receipts)
-    assert found.at_most == pytest.approx(wanted) and found.open < 0.6 * found.at_most
+    found = downtime_estimates.compute_downtime_limits(UNKNOWN, receipts)
+    assert found.max_seconds == pytest.approx(wanted) and found.writable_seconds < 0.6 * found.max_seconds

@@ -16,7 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     parse_matching_pdbs,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import budget
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import disruption_budget
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.run_context import (
     RunContext,
 )
@@ -46,7 +46,10 @@ class Cluster:
         self.writable = writable
         if allows is not None:
             spec = {"selector": {"matchLabels": LABELS}, **allows}
-            self.kept[budget.KIND] = {"metadata": {"name": "pc", "namespace": "ns"}, "spec": spec}
+            self.kept[disruption_budget.PDB_KIND] = {
+                "metadata": {"name": "pc", "namespace": "ns"},
+                "spec": spec,
+            }
 
     def get(self, kind: str, _name: str, _namespace: str) -> Object | None:
         return copy.deepcopy(self.kept.get(kind))
@@ -56,18 +59,22 @@ class Cluster:
         return self.kept[obj["kind"]]
 
     def merge_patch(self, kind: str, _namespace: str, _name: str, patch: Object) -> Object:
-        if kind == budget.KIND and not self.writable:
+        if kind == disruption_budget.PDB_KIND and not self.writable:
             raise Forbidden("may not patch poddisruptionbudgets")
         self.kept[kind] = merged(self.kept[kind], patch)
         return self.kept[kind]
 
     @property
     def allows(self) -> Object:
-        return {key: value for key, value in self.kept[budget.KIND]["spec"].items() if key != "selector"}
+        return {
+            key: value
+            for key, value in self.kept[disruption_budget.PDB_KIND]["spec"].items()
+            if key != "selector"
+        }
 
     @property
     def closed(self) -> bool:
-        (seen,) = parse_matching_pdbs([self.kept[budget.KIND]], LABELS)
+        (seen,) = parse_matching_pdbs([self.kept[disruption_budget.PDB_KIND]], LABELS)
         return seen.evictions_blocked
 
 
@@ -77,8 +84,8 @@ def run(cluster: Cluster, closes: bool = True) -> list[str]:
     job = t.cast(t.Any, SimpleNamespace(kube=cluster, namespace="ns", name="pc"))
     job.progress = SimpleNamespace(say=said.append)
     with RunContext(job, "restart", blocks_evictions=closes) as lease:
-        lease.take()
-        if budget.KIND in cluster.kept and cluster.writable:
+        lease.take_lease()
+        if disruption_budget.PDB_KIND in cluster.kept and cluster.writable:
             assert cluster.closed is closes
     return said
 
@@ -92,7 +99,7 @@ def test_it_is_closed_meanwhile_and_as_it_was_afterwards(allows: Object) -> None
 @pytest.mark.parametrize("closes", [True, False])
 def test_one_that_was_left_closed_is_opened_by_the_next_operation(closes: bool) -> None:
     cluster = Cluster({"minAvailable": 2})
-    budget.close(t.cast(t.Any, cluster), "ns", "pc")
+    disruption_budget.block_evictions(t.cast(t.Any, cluster), "ns", "pc")
     assert cluster.closed and cluster.allows == {"maxUnavailable": 0}
     run(cluster, closes)
     assert not cluster.closed and cluster.allows == {"minAvailable": 2}
@@ -103,31 +110,36 @@ def test_one_that_was_left_closed_is_opened_by_the_next_operation(closes: bool) 
 )
 def test_one_whose_note_somebody_has_written_over_allows_what_is_usual(note: str) -> None:
     cluster = Cluster({"maxUnavailable": 0})
-    cluster.kept[budget.KIND]["metadata"]["annotations"] = {EVICTIONS_BLOCKED_ANNOTATION: note}
+    cluster.kept[disruption_budget.PDB_KIND]["metadata"]["annotations"] = {EVICTIONS_BLOCKED_ANNOTATION: note}
     run(cluster, closes=False)
     assert cluster.allows == {"maxUnavailable": 1}
 
 
 def test_one_that_somebody_has_opened_meanwhile_stays_as_he_wants_it() -> None:
     cluster = Cluster({"maxUnavailable": 1})
-    with budget.closed(t.cast(t.Any, cluster), "ns", "pc", print):
+    with disruption_budget.block_evictions_temporarily(t.cast(t.Any, cluster), "ns", "pc", print):
         spec = {"maxUnavailable": None, "minAvailable": 2}
-        cluster.merge_patch(budget.KIND, "ns", "pc", {"spec": spec})
+        cluster.merge_patch(disruption_budget.PDB_KIND, "ns", "pc", {"spec": spec})
         assert not cluster.closed
     assert cluster.allows == {"minAvailable": 2}
-    assert EVICTIONS_BLOCKED_ANNOTATION not in cluster.kept[budget.KIND]["metadata"]["annotations"]
+    assert (
+        EVICTIONS_BLOCKED_ANNOTATION
+        not in cluster.kept[disruption_budget.PDB_KIND]["metadata"]["annotations"]
+    )
 
 
 def test_who_has_lost_the_lease_leaves_it_to_the_next() -> None:
     cluster = Cluster({"maxUnavailable": 1})
-    with budget.closed(t.cast(t.Any, cluster), "ns", "pc", print, ours=lambda: False):
+    with disruption_budget.block_evictions_temporarily(
+        t.cast(t.Any, cluster), "ns", "pc", print, has_lease=lambda: False
+    ):
         pass
     assert cluster.closed
 
 
 def test_one_that_cannot_be_opened_is_told() -> None:
     cluster, said = Cluster({"maxUnavailable": 1}), list[str]()
-    with budget.closed(t.cast(t.Any, cluster), "ns", "pc", said.append):
+    with disruption_budget.block_evictions_temporarily(t.cast(t.Any, cluster), "ns", "pc", said.append):
         cluster.writable = False
     assert len(said) == 1 and "may not patch poddisruptionbudgets" in said[0]
     assert said != run(Cluster({"maxUnavailable": 1}, writable=False)), "it differs from a failure to close"

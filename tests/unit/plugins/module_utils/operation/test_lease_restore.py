@@ -47,11 +47,11 @@ def begin(cluster: Cluster, operation: str) -> None:
     job.progress = SimpleNamespace(say=print)
     with RunContext(job, operation) as lease:
         try:
-            lease.take()
+            lease.take_lease()
         except Refused:
-            assert cluster.released and not lease.held, "whoever goes on all the same may not write"
+            assert cluster.released and not lease.has_lease, "whoever goes on all the same may not write"
             raise
-        assert lease.held and not cluster.released
+        assert lease.has_lease and not cluster.released
     assert cluster.released
 
 

@@ -10,10 +10,10 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import Lease
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease_rules import (
-    decide_lease,
+    build_acquired_lease_spec,
+    decide_lease_action,
     describe_holder,
-    micro_time,
-    taken,
+    format_micro_time,
 )
 
 from tests.messages import mentions
@@ -29,9 +29,9 @@ def lease(
         "holderIdentity": holder,
         "leaseDurationSeconds": duration,
         "leaseTransitions": 4,
-        "acquireTime": micro_time(NOW - 300),
+        "acquireTime": format_micro_time(NOW - 300),
     }
-    return {"spec": {**spec, "renewTime": None if renewed is None else micro_time(NOW - renewed)}}
+    return {"spec": {**spec, "renewTime": None if renewed is None else format_micro_time(NOW - renewed)}}
 
 
 CASES: list[tuple[str, dict[str, t.Any] | None, float, bool, str]] = [
@@ -57,15 +57,15 @@ CASES: list[tuple[str, dict[str, t.Any] | None, float, bool, str]] = [
 
 @pytest.mark.parametrize("found, still, renewed, action", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
 def test_turns(found: dict[str, t.Any] | None, still: float, renewed: bool, action: str) -> None:
-    assert decide_lease(found, ME, NOW, still, renewed).action == action
+    assert decide_lease_action(found, ME, NOW, still, renewed).action == action
 
 
 def test_a_wait_says_how_long() -> None:
-    assert decide_lease(lease(), ME, NOW, still=5).seconds == 10
+    assert decide_lease_action(lease(), ME, NOW, unchanged_seconds=5).wait_seconds == 10
 
 
 def test_the_longest_wait_is_one_that_an_operation_has_time_for() -> None:
-    longest = decide_lease(lease(duration=2**31 - 1), ME, NOW).seconds
+    longest = decide_lease_action(lease(duration=2**31 - 1), ME, NOW).wait_seconds
     assert longest < inspect.signature(Lease).parameters["wait"].default
 
 
@@ -76,8 +76,8 @@ def test_a_holder_is_told_with_operation_and_age() -> None:
 
 
 def test_a_change_of_hands_is_counted() -> None:
-    assert taken(None, ME, NOW)["leaseTransitions"] == 0
-    assert taken(lease(), ME, NOW) == {
+    assert build_acquired_lease_spec(None, ME, NOW)["leaseTransitions"] == 0
+    assert build_acquired_lease_spec(lease(), ME, NOW) == {
         "holderIdentity": ME,
         "leaseDurationSeconds": 15,
         "acquireTime": "2027-01-15T08:00:00.250000Z",

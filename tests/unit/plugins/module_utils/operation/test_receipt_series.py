@@ -6,18 +6,18 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.receipt import (
-    POINTS,
-    Series,
-    append,
+    MAX_SERIES_POINTS,
+    LagSeries,
+    append_lag_point,
 )
 from hypothesis import given
 from hypothesis import strategies as st
 
 
-def grow(values: list[int | None]) -> Series:
-    series: Series = ()
+def grow(values: list[int | None]) -> LagSeries:
+    series: LagSeries = ()
     for at, value in enumerate(values):
-        series = append(series, float(at), value)
+        series = append_lag_point(series, float(at), value)
     return series
 
 
@@ -30,14 +30,14 @@ LEVELS: list[tuple[list[int | None], list[tuple[float, int | None]]]] = [
 
 
 @pytest.mark.parametrize("values, kept", LEVELS)
-def test_a_level_stretch_is_its_two_ends(values: list[int | None], kept: Series) -> None:
+def test_a_level_stretch_is_its_two_ends(values: list[int | None], kept: LagSeries) -> None:
     assert grow(values) == tuple(kept)
 
 
 @given(st.lists(st.none() | st.integers(0, 10**6), min_size=1, max_size=400))
 def test_ends_and_worst_stay_and_it_never_gets_long(values: list[int | None]) -> None:
     series = grow(values)
-    assert len(series) <= POINTS and [at for at, _n in series] == sorted(at for at, _n in series)
+    assert len(series) <= MAX_SERIES_POINTS and [at for at, _n in series] == sorted(at for at, _n in series)
     assert series[0] == (0.0, values[0]) and series[-1] == (len(values) - 1.0, values[-1])
     assert None not in values[1:-1] or any(n is None for _at, n in series)
     known = [n for n in values if n is not None]

@@ -21,12 +21,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
     Hold,
     Wait,
-    watched,
+    extend_observed_duration,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.reconcile import (
-    Loop,
+    Iteration,
     Operation,
-    Pass,
+    ReconcileLoop,
 )
 
 from tests.messages import mentions
@@ -61,9 +61,9 @@ class Lease:
     """A Lease that somebody else may have."""
 
     def __init__(self, held: bool = True, lost: str = "") -> None:
-        self.held, self.lost, self.taken = held, lost, 0
+        self.has_lease, self.lease_lost_to, self.taken = held, lost, 0
 
-    def take(self) -> None:
+    def take_lease(self) -> None:
         self.taken += 1
 
 
@@ -84,23 +84,23 @@ class Script(Operation[Seen]):
     acted: int = 0
     idled: list[bool] = field(default_factory=list)
     seen: list[Seen] = field(default_factory=list)
-    ends = (Done,)
-    pause = 0.0
-    goal = Patient()
+    final_action_types = (Done,)
+    poll_interval_seconds = 0.0
+    options = Patient()
 
-    def observe(self, before: Pass[Seen] | None) -> Seen:
+    def observe(self, before: Iteration[Seen] | None) -> Seen:
         if before is not None and self.silent > 0:
             self.silent -= 1
             raise Unreachable("away")
         last = before.state if before else Seen(0, 0)
-        wrote = before.wrote if before else False
+        wrote = before.did_write if before else False
         self.seen.append(Seen(last.passes + 1, last.writes + wrote, last.back))
         return self.seen[-1]
 
     def decide(self, state: Seen) -> t.Any:
         return self.actions.pop(0) if self.actions else Done()
 
-    def lines(self, state: Seen, action: t.Any) -> t.Iterable[str]:
+    def format_progress_lines(self, state: Seen, action: t.Any) -> t.Iterable[str]:
         return [type(action).__name__]
 
     def act(self, action: t.Any, state: Seen) -> bool:
@@ -109,11 +109,11 @@ class Script(Operation[Seen]):
             raise action.failure
         return True
 
-    def idle(self, done: Pass[Seen]) -> Pass[Seen]:
-        self.idled.append(done.wrote)
+    def wait_for_next_iteration(self, done: Iteration[Seen]) -> Iteration[Seen]:
+        self.idled.append(done.did_write)
         return done
 
-    def turn_back(self, state: Seen, failure: PcError) -> Seen | None:
+    def start_rollback(self, state: Seen, failure: PcError) -> Seen | None:
         if not self.undo:
             return None
         self.undo = False
@@ -127,15 +127,15 @@ class Hearer:
     abandoned: bool = False
     lines: list[str] = field(default_factory=list)
 
-    def say(self, line: str) -> None:
+    def log(self, line: str) -> None:
         self.lines.append(line)
 
 
 def run(
     script: Script, lease: Lease | None = None, hearer: Hearer | None = None
-) -> tuple[reconcile.Ended[Seen], list[str]]:
+) -> tuple[reconcile.LoopResult[Seen], list[str]]:
     hearer = hearer or Hearer()
-    return Loop(script, lease or Lease(), hearer).run(), hearer.lines
+    return ReconcileLoop(script, lease or Lease(), hearer).run(), hearer.lines
 
 
 CASES: list[tuple[str, list[t.Any], t.Any, int]] = [
@@ -152,13 +152,13 @@ CASES: list[tuple[str, list[t.Any], t.Any, int]] = [
 @pytest.mark.parametrize("actions, end, writes", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
 def test_how_it_ends(actions: list[t.Any], end: t.Any, writes: int) -> None:
     ended, _lines = run(Script(list(actions)))
-    assert (ended.action, ended.writes, ended.cause) == (end, writes, None)
+    assert (ended.action, ended.write_count, ended.rollback_cause) == (end, writes, None)
 
 
 def test_without_the_lease_nothing_is_written() -> None:
     script = Script([Write(), Write()])
     ended, _lines = run(script, Lease(held=False))
-    assert (script.acted, ended.writes) == (0, 0)
+    assert (script.acted, ended.write_count) == (0, 0)
 
 
 @pytest.mark.parametrize("action", [Write(), WAIT, HELD], ids=["a write", "a wait", "a hold"])
@@ -191,7 +191,7 @@ def test_what_was_observed_before_a_long_wait_for_the_lease_is_not_acted_on(
     monkeypatch.setattr(reconcile.time, "monotonic", lambda: next(times))
     script = Script([Write(), Write()])
     ended, lines = run(script)
-    assert (script.acted, ended.writes, lines) == (1, 1, ["Write", "Done"])
+    assert (script.acted, ended.write_count, lines) == (1, 1, ["Write", "Done"])
 
 
 def test_a_silence_is_waited_for_and_keeps_what_was_seen() -> None:
@@ -202,7 +202,7 @@ def test_a_silence_is_waited_for_and_keeps_what_was_seen() -> None:
 
 def test_what_has_taken_hours_is_not_lost_for_a_silence_after_it(monkeypatch: pytest.MonkeyPatch) -> None:
     class Long(Script):
-        goal = Patient(step_timeout=60.0)
+        options = Patient(step_timeout=60.0)
         now = 0.0
 
         def act(self, action: t.Any, state: Seen) -> bool:
@@ -210,12 +210,12 @@ def test_what_has_taken_hours_is_not_lost_for_a_silence_after_it(monkeypatch: py
             return super().act(action, state)
 
     monkeypatch.setattr(reconcile.time, "monotonic", lambda: Long.now)
-    assert run(Long([Write()], silent=1))[0].writes == 1
+    assert run(Long([Write()], silent=1))[0].write_count == 1
 
 
 def test_a_first_observation_that_fails_is_a_failure() -> None:
     class Away(Script):
-        def observe(self, before: Pass[Seen] | None) -> Seen:
+        def observe(self, before: Iteration[Seen] | None) -> Seen:
             raise Unreachable("away")
 
     with pytest.raises(Unreachable):
@@ -224,17 +224,19 @@ def test_a_first_observation_that_fails_is_a_failure() -> None:
 
 def test_a_failure_ends_it_where_there_is_no_way_back() -> None:
     script = Script([Write(), Write(Forbidden("no"))])
-    loop = Loop(script, Lease(), Hearer())
+    loop = ReconcileLoop(script, Lease(), Hearer())
     with pytest.raises(Forbidden):
         loop.run()
-    assert loop.writes == 1, "whoever reports the failure knows what was written before it"
+    assert loop.write_count == 1, "whoever reports the failure knows what was written before it"
 
 
 @pytest.mark.parametrize("failing", [Write(Forbidden("no")), HELD], ids=["a failure", "a hold"])
 def test_where_there_is_a_way_back_it_goes_on_from_there(failing: t.Any) -> None:
     ended, _lines = run(Script([Write(), failing, Write()], undo=True))
-    assert ended.state.back and ended.writes == 2 and isinstance(ended.action, Done)
-    assert ended.cause is not None and ended.cause.reason == ("lagging" if failing is HELD else "forbidden")
+    assert ended.state.back and ended.write_count == 2 and isinstance(ended.action, Done)
+    assert ended.rollback_cause is not None and ended.rollback_cause.reason == (
+        "lagging" if failing is HELD else "forbidden"
+    )
 
 
 def test_a_watcher_sees_every_pass_before_its_write() -> None:
@@ -242,11 +244,11 @@ def test_a_watcher_sees_every_pass_before_its_write() -> None:
         def __init__(self) -> None:
             self.saw_: list[tuple[str, int]] = []
 
-        def saw(self, state: Seen, action: t.Any) -> None:
+        def on_iteration(self, state: Seen, action: t.Any) -> None:
             self.saw_.append((type(action).__name__, script.acted))
 
     script, watcher = Script([Write(), WAIT]), Watcher()
-    Loop(script, Lease(), Hearer(), [watcher]).run()
+    ReconcileLoop(script, Lease(), Hearer(), [watcher]).run()
     assert watcher.saw_ == [("Write", 0), ("Wait", 1), ("Done", 1)]
 
 
@@ -289,4 +291,4 @@ WATCHED: list[tuple[str, float, float, float]] = [
 
 @pytest.mark.parametrize("before, passed, wanted", [c[1:] for c in WATCHED], ids=[c[0] for c in WATCHED])
 def test_how_long_something_has_held(before: float, passed: float, wanted: float) -> None:
-    assert watched(before, passed) == wanted
+    assert extend_observed_duration(before, passed) == wanted

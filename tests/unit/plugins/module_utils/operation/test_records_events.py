@@ -5,7 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import records
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import receipts_and_events
 
 SET = {
     "metadata": {
@@ -22,11 +22,11 @@ SET = {
     "code, name", [("write_lost", "WriteLost"), ("done", "Done"), ("MemberUpdated", "MemberUpdated")]
 )
 def test_codes_in_camel_case(code: str, name: str) -> None:
-    assert records.camel(code) == name
+    assert receipts_and_events.to_camel_case(code) == name
 
 
 def test_an_event_stands_on_the_set() -> None:
-    made = records.event(SET, "Warning", "write_lost", "é" * 900, 0.5)
+    made = receipts_and_events.build_event(SET, "Warning", "write_lost", "é" * 900, 0.5)
     assert made["involvedObject"] == {
         "apiVersion": "apps/v1",
         "kind": "StatefulSet",
@@ -44,5 +44,8 @@ def test_an_event_stands_on_the_set() -> None:
 
 
 def test_two_events_of_one_moment_have_two_names() -> None:
-    first, second = (records.event(SET, "Normal", "done", "", 1.0)["metadata"]["name"] for _each in range(2))
+    first, second = (
+        receipts_and_events.build_event(SET, "Normal", "done", "", 1.0)["metadata"]["name"]
+        for _each in range(2)
+    )
     assert first != second

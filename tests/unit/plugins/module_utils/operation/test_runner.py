@@ -74,9 +74,9 @@ class FakeKube:
 class ScriptedOperation(Operation):
     """Takes its actions from a list. An error in the list is raised by the write."""
 
-    ends = (Done,)
-    pause = 0.0
-    goal = Timing()
+    final_action_types = (Done,)
+    poll_interval_seconds = 0.0
+    options = Timing()
 
     def __init__(self, actions):
         self.actions = iter(actions)
@@ -87,7 +87,7 @@ class ScriptedOperation(Operation):
     def decide(self, state):
         return next(self.actions)
 
-    def lines(self, state, action):
+    def format_progress_lines(self, state, action):
         return ()
 
     def act(self, action, state):
@@ -95,7 +95,7 @@ class ScriptedOperation(Operation):
             raise action
         return True
 
-    def idle(self, done):
+    def wait_for_next_iteration(self, done):
         return done
 
 

@@ -10,8 +10,8 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import Object
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names, pvc_findings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import (
-    CLAIM,
-    Look,
+    PVC_KIND,
+    StepState,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.recover import states
 
@@ -25,18 +25,19 @@ RECORD = pvc_findings.build_pvc_record_annotation(
 )
 
 
-def down(**more: t.Any) -> Look:
+def down(**more: t.Any) -> StepState:
     return look(instead=map(silent, EVERY), noted=RECORD, **more)
 
 
 def remade(*ordinals: int) -> list[Object]:
     return [
-        thing(CLAIM, f"data-pc-{i}", spec={"volumeName": "new"}, status={"phase": "Bound"}) for i in ordinals
+        thing(PVC_KIND, f"data-pc-{i}", spec={"volumeName": "new"}, status={"phase": "Bound"})
+        for i in ordinals
     ]
 
 
 BLOCKED_PVC = f"PersistentVolumeClaim data-pc-1 finalizers={names.REPLACING_FINALIZER}"
-CASES: dict[str, tuple[Look, list[int], list[int], list[int], str]] = {
+CASES: dict[str, tuple[StepState, list[int], list[int], list[int], str]] = {
     "a volume is gone": (down(gone=["data-pc-1", "pv-1"]), [], [1], [], f"Create {BLOCKED_PVC}"),
     "only its claim is": (down(gone=["data-pc-1"]), [], [], [1], "Patch pv-1 name=data-pc-1 uid=None"),
     "one claim was made again": (down(more=remade(1)), [], [1], [], f"Patch {BLOCKED_PVC}"),

@@ -17,9 +17,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     OUT_OF_SERVICE_TAINT,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
-    Gain,
     Hold,
     Stability,
+    StallTracker,
     Wait,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import dead_node
@@ -58,7 +58,10 @@ def look(
     if answer:
         m = replace(m, raft=None, raft_error=ProbeResult(False, answer))
     seen = replace(seen, members=(*others, m))
-    roll = Stability(gain=Gain(waited=watched), steady={} if steady is None else {3: steady})
+    roll = Stability(
+        stall=StallTracker(stalled_seconds=watched),
+        healthy_seconds_by_ordinal={} if steady is None else {3: steady},
+    )
     return dead_node.State(seen, evaluate_health(seen, HealthLimits()), places, pod(), roll, watched)
 
 

@@ -38,12 +38,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.membersh
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
-    Gain,
     Hold,
+    StallTracker,
     Wait,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.raft_membership import (
-    without_own,
+    ignore_operation_reasons,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.checks import (
     kept,
@@ -152,12 +152,17 @@ def look(
     **other: t.Any,
 ) -> State:
     found = found or seen()
-    memory = memory or Memory(model.Stability(at=0.0, healthy_for=10.0))
-    return State(found, without_own(evaluation.evaluate_health(found, LIMITS)), volume, memory, **other)
+    memory = memory or Memory(model.Stability(observed_at=0.0, healthy_seconds=10.0))
+    return State(
+        found, ignore_operation_reasons(evaluation.evaluate_health(found, LIMITS)), volume, memory, **other
+    )
 
 
 def waited(seconds: float, **other: t.Any) -> Memory:
-    return Memory(model.Stability(at=0.0, gain=Gain(waited=seconds), healthy_for=10.0), **other)
+    return Memory(
+        model.Stability(observed_at=0.0, stall=StallTracker(stalled_seconds=seconds), healthy_seconds=10.0),
+        **other,
+    )
 
 
 def note(phase: str, claim: str = "old") -> ReplacementRecord:
@@ -344,13 +349,16 @@ TABLE: list[tuple[str, State, type, str]] = [
     ),
     (
         "it has joined, and is behind",
-        look(seen(SERVES, **JOINED), memory=Memory(model.Stability(at=0.0, behind=frozenset({1})))),
+        look(
+            seen(SERVES, **JOINED),
+            memory=Memory(model.Stability(observed_at=0.0, lagging_ordinals=frozenset({1}))),
+        ),
         Wait,
         "not_caught_up",
     ),
     (
         "it serves, but not for long",
-        look(seen(SERVES, **JOINED), memory=Memory(model.Stability(at=0.0, healthy_for=1.0))),
+        look(seen(SERVES, **JOINED), memory=Memory(model.Stability(observed_at=0.0, healthy_seconds=1.0))),
         Wait,
         "not_stable",
     ),

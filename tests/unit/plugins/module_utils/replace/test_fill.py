@@ -21,12 +21,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
-    Gain,
     Stability,
+    StallTracker,
     Wait,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.raft_membership import (
-    without_own,
+    ignore_operation_reasons,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import act, seed
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.act import Replacement
@@ -68,7 +68,7 @@ def said(seen: Observation, ordinal: int | None = None, **facts: t.Any) -> Obser
 
 
 def judged(seen: Observation) -> State:
-    return State(seen, without_own(evaluation.evaluate_health(seen, LIMITS)), None)
+    return State(seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), None)
 
 
 KEEPS = RaftSnapshotBehavior(SNAPSHOT_KEEPS_DELETED, 1000)
@@ -141,7 +141,7 @@ def test_a_member_whose_snapshot_never_ends_is_replaced_without_a_further_word()
 
 
 def test_writers_are_too_fast_sooner_where_a_returned_member_is_cut_off() -> None:
-    paced = Memory(Stability(pace=WriteRate(entries_per_second=(20.0,))))
+    paced = Memory(Stability(write_rate=WriteRate(entries_per_second=(20.0,))))
     state = replace(judged(replace(hollow().look(), snapshot_behavior=KEEPS)), memory=paced)
     assert list(seed.blockers(state, SEEDS)) == []
     found = seed.blockers(state, replace(SEEDS, cut_off_seconds=140))
@@ -154,7 +154,7 @@ def test_one_that_comes_back_to_such_a_snapshot_is_given_another_copy() -> None:
     stands = dict.fromkeys(("last_log", "applied", "snapshot", "purged"), 4200)
     state = judged(said(replace(made.look(), snapshot_behavior=KEEPS), TARGET - 1, **stands))
     assert isinstance(decide(state, SEEDS), Wait), "a small one ends in a moment"
-    late = Memory(Stability(gain=Gain(waited=SEEDS.stuck_timeout)))
+    late = Memory(Stability(stall=StallTracker(stalled_seconds=SEEDS.stuck_timeout)))
     action = decide(replace(state, memory=late), SEEDS)
     assert (
         isinstance(action, WriteNote)

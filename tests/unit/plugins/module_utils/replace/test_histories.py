@@ -208,6 +208,6 @@ def test_this_world_shows_what_a_copy_beside_a_process_that_runs_on_would_do(
             return True
 
     monkeypatch.setattr(VolumeCopier, "stopped_for_good", lambda *_node: None)
-    monkeypatch.setattr(seed.raft_membership, "blockers", lambda *_all, **_how: ())
+    monkeypatch.setattr(seed.raft_membership, "find_replacement_blockers", lambda *_all, **_how: ())
     with pytest.raises(AssertionError, match="no majority has it"):
         history(Unlucky([Group(1)], cut_off=True), ["nothing"] * 60)

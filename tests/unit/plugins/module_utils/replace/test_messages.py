@@ -67,7 +67,7 @@ def test_only_our_finalizers_keep_a_member_stopped(claim: Pvc | None, expected: 
 
 
 def test_the_refusal_says_when_an_intact_volume_cannot_be_repaired() -> None:
-    observation = looks.look(content={1: RecordComparison(9, missing=1)}).seen
+    observation = looks.look(content={1: RecordComparison(9, missing=1)}).observation
     for m in observation.members[:2]:
         (reason,) = messages.check_loss(MessageLoss((m.ordinal,), ("a",)), m, observation, GOAL)
         assert (messages.NO_REPAIR in reason.message) == (m.ordinal == 1)

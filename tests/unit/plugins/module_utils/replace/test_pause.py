@@ -47,7 +47,7 @@ HELD = names.ReplacementRecord(1, "c0", (), names.PHASE_HELD, by_copy=True)
 
 def writing(rate: float, made: Hollow | None = None, **seen: t.Any) -> State:
     state = judged(replace((made or hollow()).look(), **seen))
-    return replace(state, memory=Memory(Stability(pace=WriteRate(entries_per_second=(rate,)))))
+    return replace(state, memory=Memory(Stability(write_rate=WriteRate(entries_per_second=(rate,)))))
 
 
 # entries a second, the goal, what else is seen -> the refusal, and words of it

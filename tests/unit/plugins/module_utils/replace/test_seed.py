@@ -19,9 +19,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import replace_run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import away
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import downtime_estimates
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.raft_membership import (
-    without_own,
+    ignore_operation_reasons,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import seed
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
@@ -217,7 +217,7 @@ def test_where_two_sides_disagree_a_person_decides() -> None:
             2: RecordComparison(900, 0, 700),
         },
     )
-    state = State(seen, without_own(evaluation.evaluate_health(seen, LIMITS)), None)
+    state = State(seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), None)
     assert "content_surplus" in {reason.code for reason in seed.blockers(state, SEEDS)}
 
 
@@ -253,7 +253,7 @@ def test_a_source_is_refused_by_its_name(
 ) -> None:
     made = hollow()
     seen = replace(made.look(), content_comparisons={0: first, 1: RecordComparison(900, 5), 2: last})
-    state = State(seen, without_own(evaluation.evaluate_health(seen, LIMITS)), None)
+    state = State(seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), None)
     goal = replace(SEEDS, source=source)
     assert [reason.code for reason in seed.blockers(state, goal)] == codes
     assert [reason.code for reason in seed.source_blockers(state, goal)] == codes, "also for who goes on"
@@ -277,7 +277,7 @@ def test_whoever_is_named_is_copied(source: int | None, copied: int) -> None:
     made = hollow()
     made.pod = None
     seen = made.look()
-    state = State(seen, without_own(evaluation.evaluate_health(seen, LIMITS)), None)
+    state = State(seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), None)
     held = replace(bound(1), terminating=True, finalizers=(names.REPLACING_FINALIZER,))
     note = names.ReplacementRecord(1, "c", (), PHASE_HELD, by_copy=True)
     action = seed.copy(state, replace(SEEDS, source=source), held, note)
@@ -293,7 +293,7 @@ def test_quick_writers_are_named_before_anybody_stops() -> None:
 
 def test_writers_that_grow_quicker_meanwhile_cost_three_copies_at_most() -> None:
     made = hollow(rush=140)
-    assert ended(made) == "log_window" and made.copies == away.SEEDS
+    assert ended(made) == "log_window" and made.copies == downtime_estimates.MAX_SEEDS_PER_RUN
     note = t.cast(names.ReplacementRecord, names.read_replacement(made.annotations))
     assert note.phase == PHASE_HELD and made.pod is None, "nobody starts on what is too old"
     made.rush = 0
@@ -315,7 +315,7 @@ def test_who_holds_more_than_its_leader_may_be_the_right_one(carry: str, surplus
 def test_limits_are_those_of_every_look() -> None:
     made = hollow()
     seen = made.look()
-    state = State(seen, without_own(evaluation.evaluate_health(seen, LIMITS)), None)
+    state = State(seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), None)
     assert list(seed.blockers(state, Goal(1, by_copy=True))) == []
 
 

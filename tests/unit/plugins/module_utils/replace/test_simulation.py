@@ -26,7 +26,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.raft_membership import (
-    without_own,
+    ignore_operation_reasons,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.checks import (
     finished,
@@ -312,7 +312,9 @@ class Run:
     def _look(self, memory: Memory, wrote: bool) -> State:
         seen, claim = self.world.look(), self.world.claim
         volume = Volume("Bound", self.world.reclaim, "ebs", claim.uid, version="1") if claim else None
-        found = State(seen, without_own(evaluation.evaluate_health(seen, LIMITS)), volume, memory)
+        found = State(
+            seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), volume, memory
+        )
         return replace(found, memory=remember(memory, found, self.goal, wrote))
 
     def step(self) -> None:

@@ -11,9 +11,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     receipt as operation_receipt,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.receipt import (
-    Lead,
+    MemberStatus,
+    RaftLeaderChange,
     Receipt,
-    Side,
     StepReceipt,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.facts import backup, operation
@@ -138,11 +138,13 @@ def test_an_older_receipt_is_drawn_from_what_it_has() -> None:
 
 def test_the_receipts_of_these_tests_have_the_form_of_real_ones() -> None:
     step = (
-        StepReceipt(0, 1.0, Side("r", "i:1"), Side("r", "i:2"), lag=((1.0, 0),))
-        .see([Lead(1.0, "g", 0, 1)])
-        .reach("stable", 2.0)
+        StepReceipt(0, 1.0, MemberStatus("r", "i:1"), MemberStatus("r", "i:2"), lag_series=((1.0, 0),))
+        .record_leaders([RaftLeaderChange(1.0, "g", 0, 1)])
+        .record_phase("stable", 2.0)
     )
-    real = operation_receipt.build(Receipt("update-1", "n", "s", 1.0, 2.0, "done", steps=(step,)))
+    real = operation_receipt.build_receipt_data(
+        Receipt("update-1", "n", "s", 1.0, 2.0, "done", steps=(step,))
+    )
     for name in ALL:
         receipt = said(name)
         assert set(receipt) == set(real), name

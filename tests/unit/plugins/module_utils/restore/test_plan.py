@@ -244,24 +244,28 @@ def test_what_is_lost_is_said_to_the_entry() -> None:
 
 
 def test_only_peers_and_addresses_get_in_meanwhile() -> None:
-    patch = client_access.narrowed(POLICY, "b")
+    patch = client_access.build_block_clients_patch(POLICY, "b")
     assert patch["spec"]["ingress"] == [{"from": [PEERS, SERVER], "ports": [{"port": 1228}]}]
     everybody = {**POLICY, "spec": {**POLICY["spec"], "ingress": [{}]}}
-    assert client_access.narrowed(everybody, "b")["spec"]["ingress"] == [
+    assert client_access.build_block_clients_patch(everybody, "b")["spec"]["ingress"] == [
         {"from": [{"podSelector": POLICY["spec"]["podSelector"]}]}
     ]
     made = belongings.again(POLICY, WANTED)
-    assert client_access.is_narrow(made) and not client_access.is_narrow(POLICY)
+    assert client_access.is_blocking_clients(made) and not client_access.is_blocking_clients(POLICY)
     assert (
-        client_access.widened(made, {"spec": {"ingress": [{}]}})["spec"]["ingress"]
+        client_access.build_unblock_clients_patch(made, {"spec": {"ingress": [{}]}})["spec"]["ingress"]
         == POLICY["spec"]["ingress"]
     ), "whatever a journal says"
-    made["metadata"]["annotations"].pop(client_access.BEFORE)
-    assert client_access.widened(made, POLICY)["spec"]["ingress"] == POLICY["spec"]["ingress"], (
-        "narrowed before"
-    )
-    made["metadata"]["annotations"][client_access.BEFORE] = "["
-    assert client_access.widened(made, POLICY)["spec"]["ingress"] == POLICY["spec"]["ingress"], "written over"
+    made["metadata"]["annotations"].pop(client_access.ORIGINAL_INGRESS_ANNOTATION)
+    assert (
+        client_access.build_unblock_clients_patch(made, POLICY)["spec"]["ingress"]
+        == POLICY["spec"]["ingress"]
+    ), "narrowed before"
+    made["metadata"]["annotations"][client_access.ORIGINAL_INGRESS_ANNOTATION] = "["
+    assert (
+        client_access.build_unblock_clients_patch(made, POLICY)["spec"]["ingress"]
+        == POLICY["spec"]["ingress"]
+    ), "written over"
 
 
 def test_objects_are_made_in_their_order_and_without_members() -> None:

@@ -22,11 +22,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     STAGED_ANNOTATION,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
-    Gain,
     Hold,
     Stability,
+    StallTracker,
     Wait,
-    lasting,
+    compute_effective_step_timeout,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import (
@@ -367,7 +367,7 @@ def test_a_member_that_comes_and_goes_is_never_stable_and_that_is_no_progress() 
 def test_a_majority_that_would_go_holds_the_step() -> None:
     seen = look("aaa")
     verdict = dataclasses.replace(evaluate_health(seen, LIMITS), restart_safety=())
-    memory = dataclasses.replace(remember(Stability(), seen, verdict, GOAL), healthy_for=60.0)
+    memory = dataclasses.replace(remember(Stability(), seen, verdict, GOAL), healthy_seconds=60.0)
     assert told(decide(State(seen, verdict, memory), GOAL)) == ("wait", "would_break_quorum")
 
 
@@ -475,8 +475,8 @@ def test_what_a_look_leaves(
     steps: list[tuple[float, dict[str, t.Any]]], healthy_for: float, behind: set[int]
 ) -> None:
     memory = drift(*steps)
-    assert memory.healthy_for == healthy_for
-    assert memory.behind == behind
+    assert memory.healthy_seconds == healthy_for
+    assert memory.lagging_ordinals == behind
 
 
 def test_a_member_of_the_old_revision_that_is_behind_holds_the_next_step_though_no_window_was_asked_for() -> (
@@ -495,7 +495,7 @@ def test_a_member_of_the_old_revision_that_is_behind_holds_the_next_step_though_
 def test_waiting_begins_anew_with_what_is_gained_and_not_with_what_is_written() -> None:
     seen = look("aaa")
     memory = remember(Stability(), seen, evaluate_health(seen, LIMITS), GOAL)
-    assert memory.gain.waited == 0.0
+    assert memory.stall.stalled_seconds == 0.0
     for n in range(1, 15):
         memory = remember(
             memory,
@@ -504,28 +504,28 @@ def test_waiting_begins_anew_with_what_is_gained_and_not_with_what_is_written() 
             GOAL,
             wrote=True,
         )
-    assert (memory.gain.waited, memory.gain.writes) == (60.0, 12), (
+    assert (memory.stall.stalled_seconds, memory.stall.stalled_writes) == (60.0, 12), (
         "the stable window came to its end after 10 s, and that was a gain"
     )
     newer = look("aab", 2, at=171.0)
-    assert remember(memory, newer, evaluate_health(newer, LIMITS), GOAL).gain.waited == 0.0
+    assert remember(memory, newer, evaluate_health(newer, LIMITS), GOAL).stall.stalled_seconds == 0.0
 
 
 @pytest.mark.parametrize(
     "gain, wanted",
     [
-        (Gain(waited=899.0), ("move", 2, "")),
-        (Gain(waited=910.0), ("hold", "no_progress")),
-        (Gain(writes=50), ("hold", "no_progress")),
+        (StallTracker(stalled_seconds=899.0), ("move", 2, "")),
+        (StallTracker(stalled_seconds=910.0), ("hold", "no_progress")),
+        (StallTracker(stalled_writes=50), ("hold", "no_progress")),
     ],
 )
-def test_writes_that_gain_nothing_come_to_an_end(gain: Gain, wanted: tuple[t.Any, ...]) -> None:
+def test_writes_that_gain_nothing_come_to_an_end(gain: StallTracker, wanted: tuple[t.Any, ...]) -> None:
     seen = look("aaa")
     verdict = evaluate_health(seen, LIMITS)
-    memory = dataclasses.replace(remember(Stability(), seen, verdict, GOAL), healthy_for=60.0, gain=gain)
+    memory = dataclasses.replace(remember(Stability(), seen, verdict, GOAL), healthy_seconds=60.0, stall=gain)
     assert told(decide(State(seen, verdict, memory), GOAL)) == wanted
 
 
 @pytest.mark.parametrize("asked, cut_off, given", [(900.0, 140, 900.0), (60.0, 140, 150.0), (60.0, 0, 60.0)])
 def test_a_step_has_time_for_a_member_that_is_cut_off(asked: float, cut_off: int, given: float) -> None:
-    assert lasting(asked, cut_off, GOAL.stable_seconds) == given
+    assert compute_effective_step_timeout(asked, cut_off, GOAL.stable_seconds) == given

@@ -8,7 +8,9 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.evaluation import (
     evaluate_health,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.away import Costs
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.downtime_estimates import (
+    RestartCosts,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.forecast import (
     Forecast,
     forecast,
@@ -27,49 +29,49 @@ QUICK, REAL, OLDEST = (1000, 2000), (10000, 20000), (299, 300)
 
 
 def test_a_dead_leader_costs_what_was_measured_with_real_election_times() -> None:
-    assert 33000 <= Costs(60000, REAL).first_vote(2) <= 36100
+    assert 33000 <= RestartCosts(60000, REAL).estimate_first_vote_ms(2) <= 36100
 
 
 CASES = [
-    ("back in time leads on", (2, 1, 0), {"g": 2}, Costs(2000, QUICK), Forecast(0, 2000)),
-    ("too late, and last: one election", (0, 1, 2), {"g": 2}, Costs(9000, QUICK), Forecast(1, 3333)),
+    ("back in time leads on", (2, 1, 0), {"g": 2}, RestartCosts(2000, QUICK), Forecast(0, 2000)),
+    ("too late, and last: one election", (0, 1, 2), {"g": 2}, RestartCosts(9000, QUICK), Forecast(1, 3333)),
     (
         "too late, and first: again for each heir that has yet to go",
         (2, 1, 0),
         {"g": 2},
-        Costs(9000, QUICK),
+        RestartCosts(9000, QUICK),
         Forecast(2.25, 7499),
     ),
-    ("real times forgive half a minute", (2, 1, 0), {"g": 0}, Costs(30000, REAL), Forecast(0, 30000)),
-    ("a leader that does not go costs nothing", (2, 1), {"g": 0}, Costs(9000, QUICK), Forecast(0, 0)),
+    ("real times forgive half a minute", (2, 1, 0), {"g": 0}, RestartCosts(30000, REAL), Forecast(0, 30000)),
+    ("a leader that does not go costs nothing", (2, 1), {"g": 0}, RestartCosts(9000, QUICK), Forecast(0, 0)),
     (
         "elections of all groups, the gap of the worst",
         (2, 1, 0),
         {"a": 0, "b": 0, "c": 1},
-        Costs(9000, QUICK),
+        RestartCosts(9000, QUICK),
         Forecast(3.5, 5000),
     ),
     (
         "what returns may upset the others",
         (2, 1, 0),
         {"g": 1},
-        Costs(2200, OLDEST, 400, 0.5),
+        RestartCosts(2200, OLDEST, 400, 0.5),
         Forecast(3.0, 2997),
     ),
     (
         "and does so whoever goes last",
         (2, 0, 1),
         {"g": 1},
-        Costs(2200, OLDEST, 400, 0.5),
+        RestartCosts(2200, OLDEST, 400, 0.5),
         Forecast(2.5, 2498),
     ),
-    ("nobody is known to lead", (2, 1, 0), {"g": None}, Costs(9000, QUICK), Forecast(0, 0)),
+    ("nobody is known to lead", (2, 1, 0), {"g": None}, RestartCosts(9000, QUICK), Forecast(0, 0)),
 ]
 
 
 @pytest.mark.parametrize("order, leads, costs, wanted", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
 def test_an_order_costs(
-    order: tuple[int, ...], leads: dict[str, int | None], costs: Costs, wanted: Forecast
+    order: tuple[int, ...], leads: dict[str, int | None], costs: RestartCosts, wanted: Forecast
 ) -> None:
     found = forecast(order, 3, leads, costs)
     assert found.elections == wanted.elections and abs(found.write_gap_ms - wanted.write_gap_ms) <= 1
@@ -80,7 +82,7 @@ def test_leaders_last_never_costs_more(members: int, leader: int, away: int, tim
     leads = {"g": leader % members}
     both = possible_orders(range(members), leads)
     last, plain = (
-        forecast(both[name], members, leads, Costs(away, times)) for name in ("leader_last", "ordinal")
+        forecast(both[name], members, leads, RestartCosts(away, times)) for name in ("leader_last", "ordinal")
     )
     assert (
         last.elections <= 1 and last.write_gap_ms <= plain.write_gap_ms and last.elections <= plain.elections
@@ -115,6 +117,6 @@ def test_a_plan_tells_how_long_a_member_that_is_back_may_be_cut_off() -> None:
             evaluate_health(seen, LIMITS),
             "img:2",
             "ordinal",
-            Costs(2200, OLDEST, cut_off_seconds=seconds),
+            RestartCosts(2200, OLDEST, reconnect_seconds=seconds),
         )["notes"]
         assert all(mentions(note, fact) for fact, note in zip(wanted, found, strict=True))

@@ -11,7 +11,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import STAGED_ANNOTATION
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import away
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import downtime_estimates
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold, Stability
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
@@ -38,7 +38,9 @@ from ..cluster.test_verdict import LIMITS
 from ..simulation import SIZE, World
 
 WINDOW = 300  # entries
-GOAL = Goal(stable_seconds=2, step_timeout=60, stuck_timeout=5, away=away.limits(4000))
+GOAL = Goal(
+    stable_seconds=2, step_timeout=60, stuck_timeout=5, away=downtime_estimates.compute_downtime_limits(4000)
+)
 
 
 class Forgetful(World):
@@ -92,7 +94,7 @@ DEATHS = st.frozensets(st.integers(0, 60), max_size=5)
 def test_nobody_gets_hollow_who_is_back_as_expected(rate: int, deaths: frozenset[int]) -> None:
     world = Forgetful(rate, slow=3)
     end = updated(world, deaths)
-    assert not world.lacks and isinstance(end, Done) == (rate * GOAL.away.at_most < WINDOW)
+    assert not world.lacks and isinstance(end, Done) == (rate * GOAL.away.max_seconds < WINDOW)
 
 
 @settings(max_examples=count_examples(gate=10, thorough=20))

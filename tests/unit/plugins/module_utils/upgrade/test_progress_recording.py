@@ -46,7 +46,7 @@ def test_a_step_has_its_members_lag_over_time() -> None:
         (look("aab", at=102.0, m2=GONE), wait),
         (look("aab", at=107.0, m2=late(9)), wait),
     )
-    assert step.lag == ((100.0, 0), (102.0, None), (107.0, 9))
+    assert step.lag_series == ((100.0, 0), (102.0, None), (107.0, 9))
 
 
 def test_a_change_of_the_leader_is_kept_once() -> None:
@@ -57,7 +57,10 @@ def test_a_change_of_the_leader_is_kept_once() -> None:
         (look("aab", at=104.0, leader=2), wait),
     ]
     (step,) = steps((look("aaa", at=100.0), GOES), *times)
-    assert [(lead.at, lead.group, lead.member) for lead in step.leaders] == [(100.0, "g", 0), (103.0, "g", 1)]
+    assert [(lead.at, lead.group, lead.member) for lead in step.leader_changes] == [
+        (100.0, "g", 0),
+        (103.0, "g", 1),
+    ]
 
 
 def test_what_is_not_known_is_no_lag() -> None:

@@ -9,7 +9,9 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.aliases import Object
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.away import Costs
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.downtime_estimates import (
+    RestartCosts,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import resize
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.forecast import cheaper
 
@@ -55,4 +57,4 @@ def test_no_pod_counts_as_of_a_revision_with_another_image() -> None:
 )
 def test_leaders_go_last_only_where_that_saves_something(last: int, cut_off: int, order: str) -> None:
     forecasts = {"ordinal": {"write_gap_ms": 5}, "leader_last": {"write_gap_ms": last}}
-    assert cheaper(forecasts, Costs(1, (1, 2), cut_off_seconds=cut_off)) == order
+    assert cheaper(forecasts, RestartCosts(1, (1, 2), reconnect_seconds=cut_off)) == order

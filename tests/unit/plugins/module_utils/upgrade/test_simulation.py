@@ -22,7 +22,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     STATE_ANNOTATION,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
-    WRITES,
+    MAX_STALLED_WRITES,
     Hold,
     Stability,
     Wait,
@@ -492,7 +492,7 @@ def test_writes_that_somebody_takes_back_come_to_an_end(by_hand: bool) -> None:
     driver = Restless(Script(leader_last=by_hand, rest=SIZE))
     held = driver.run(BOUND)
     assert isinstance(held, Hold) and held.reasons[0].code == "no_progress"
-    assert 0 < sum(RestoreStrategy.__name__ in line for line in driver.story) <= WRITES + 1
+    assert 0 < sum(RestoreStrategy.__name__ in line for line in driver.story) <= MAX_STALLED_WRITES + 1
 
 
 @pytest.mark.parametrize("every", [2, 3, 7])

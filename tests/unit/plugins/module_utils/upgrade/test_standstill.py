@@ -15,11 +15,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     evaluate_health,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
-from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.away import Away
+from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.downtime_estimates import (
+    DowntimeLimits,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
-    Gain,
     Hold,
     Stability,
+    StallTracker,
     Wait,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
@@ -41,7 +43,7 @@ from ..cluster.test_verdict import LIMITS
 from .test_decide import GOAL, look, one, told
 
 FAST, TOO_FAST = 500.0, 700.0  # entries a second; the log keeps 1,000, and a member is away for 3 s
-GOES = dataclasses.replace(GOAL, away=Away(3.0, 1.5))
+GOES = dataclasses.replace(GOAL, away=DowntimeLimits(3.0, 1.5))
 MAY = dataclasses.replace(GOES, pause_seconds=3.0)
 BACK, MAY_BACK = (dataclasses.replace(goal, back=True) for goal in (GOES, MAY))
 
@@ -53,7 +55,7 @@ def decided(seen: Observation, rate: float, goal: t.Any) -> Action:
     for at in (0.0, 5.0, 10.0, 15.0):
         seen = dataclasses.replace(seen, timestamp=at)
         memory = remember(memory, seen, evaluate_health(seen, LIMITS), goal)
-    memory = dataclasses.replace(memory, pace=WriteRate(entries_per_second=(rate,) * 5))
+    memory = dataclasses.replace(memory, write_rate=WriteRate(entries_per_second=(rate,) * 5))
     return decide(State(seen, evaluate_health(seen, LIMITS), memory), goal)
 
 
@@ -139,10 +141,10 @@ def test_writers_that_come_in_bursts_are_not_waited_for_for_ever(waited: float, 
     memory = remember(Stability(), seen, verdict, GOES)
     memory = dataclasses.replace(
         memory,
-        healthy_for=GOES.stable_seconds,
-        behind=frozenset(),
-        gain=Gain(waited=waited),
-        pace=WriteRate(entries_per_second=(FAST, 0.0, 0.0, 0.0, FAST)),
+        healthy_seconds=GOES.stable_seconds,
+        lagging_ordinals=frozenset(),
+        stall=StallTracker(stalled_seconds=waited),
+        write_rate=WriteRate(entries_per_second=(FAST, 0.0, 0.0, 0.0, FAST)),
     )
     assert isinstance(decide(State(seen, verdict, memory), GOES), kind)
 

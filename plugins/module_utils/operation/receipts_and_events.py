@@ -23,30 +23,30 @@ from . import receipt as operation_receipt
 from .receipt import Receipt
 
 
-def leave(kube: Kube, receipt: Receipt, dest: str | None) -> tuple[str, list[Reason]]:
+def save_receipt(kube: Kube, receipt: Receipt, dest: str | None) -> tuple[str, list[Reason]]:
     """Keep it in both places, and fail in neither; the file's path, and what could not be kept."""
     path, concerns = "", []
     try:
-        store(kube, receipt)
+        store_receipt_in_configmap(kube, receipt)
     except PcError as exc:
         concerns.append(Reason("receipt_not_stored", str(exc)))
 
     try:
-        path = keep(receipt, dest)
+        path = write_receipt_file(receipt, dest)
     except PcError as exc:
         concerns.append(Reason("receipt_not_written", str(exc)))
 
     return path, concerns
 
 
-def store(kube: Kube, receipt: Receipt) -> str:
+def store_receipt_in_configmap(kube: Kube, receipt: Receipt) -> str:
     """Keep it, in place of an earlier state of the same operation; returns its key.
 
     :raises PcError: it could not be written.
     """
     name = f"{receipt.name}-receipts"
-    new = operation_receipt.key(receipt)
-    text = operation_receipt.text(receipt)
+    new = operation_receipt.get_receipt_filename(receipt)
+    text = operation_receipt.serialize_receipt(receipt)
 
     def write() -> None:
         live = kube.get("ConfigMap", name, receipt.namespace)
@@ -59,7 +59,7 @@ def store(kube: Kube, receipt: Receipt) -> str:
             kube.create({"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": {new: text}})
             return
 
-        change = operation_receipt.kept(live.get("data") or {}, new, text)
+        change = operation_receipt.build_receipts_patch(live.get("data") or {}, new, text)
         version = {"resourceVersion": live["metadata"]["resourceVersion"]}
         kube.merge_patch("ConfigMap", receipt.namespace, name, {"metadata": version, "data": change})
 
@@ -67,7 +67,7 @@ def store(kube: Kube, receipt: Receipt) -> str:
     return new
 
 
-def stored(kube: Kube, namespace: str, name: str) -> list[Object]:
+def list_stored_receipts(kube: Kube, namespace: str, name: str) -> list[Object]:
     """Every receipt that is kept and can be read, the newest first."""
     live = kube.get("ConfigMap", f"{name}-receipts", namespace) or {}
     found = []
@@ -79,7 +79,7 @@ def stored(kube: Kube, namespace: str, name: str) -> list[Object]:
     return found
 
 
-def keep(receipt: Receipt, dest: str | None) -> str:
+def write_receipt_file(receipt: Receipt, dest: str | None) -> str:
     """Keep it as a file too, in place of an earlier state of the same operation; returns its path, or nothing
     where none is wanted.
 
@@ -94,11 +94,11 @@ def keep(receipt: Receipt, dest: str | None) -> str:
         receipt.namespace,
         receipt.name,
     )
-    path = os.path.join(folder, operation_receipt.key(receipt))
+    path = os.path.join(folder, operation_receipt.get_receipt_filename(receipt))
 
     try:
-        local_files.write_atomically(path, operation_receipt.text(receipt) + "\n")
-        old = operation_receipt.surplus(os.listdir(folder), os.path.basename(path))
+        local_files.write_atomically(path, operation_receipt.serialize_receipt(receipt) + "\n")
+        old = operation_receipt.list_surplus_receipt_files(os.listdir(folder), os.path.basename(path))
     except OSError as exc:
         raise BadInput(
             "receipt_dest",
@@ -113,22 +113,22 @@ def keep(receipt: Receipt, dest: str | None) -> str:
     return path
 
 
-LONGEST = 1000  # bytes of a message; the API server refuses more than 1024
+MAX_EVENT_MESSAGE_BYTES = 1000  # bytes of a message; the API server refuses more than 1024
 
 
-def tell(kube: Kube, set_object: Object, kind: str, code: str, message: str) -> Reason | None:
+def emit_event(kube: Kube, set_object: Object, kind: str, code: str, message: str) -> Reason | None:
     """Write an Event about the set; what kept it from being written is a concern, never a failure.
 
     :param kind: Normal or Warning. :param code: a reason code; the Event has it in camel case.
     """
     try:
-        kube.create(event(set_object, kind, code, message, time.time()))
+        kube.create(build_event(set_object, kind, code, message, time.time()))
     except PcError as exc:
         return Reason("event_not_written", exc.full_message)
     return None
 
 
-def event(set_object: Object, kind: str, code: str, message: str, now: float) -> Object:
+def build_event(set_object: Object, kind: str, code: str, message: str, now: float) -> Object:
     """The object that is written."""
     meta = set_object["metadata"]
     stamp = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(now))
@@ -147,8 +147,11 @@ def event(set_object: Object, kind: str, code: str, message: str, now: float) ->
         },
         "involvedObject": about,
         "type": kind,
-        "reason": camel(code),
-        "message": Redactor().redact_text(message).encode()[:LONGEST].decode("utf-8", "ignore"),
+        "reason": to_camel_case(code),
+        "message": Redactor()
+        .redact_text(message)
+        .encode()[:MAX_EVENT_MESSAGE_BYTES]
+        .decode("utf-8", "ignore"),
         "firstTimestamp": stamp,
         "lastTimestamp": stamp,
         "count": 1,
@@ -158,7 +161,7 @@ def event(set_object: Object, kind: str, code: str, message: str, now: float) ->
     }
 
 
-def camel(code: str) -> str:
+def to_camel_case(code: str) -> str:
     """``write_lost`` as Events have it: ``WriteLost``."""
     words = code.split("_")
     return "".join(word[:1].upper() + word[1:] for word in words)

@@ -12,13 +12,13 @@ from ..cluster.names import POD_INDEX_LABEL, format_pvc_name
 from ..cluster.object_defaults import HELPER_POD_REQUESTS
 from ..server.profiles import Profile, find_server_container
 
-POD_NAME = "statefulset.kubernetes.io/pod-name"
-REVISION = "controller-revision-hash"
-EVERY_NODE = "kubernetes.io/os"  # a label that has one value on all nodes where a member can run
-HOLD = "hold"  # the container of the pod that holds members
+POD_NAME_LABEL = "statefulset.kubernetes.io/pod-name"
+REVISION_LABEL = "controller-revision-hash"
+ALL_NODES_TOPOLOGY_KEY = "kubernetes.io/os"  # a label that has one value on all nodes where a member can run
+BLOCKER_CONTAINER_NAME = "hold"  # the container of the pod that holds members
 
 
-def member_pod(set_object: Object, template: Object, revision: str, ordinal: int) -> Object:
+def build_member_pod(set_object: Object, template: Object, revision: str, ordinal: int) -> Object:
     """A member's pod as the controller makes it, which takes it for its own.
 
     Under ``OrderedReady`` the controller itself makes none while a lower ordinal is not Ready.
@@ -28,7 +28,7 @@ def member_pod(set_object: Object, template: Object, revision: str, ordinal: int
     meta, spec = set_object["metadata"], set_object["spec"]
     name = f"{meta['name']}-{ordinal}"
     given = template.get("metadata") or {}
-    own = {POD_NAME: name, POD_INDEX_LABEL: str(ordinal), REVISION: revision}
+    own = {POD_NAME_LABEL: name, POD_INDEX_LABEL: str(ordinal), REVISION_LABEL: revision}
 
     claimed = [each["metadata"]["name"] for each in spec["volumeClaimTemplates"]]
     volumes = [each for each in template["spec"].get("volumes") or () if each["name"] not in claimed]
@@ -44,7 +44,7 @@ def member_pod(set_object: Object, template: Object, revision: str, ordinal: int
             "namespace": meta["namespace"],
             "labels": {**(given.get("labels") or {}), **own},
             "annotations": given.get("annotations") or {},
-            "ownerReferences": [{**owner(set_object), "controller": True}],
+            "ownerReferences": [{**build_owner_reference(set_object), "controller": True}],
         },
         "spec": {
             **template["spec"],
@@ -55,7 +55,7 @@ def member_pod(set_object: Object, template: Object, revision: str, ordinal: int
     }
 
 
-def member_claim(set_object: Object, template: Object, named: Object) -> Object:
+def build_member_pvc(set_object: Object, template: Object, named: Object) -> Object:
     """A claim as the controller makes it of a claim template. :param named: its name, or ``generateName``."""
     given = template["metadata"]
     selected_by = set_object["spec"].get("selector", {}).get("matchLabels") or {}
@@ -73,13 +73,15 @@ def member_claim(set_object: Object, template: Object, named: Object) -> Object:
     }
 
 
-def owner(set_object: Object) -> Object:
+def build_owner_reference(set_object: Object) -> Object:
     """The reference by which an object goes with the set."""
     meta = set_object["metadata"]
     return {"apiVersion": "apps/v1", "kind": "StatefulSet", "name": meta["name"], "uid": meta["uid"]}
 
 
-def brief_spec(set_object: Object, profile: Profile, own: Object, node: str, seconds: int) -> Object:
+def build_short_lived_pod_spec(
+    set_object: Object, profile: Profile, own: Object, node: str, seconds: int
+) -> Object:
     """The specification of a pod that is let in where members are, asks the server for its version at most,
     and is ended by its node after ``seconds``.
 
@@ -94,22 +96,24 @@ def brief_spec(set_object: Object, profile: Profile, own: Object, node: str, sec
     }
 
     return {
-        **_security(template),
+        **_extract_security_context(template),
         "nodeName": node,
         "restartPolicy": "Never",
         "activeDeadlineSeconds": seconds,
         "terminationGracePeriodSeconds": 0,
         "enableServiceLinks": False,
         "automountServiceAccountToken": False,
-        "containers": [{**own, **program, **_security(member)}],
+        "containers": [{**own, **program, **_extract_security_context(member)}],
     }
 
 
-def _security(part: Object) -> Object:
+def _extract_security_context(part: Object) -> Object:
     return {"securityContext": part["securityContext"]} if part.get("securityContext") else {}
 
 
-def hold_spec(set_object: Object, profile: Profile, held: t.Iterable[int], like: Pod, seconds: int) -> Object:
+def build_blocker_pod_spec(
+    set_object: Object, profile: Profile, held: t.Iterable[int], like: Pod, seconds: int
+) -> Object:
     """The specification of a pod beside which the scheduler places no new pod of these ordinals, anywhere.
 
     Its node ends it after ``seconds``, so that a hold never outlives whoever has made it. It runs nothing:
@@ -117,14 +121,18 @@ def hold_spec(set_object: Object, profile: Profile, held: t.Iterable[int], like:
 
     :param like: a member's pod, whose image and node it has.
     """
-    waits = {"name": HOLD, "image": like.image, "envFrom": [{"configMapRef": {"name": f"never-{like.uid}"}}]}
-    spec = brief_spec(set_object, profile, waits, like.node, seconds)
-    return {**spec, "affinity": repelling(set_object, held)}
+    waits = {
+        "name": BLOCKER_CONTAINER_NAME,
+        "image": like.image,
+        "envFrom": [{"configMapRef": {"name": f"never-{like.uid}"}}],
+    }
+    spec = build_short_lived_pod_spec(set_object, profile, waits, like.node, seconds)
+    return {**spec, "affinity": build_blocking_anti_affinity(set_object, held)}
 
 
-def repelling(set_object: Object, held: t.Iterable[int]) -> Object:
+def build_blocking_anti_affinity(set_object: Object, held: t.Iterable[int]) -> Object:
     """The affinity of a pod that keeps the next pods of these ordinals from every node."""
     name = set_object["metadata"]["name"]
-    pods = {"key": POD_NAME, "operator": "In", "values": [f"{name}-{ordinal}" for ordinal in held]}
-    repels = {"labelSelector": {"matchExpressions": [pods]}, "topologyKey": EVERY_NODE}
+    pods = {"key": POD_NAME_LABEL, "operator": "In", "values": [f"{name}-{ordinal}" for ordinal in held]}
+    repels = {"labelSelector": {"matchExpressions": [pods]}, "topologyKey": ALL_NODES_TOPOLOGY_KEY}
     return {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [repels]}}

@@ -14,78 +14,78 @@ import itertools
 import typing as t
 from dataclasses import dataclass, field
 
-Span = tuple[float, float]
+TimeSpan = tuple[float, float]
 
 
 @dataclass
-class Page:
+class KeyWrites:
     """One key's numbers: the newest acknowledged, and those of unknown fate."""
 
-    acknowledged: int = 0
-    doubtful: set[int] = field(default_factory=set)
+    last_acknowledged: int = 0
+    unconfirmed_numbers: set[int] = field(default_factory=set)
 
-    def lost(self, found: int) -> bool:
+    def has_lost_write(self, found: int) -> bool:
         """Is an acknowledged write missing, where ``found`` is the number that stands there (0: none)?"""
-        return found < self.acknowledged and found not in self.doubtful
+        return found < self.last_acknowledged and found not in self.unconfirmed_numbers
 
 
 @dataclass
-class Journal:
+class WriteLog:
     """Every number written, when the acknowledgements came, and when we could not have noticed one."""
 
-    pages: list[Page] = field(default_factory=lambda: [Page()])
-    acknowledgements: list[float] = field(default_factory=list)
-    took: list[float] = field(default_factory=list)  # seconds that each of them was waited for
-    excused: list[Span] = field(default_factory=list)
-    last: int = 0
+    writes_by_key: list[KeyWrites] = field(default_factory=lambda: [KeyWrites()])
+    acknowledgement_times: list[float] = field(default_factory=list)
+    latencies_seconds: list[float] = field(default_factory=list)  # seconds that each of them was waited for
+    excluded_intervals: list[TimeSpan] = field(default_factory=list)
+    last_write_number: int = 0
 
-    def begin(self) -> tuple[int, int]:
+    def allocate_write_number(self) -> tuple[int, int]:
         """The next number, and the page for it."""
-        self.last += 1
-        return self.last, len(self.pages) - 1
+        self.last_write_number += 1
+        return self.last_write_number, len(self.writes_by_key) - 1
 
-    def acknowledge(self, page: int, number: int, at: float, took: float = 0.0) -> None:
+    def record_acknowledged(self, page: int, number: int, at: float, took: float = 0.0) -> None:
         """It is stored, they say."""
-        self.pages[page].acknowledged = max(self.pages[page].acknowledged, number)
-        self.acknowledgements.append(at)
-        self.took.append(took)
+        self.writes_by_key[page].last_acknowledged = max(self.writes_by_key[page].last_acknowledged, number)
+        self.acknowledgement_times.append(at)
+        self.latencies_seconds.append(took)
 
-    def doubt(self, page: int, number: int) -> None:
+    def record_unconfirmed(self, page: int, number: int) -> None:
         """Nobody knows whether it is stored."""
-        self.pages[page].doubtful.add(number)
-        if page == len(self.pages) - 1:
-            self.turn()
+        self.writes_by_key[page].unconfirmed_numbers.add(number)
+        if page == len(self.writes_by_key) - 1:
+            self.switch_to_next_key()
 
-    def turn(self) -> None:
+    def switch_to_next_key(self) -> None:
         """Write on in another key, so that what is in this one stays to be read."""
-        if self.pages[-1].acknowledged:
-            self.pages.append(Page())
+        if self.writes_by_key[-1].last_acknowledged:
+            self.writes_by_key.append(KeyWrites())
 
-    def excuse(self, start: float, end: float) -> None:
+    def exclude_interval(self, start: float, end: float) -> None:
         """Silence between these was not the cluster's."""
-        self.excused.append((start, end))
+        self.excluded_intervals.append((start, end))
 
-    def stops(self, since: float, until: float, least: float = 0.0) -> list[Span]:
+    def list_write_gaps(self, since: float, until: float, least: float = 0.0) -> list[TimeSpan]:
         """(when it began, how long) of each time without an acknowledgement that is not excused."""
-        excused = merged(self.excused)
-        acknowledged = [at for at in self.acknowledgements if since < at < until]
+        excused = merge_overlapping_spans(self.excluded_intervals)
+        acknowledged = [at for at in self.acknowledgement_times if since < at < until]
 
         found = []
         for start, end in itertools.pairwise([since, *acknowledged, until]):
-            seconds = end - start - overlap(excused, start, end)
+            seconds = end - start - sum_overlap_seconds(excused, start, end)
             if seconds >= least:
                 found.append((start, seconds))
         return found
 
-    def gap(self, since: float, until: float) -> float:
+    def find_longest_gap_seconds(self, since: float, until: float) -> float:
         """Seconds of the longest."""
-        return max((seconds for _at, seconds in self.stops(since, until)), default=0.0)
+        return max((seconds for _at, seconds in self.list_write_gaps(since, until)), default=0.0)
 
-    def latency(self, since: float, until: float) -> dict[str, float] | None:
+    def compute_latency_percentiles(self, since: float, until: float) -> dict[str, float] | None:
         """Milliseconds that writes took which were acknowledged: the middle one, all but one in a hundred,
         the longest; None where there was none.
         """
-        answers = zip(self.acknowledgements, self.took)
+        answers = zip(self.acknowledgement_times, self.latencies_seconds)
         took = sorted(seconds for at, seconds in answers if since <= at <= until)
         if not took:
             return None
@@ -96,19 +96,19 @@ class Journal:
             found[name] = round(1000 * took[rank - 1], 1)
         return found
 
-    def missing(self, found: t.Mapping[int, int]) -> dict[int, int]:
+    def find_lost_writes(self, found: t.Mapping[int, int]) -> dict[int, int]:
         """Page -> acknowledged number that is gone; ``found`` is the number that stands in each page."""
         gone = {}
         for number, stands in sorted(found.items()):
-            page = self.pages[number]
-            if page.lost(stands):
-                gone[number] = page.acknowledged
+            page = self.writes_by_key[number]
+            if page.has_lost_write(stands):
+                gone[number] = page.last_acknowledged
         return gone
 
 
-def merged(spans: t.Iterable[Span]) -> list[Span]:
+def merge_overlapping_spans(spans: t.Iterable[TimeSpan]) -> list[TimeSpan]:
     """The same time, without overlaps, in order."""
-    found: list[Span] = []
+    found: list[TimeSpan] = []
     for start, end in sorted(spans):
         if found and start <= found[-1][1]:
             before, until = found.pop()
@@ -117,7 +117,7 @@ def merged(spans: t.Iterable[Span]) -> list[Span]:
     return found
 
 
-def overlap(spans: t.Sequence[Span], start: float, end: float) -> float:
+def sum_overlap_seconds(spans: t.Sequence[TimeSpan], start: float, end: float) -> float:
     """Seconds of the spans, which do not overlap, between two times."""
     shared = [min(end, until) - max(start, since) for since, until in spans]
     return sum(max(0.0, seconds) for seconds in shared)
