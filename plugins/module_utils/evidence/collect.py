@@ -14,65 +14,80 @@ import typing as t
 from concurrent.futures import ThreadPoolExecutor
 
 from ..aliases import Object
-from ..cluster import evaluation as cluster_verdict
-from ..cluster import history, report
+from ..cluster import evaluation, history, report
 from ..cluster.observe import Observer
 from ..cluster.raft import HealthLimits
 from ..context import ModuleContext
 from ..errors import BadInput, Unreachable
 from ..untrusted import parse_json
 from . import selection
-from .oc import Client
+from .oc import CliClient
 
-AT_ONCE = 6  # processes of the program
+MAX_PARALLEL_COMMANDS = 6  # processes of the program
 MAX_LAG, MIN_FREE_PERCENT = 100, 10  # as pc_health has them
 
 
-class Collected:
+class CollectedItems:
     """What was found under the name of its entry, and what could not be had."""
 
     def __init__(self) -> None:
-        self.found: dict[str, t.Any] = {}
-        self.failed: list[dict[str, str]] = []
+        self.content_by_path: dict[str, t.Any] = {}
+        self.failures: list[dict[str, str]] = []
 
-    def put(self, entry: str, ask: t.Callable[..., t.Any], *given: t.Any) -> t.Any:
+    def collect_item(self, entry: str, ask: t.Callable[..., t.Any], *given: t.Any) -> t.Any:
         """Ask, and keep the answer; None where there is none."""
         try:
-            self.found[entry] = ask(*given)
+            self.content_by_path[entry] = ask(*given)
         except Exception as exc:  # whatever it is: evidence of the rest is worth more than the reason of this
-            self.failed.append({"item": entry, "reason": f"{type(exc).__name__}: {exc}"})
-        return self.found.get(entry)
+            self.failures.append({"item": entry, "reason": f"{type(exc).__name__}: {exc}"})
+        return self.content_by_path.get(entry)
 
 
-def collect(job: ModuleContext, client: Client, tail: int) -> Collected:
+def collect_items(job: ModuleContext, client: CliClient, tail: int) -> CollectedItems:
     """Everything about the job's cluster."""
-    basket = Collected()
-    with ThreadPoolExecutor(max_workers=AT_ONCE) as pool:
-        pool.submit(basket.put, "health.json", _health, job)
-        pool.submit(basket.put, "versions.json", lambda: parse_json(client.ask("version", "-o=json")))
-        pool.submit(basket.put, "events.json", client.objects, selection.resource("Event"))
-        sets = basket.put(selection.entry("StatefulSet"), _set, client, job.name) or []
+    basket = CollectedItems()
+    with ThreadPoolExecutor(max_workers=MAX_PARALLEL_COMMANDS) as pool:
+        pool.submit(basket.collect_item, "health.json", _build_health_report, job)
+        pool.submit(
+            basket.collect_item, "versions.json", lambda: parse_json(client.run_command("version", "-o=json"))
+        )
+        pool.submit(
+            basket.collect_item, "events.json", client.get_objects, selection.get_qualified_resource("Event")
+        )
+        sets = (
+            basket.collect_item(
+                selection.get_archive_path("StatefulSet"), _fetch_statefulset, client, job.name
+            )
+            or []
+        )
 
-        cluster = selection.about(job.name, sets)
+        cluster = selection.build_cluster_identity(job.name, sets)
         lists = {
-            kind: pool.submit(basket.put, selection.entry(kind), _mine, client, kind, cluster)
-            for kind in selection.LISTED
+            kind: pool.submit(
+                basket.collect_item,
+                selection.get_archive_path(kind),
+                _fetch_cluster_objects,
+                client,
+                kind,
+                cluster,
+            )
+            for kind in selection.COLLECTED_KINDS
         }
         pods = lists["Pod"].result() or []
         claims = lists["PersistentVolumeClaim"].result() or []
         maps = lists["ConfigMap"].result() or []
         revisions = lists["ControllerRevision"].result() or []
 
-        for kind, names in selection.behind(pods, claims).items():
-            wanted = [f"{selection.resource(kind)}/{name}" for name in names]
-            pool.submit(basket.put, selection.entry(kind), client.objects, *wanted)
+        for kind, names in selection.find_backing_objects(pods, claims).items():
+            wanted = [f"{selection.get_qualified_resource(kind)}/{name}" for name in names]
+            pool.submit(basket.collect_item, selection.get_archive_path(kind), client.get_objects, *wanted)
 
-        for log in selection.logs(pods):
-            pool.submit(basket.put, log.entry, _log, client, log, tail)
-        if (receipts := selection.receipts(maps, job.name)) is not None:
-            basket.found["receipts.json"] = receipts
+        for log in selection.list_container_logs(pods):
+            pool.submit(basket.collect_item, log.archive_path, _fetch_container_log, client, log, tail)
+        if (receipts := selection.find_receipts(maps, job.name)) is not None:
+            basket.content_by_path["receipts.json"] = receipts
         if sets:
-            basket.put(
+            basket.collect_item(
                 "history.json",
                 history.build_history_result,
                 sets[0],
@@ -85,28 +100,32 @@ def collect(job: ModuleContext, client: Client, tail: int) -> Collected:
     return basket
 
 
-def _set(client: Client, name: str) -> list[Object]:
-    found = client.objects(f"{selection.resource('StatefulSet')}/{name}")
+def _fetch_statefulset(client: CliClient, name: str) -> list[Object]:
+    found = client.get_objects(f"{selection.get_qualified_resource('StatefulSet')}/{name}")
     if not found:
         raise Unreachable(f"there is no StatefulSet {name}")
     return found
 
 
-def _mine(client: Client, kind: str, cluster: selection.About) -> list[Object]:
-    return [o for o in client.objects(selection.resource(kind)) if selection.belongs(kind, o, cluster)]
+def _fetch_cluster_objects(client: CliClient, kind: str, cluster: selection.ClusterIdentity) -> list[Object]:
+    return [
+        o
+        for o in client.get_objects(selection.get_qualified_resource(kind))
+        if selection.belongs_to_cluster(kind, o, cluster)
+    ]
 
 
-def _log(client: Client, log: selection.Log, tail: int) -> str:
+def _fetch_container_log(client: CliClient, log: selection.ContainerLog, tail: int) -> str:
     words = [f"--container={log.container}", f"--tail={tail}", "--timestamps"]
-    if log.previous:
+    if log.is_previous:
         words.append("--previous")
-    return client.ask("logs", f"pod/{log.pod}", *words)
+    return client.run_command("logs", f"pod/{log.pod}", *words)
 
 
-def _health(job: ModuleContext) -> Object:
+def _build_health_report(job: ModuleContext) -> Object:
     seen = Observer(job.kube, job.namespace, job.name, job.profile).observe()
     limits = HealthLimits(MAX_LAG, job.profile.quorum_ack_stale_ms, MIN_FREE_PERCENT)
-    verdict = cluster_verdict.evaluate_health(seen, limits)
+    verdict = evaluation.evaluate_health(seen, limits)
 
     return {
         "summary": report.format_health_summary(seen, verdict),
@@ -115,7 +134,7 @@ def _health(job: ModuleContext) -> Object:
     }
 
 
-def folder(dest: str) -> str:
+def ensure_writable_directory(dest: str) -> str:
     """The folder, made where it is missing.
 
     :raises BadInput: nothing can be written there.
@@ -132,7 +151,7 @@ def folder(dest: str) -> str:
     return path
 
 
-def write(path: str, files: t.Mapping[str, bytes], at: int) -> int:
+def write_archive(path: str, files: t.Mapping[str, bytes], at: int) -> int:
     """Write the files into a ``.tar.gz``, under one folder of its own name; the archive's size in bytes.
 
     :param at: Unix time that the entries bear.

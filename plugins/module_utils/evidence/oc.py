@@ -23,12 +23,12 @@ from ..untrusted import parse_json_object
 try:
     import openshift_client as oc
 except ImportError as exc:
-    MISSING: ImportError | None = exc
+    OPENSHIFT_CLIENT_IMPORT_ERROR: ImportError | None = exc
 else:
-    MISSING = None
+    OPENSHIFT_CLIENT_IMPORT_ERROR = None
 
 
-UNTOLD = ("username", "password", "proxy", "no_proxy", "proxy_headers")
+UNSUPPORTED_AUTH_OPTIONS = ("username", "password", "proxy", "no_proxy", "proxy_headers")
 
 
 class ConnectionFlags(t.NamedTuple):
@@ -38,54 +38,54 @@ class ConnectionFlags(t.NamedTuple):
     flags: list[str]
 
 
-class Client:
+class CliClient:
     """Questions to one namespace; safe to use from several threads."""
 
     def __init__(self, program: str, access: ConnectionFlags, namespace: str, seconds: float) -> None:
         """:param seconds: how long one question may take."""
-        self._program = program
-        self._access = access
+        self._binary_path = program
+        self._connection_flags = access
         self._namespace = namespace
-        self._seconds = seconds
+        self._timeout_seconds = seconds
 
-    def objects(self, *what: str) -> list[Object]:
+    def get_objects(self, *what: str) -> list[Object]:
         """Objects, by ``resource`` or by ``resource/name``, any number; none for what is missing."""
-        said = self.ask("get", "-o=json", "--ignore-not-found", *what)
+        said = self.run_command("get", "-o=json", "--ignore-not-found", *what)
         found = parse_json_object(said) if said.strip() else {"items": []}
         items: list[Object] = found.get("items", [found])
         return items
 
-    def ask(self, verb: str, *words: str) -> str:
+    def run_command(self, verb: str, *words: str) -> str:
         """What the program prints.
 
         :raises Unreachable: it failed; the message is its own.
         """
         with (
-            oc.client_path(self._program),
-            oc.api_server(kubeconfig_path=self._access.kubeconfig),
+            oc.client_path(self._binary_path),
+            oc.api_server(kubeconfig_path=self._connection_flags.kubeconfig),
             oc.project(self._namespace),
-            oc.timeout(self._seconds),
+            oc.timeout(self._timeout_seconds),
         ):
             try:
-                done = oc.invoke(verb, [*words, *self._access.flags], auto_raise=False)
+                done = oc.invoke(verb, [*words, *self._connection_flags.flags], auto_raise=False)
             except OSError as exc:
-                raise Unreachable(f"could not run {self._program}: {exc}") from exc
+                raise Unreachable(f"could not run {self._binary_path}: {exc}") from exc
 
         if done.get_timeout():
-            raise Unreachable(f"{verb} {words[-1]} took more than {self._seconds:.0f} s")
+            raise Unreachable(f"{verb} {words[-1]} took more than {self._timeout_seconds:.0f} s")
         if done.status():
             said = done.err().strip() or f"exit code {done.status()}"
             raise Unreachable(said.splitlines()[-1])
         return str(done.out())
 
 
-def program(wanted: str | None) -> str:
+def find_cli_binary(wanted: str | None) -> str:
     """The program's path: the one that is wanted, else ``oc``, else ``kubectl``.
 
     :raises MissingLibrary: there is none, or openshift-client is missing.
     """
-    if MISSING:
-        raise compat.build_missing_library_error("cannot collect evidence", MISSING)
+    if OPENSHIFT_CLIENT_IMPORT_ERROR:
+        raise compat.build_missing_library_error("cannot collect evidence", OPENSHIFT_CLIENT_IMPORT_ERROR)
 
     names = [wanted] if wanted else ["oc", "kubectl"]
     found = next((path for path in map(shutil.which, names) if path), None)
@@ -99,16 +99,18 @@ def program(wanted: str | None) -> str:
 
 
 @contextlib.contextmanager
-def access(options: ReadOnlyDict, env: ReadOnlyDict) -> t.Iterator[ConnectionFlags]:
+def prepare_connection_flags(options: ReadOnlyDict, env: ReadOnlyDict) -> t.Iterator[ConnectionFlags]:
     """What kubernetes.core's options and environment mean for the program; a file made for it lasts as long
     as the block.
 
     :raises BadInput: they say what no file can.
     """
-    names = [*auth.AUTH_OPTION_ALIASES, *UNTOLD, "impersonate_user", "impersonate_groups"]
-    given = {name: value for name in names if (value := _given(options, env, name))}
+    names = [*auth.AUTH_OPTION_ALIASES, *UNSUPPORTED_AUTH_OPTIONS, "impersonate_user", "impersonate_groups"]
+    given = {name: value for name in names if (value := _get_auth_option(options, env, name))}
     plain = {
-        key: value for key, value in env.items() if not key.lower().endswith("_proxy") and not _foreign(key)
+        key: value
+        for key, value in env.items()
+        if not key.lower().endswith("_proxy") and not _is_unknown_auth_variable(key)
     }
     settings = auth.read_simple_settings(
         {name: options.get(name) for name in auth.AUTH_OPTION_ALIASES}, plain
@@ -118,15 +120,15 @@ def access(options: ReadOnlyDict, env: ReadOnlyDict) -> t.Iterator[ConnectionFla
         unread = (
             settings is None and name in auth.AUTH_OPTION_ALIASES and name not in ("kubeconfig", "context")
         )
-        if unread or name in UNTOLD:
+        if unread or name in UNSUPPORTED_AUTH_OPTIONS:
             raise BadInput(
                 name, "(set)", "cannot be handed to the program that collects", "say it in a kubeconfig"
             )
 
-    flags = _impersonation(given)
+    flags = _build_impersonation_flags(given)
     if settings is None and "context" in given:
         flags.append(f"--context={given['context']}")
-    config = given.get("kubeconfig") if settings is None else kubeconfig(settings)
+    config = given.get("kubeconfig") if settings is None else build_kubeconfig(settings)
     if not isinstance(config, dict):
         yield ConnectionFlags(os.path.expanduser(config) if config else None, flags)
         return
@@ -138,7 +140,7 @@ def access(options: ReadOnlyDict, env: ReadOnlyDict) -> t.Iterator[ConnectionFla
         yield ConnectionFlags(path, flags)
 
 
-def _impersonation(given: ReadOnlyDict) -> list[str]:
+def _build_impersonation_flags(given: ReadOnlyDict) -> list[str]:
     user = given.get("impersonate_user")
     groups = given.get("impersonate_groups") or []
     if isinstance(groups, str):
@@ -147,15 +149,19 @@ def _impersonation(given: ReadOnlyDict) -> list[str]:
     return [*found, *(f"--as-group={group}" for group in groups)]
 
 
-def kubeconfig(found: auth.ConnectionSettings) -> Object:
+def build_kubeconfig(found: auth.ConnectionSettings) -> Object:
     """A plain connection as a kubeconfig."""
     cluster: Object = {"server": found.host}
     if found.tls_server_name:
         cluster["tls-server-name"] = found.tls_server_name
-    cluster |= _pem("certificate-authority", found.ca) if found.verify else {"insecure-skip-tls-verify": True}
+    cluster |= (
+        _build_pem_field("certificate-authority", found.ca)
+        if found.verify
+        else {"insecure-skip-tls-verify": True}
+    )
 
     user: Object = {"token": found.token} if found.token else {}
-    user |= _pem("client-certificate", found.cert) | _pem("client-key", found.key)
+    user |= _build_pem_field("client-certificate", found.cert) | _build_pem_field("client-key", found.key)
 
     return {
         "apiVersion": "v1",
@@ -167,7 +173,7 @@ def kubeconfig(found: auth.ConnectionSettings) -> Object:
     }
 
 
-def _pem(name: str, value: str | bytes | None) -> Object:
+def _build_pem_field(name: str, value: str | bytes | None) -> Object:
     """A certificate or key: its content, or the path of its file."""
     if value is None:
         return {}
@@ -176,11 +182,11 @@ def _pem(name: str, value: str | bytes | None) -> Object:
     return {name: os.path.abspath(value)}
 
 
-def secrets(options: ReadOnlyDict, env: ReadOnlyDict) -> set[str]:
+def find_connection_secrets(options: ReadOnlyDict, env: ReadOnlyDict) -> set[str]:
     """The connection's own secrets."""
     found = auth.find_kubeconfig_secrets(options.get("kubeconfig"))
     for name in ("api_key", "password"):
-        value = _given(options, env, name)
+        value = _get_auth_option(options, env, name)
         if value:
             found.add(str(value))
 
@@ -193,7 +199,7 @@ def secrets(options: ReadOnlyDict, env: ReadOnlyDict) -> set[str]:
     return found
 
 
-def _given(options: ReadOnlyDict, env: ReadOnlyDict, name: str) -> t.Any:
+def _get_auth_option(options: ReadOnlyDict, env: ReadOnlyDict, name: str) -> t.Any:
     if options.get(name) is not None:
         return options[name]
     for each in (name, auth.AUTH_OPTION_ALIASES.get(name, name)):
@@ -203,7 +209,7 @@ def _given(options: ReadOnlyDict, env: ReadOnlyDict, name: str) -> t.Any:
     return None
 
 
-def _foreign(key: str) -> bool:
+def _is_unknown_auth_variable(key: str) -> bool:
     """An option in the environment that a plain connection knows nothing of; what it means is handed over by
     other means, or refused.
     """

@@ -10,7 +10,7 @@ import time
 import typing as t
 from datetime import datetime
 
-from .. import local_files as files_
+from .. import local_files
 from ..compat import UTC
 from ..connection import AUTH_SPEC
 from ..context import ModuleContext
@@ -18,7 +18,7 @@ from ..errors import BadInput, PcError
 from ..redact import Redactor
 from ..server.profiles import Profile
 from . import collect, oc, selection
-from .collect import collect as collect_collect
+from .collect import collect_items
 
 
 def collect_evidence(job: ModuleContext) -> dict[str, t.Any]:
@@ -26,12 +26,12 @@ def collect_evidence(job: ModuleContext) -> dict[str, t.Any]:
     want, now = job.params, datetime.now(UTC)
     if want["tail"] < 1:
         raise BadInput("tail", want["tail"], "is no number of lines", "give 1 or more")
-    program = oc.program(want["client"])
+    program = oc.find_cli_binary(want["client"])
     options = {name: want[name] for name in AUTH_SPEC}
-    profile = _profile(job)
-    folder = files_.resolve_output_directory("dest", want["dest"], "evidence")
+    profile = _get_profile_or_default(job)
+    folder = local_files.resolve_output_directory("dest", want["dest"], "evidence")
     path = os.path.join(folder, f"{job.namespace}-{job.name}-{now:%Y%m%dT%H%M%SZ}.tar.gz")
-    with oc.access(options, os.environ) as access:
+    with oc.prepare_connection_flags(options, os.environ) as access:
         if job.check_mode:
             return {
                 "changed": True,
@@ -40,22 +40,22 @@ def collect_evidence(job: ModuleContext) -> dict[str, t.Any]:
                 "summary": "evidence would be collected",
                 "entries": [],
                 "failed_items": [],
-                "notes": selection.notes(profile),
+                "notes": selection.list_bundle_limitations(profile),
             }
-        collect.folder(folder)
-        basket = collect_collect(
-            job, oc.Client(program, access, job.namespace, want["item_timeout"]), want["tail"]
+        collect.ensure_writable_directory(folder)
+        basket = collect_items(
+            job, oc.CliClient(program, access, job.namespace, want["item_timeout"]), want["tail"]
         )
     redactor = Redactor(
-        known_secrets=oc.secrets(options, os.environ),
+        known_secrets=oc.find_connection_secrets(options, os.environ),
         public_values=(job.namespace, job.name, profile.container_name),
     )
-    files = selection.files(basket.found, redactor)
+    files = selection.render_redacted_files(basket.content_by_path, redactor)
     failed = redactor.redact_known_secrets(
-        [{**item, "reason": redactor.redact_text(item["reason"])} for item in basket.failed]
+        [{**item, "reason": redactor.redact_text(item["reason"])} for item in basket.failures]
     )
-    files["manifest.json"] = _manifest(job, profile, now, files, failed)
-    size = collect.write(path, files, int(time.time()))
+    files["manifest.json"] = _build_bundle_manifest(job, profile, now, files, failed)
+    size = collect.write_archive(path, files, int(time.time()))
     return {
         "changed": True,
         "path": path,
@@ -63,11 +63,11 @@ def collect_evidence(job: ModuleContext) -> dict[str, t.Any]:
         "summary": f"{len(files)} files of evidence; {len(failed)} could not be had",
         "entries": sorted(files),
         "failed_items": failed,
-        "notes": selection.notes(profile),
+        "notes": selection.list_bundle_limitations(profile),
     }
 
 
-def _profile(job: ModuleContext) -> Profile:
+def _get_profile_or_default(job: ModuleContext) -> Profile:
     """The cluster's; evidence of one that nobody can tell is collected all the same."""
     try:
         return job.profile
@@ -75,7 +75,7 @@ def _profile(job: ModuleContext) -> Profile:
         return job.profile_for_statefulset(None)
 
 
-def _manifest(
+def _build_bundle_manifest(
     job: ModuleContext, profile: Profile, now: datetime, files: dict[str, bytes], failed: list[dict[str, str]]
 ) -> bytes:
     said = {
@@ -84,6 +84,6 @@ def _manifest(
         "log_lines_at_most": job.params["tail"],
         "entries": [{"name": name, "bytes": len(content)} for name, content in files.items()],
         "failed": failed,
-        "notes": selection.notes(profile),
+        "notes": selection.list_bundle_limitations(profile),
     }
     return (json.dumps(said, indent=1) + "\n").encode()

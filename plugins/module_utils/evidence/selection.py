@@ -19,81 +19,81 @@ from ..k8s.selectors import matches_selector
 from ..redact import Redactor
 from ..server.profiles import Profile
 
-LISTED = (
+COLLECTED_KINDS = (
     *("Pod", "PersistentVolumeClaim", "PodDisruptionBudget", "Service", "EndpointSlice"),
     *("NetworkPolicy", "ConfigMap", "ControllerRevision", "Lease"),
 )
 
 
 @dataclass(frozen=True)
-class About:
+class ClusterIdentity:
     """By what a cluster's objects are known."""
 
     name: str
-    uid: str
-    labels: t.Mapping[str, str]
+    statefulset_uid: str
+    pod_labels: t.Mapping[str, str]
 
 
-class Log(t.NamedTuple):
+class ContainerLog(t.NamedTuple):
     """One container's log."""
 
     pod: str
     container: str
-    previous: bool
+    is_previous: bool
 
     @property
-    def entry(self) -> str:
+    def archive_path(self) -> str:
         """Where it is in the archive."""
-        return f"logs/{self.pod}/{self.container}{'.previous' if self.previous else ''}.log"
+        return f"logs/{self.pod}/{self.container}{'.previous' if self.is_previous else ''}.log"
 
 
-def resource(kind: str) -> str:
+def get_qualified_resource(kind: str) -> str:
     """A kind as ``oc`` and ``kubectl`` take it without doubt: with its group."""
     group, plural = rest.get_group_and_plural(kind)
     return f"{plural}.{group}" if group else plural
 
 
-def entry(kind: str) -> str:
+def get_archive_path(kind: str) -> str:
     """Where a kind's objects are in the archive."""
     return f"objects/{rest.get_group_and_plural(kind)[1]}.json"
 
 
-def about(name: str, sets: list[Object]) -> About:
+def build_cluster_identity(name: str, sets: list[Object]) -> ClusterIdentity:
     """The set's own marks; without a set those that the collection gives."""
     if not sets:
-        return About(name, "", cluster_labels(name))
+        return ClusterIdentity(name, "", cluster_labels(name))
     template = sets[0]["spec"]["template"]
-    return About(name, sets[0]["metadata"]["uid"], template["metadata"].get("labels", {}))
+    return ClusterIdentity(name, sets[0]["metadata"]["uid"], template["metadata"].get("labels", {}))
 
 
-def belongs(kind: str, obj: Object, cluster: About) -> bool:
+def belongs_to_cluster(kind: str, obj: Object, cluster: ClusterIdentity) -> bool:
     """Is it the cluster's, or does it reach its members?"""
     meta = obj["metadata"]
     spec = obj.get("spec", {})
 
     if kind == "PodDisruptionBudget":
-        return matches_selector(spec.get("selector"), cluster.labels)
+        return matches_selector(spec.get("selector"), cluster.pod_labels)
     if kind == "NetworkPolicy":
-        return matches_selector(spec.get("podSelector"), cluster.labels)
+        return matches_selector(spec.get("podSelector"), cluster.pod_labels)
     if kind == "Service":
         return bool(spec.get("selector")) and matches_selector(
-            {"matchLabels": spec["selector"]}, cluster.labels
+            {"matchLabels": spec["selector"]}, cluster.pod_labels
         )
     if kind == "PersistentVolumeClaim":
         return re.fullmatch(rf".+-{re.escape(cluster.name)}-\d+", meta["name"]) is not None
 
     labels = meta.get("labels") or {}
-    owned = bool(cluster.uid) and cluster.uid in get_owner_uids(obj)
+    owned = bool(cluster.statefulset_uid) and cluster.statefulset_uid in get_owner_uids(obj)
     if kind == "ControllerRevision":
         return owned
     if kind == "Pod":
-        return owned or matches_selector({"matchLabels": cluster.labels}, labels)
+        return owned or matches_selector({"matchLabels": cluster.pod_labels}, labels)
 
     named = meta["name"].startswith(f"{cluster.name}-")
     return named and labels.get("component", cluster.name) == cluster.name
 
 
-def behind(pods: list[Object], claims: list[Object]) -> dict[str, list[str]]:
+def find_backing_objects(pods: list[Object], claims: list[Object]) -> dict[str, list[str]]:
     """Kind -> names of what stands behind the members."""
     found = {
         "Node": {pod["spec"].get("nodeName") for pod in pods},
@@ -103,7 +103,7 @@ def behind(pods: list[Object], claims: list[Object]) -> dict[str, list[str]]:
     return {kind: sorted(filter(None, names)) for kind, names in found.items() if any(names)}
 
 
-def logs(pods: list[Object]) -> list[Log]:
+def list_container_logs(pods: list[Object]) -> list[ContainerLog]:
     """Every container's log that there is: of this one where it has started, and of the one before."""
     found = []
     for pod in pods:
@@ -113,14 +113,14 @@ def logs(pods: list[Object]) -> list[Log]:
             restarted = "terminated" in container.get("lastState", {})
             started = container.get("state", {}).keys() & {"running", "terminated"}
             if restarted or started:
-                found.append(Log(name, container["name"], False))
+                found.append(ContainerLog(name, container["name"], False))
             if restarted:
-                found.append(Log(name, container["name"], True))
+                found.append(ContainerLog(name, container["name"], True))
 
     return found
 
 
-def notes(profile: Profile) -> list[str]:
+def list_bundle_limitations(profile: Profile) -> list[str]:
     """What is not to be found in an archive of this server, whatever is collected."""
     if profile.writes_logs:
         return []
@@ -128,7 +128,7 @@ def notes(profile: Profile) -> list[str]:
     return [f"{text} last words"]
 
 
-def receipts(config_maps: list[Object], name: str) -> Object | None:
+def find_receipts(config_maps: list[Object], name: str) -> Object | None:
     """What the operations on this cluster have left."""
     for config_map in config_maps:
         if config_map["metadata"]["name"] == f"{name}-receipts":
@@ -136,7 +136,7 @@ def receipts(config_maps: list[Object], name: str) -> Object | None:
     return None
 
 
-def files(found: t.Mapping[str, t.Any], redactor: Redactor) -> dict[str, bytes]:
+def render_redacted_files(found: t.Mapping[str, t.Any], redactor: Redactor) -> dict[str, bytes]:
     """Entries as they are written; objects are redacted first, so that their secrets are known when the logs'
     turn comes.
     """

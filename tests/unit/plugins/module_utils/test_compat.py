@@ -83,10 +83,12 @@ def test_what_the_client_brings_along_is_not_asked_for_by_name(monkeypatch: pyte
 
 def test_the_program_that_collects(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
-        oc, "MISSING", ModuleNotFoundError("No module named 'openshift_client'", name="openshift_client")
+        oc,
+        "OPENSHIFT_CLIENT_IMPORT_ERROR",
+        ModuleNotFoundError("No module named 'openshift_client'", name="openshift_client"),
     )
     with pytest.raises(MissingLibrary) as caught:
-        oc.program(None)
+        oc.find_cli_binary(None)
     assert "-m pip install openshift-client" in caught.value.hint
 
 

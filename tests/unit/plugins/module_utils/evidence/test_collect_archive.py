@@ -15,8 +15,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence
 
 def test_everything_is_under_one_folder_of_the_archives_name(tmp_path: pathlib.Path) -> None:
     path = tmp_path / "made" / "a-b.tar.gz"
-    collect.folder(str(path.parent))
-    size = collect.write(str(path), {"x.json": b"{}", "logs/y.log": b"yes"}, 1000)
+    collect.ensure_writable_directory(str(path.parent))
+    size = collect.write_archive(str(path), {"x.json": b"{}", "logs/y.log": b"yes"}, 1000)
     assert size == path.stat().st_size and stat.S_IMODE(path.stat().st_mode) == 0o600
     assert list(path.parent.iterdir()) == [path]
     with tarfile.open(path) as archive:
@@ -27,11 +27,11 @@ def test_everything_is_under_one_folder_of_the_archives_name(tmp_path: pathlib.P
 def test_a_folder_that_cannot_be_is_refused(tmp_path: pathlib.Path) -> None:
     (tmp_path / "file").write_text("")
     with pytest.raises(BadInput, match=r"^dest: .*/file/below.*Not a directory"):
-        collect.folder(str(tmp_path / "file" / "below"))
+        collect.ensure_writable_directory(str(tmp_path / "file" / "below"))
 
 
 def test_nothing_is_left_of_an_archive_that_could_not_be_finished(tmp_path: pathlib.Path) -> None:
     (tmp_path / "a.tar.gz").mkdir()
     with pytest.raises(BadInput, match=r"^dest: .*/a\.tar\.gz.*Is a directory"):
-        collect.write(str(tmp_path / "a.tar.gz"), {"x": b""}, 0)
+        collect.write_archive(str(tmp_path / "a.tar.gz"), {"x": b""}, 0)
     assert [p.name for p in tmp_path.iterdir()] == ["a.tar.gz"]

@@ -30,7 +30,7 @@ CONFIG = {
 
 
 def test_a_token_is_in_a_file_for_its_owner_that_is_gone_afterwards() -> None:
-    with oc.access(HOST, NOWHERE) as access:
+    with oc.prepare_connection_flags(HOST, NOWHERE) as access:
         path = pathlib.Path(str(access.kubeconfig))
         assert access.flags == [] and stat.S_IMODE(path.stat().st_mode) == 0o600
         assert json.loads(path.read_text())["users"][0]["user"] == {"token": "t0ken-of-mine"}
@@ -40,25 +40,25 @@ def test_a_token_is_in_a_file_for_its_owner_that_is_gone_afterwards() -> None:
 def test_what_is_not_plain_stays_in_its_own_file(tmp_path: pathlib.Path) -> None:
     own = tmp_path / "config"
     own.write_text(json.dumps(CONFIG))
-    with oc.access({"kubeconfig": str(own), "context": "Here"}, NOWHERE) as access:
+    with oc.prepare_connection_flags({"kubeconfig": str(own), "context": "Here"}, NOWHERE) as access:
         assert access == (str(own), ["--context=Here"])
-    with oc.access({}, {**NOWHERE, "K8S_AUTH_KUBECONFIG": str(own)}) as access:
+    with oc.prepare_connection_flags({}, {**NOWHERE, "K8S_AUTH_KUBECONFIG": str(own)}) as access:
         assert access == (str(own), [])
 
 
 def test_a_kubeconfig_given_as_a_dictionary_is_handed_over_as_it_is() -> None:
-    with oc.access({"kubeconfig": CONFIG}, NOWHERE) as access:
+    with oc.prepare_connection_flags({"kubeconfig": CONFIG}, NOWHERE) as access:
         assert json.loads(pathlib.Path(str(access.kubeconfig)).read_text()) == CONFIG
 
 
 def test_with_no_options_the_program_finds_its_own(tmp_path: pathlib.Path) -> None:
-    with oc.access({}, {**NOWHERE, "KUBECONFIG": str(tmp_path / "none")}) as access:
+    with oc.prepare_connection_flags({}, {**NOWHERE, "KUBECONFIG": str(tmp_path / "none")}) as access:
         assert access == (None, [])
 
 
 def test_impersonation_and_proxies_of_the_environment() -> None:
     env = {**NOWHERE, "HTTPS_PROXY": "http://p", "K8S_AUTH_IMPERSONATE_GROUPS": "a,b"}
-    with oc.access({**HOST, "impersonate_user": "eve"}, env) as access:
+    with oc.prepare_connection_flags({**HOST, "impersonate_user": "eve"}, env) as access:
         assert access.kubeconfig and access.flags == ["--as=eve", "--as-group=a", "--as-group=b"]
 
 
@@ -71,12 +71,12 @@ REFUSED = [
 
 @pytest.mark.parametrize("options, env", [r[1:] for r in REFUSED], ids=[r[0] for r in REFUSED])
 def test_what_cannot_be_handed_over_is_refused(options: dict[str, str], env: dict[str, str]) -> None:
-    with pytest.raises(BadInput), oc.access(options, {**NOWHERE, **env}):
+    with pytest.raises(BadInput), oc.prepare_connection_flags(options, {**NOWHERE, **env}):
         pass
 
 
 def test_certificates_by_content_and_by_path() -> None:
-    made = oc.kubeconfig(
+    made = oc.build_kubeconfig(
         ConnectionSettings("https://api", ca=b"pem", cert="/c.pem", key=b"k", tls_server_name="n")
     )
     assert made["clusters"][0]["cluster"] == {
@@ -88,15 +88,15 @@ def test_certificates_by_content_and_by_path() -> None:
 
 
 def test_a_certificate_that_is_not_verified_is_not_named() -> None:
-    cluster = oc.kubeconfig(ConnectionSettings("https://api", verify=False, ca=b"pem"))["clusters"][0][
+    cluster = oc.build_kubeconfig(ConnectionSettings("https://api", verify=False, ca=b"pem"))["clusters"][0][
         "cluster"
     ]
     assert cluster == {"server": "https://api", "insecure-skip-tls-verify": True}
 
 
 def test_the_connections_own_secrets_are_known() -> None:
-    assert "t0ken-of-mine" in oc.secrets(HOST, NOWHERE)
-    assert "t0ken-of-mine" in oc.secrets(
+    assert "t0ken-of-mine" in oc.find_connection_secrets(HOST, NOWHERE)
+    assert "t0ken-of-mine" in oc.find_connection_secrets(
         {"host": "https://api"}, {**NOWHERE, "K8S_AUTH_API_KEY": "t0ken-of-mine"}
     )
 
@@ -106,24 +106,24 @@ def test_oc_goes_before_kubectl_and_neither_is_said_so(
 ) -> None:
     monkeypatch.setenv("PATH", str(tmp_path))
     with pytest.raises(MissingLibrary, check=lambda error: mentions(error, "oc", "kubectl")):
-        oc.program(None)
+        oc.find_cli_binary(None)
     for name in ("kubectl", "oc"):
         (tmp_path / name).write_text("#!/bin/sh\n")
         (tmp_path / name).chmod(0o755)
-        assert oc.program(None) == str(tmp_path / name)
+        assert oc.find_cli_binary(None) == str(tmp_path / name)
     with pytest.raises(MissingLibrary, match="/no/where"):
-        oc.program("/no/where")
+        oc.find_cli_binary("/no/where")
 
 
-def script(folder: pathlib.Path, text: str) -> oc.Client:
+def script(folder: pathlib.Path, text: str) -> oc.CliClient:
     path = folder / "kubectl"
     path.write_text(f"#!/bin/sh\n{text}\n")
     path.chmod(0o755)
-    return oc.Client(str(path), oc.ConnectionFlags("/k", ["--as=eve"]), "ns", 1)
+    return oc.CliClient(str(path), oc.ConnectionFlags("/k", ["--as=eve"]), "ns", 1)
 
 
 def test_the_program_is_told_everything_but_secrets(tmp_path: pathlib.Path) -> None:
-    said = script(tmp_path, 'echo "$@"').ask("logs", "pod/a")
+    said = script(tmp_path, 'echo "$@"').run_command("logs", "pod/a")
     assert said.split() == ["logs", "--kubeconfig=/k", "--namespace=ns", "pod/a", "--as=eve"]
 
 
@@ -136,7 +136,7 @@ ANSWERS = [
 
 @pytest.mark.parametrize("text, objects", [a[1:] for a in ANSWERS], ids=[a[0] for a in ANSWERS])
 def test_objects(tmp_path: pathlib.Path, text: str, objects: list[dict[str, str]]) -> None:
-    assert script(tmp_path, f"printf '{text}'").objects("pods") == objects
+    assert script(tmp_path, f"printf '{text}'").get_objects("pods") == objects
 
 
 FAILURES = [
@@ -148,4 +148,4 @@ FAILURES = [
 @pytest.mark.parametrize("text, said", [f[1:] for f in FAILURES], ids=[f[0] for f in FAILURES])
 def test_a_failure_tells_why(tmp_path: pathlib.Path, text: str, said: str) -> None:
     with pytest.raises(Unreachable, match=said):
-        script(tmp_path, text).ask("get", "pods")
+        script(tmp_path, text).run_command("get", "pods")

@@ -16,7 +16,7 @@ from ..contract import CONTRACT_SET, LABELS, Object
 
 NAME = "placement-center"
 SET: Object = {**CONTRACT_SET, "metadata": {**CONTRACT_SET["metadata"], "uid": "u1"}}
-CLUSTER = selection.about(NAME, [SET])
+CLUSTER = selection.build_cluster_identity(NAME, [SET])
 
 
 def thing(name: str, spec: Object | None = None, labels: Object | None = None, owner: str = "") -> Object:
@@ -60,18 +60,23 @@ CASES = [(kind, obj, True) for kind, obj in OURS] + [(kind, obj, False) for kind
     "kind, obj, ours", CASES, ids=[f"{k} {o['metadata']['name']}" for k, o, _ours in CASES]
 )
 def test_what_belongs_to_a_cluster(kind: str, obj: Object, ours: bool) -> None:
-    assert selection.belongs(kind, obj, CLUSTER) is ours
+    assert selection.belongs_to_cluster(kind, obj, CLUSTER) is ours
 
 
 def test_without_a_set_pods_are_known_by_their_labels() -> None:
-    cluster = selection.about(NAME, [])
-    assert selection.belongs("Pod", thing("placement-center-0", labels=LABELS), cluster)
-    assert not selection.belongs("ControllerRevision", thing("placement-center-6d5f", owner=""), cluster)
+    cluster = selection.build_cluster_identity(NAME, [])
+    assert selection.belongs_to_cluster("Pod", thing("placement-center-0", labels=LABELS), cluster)
+    assert not selection.belongs_to_cluster(
+        "ControllerRevision", thing("placement-center-6d5f", owner=""), cluster
+    )
 
 
 def test_kinds_are_named_with_their_group() -> None:
-    assert (selection.resource("Pod"), selection.resource("Lease")) == ("pods", "leases.coordination.k8s.io")
-    assert selection.entry("EndpointSlice") == "objects/endpointslices.json"
+    assert (selection.get_qualified_resource("Pod"), selection.get_qualified_resource("Lease")) == (
+        "pods",
+        "leases.coordination.k8s.io",
+    )
+    assert selection.get_archive_path("EndpointSlice") == "objects/endpointslices.json"
 
 
 def test_what_stands_behind_the_members_is_named_once() -> None:
@@ -80,12 +85,12 @@ def test_what_stands_behind_the_members_is_named_once() -> None:
         {"spec": {"volumeName": "v1", "storageClassName": "ssd"}},
         {"spec": {"storageClassName": "ssd"}},
     ]
-    assert selection.behind(pods, claims) == {
+    assert selection.find_backing_objects(pods, claims) == {
         "Node": ["n1"],
         "PersistentVolume": ["v1"],
         "StorageClass": ["ssd"],
     }
-    assert selection.behind([{"spec": {}}], []) == {}
+    assert selection.find_backing_objects([{"spec": {}}], []) == {}
 
 
 STATES = [
@@ -108,11 +113,13 @@ STATES = [
 @pytest.mark.parametrize("said, entries", [s[1:] for s in STATES], ids=[s[0] for s in STATES])
 def test_only_logs_that_there_are_are_asked_for(said: Object, entries: list[str]) -> None:
     pod = {"metadata": {"name": "p"}, "status": {"containerStatuses": [{"name": "pc", **said}]}}
-    assert [log.entry for log in selection.logs([pod])] == [f"logs/p/{e}" for e in entries]
+    assert [log.archive_path for log in selection.list_container_logs([pod])] == [
+        f"logs/p/{e}" for e in entries
+    ]
 
 
 def test_a_pod_that_nobody_has_seen_has_no_log() -> None:
-    assert selection.logs([{"metadata": {"name": "p"}}]) == []
+    assert selection.list_container_logs([{"metadata": {"name": "p"}}]) == []
 
 
 def test_a_secret_of_an_object_is_in_no_entry() -> None:
@@ -123,7 +130,7 @@ def test_a_secret_of_an_object_is_in_no_entry() -> None:
         ],
         "health.json": {"events": [{"message": "swordfish"}]},
     }
-    files = selection.files(found, Redactor())
+    files = selection.render_redacted_files(found, Redactor())
     assert list(files) == sorted(found) and not any(b"swordfish" in content for content in files.values())
     assert files["logs/a/pc.log"].decode() == f"said {REDACTED} at the start"
     assert json.loads(files["health.json"]) == {"events": [{"message": REDACTED}]}
@@ -131,4 +138,7 @@ def test_a_secret_of_an_object_is_in_no_entry() -> None:
 
 def test_receipts_are_those_of_this_cluster() -> None:
     maps = [{"metadata": {"name": "placement-center-receipts"}, "data": {"1": "{}"}}]
-    assert selection.receipts(maps, NAME) == {"1": "{}"} and selection.receipts(maps, "another") is None
+    assert (
+        selection.find_receipts(maps, NAME) == {"1": "{}"}
+        and selection.find_receipts(maps, "another") is None
+    )
