@@ -30,7 +30,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.report i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import belongings, journal
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import restart, template
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import data_note
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import data_annotations
 
 from tools.interface import RELEASES
 
@@ -216,7 +216,7 @@ def test_the_statefulset_records_the_pvc_of_each_member():
 @pytest.mark.parametrize("step, image", [("deploy", OLD_IMAGE), ("canary", NEW_IMAGE)])
 def test_a_pvc_records_the_image_that_wrote_its_data(step, image):
     (pvc,) = load(SECOND, step, "PersistentVolumeClaim", "-2")
-    assert data_note.read(pvc) == (image, 3)
+    assert data_annotations.read_data_annotation(pvc) == (image, 3)
     assert names.has_guard_finalizer(pvc)
 
 

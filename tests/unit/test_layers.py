@@ -144,12 +144,12 @@ EDGES = {
     "upgrade.stage_run",
     "upgrade.step_run",
     "volumes.check",
-    "volumes.claims",
-    "volumes.data_note_act",
+    "volumes.pvc_writes",
+    "volumes.data_annotations_act",
     "volumes.observe",
     "volumes.protection",
     "volumes.protection_run",
-    "volumes.record_act",
+    "volumes.pvc_record_act",
     "wait",
 }
 # What a pure file may import from outside.

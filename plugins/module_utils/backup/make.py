@@ -31,7 +31,7 @@ from ..server.content import RecordLists, count_records
 from ..server.metrics import RaftGroupView
 from ..server.profiles import find_server_container
 from ..volumes import model
-from ..volumes.observe import Storage
+from ..volumes.observe import StorageObserver
 from ..wait import Waiter
 from . import manifest, plan
 from .cold import Absence, Cold
@@ -96,7 +96,7 @@ class BackupRun:
     def preflight(self) -> tuple[list[Refused], Member | None]:
         """Why it may not be, and whom it would copy."""
         seen, verdict = self.raft.look()
-        claims = Storage(self.kube, self.store.namespace, self.store.name).look()
+        claims = StorageObserver(self.kube, self.store.namespace, self.store.name).observe()
         limits = self.raft.limits
 
         found = plan.member(seen, verdict, limits, self.wish) if verdict.groups else None
@@ -109,7 +109,7 @@ class BackupRun:
         if source == "cold" and not refused:
             refused = self.absence.refusals(found.ordinal)
         if source == "snapshot" and claim and not refused:
-            driver = model.driver(claim, claims) or ""
+            driver = model.find_csi_driver(claim, claims) or ""
             self.snapshot_class = self.snapshots.choose_snapshot_class(driver, self.snapshot_class)
         return refused, found
 

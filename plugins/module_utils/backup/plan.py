@@ -19,7 +19,7 @@ from ..errors import Refused
 from ..k8s.api_server_peers import API_SERVERS_ANNOTATION
 from ..server.profiles import Profile
 from ..volumes import model
-from ..volumes.model import Facts
+from ..volumes.model import StorageObservation
 
 # on a StatefulSet that is one member short: how many it is to have again
 COLD = f"{KEY_PREFIX}cold-replicas"
@@ -70,7 +70,7 @@ def member(seen: Observation, verdict: Health, limits: HealthLimits, want: Backu
 
 
 def refusals(
-    seen: Observation, verdict: Health, claims: Facts, limits: HealthLimits, want: BackupOptions
+    seen: Observation, verdict: Health, claims: StorageObservation, limits: HealthLimits, want: BackupOptions
 ) -> list[Refused]:
     """Every reason against it; none is a go."""
     found = [Refused(r.code, r.message) for r in commit_index.blockers(verdict)]
@@ -91,9 +91,9 @@ def refusals(
     ]
 
 
-def claim_of(claims: Facts, chosen: Member) -> Pvc | None:
+def claim_of(claims: StorageObservation, chosen: Member) -> Pvc | None:
     """The claim facts of a member's own claim."""
-    return claims.claims.get(chosen.pvc.name) if chosen.pvc else None
+    return claims.pvcs.get(chosen.pvc.name) if chosen.pvc else None
 
 
 def _rolling(seen: Observation) -> t.Iterator[Refused]:
@@ -111,21 +111,21 @@ def _growing(claim: Pvc) -> t.Iterator[Refused]:
         yield Refused(finding.code, finding.message)
 
 
-def _snapshot(claim: Pvc, claims: Facts, want: BackupOptions) -> t.Iterator[Refused]:
+def _snapshot(claim: Pvc, claims: StorageObservation, want: BackupOptions) -> t.Iterator[Refused]:
     if want.source != "snapshot":
         return
-    able = model.snapshot_capable(claim, claims)
+    able = model.can_snapshot(claim, claims)
     if able:
         return
-    keeper = model.driver(claim, claims) or "its driver"
+    keeper = model.find_csi_driver(claim, claims) or "its driver"
     text = f"whether volumes of {keeper} can be snapshotted is not known"
     if able is False:
         text = f"volumes of {keeper} cannot be snapshotted"
     yield Refused("no_snapshot_class", text)
 
 
-def _cold(claims: Facts, want: BackupOptions) -> t.Iterator[Refused]:
-    if want.source == "cold" and claims.set is not None and "scaled in" in claims.set.deletes:
+def _cold(claims: StorageObservation, want: BackupOptions) -> t.Iterator[Refused]:
+    if want.source == "cold" and claims.sts is not None and "scaled in" in claims.sts.deletes_pvcs_when:
         text = "the StatefulSet deletes a claim when it is scaled in, and a cold copy scales it in"
         yield Refused(
             "retention_delete", text, "set persistentVolumeClaimRetentionPolicy.whenScaled to Retain first"

@@ -14,7 +14,7 @@ from ..copies.output import File
 from ..errors import Refused, raise_first
 from ..k8s.client import require_statefulset
 from ..operation import disruption_budget
-from ..volumes.observe import Storage
+from ..volumes.observe import StorageObserver
 from . import manifest, plan
 from .make import BackupRun, Copy
 from .manifest import Content
@@ -80,7 +80,9 @@ class VolumeCopy:
 
     def _find_pvc(self) -> Pvc:
         store = self.run.store
-        found = plan.claim_of(Storage(self.run.kube, store.namespace, store.name).look(), self.member)
+        found = plan.claim_of(
+            StorageObserver(self.run.kube, store.namespace, store.name).observe(), self.member
+        )
         if found is None:
             raise Refused("claim_missing", f"member {self.member.ordinal} has no PVC")
         return found

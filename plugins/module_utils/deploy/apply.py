@@ -20,7 +20,7 @@ from ..k8s.objects import get_desired_ordinals
 from ..k8s.permissions import ADMIN_SECRET_PERMISSIONS, HEALTH_PERMISSIONS, PVC_GUARD_PERMISSION, Permission
 from ..nodes import spread
 from ..nodes.observe import listed_nodes
-from ..volumes.model import EBS
+from ..volumes.model import EBS_PROVISIONERS
 from . import admin as deploy_admin
 from . import (
     admin_secret,
@@ -96,7 +96,9 @@ def gather(kube: Kube, where: Cluster, params: Options) -> Facts:
         never_ran = anew and _has_never_run(kube, where, live, claims)
         live_class = _result(storage_class)
         driver_names = frozenset(driver["metadata"]["name"] for driver in _items(drivers))
-        lacks_storage = class_name and (live_class is None or (storage and not driver_names >= {EBS[0]}))
+        lacks_storage = class_name and (
+            live_class is None or (storage and not driver_names >= {EBS_PROVISIONERS[0]})
+        )
         facts = Facts(
             namespace=_result(namespace),
             stateful_set=live,

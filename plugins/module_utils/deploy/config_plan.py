@@ -13,7 +13,7 @@ from ..k8s.option_validation import stringify_values
 from ..server import defaults
 from ..server.defaults import Settings
 from ..server.profiles import PROFILES, Profile
-from ..volumes import data_note
+from ..volumes import data_annotations
 from . import config as deploy_config
 from . import kept_settings, manifests, network, node_address, plan
 from .kept_settings import MemberConfig
@@ -109,7 +109,11 @@ def _current_settings(where: Cluster, facts: Facts) -> list[Settings]:
     if not volumes:
         return []
 
-    images = [each.image for each in (*facts.in_use.configs, *map(data_note.read, volumes)) if each]
+    images = [
+        each.image
+        for each in (*facts.in_use.configs, *map(data_annotations.read_data_annotation, volumes))
+        if each
+    ]
     image = next(iter(images), "")
     plain = MemberConfig(where.config_map, (facts.config_map or {}).get("data", {}), image)
     recorded = () if facts.in_use.configs else volumes  # the record is only current after a destroy

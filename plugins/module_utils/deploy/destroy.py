@@ -34,13 +34,13 @@ from ..k8s.snapshots import VolumeSnapshotClient
 from ..k8s.volume_commands import format_retain_pv_command
 from ..k8s.volumes import ClaimRef, get_claim_ref, make_claim_ref_matcher, patch_owned_pv
 from ..server.profiles import PROFILES, detect_profile_from_container, find_server_container
-from ..volumes import data_note, protection
-from ..volumes.claims import delete_claim, note_data, retain
-from ..volumes.data_note import DataNote
+from ..volumes import data_annotations, protection
+from ..volumes.data_annotations import DataAnnotation
+from ..volumes.pvc_writes import delete_pvc, retain_pvcs, write_data_annotations
 from ..wait import Clock, Waiter, wait_until_stable
 from . import in_use, kept_settings
 
-LAST = ("NetworkPolicy", protection.POLICY, protection.BINDING)
+LAST = ("NetworkPolicy", protection.POLICY_KIND, protection.BINDING_KIND)
 PAUSE = 0.3  # seconds between two looks at claims that go
 
 
@@ -53,7 +53,9 @@ class Found:
     pods: frozenset[str]
     templates: frozenset[str]  # by which its claims are named
     secrets: tuple[str, ...] = ()  # that were made for it and stay
-    wrote: t.Mapping[str, DataNote] = field(default_factory=dict)  # claim -> which server has written to it
+    wrote: t.Mapping[str, DataAnnotation] = field(
+        default_factory=dict
+    )  # claim -> which server has written to it
     copies: tuple[Object, ...] = ()  # that a replacement has left, in the order in which they go
     others: tuple[str, ...] = ()  # what has its name, and is about other pods: it stays
 
@@ -61,7 +63,9 @@ class Found:
 def find(kube: Kube, namespace: str, name: str) -> Found:
     """Read what is there."""
     objects = _named(kube, namespace, name)
-    objects += _config_maps(kube, namespace, name) + protection.known(kube, namespace, name)
+    objects += _config_maps(kube, namespace, name) + protection.find_policy_objects_if_permitted(
+        kube, namespace, name
+    )
     logins = _logins(kube, namespace, name)
     objects += [each for each in logins if names.is_revision_config_copy(each, name)]
 
@@ -87,7 +91,7 @@ def find(kube: Kube, namespace: str, name: str) -> Found:
     for claim in claims:
         template, _ordinal = names.split_pvc_name(claim["metadata"]["name"], name)
         templates.add(template)
-    wrote = data_note.of_pods(pods, claims, PROFILES[names.DEFAULT_PROFILE], live)
+    wrote = data_annotations.build_annotations_from_pods(pods, claims, PROFILES[names.DEFAULT_PROFILE], live)
     if live and names.get_bootstrap_replicas(live):  # the cluster was never complete
         wrote = {name: note._replace(members=0) for name, note in wrote.items()}
 
@@ -349,7 +353,7 @@ def taken_down(job: ModuleContext, found: Found) -> dict[str, t.Any]:
     for obj in found.objects:
         job.kube.delete(obj, dry_run=True)
     for claim in claims:
-        delete_claim(job.kube, claim, dry_run=True)
+        delete_pvc(job.kube, claim, dry_run=True)
     if job.check_mode:
         return _given_up(job, found, facts)
 
@@ -380,11 +384,11 @@ def _given_up(job: ModuleContext, found: Found, facts: dict[str, t.Any]) -> dict
 
 def _keep_claims(job: ModuleContext, found: Found, owner: Object | None) -> None:
     with contextlib.suppress(PcError):  # a later deployment is told less; that keeps no cluster alive
-        note_data(job.kube, job.namespace, found.wrote)
+        write_data_annotations(job.kube, job.namespace, found.wrote)
     with contextlib.suppress(PcError):
         retry_on_conflict(lambda: _record_settings(job, found))
     if owner:
-        retain(job.kube, owner, found.pods, job.params["wait_timeout"])
+        retain_pvcs(job.kube, owner, found.pods, job.params["wait_timeout"])
 
 
 def _record_settings(job: ModuleContext, found: Found) -> None:
@@ -417,7 +421,7 @@ def _delete(job: ModuleContext, found: Found, claims: list[Object]) -> list[str]
         if obj not in last:
             job.kube.delete(obj)
     for claim in claims:
-        delete_claim(job.kube, claim)
+        delete_pvc(job.kube, claim)
     if pods := pods_left(job.kube, job.namespace, found, job.params["wait_timeout"]):
         return pods
     for obj in last:

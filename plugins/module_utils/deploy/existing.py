@@ -15,7 +15,7 @@ from ..k8s.objects import get_desired_ordinals
 from ..k8s.quantities import parse_quantity
 from ..k8s.security import get_openshift_project_uid
 from ..server.profiles import Profile, find_server_container
-from ..volumes import data_note
+from ..volumes import data_annotations
 
 FOR_LIFE = ("serviceName", "selector", "podManagementPolicy")
 
@@ -145,7 +145,7 @@ def half_way(live: Object, claims: t.Iterable[Object], image: str) -> Refused | 
 
     :param claims: the members', which say what writes to them. :param image: the template's.
     """
-    notes = [data_note.read(claim) for claim in claims]
+    notes = [data_annotations.read_data_annotation(claim) for claim in claims]
     others = sorted({note.image for note in notes if note} - {image})
     if not others or not history.has_unfinished_rollout(live):
         return None

@@ -32,7 +32,7 @@ from ..k8s.objects import get_true_conditions
 from ..operation.run_context import run_with_lease
 from ..server import versions
 from ..server.profiles import PROFILES, Profile, find_server_container
-from ..volumes import data_note
+from ..volumes import data_annotations
 from ..wait import poll_until_timeout
 from . import settings, unused_volumes
 from .plan import SHOWN, Facts, Step, changed_paths
@@ -85,7 +85,7 @@ def desired_profile(live: Object | None, asked: str, image: str) -> Profile:
 def _members(job: ModuleContext, live: Object | None) -> int | None:
     if target := names.get_bootstrap_replicas(live or {}):
         return target
-    return data_note.members_of(
+    return data_annotations.infer_member_count(
         job.name, live, job.kube.list_objects("PersistentVolumeClaim", job.namespace).items
     )
 
@@ -239,7 +239,7 @@ def scaled_in(where: Cluster, live: Object | None, claims: t.Mapping[str, Object
     if len(whole) < len(where.claims):
         return False
 
-    notes = [data_note.read(claim) for claim in whole]
+    notes = [data_annotations.read_data_annotation(claim) for claim in whole]
     had = {note.members for note in notes if note and note.members}
     if had:
         return had == {where.replicas}

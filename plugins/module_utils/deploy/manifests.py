@@ -58,7 +58,7 @@ def check(where: Cluster, params: Options, image_named: bool = True) -> None:
     )
 
     if storage:
-        provisioner = storage["provisioner"] or model.EBS[0]
+        provisioner = storage["provisioner"] or model.EBS_PROVISIONERS[0]
         deploy_storage_class.parameters(provisioner, storage["parameters"])
     if config:
         deploy_admin.check(where, config["admin_secret"])

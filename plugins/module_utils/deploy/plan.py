@@ -25,9 +25,9 @@ from ..k8s.quantities import parse_quantity
 from ..nodes import spread
 from ..server import versions
 from ..server.profiles import find_server_container
-from ..volumes import data_note
-from ..volumes.data_note import DataNote
-from ..volumes.model import EBS
+from ..volumes import data_annotations
+from ..volumes.data_annotations import DataAnnotation
+from ..volumes.model import EBS_PROVISIONERS
 from . import existing, remains, storage_class
 from .admin import Source
 from .kept_settings import InUse
@@ -109,9 +109,9 @@ def provisioner(given: str, facts: Facts) -> str:
     """The class's provisioner: the one asked for, the class's own, else the EBS driver that exists."""
     if given:
         return given
-    if facts.storage_class is not None and facts.storage_class["provisioner"] in EBS:
+    if facts.storage_class is not None and facts.storage_class["provisioner"] in EBS_PROVISIONERS:
         return str(facts.storage_class["provisioner"])
-    return EBS[0]
+    return EBS_PROVISIONERS[0]
 
 
 def refusals(where: Cluster, facts: Facts, wanted: t.Sequence[Object], require_driver: bool) -> list[Refused]:
@@ -195,7 +195,9 @@ def needs_bootstrap(where: Cluster, facts: Facts, deploys_members: bool) -> bool
     live = facts.stateful_set
     if live is not None and get_bootstrap_replicas(live):
         return True
-    was_complete = any(note and note.members for note in map(data_note.read, facts.met(where)))
+    was_complete = any(
+        note and note.members for note in map(data_annotations.read_data_annotation, facts.met(where))
+    )
     if not deploys_members or facts.orphans or was_complete:
         return False
     if live is None:
@@ -291,10 +293,10 @@ def _data(where: Cluster, template: Object, facts: Facts) -> t.Iterator[Refused]
     """A server that may not follow the one that has written to the claims. A first deployment that never got
     on its feet has written nothing that counts.
     """
-    wanted = DataNote(
+    wanted = DataAnnotation(
         find_server_container(template["spec"], where.profile.container_name)["image"], where.replicas
     )
-    notes = filter(None, map(data_note.read, facts.met(where)))
+    notes = filter(None, map(data_annotations.read_data_annotation, facts.met(where)))
     accepted = ("", where.profile.name, versions.detect_profile_from_image(wanted.image))
     other = next(
         (each.image for each in notes if versions.detect_profile_from_image(each.image) not in accepted), ""
@@ -306,7 +308,7 @@ def _data(where: Cluster, template: Object, facts: Facts) -> t.Iterator[Refused]
         hint = f"name the image that they had, pc_image={other}; or discard them: {remains.ANEW}"
         yield Refused("profile_differs", text, hint)
         return
-    yield from data_note.refusals(
+    yield from data_annotations.check_existing_pvcs(
         where.profile, facts.met(where), wanted, facts.image_named or facts.founding
     )
 

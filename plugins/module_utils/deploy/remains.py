@@ -14,8 +14,8 @@ from ..cluster import names
 from ..errors import Refused
 from ..k8s.quantities import parse_quantity
 from ..k8s.volume_commands import format_unbind_pv_command
-from ..volumes import data_note
-from ..volumes.model import volume_view
+from ..volumes import data_annotations
+from ..volumes.model import parse_persistent_volume
 from .settings import Cluster
 
 ANEW = "``destroy`` with ``pc_destroy_claims: true``, then ``deploy``"
@@ -38,12 +38,12 @@ def left(where: Cluster, claims: t.Container[str], volumes: t.Iterable[Object]) 
     for volume in volumes:
         meta = volume["metadata"]
         notes = meta.get("annotations") or {}
-        seen = volume_view(volume)
-        ours = seen.namespace == where.namespace and seen.claim in where.claims and seen.claim not in claims
-        waits = not seen.claim_uid
-        stays = seen.reclaim == "Retain" and notes.get(names.RETIRED_VOLUME_ANNOTATION) != seen.claim_uid
+        seen = parse_persistent_volume(volume)
+        ours = seen.pvc_namespace == where.namespace and seen.pvc in where.claims and seen.pvc not in claims
+        waits = not seen.pvc_uid
+        stays = seen.reclaim_policy == "Retain" and notes.get(names.RETIRED_VOLUME_ANNOTATION) != seen.pvc_uid
         if ours and (USED & notes.keys() if waits else stays) and not seen.terminating:
-            found.append((waits, meta.get("creationTimestamp", ""), meta["name"], seen.claim))
+            found.append((waits, meta.get("creationTimestamp", ""), meta["name"], seen.pvc))
     return {claim: Left(name, waits) for waits, _created, name, claim in sorted(found)}
 
 
@@ -108,7 +108,7 @@ def _incomplete(where: Cluster, found: t.Iterable[Object], full: t.Sequence[str]
     """Members start in order. Who starts empty joins a majority that has its data, and waits for none."""
     if not full:
         return
-    noted = [note.members for note in map(data_note.read, found) if note]
+    noted = [note.members for note in map(data_annotations.read_data_annotation, found) if note]
     had = max(*noted, where.claims.index(full[-1]) + 1, 1)
     first = len(list(itertools.takewhile(full.__contains__, where.claims)))
     if 2 * first <= had:

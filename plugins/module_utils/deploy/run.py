@@ -17,8 +17,8 @@ from ..k8s.lookups import ignore_node_size_if_autoscaled
 from ..k8s.tested_versions import version_warnings
 from ..nodes.observe import unenforced
 from ..operation.run_context import run_with_lease
-from ..volumes import data_note, data_note_act, record, record_act
-from ..volumes.record import Recorded
+from ..volumes import data_annotations, data_annotations_act, pvc_record, pvc_record_act
+from ..volumes.pvc_record import PvcRecordResult
 from . import (
     admin,
     apply,
@@ -151,7 +151,7 @@ def _finished(job: ModuleContext, planned: Planned, brought: list[dict[str, str]
     pruned = _pruned(job, where, facts, planned.steps, template) if members else []
     starting = facts.bootstrap and bool(members) and not _continues_bootstrap(job, planned)
     recorded, noted, silent = (
-        _recorded(job, planned, starting) if want["record_claims"] else (Recorded(), [], [])
+        _recorded(job, planned, starting) if want["record_claims"] else (PvcRecordResult(), [], [])
     )
     if job.check_mode and members and want["record_claims"]:
         noted += apply.claims_to_come(where, facts)
@@ -167,22 +167,28 @@ def _finished(job: ModuleContext, planned: Planned, brought: list[dict[str, str]
         for s in steps
     ]
     return {
-        "changed": bool(brought or pruned or recorded.wrote or noted or (starting and job.check_mode))
+        "changed": bool(brought or pruned or recorded.changed or noted or (starting and job.check_mode))
         or any(job.check_mode or step is not moved for step in differing),
         "summary": f"{len(differing)} of {len(steps)} objects were not as wanted",
         "template": template,
         "bootstrapping": starting,
         "broker": _broker(job, planned) if members else None,
         "unguarded": apply.claims_to_come(where, facts) if members and members["guard_claims"] else [],
-        "unrecorded": sorted({*recorded.left, *silent}),
-        "actions": [*done, *brought, *pruned, *record.told(job.name, recorded), *data_note.told(noted)],
+        "unrecorded": sorted({*recorded.unrecorded_pvcs, *silent}),
+        "actions": [
+            *done,
+            *brought,
+            *pruned,
+            *pvc_record.build_record_actions(job.name, recorded),
+            *data_annotations.build_pvc_record_actions(noted),
+        ],
         "admin_secret": admin.result(facts.admin, {step.desired["kind"] for step in steps}),
         "diff": [_diff(step, told) for step in differing],
         "warnings": [
             *(version_warnings(_server_version(job)) if members else ()),
             *manifests.notes(where, want),
             *apply.open_to_all(where, want, facts),
-            *record.warnings(recorded),
+            *pvc_record.format_record_warnings(recorded),
             *plan.leftover_warnings(where, facts),
             *(f"{each.code}: {each.message}" for each in exposed),
         ],
@@ -207,22 +213,24 @@ def _broker(job: ModuleContext, planned: Planned) -> dict[str, t.Any]:
     return broker_access.describe(where.profile, config, policy, policy_known=True)
 
 
-def _recorded(job: ModuleContext, planned: Planned, starting: bool) -> tuple[Recorded, list[str], list[str]]:
+def _recorded(
+    job: ModuleContext, planned: Planned, starting: bool
+) -> tuple[PvcRecordResult, list[str], list[str]]:
     """The claims, as the set that is there by now has them; those on which was noted what has written to
     them, and those that do not say it yet.
 
     :param starting: the bootstrap is not finished, so nothing is recorded yet.
     """
     if starting or (not job.params["statefulset"] and _is_starting(job)):
-        return Recorded(wrote=job.check_mode, left=tuple(planned.where.claims)), [], []
+        return PvcRecordResult(changed=job.check_mode, unrecorded_pvcs=tuple(planned.where.claims)), [], []
     observer = job.new_observer(
         job.profile_for_statefulset(None),
         content=COMPARE_IF_LOG_PURGED,
         profile_of=job.profile_for_statefulset,
     )
-    return record_act.record_claims(observer, job.check_mode), *data_note_act.note_members(
+    return pvc_record_act.record_member_pvcs(
         observer, job.check_mode
-    )
+    ), *data_annotations_act.annotate_member_pvcs(observer, job.check_mode)
 
 
 def _is_starting(job: ModuleContext) -> bool:

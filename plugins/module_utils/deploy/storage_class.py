@@ -10,7 +10,7 @@ from ..aliases import Object, Options
 from ..errors import BadInput, Refused
 from ..k8s.option_validation import stringify_values
 from ..untrusted import parse_non_negative_int
-from ..volumes.model import EBS
+from ..volumes.model import EBS_PROVISIONERS
 from .config import near
 
 DEFAULT = "storageclass.kubernetes.io/is-default-class"
@@ -39,7 +39,7 @@ def parameters(provisioner: str, given: Options | None) -> dict[str, str]:
     """A StorageClass's parameters, checked where the driver's own are known; all are strings to
     Kubernetes.
     """
-    ebs = provisioner in EBS
+    ebs = provisioner in EBS_PROVISIONERS
     found = stringify_values("storage.parameters", EBS_PARAMETERS if given is None and ebs else given or {})
     if not ebs:
         return found
@@ -112,7 +112,7 @@ def refusals(
     :param classes: the cluster's StorageClasses; None if they are unknown.
     """
     name = wanted["metadata"]["name"]
-    driver = EBS[0] if wanted["provisioner"] in EBS else wanted["provisioner"]
+    driver = EBS_PROVISIONERS[0] if wanted["provisioner"] in EBS_PROVISIONERS else wanted["provisioner"]
     anothers = live is not None and live["provisioner"] != wanted["provisioner"]  # which is told below
     if drivers is not None and driver not in drivers and not anothers:
         usable = classes and [each for each in classes if each["provisioner"] != wanted["provisioner"]]

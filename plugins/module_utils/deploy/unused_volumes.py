@@ -12,7 +12,7 @@ from ..cluster.views import parse_timestamp
 from ..k8s import pod_diagnosis
 from ..k8s.objects import get_container_status
 from ..server.profiles import find_server_container
-from ..volumes import data_note
+from ..volumes import data_annotations
 
 # The controller creates a PVC immediately before its first pod; timestamps have whole seconds.
 CREATED_TOGETHER_SECONDS = 3
@@ -43,7 +43,7 @@ def _is_unused(pvc: Object, pod: Object | None) -> bool:
     if (
         spec.get("dataSource")
         or spec.get("dataSourceRef")
-        or data_note.DATA in (meta.get("annotations") or {})
+        or data_annotations.DATA_ANNOTATION_KEY in (meta.get("annotations") or {})
     ):
         return False
     if not spec.get("volumeName"):

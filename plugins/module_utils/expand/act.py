@@ -16,7 +16,7 @@ from ..cluster.raft import HealthLimits
 from ..errors import Conflict, PcError, Refused, retry_on_conflict
 from ..k8s.client import Kube, require_statefulset
 from ..operation.reconcile import Iteration, Operation
-from ..volumes.observe import Storage
+from ..volumes.observe import StorageObserver
 from ..wait import Waiter
 from . import plan
 from .decide import Action, Ask, Done, Goal, Memory, State, chosen, decide, remember
@@ -30,7 +30,7 @@ class Expansion(Operation[State]):
     """The growth of a cluster's claims, as ``reconcile`` carries it out."""
 
     kube: Kube
-    storage: Storage
+    storage: StorageObserver
     observer: Observer
     limits: HealthLimits
     options: Goal
@@ -51,7 +51,7 @@ class Expansion(Operation[State]):
 
     def look(self, memory: Memory, wrote: bool) -> State:
         """One look after another that left ``memory``."""
-        claims = self.storage.look()
+        claims = self.storage.observe()
         seen = self.observer.observe()
         judged = evaluation.evaluate_health(seen, self.limits)
         state = State(claims, seen, judged, memory)
@@ -67,7 +67,7 @@ class Expansion(Operation[State]):
         for name, phase in self.phases.items():
             if phase != "grown" or name not in self.asked:
                 continue
-            took = round(state.claims.at - self.asked[name], 1)
+            took = round(state.claims.observed_at - self.asked[name], 1)
             self.seconds.setdefault(name, took)
         return lines
 
@@ -85,7 +85,7 @@ class Expansion(Operation[State]):
                 "spec": {"resources": {"requests": {"storage": self.options.size}}},
             }
             self.kube.merge_patch("PersistentVolumeClaim", self.observer.namespace, action.claim.name, patch)
-            self.asked[action.claim.name] = state.claims.at
+            self.asked[action.claim.name] = state.claims.observed_at
         else:
             self._recreate(state)
         return True

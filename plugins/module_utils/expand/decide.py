@@ -21,7 +21,7 @@ from ..operation import model
 from ..operation.model import Hold, Wait
 from ..timing import Timing
 from ..volumes import findings
-from ..volumes.model import Facts, Template
+from ..volumes.model import PvcTemplate, StorageObservation
 
 FRESH_SECONDS = 60  # a warning that is older may be of an attempt before this one
 KUBELET_SECONDS = 180  # within which a kubelet has tried to grow a file system that is mounted
@@ -55,7 +55,7 @@ class Memory:
 class State:
     """One look at claims and members, and the memory after it."""
 
-    claims: Facts
+    claims: StorageObservation
     seen: Observation
     verdict: Health
     memory: Memory = Memory()
@@ -124,40 +124,40 @@ def _next(look: State, goal: Goal) -> Action:
     return Recreate() if stale else Done()
 
 
-def chosen(seen: Facts) -> Template | None:
+def chosen(seen: StorageObservation) -> PvcTemplate | None:
     """The template whose claims grow: the one with the members' data."""
-    if seen.set is None:
+    if seen.sts is None:
         return None
-    data = seen.set.data
-    return next((each for each in seen.set.templates if each.name == data), None)
+    data = seen.sts.data_template_name
+    return next((each for each in seen.sts.pvc_templates if each.name == data), None)
 
 
-def expected(seen: Facts) -> list[str]:
+def expected(seen: StorageObservation) -> list[str]:
     """The names of the claims that are to have the size."""
     template = chosen(seen)
-    slots = findings.slots(seen.set) if seen.set else []
-    return [slot.claim for slot in slots if slot.template == template]
+    slots = findings.list_expected_pvcs(seen.sts) if seen.sts else []
+    return [slot.pvc for slot in slots if slot.template == template]
 
 
-def whole(seen: Facts) -> bool:
+def whole(seen: StorageObservation) -> bool:
     """Are they all there? Of one that is not, or of no member at all, nobody can say that it has grown."""
     names = expected(seen)
-    return bool(names) and all(name in seen.claims for name in names)
+    return bool(names) and all(name in seen.pvcs for name in names)
 
 
-def ordered(seen: Facts) -> list[Pvc]:
+def ordered(seen: StorageObservation) -> list[Pvc]:
     """The claims that grow, those first whose volume is full, then the highest ordinal."""
     names = expected(seen)
-    mine = [seen.claims[name] for name in names if name in seen.claims]
+    mine = [seen.pvcs[name] for name in names if name in seen.pvcs]
     ill = full(seen)
     return sorted(mine, key=lambda c: (c.ordinal not in ill, -c.ordinal))
 
 
-def full(seen: Facts) -> set[int]:
+def full(seen: StorageObservation) -> set[int]:
     """Ordinals whose volume has hardly anything free."""
     return {
         c.ordinal
-        for c in seen.claims.values()
+        for c in seen.pvcs.values()
         if isinstance(c.usage, VolumeUsage) and c.usage.free_percent < FULL_PERCENT
     }
 
@@ -178,7 +178,7 @@ def place(claim: Pvc, look: State, goal: Goal) -> str:
     """How far a claim is."""
     if parse_quantity(claim.requested_size) != parse_quantity(goal.size):
         return SMALL
-    now = look.claims.at
+    now = look.claims.observed_at
     codes = {reason.code for reason in check_resize(claim)}
     if codes:
         failed = "resize_failed" in codes or _warned(claim, now)
@@ -253,7 +253,7 @@ def _patiently(reasons: tuple[Reason, ...], look: State, goal: Goal) -> Wait | H
 
 def remember(before: Memory, look: State, goal: Goal, wrote: bool = False) -> Memory:
     """The memory after a look; ``wrote`` is whether something was written since the one before."""
-    now = look.claims.at
+    now = look.claims.observed_at
     passed = 0.0 if before.at is None else now - before.at
 
     claims = ordered(look.claims)

@@ -28,7 +28,7 @@ from ..operation.model import Hold, Wait
 from ..reasons import get_rule
 from ..untrusted import has_typed_keys, parse_json, parse_json_object
 from ..volumes import findings, model
-from ..volumes.model import Facts
+from ..volumes.model import StorageObservation
 from .decide import (
     FAILED,
     GROWN,
@@ -48,8 +48,8 @@ from .decide import (
 def refusals(look: State, goal: Goal, quotas: t.Sequence[Object]) -> list[Refused]:
     """Every reason against it; none is a go."""
     seen = look.claims
-    against = findings.judge(seen, 0).reasons
-    if seen.set is None or chosen(seen) is None:
+    against = findings.evaluate_pvcs(seen, 0).reasons
+    if seen.sts is None or chosen(seen) is None:
         return [Refused(f.code, f.message) for f in against if f.code in ("set_missing", "no_claim_template")]
 
     incurable = [f for f in against if not get_rule(f.code).fixed_by_expansion]
@@ -80,7 +80,7 @@ def plan(look: State, goal: Goal) -> list[Object]:
     ]
 
 
-def _shrink(seen: Facts, goal: Goal) -> t.Iterator[Refused]:
+def _shrink(seen: StorageObservation, goal: Goal) -> t.Iterator[Refused]:
     """A claim never gets smaller; only what was asked for in vain may be taken back, as far as what it
     has.
     """
@@ -108,11 +108,11 @@ def _small(look: State, goal: Goal) -> list[Pvc]:
 def _classes(look: State, goal: Goal) -> t.Iterator[Refused]:
     by_class = {claim.storage_class or "": claim for claim in _small(look, goal)}
     for name, claim in sorted(by_class.items()):
-        expandable = model.expandable(claim, look.claims)
+        expandable = model.can_expand(claim, look.claims)
         if expandable is None:
             continue  # why it is unknown is among the claims' own reasons
 
-        if name and look.claims.classes.get(name) is None:
+        if name and look.claims.storage_classes.get(name) is None:
             yield Refused(
                 "class_missing",
                 f"StorageClass {name} does not exist: its claims cannot grow",
@@ -149,8 +149,8 @@ def _bytes(number: Fraction) -> str:
     return str(whole)
 
 
-def _retention(seen: Facts) -> t.Iterator[Refused]:
-    if seen.set is not None and "deleted" in seen.set.deletes:
+def _retention(seen: StorageObservation) -> t.Iterator[Refused]:
+    if seen.sts is not None and "deleted" in seen.sts.deletes_pvcs_when:
         text = (
             "the StatefulSet deletes its claims when it is deleted, and a larger claim template takes a new"
             " StatefulSet"
@@ -206,7 +206,7 @@ def progress_lines(
         at_rest = name not in told and phase in (SMALL, GROWN)
         if at_rest or phase == told.get(name):
             continue
-        passed = int(look.claims.at - asked[name]) if name in asked else 0
+        passed = int(look.claims.observed_at - asked[name]) if name in asked else 0
         minutes, seconds = divmod(passed, 60)
         lines.append(f"{name}  {_size(claim, goal)}  {text}, {minutes:02}:{seconds:02}")
 

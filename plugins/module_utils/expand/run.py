@@ -28,8 +28,8 @@ from ..operation.run_context import RunContext
 from ..operation.runner import Ending, Plan, Procedure, run_procedure
 from ..timing import read_timing
 from ..upgrade.run import restart_one
-from ..volumes import record, record_act
-from ..volumes.observe import Storage
+from ..volumes import pvc_record, pvc_record_act
+from ..volumes.observe import StorageObserver
 from ..wait import poll_until_timeout
 from . import act, plan
 from .act import Expansion
@@ -80,7 +80,7 @@ class _Expand(Procedure[State]):
     def _expansion(self) -> Expansion:
         """Built only after a repair, because the profile is read from the StatefulSet."""
         job, run = self._job, self.run
-        storage = Storage(job.kube, job.namespace, job.name)
+        storage = StorageObserver(job.kube, job.namespace, job.name)
         observer, limits = job.new_observer(), job.health_limits()
         return Expansion(job.kube, storage, observer, limits, self._goal, run.log, run.waiter)
 
@@ -143,8 +143,12 @@ class _Expand(Procedure[State]):
         """Record which PVCs the members use. A failure to do so is only a warning."""
         if ended.write_count:
             observer = self._job.new_observer(content=COMPARE_IF_LOG_PURGED)
-            recorded = call_or_describe_error(Reason, record_act.record_claims, observer, False)
-            warnings = [recorded.message] if isinstance(recorded, Reason) else record.warnings(recorded)
+            recorded = call_or_describe_error(Reason, pvc_record_act.record_member_pvcs, observer, False)
+            warnings = (
+                [recorded.message]
+                if isinstance(recorded, Reason)
+                else pvc_record.format_record_warnings(recorded)
+            )
             self.result["concerns"] += warnings
 
 

@@ -24,7 +24,7 @@ from ..operation.raft_membership import JOIN_OUTSIDE_CLUSTER, JOIN_STALLED, Raft
 from ..operation.state_annotations import NO_ORDINAL, ScalingRecord
 from ..operation.steps import Action, Ask, Create, Patch, StepState, WriteAction
 from ..server import protocol
-from ..volumes.model import volume_view
+from ..volumes.model import parse_persistent_volume
 from . import shard_moves
 from .shard_moves import ShardState
 
@@ -168,11 +168,11 @@ def _on_seed(look: StepState, note: ScalingRecord) -> Action:
     if live is None:
         return noted(look, note._replace(seed=""), f"the copy on {note.seed} is gone")
 
-    volume = volume_view(live)
+    volume = parse_persistent_volume(live)
     wanted = look.namespace, look.sts.pvc_name(note.joining)
-    if (volume.namespace, volume.claim) != wanted:
+    if (volume.pvc_namespace, volume.pvc) != wanted:
         return HandOver(f"{look.get_pod_name(note.joining)}  the copy waits for its claim", note)
-    if volume.claim_uid:
+    if volume.pvc_uid:
         return _undo(look, note, "has lost its claim")
     return _claim(look, note.joining, volumeName=note.seed)
 
@@ -310,12 +310,15 @@ def _mark(look: StepState, ordinal: int) -> Patch | None:
     if volume is None:
         return None
 
-    seen = volume_view(volume)
+    seen = parse_persistent_volume(volume)
     marks = {
         names.LEFT_RAFT_ANNOTATION: look.get_pod_name(ordinal),
-        names.RETIRED_VOLUME_ANNOTATION: seen.claim_uid,
+        names.RETIRED_VOLUME_ANNOTATION: seen.pvc_uid,
     }
-    if seen.reclaim == "Retain" and marks.items() <= (volume["metadata"].get("annotations") or {}).items():
+    if (
+        seen.reclaim_policy == "Retain"
+        and marks.items() <= (volume["metadata"].get("annotations") or {}).items()
+    ):
         return None
     line = f"{look.get_pod_name(ordinal)}  its volume {volume['metadata']['name']} is kept, and marked"
     return Patch(line, volume, {"metadata": {"annotations": marks}, **build_reclaim_policy_patch("Retain")})

@@ -14,7 +14,7 @@ from ..operation.downtime_estimates import SEED_AGE_SECONDS
 from ..operation.model import Hold
 from ..operation.state_annotations import NO_ORDINAL, ScalingRecord
 from ..operation.steps import Action, Done, Patch, StepState
-from ..volumes import data_note
+from ..volumes import data_annotations
 from . import joins, peers
 from .joins import Goal, noted
 from .shard_moves import NOTHING_TO_MOVE, ShardState
@@ -171,9 +171,9 @@ def _next(look: StepState, note: ScalingRecord, goal: Goal) -> Action:
 def _end(look: StepState, note: ScalingRecord) -> Action:
     """The claims say how many members there are now, and the set on which claims they stand."""
     sts = look.sts
-    for name, wrote in data_note.of_members(look.observation).items():
+    for name, wrote in data_annotations.build_annotations_from_members(look.observation).items():
         claim = look.objects.get((steps.PVC_KIND, name))
-        if claim and (patch := data_note.patch(claim, wrote)):
+        if claim and (patch := data_annotations.build_annotation_patch(claim, wrote)):
             return Patch(f"the claims say that there are {sts.replicas} members", claim, patch)
 
     own = pvc_findings.collect_pvc_bindings(m.pvc for m in look.observation.members if m.pvc)

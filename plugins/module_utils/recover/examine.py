@@ -25,8 +25,8 @@ from ..operation.steps import StepState
 from ..server import versions
 from ..server.calls import read_member_records
 from ..server.content import RecordLists, build_record_digest
-from ..volumes import data_note
-from ..volumes.model import volume_view
+from ..volumes import data_annotations
+from ..volumes.model import parse_persistent_volume
 from . import survivors
 from .survivors import Survivor
 
@@ -51,12 +51,12 @@ class Examiner:
     def rehearse(self, ordinal: int) -> str:
         """The snapshot class for a volume. :raises Refused: there is none, or a newer server wrote it."""
         look = self.look
-        if note := data_note.read(t.cast(Object, look.find_pvc(ordinal))):
+        if note := data_annotations.read_data_annotation(t.cast(Object, look.find_pvc(ordinal))):
             raise_first(
                 list(versions.check_version_change(look.profile, [note.image], look.sts.image, False, False))
             )
         volume = look.find_bound_volume(ordinal)
-        driver = volume_view(volume).driver if volume else ""
+        driver = parse_persistent_volume(volume).driver if volume else ""
         return self.maker.snapshots.choose_snapshot_class(driver, self.maker.snapshot_class)
 
     def examine(self, ordinal: int) -> Examined:

@@ -39,8 +39,8 @@ from ..operation.stepwise import StepwiseOperation, is_confirmed
 from ..replace.run import goal_of, replace_member
 from ..replace.seed import AUTO
 from ..server.shards import stores_messages
-from ..volumes import data_note
-from ..volumes.observe import Storage
+from ..volumes import data_annotations
+from ..volumes.observe import StorageObserver
 from . import states, survivors
 from .examine import Examiner
 from .states import Damage
@@ -94,7 +94,7 @@ def _without_set(job: ModuleContext) -> Object:
     """Volumes whose claims are gone wait for new ones, and a deployment meets them."""
     kube = job.kube
     claims = {each["metadata"]["name"]: each for each in kube.list_objects(PVC_KIND, job.namespace).items}
-    count = job.params["replicas"] or data_note.members_of(job.name, None, claims.values())
+    count = job.params["replicas"] or data_annotations.infer_member_count(job.name, None, claims.values())
     where = settings.Cluster(job.namespace, job.name, count or settings.REPLICAS, "", job.profile)
     volumes = kube.list_objects(PV_KIND).items
     left = remains.left(where, claims, volumes)
@@ -205,7 +205,7 @@ class Recovery(StepwiseOperation):
             line = "a template was rolled out past the gates: the members go back to the one before"
             return _handed_on(job, [line], "rollback")
 
-        claims = Storage(job.kube, job.namespace, job.name).look()
+        claims = StorageObserver(job.kube, job.namespace, job.name).observe()
         if (full := sorted(decide.full(claims))) and (template := decide.chosen(claims)):
             text = f"the volumes of members {full} are full"
             if parse_quantity(

@@ -18,8 +18,8 @@ from ..membership import peers, sleep
 from ..operation import pod_specs, steps
 from ..operation.model import Hold
 from ..operation.steps import Action, Create, Delete, Done, Patch, StepState
-from ..volumes import data_note
-from ..volumes.model import volume_view
+from ..volumes import data_annotations
+from ..volumes.model import parse_persistent_volume
 
 DAMAGED = ("wrong_id", "storage_error", "raft_stopped", "content_missing", "membership_differs")
 
@@ -47,7 +47,9 @@ def ordinals(look: StepState, asked: int | None) -> range:
     if note := sleep.note_of(look):
         return note.ordinals
     count = (
-        asked or data_note.members_of(look.sts.name, look.statefulset, look.pvcs) or len(peers.listed(look))
+        asked
+        or data_annotations.infer_member_count(look.sts.name, look.statefulset, look.pvcs)
+        or len(peers.listed(look))
     )
     return range(look.profile.first_ordinal, look.profile.first_ordinal + count)
 
@@ -99,9 +101,11 @@ def _proven_on(look: StepState, ordinal: int) -> Object | None:
     if live is None or (note and note.ordinal == ordinal):
         return None
 
-    volume = volume_view(live)
-    own = (volume.namespace, volume.claim) == (look.namespace, name)
-    stays = (volume.reclaim == "Retain" or look.find_bound_volume(ordinal) is live) and not volume.terminating
+    volume = parse_persistent_volume(live)
+    own = (volume.pvc_namespace, volume.pvc) == (look.namespace, name)
+    stays = (
+        volume.reclaim_policy == "Retain" or look.find_bound_volume(ordinal) is live
+    ) and not volume.terminating
     has_left = names.LEFT_RAFT_ANNOTATION in (live["metadata"].get("annotations") or {})
     return live if own and stays and not has_left else None
 
@@ -206,7 +210,12 @@ def _of_majority(look: StepState, found: Damage) -> t.Iterator[Reason]:
 
     for ordinal in found.survivors:
         claim, name = look.find_pvc(ordinal), look.sts.pvc_name(ordinal)
-        if claim and not look.find_pod(ordinal) and name not in recorded(look) and not data_note.read(claim):
+        if (
+            claim
+            and not look.find_pod(ordinal)
+            and name not in recorded(look)
+            and not data_annotations.read_data_annotation(claim)
+        ):
             yield Reason("claim_unknown", f"nothing says that {name} has its member's data", ordinal)
 
 
@@ -291,7 +300,7 @@ def _claim(look: StepState, ordinal: int, **meta: t.Any) -> Object:
 
 def _keep(look: StepState, ordinal: int) -> Patch | None:
     volume = look.find_bound_volume(ordinal)
-    if volume is None or volume_view(volume).reclaim == "Retain":
+    if volume is None or parse_persistent_volume(volume).reclaim_policy == "Retain":
         return None
     return Patch(
         f"{look.get_pod_name(ordinal)}  its volume {volume['metadata']['name']} is kept",
@@ -314,7 +323,7 @@ def _bind(look: StepState, ordinal: int) -> Action | None:
         waits = Reason("claim_pending", f"{claim} is not bound to {name} yet", ordinal)
         return None if _phase(there) == "Bound" else steps.wait_or_stop(look, waits)
 
-    if volume_view(volume).claim_uid:
+    if parse_persistent_volume(volume).pvc_uid:
         return Patch(
             f"{name} waits for {claim}", volume, build_reserve_for_pvc_patch("", look.namespace, claim)
         )

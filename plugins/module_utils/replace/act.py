@@ -38,7 +38,7 @@ from ..operation.model import Stability
 from ..operation.raft_membership import ignore_operation_reasons
 from ..operation.reconcile import Iteration, Operation
 from ..server import calls, protocol
-from ..volumes.model import Volume, volume_view
+from ..volumes.model import PersistentVolumeView, parse_persistent_volume
 from . import decide, messages, pause, seed, steps
 from .model import (
     Action,
@@ -167,10 +167,10 @@ class Replacement(Operation[State]):
                 return found is not None and found < seed.LARGE
         return False
 
-    def _volume(self, name: str) -> Volume | Reason | None:
+    def _volume(self, name: str) -> PersistentVolumeView | Reason | None:
         """A PersistentVolume; None where there is none."""
         found = call_or_describe_error(Reason, self.kube.get, "PersistentVolume", name) if name else None
-        return volume_view(found) if isinstance(found, dict) else found
+        return parse_persistent_volume(found) if isinstance(found, dict) else found
 
     def decide(self, state: State) -> Action:
         """The next action."""
@@ -303,7 +303,7 @@ class Replacement(Operation[State]):
         elif isinstance(action, Keep):
             owner = t.cast(Pvc, self._member(look).pvc)
             ours = make_claim_ref_matcher(ClaimRef(namespace, owner.name, owner.uid))
-            patch = build_reclaim_policy_patch("Retain", action.volume.version)
+            patch = build_reclaim_policy_patch("Retain", action.volume.resource_version)
             patch_owned_pv(kube, action.name, patch, ours, dry_run)
         elif isinstance(action, (AddFinalizer, RemoveFinalizer)):
             hold = isinstance(action, AddFinalizer)
@@ -362,7 +362,7 @@ class Replacement(Operation[State]):
         claim = m.pvc
         volume = look.volume
         if claim and not released:
-            if isinstance(volume, Volume) and volume.reclaim != "Retain":
+            if isinstance(volume, PersistentVolumeView) and volume.reclaim_policy != "Retain":
                 trials.append(Keep(claim.volume, volume))
             if not claim.terminating:
                 trials.append(AddFinalizer(claim))

@@ -23,7 +23,7 @@ from ..errors import Refused
 from ..k8s.volume_commands import format_delete_pv_command
 from ..operation import raft_membership
 from ..reasons import get_rule
-from ..volumes.model import Volume
+from ..volumes.model import PersistentVolumeView
 from . import decide, pause, seed
 from .model import Goal, State
 from .steps import begun
@@ -136,12 +136,12 @@ def _pause(look: State, goal: Goal) -> list[Object]:
     ]
 
 
-def _aside(claim: Pvc | None, volume: Volume | Reason | None) -> list[Object]:
+def _aside(claim: Pvc | None, volume: PersistentVolumeView | Reason | None) -> list[Object]:
     if claim is None:
         return []
 
     steps: list[Object] = []
-    if isinstance(volume, Volume) and volume.reclaim != "Retain":
+    if isinstance(volume, PersistentVolumeView) and volume.reclaim_policy != "Retain":
         steps.append({"step": "keep", "object": claim.volume})
     if not claim.terminating:
         if REPLACING_FINALIZER not in claim.finalizers:

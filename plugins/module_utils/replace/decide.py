@@ -32,7 +32,7 @@ from ..operation.raft_membership import (
     build_raft_membership,
 )
 from ..reasons import get_rule
-from ..volumes.model import Volume
+from ..volumes.model import PersistentVolumeView
 from . import messages, pause, seed
 from .model import (
     Action,
@@ -419,7 +419,7 @@ def _facts(look: State, goal: Goal, roll: model.Stability, half: str) -> t.Itera
     old = note is not None and claim is not None and claim.uid == note.claim
 
     state = claim and (claim.phase, claim.terminating, REPLACING_FINALIZER in claim.finalizers)
-    reclaim = look.volume.reclaim if isinstance(look.volume, Volume) else None
+    reclaim = look.volume.reclaim_policy if isinstance(look.volume, PersistentVolumeView) else None
 
     yield "claim", at, old, state
     yield "pod", at, members.describe_pod_stage(m)

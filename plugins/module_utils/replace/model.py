@@ -16,7 +16,7 @@ from ..cluster.shard_loss import NO_SHARDS, ShardPlacement
 from ..operation import model
 from ..operation.model import Hold, Wait
 from ..timing import Timing
-from ..volumes.model import Volume
+from ..volumes.model import PersistentVolumeView
 
 
 @dataclass(frozen=True)
@@ -58,9 +58,9 @@ class State:
 
     seen: Observation
     verdict: Health
-    volume: Volume | Reason | None
+    volume: PersistentVolumeView | Reason | None
     memory: Memory = Memory()
-    seed: Volume | Reason | None = None
+    seed: PersistentVolumeView | Reason | None = None
     hold: Pod | None = None
     # Read only while the member is stopped and still has its old PVC. None: no member lists the shards.
     placement: ShardPlacement | None = NO_SHARDS
@@ -88,7 +88,7 @@ class Keep:
     """Let the volume outlive its claim."""
 
     name: str
-    volume: Volume
+    volume: PersistentVolumeView
 
 
 @dataclass(frozen=True)

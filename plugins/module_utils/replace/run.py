@@ -24,7 +24,7 @@ from ..operation.reconcile import LoopResult
 from ..operation.run_context import RunContext
 from ..operation.runner import Ending, Plan, Procedure, run_procedure
 from ..operation.stepwise import read_step_options
-from ..volumes import data_note_act
+from ..volumes import data_annotations_act
 from . import checks, dead_node, dead_node_run, decide, messages, seed
 from .act import Replacement, find_message_loss
 from .model import Goal, Memory, State
@@ -140,7 +140,7 @@ class _Replace(Procedure[State]):
     def follow_up(self, ended: LoopResult[State]) -> None:
         """Annotate the new PVC, and fail if another member is still missing records."""
         if ended.write_count:
-            self.add_concerns(data_note_act.note_new(self._job.new_observer()))
+            self.add_concerns(data_annotations_act.try_annotate_new_pvcs(self._job.new_observer()))
         for other in raft_membership.find_other_members_missing_records(self._goal.ordinal, ended.state.seen):
             hint = f"run ``replace_member`` for that one now: ``pc_ordinal={other.member}``"
             raise Refused(other.code, f"{self._format_summary()}; but {other.message}", hint)

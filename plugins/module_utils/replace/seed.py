@@ -187,8 +187,8 @@ def hand_over(look: State, goal: Goal, m: Member, note: ReplacementRecord) -> Ac
     ):
         return DiscardCopy(note.seed, claim.name, without)
 
-    waits = (volume.namespace, volume.claim, volume.claim_uid) == (goal.namespace, claim.name, "")
-    if not waits or volume.reclaim != "Retain":
+    waits = (volume.pvc_namespace, volume.pvc, volume.pvc_uid) == (goal.namespace, claim.name, "")
+    if not waits or volume.reclaim_policy != "Retain":
         return HandOver(note.seed, claim.name)
     if volume.phase != "Available":
         text = f"volume {note.seed}, the copy, is {volume.phase}"

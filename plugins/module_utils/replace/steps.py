@@ -15,7 +15,7 @@ from ..cluster.names import PHASE_DONE, PHASE_HELD, REPLACING_FINALIZER, Replace
 from ..operation import model
 from ..operation.model import Hold
 from ..reasons import get_rule
-from ..volumes.model import Volume
+from ..volumes.model import PersistentVolumeView
 from .model import Action, AddFinalizer, DeleteClaim, DiscardCopy, Goal, Keep, State, Stop, WriteNote
 
 
@@ -51,7 +51,7 @@ def anew(m: Member, look: State, goal: Goal, note: ReplacementRecord, why: str) 
     """Begin with the claim that it has now, unless that was tried: each time costs a volume."""
     if note.rounds < model.MAX_PLAN_ATTEMPTS:
         again = begun(m, look, goal, note)
-        unused = isinstance(look.seed, Volume) and not look.seed.claim_uid
+        unused = isinstance(look.seed, PersistentVolumeView) and not look.seed.pvc_uid
         if not unused:
             return WriteNote(again)
         claim = m.pvc.name if m.pvc else ""
@@ -67,7 +67,7 @@ def set_aside(claim: Pvc, look: State) -> Action | None:
     """Its volume stays, and no pod can start on the claim; None where that is so as far as it can be."""
     if isinstance(look.volume, Reason):
         return Hold.from_reasons(look.volume)
-    if look.volume is not None and look.volume.reclaim != "Retain":
+    if look.volume is not None and look.volume.reclaim_policy != "Retain":
         return Keep(claim.volume, look.volume)
     if claim.terminating:  # a claim that somebody else has deleted takes no finalizer any more
         return None

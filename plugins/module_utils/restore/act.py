@@ -25,7 +25,7 @@ from ..operation import client_access
 from ..operation.model import StallTracker
 from ..operation.reconcile import Iteration, Operation
 from ..reasons import get_rule
-from ..volumes import claims
+from ..volumes import pvc_writes
 from . import belongings, clients, model, objects, plan
 from .decide import decide
 from .journal import Journal, has_claim
@@ -86,7 +86,9 @@ class Executor:
 
     def _begin(self, look: State, _action: model.WriteJournal) -> None:
         for name in set(map(self.wanted.claim, self.wanted.ordinals)) & self.eye.seen.claims.keys():
-            claims.delete_claim(self.kube, self.eye.seen.claims[name], dry_run=True)  # a policy may forbid it
+            pvc_writes.delete_pvc(
+                self.kube, self.eye.seen.claims[name], dry_run=True
+            )  # a policy may forbid it
 
         before = look.journal
         if before is not None and not before.ended:
@@ -169,32 +171,32 @@ class Executor:
 
     def _retain(self, look: State, action: model.RetainVolume) -> None:
         live = look.volumes[action.volume]
-        self._volume(look, action.volume, build_reclaim_policy_patch("Retain", live.version))
+        self._volume(look, action.volume, build_reclaim_policy_patch("Retain", live.resource_version))
 
     def _discard(self, look: State, action: model.Discard) -> None:
         live = look.volumes[action.volume]
-        self._volume(look, action.volume, build_delete_with_pvc_patch(live.version, live.claim_uid))
+        self._volume(look, action.volume, build_delete_with_pvc_patch(live.resource_version, live.pvc_uid))
 
     def _reserve(self, look: State, action: model.ReserveVolume) -> None:
         live = look.volumes[action.volume]
-        patch = build_reserve_for_pvc_patch(live.version, _journal(look).namespace, action.claim)
+        patch = build_reserve_for_pvc_patch(live.resource_version, _journal(look).namespace, action.claim)
         self._volume(look, action.volume, patch)
 
     def _label(self, look: State, action: model.LabelKeptVolume) -> None:
         live = look.volumes[action.volume]
-        patch = objects.mark(live.version, _journal(look), action.ordinal, action.on)
+        patch = objects.mark(live.resource_version, _journal(look), action.ordinal, action.on)
         self._volume(look, action.volume, patch)
 
     def _unmark(self, look: State, action: model.UnmarkCopy) -> None:
         own = dict.fromkeys(_journal(look).labels)
-        version = look.volumes[action.volume].version
+        version = look.volumes[action.volume].resource_version
         self._volume(look, action.volume, {"metadata": {"resourceVersion": version, "labels": own}})
 
     def _claim(self, look: State, action: model.CreateClaim) -> None:
         self.kube.create(objects.member_claim(_journal(look), action.ordinal, action.volume))
 
     def _remove(self, _look: State, action: model.Remove) -> None:
-        claims.delete_claim(self.kube, self.eye.seen.claims[action.claim])
+        pvc_writes.delete_pvc(self.kube, self.eye.seen.claims[action.claim])
 
     # The set, and who reaches it
 

@@ -93,7 +93,7 @@ def _kept(look: State, journal: Journal, _goal: Goal) -> Action | None:
         return WriteJournal()
     for old in journal.old.values():
         found = look.volumes.get(old.volume)
-        if found is not None and found.reclaim != "Retain":
+        if found is not None and found.reclaim_policy != "Retain":
             return RetainVolume(old.volume)
     return None
 
@@ -110,7 +110,7 @@ def _copied(look: State, journal: Journal, _goal: Goal) -> Action | None:
         if found is None or found.terminating:
             text = f"volume {volume}, which has the copy for {journal.claim(ordinal)}, is gone"
             return Hold.from_reasons(Reason("volume_gone", text, ordinal))
-        if found.reclaim != "Retain":
+        if found.reclaim_policy != "Retain":
             return RetainVolume(volume)
     return None
 
@@ -234,7 +234,7 @@ def _dropped(look: State, goal: Goal, name: str, ordinal: int) -> Action:
     volume = look.claims[name].volume
     found = look.volumes.get(volume)
     wanted = "Delete" if volume in look.copies else "Retain"
-    if found is not None and found.reclaim != wanted:
+    if found is not None and found.reclaim_policy != wanted:
         return Discard(volume) if wanted == "Delete" else RetainVolume(volume)
     return remove_claim(look, goal, name, ordinal)
 
@@ -274,7 +274,7 @@ def _before(look: State, journal: Journal) -> dict[int, str]:
 def _left_over(look: State, _journal: Journal, _goal: Goal) -> Action | None:
     """Volumes with a copy whose claim is gone already."""
     for volume, found in look.volumes.items():
-        if volume in look.copies and (found.reclaim != "Delete" or not found.claim_uid):
+        if volume in look.copies and (found.reclaim_policy != "Delete" or not found.pvc_uid):
             return Discard(volume)
     return None
 

@@ -12,7 +12,7 @@ from ..cluster.model import Pod, Pvc, Reason, StatefulSetView
 from ..operation import model
 from ..operation.model import Hold, Wait
 from ..timing import Timing
-from ..volumes.model import Volume
+from ..volumes.model import PersistentVolumeView
 from .journal import Journal
 
 # How a network policy stands: as the operator has it, for peers alone, or there is none.
@@ -50,7 +50,7 @@ class State:
     journal: Journal | None
     set: StatefulSetView | None = None
     claims: t.Mapping[str, Pvc] = field(default_factory=dict)
-    volumes: t.Mapping[str, Volume] = field(default_factory=dict)
+    volumes: t.Mapping[str, PersistentVolumeView] = field(default_factory=dict)
     pods: tuple[str, ...] = ()  # of the set
     mounted: t.Mapping[str, tuple[str, ...]] = field(default_factory=dict)  # claim -> pods
     attached: frozenset[str] = frozenset()  # volumes
@@ -173,7 +173,7 @@ def bind(look: State, goal: Goal, ordinal: int, name: str, volume: str) -> Actio
     if found is None or found.terminating:
         text = f"volume {volume}, which was for {name}, is gone"
         return Hold.from_reasons(Reason("volume_gone", text, ordinal))
-    if (found.claim, found.claim_uid) != (name, ""):
+    if (found.pvc, found.pvc_uid) != (name, ""):
         return ReserveVolume(volume, name)
     return CreateClaim(ordinal, volume)
 
@@ -221,10 +221,10 @@ def _facts(look: State) -> t.Iterator[model.ProgressFact]:
             continue
 
         bound = volume.phase == "Bound"
-        state = (volume.reclaim, bound, name in look.kept, volume.terminating)
+        state = (volume.reclaim_policy, bound, name in look.kept, volume.terminating)
         yield "volume", way, name in copies, state
 
-    policies = [volume.reclaim for volume in look.volumes.values()]
+    policies = [volume.reclaim_policy for volume in look.volumes.values()]
     for what in ("Retain", "Delete"):
         yield what, way, policies.count(what)
     yield "kept", way, len(look.kept), len(look.copies)

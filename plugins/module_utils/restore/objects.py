@@ -24,7 +24,7 @@ from ..k8s.pod_references import find_config_references
 from ..k8s.quantities import parse_quantity
 from ..k8s.volume_specs import build_pvc
 from ..server.profiles import Profile
-from ..volumes import data_note
+from ..volumes import data_annotations
 from . import verify
 from .journal import KEPT, Journal
 from .journal import labels as journal_labels
@@ -69,7 +69,7 @@ def member_claim(journal: Journal, ordinal: int, volume: str) -> Object:
         }
         found["metadata"]["labels"] = old.claim.get("labels", {})
         if old.claim.get("wrote"):
-            found["metadata"]["annotations"] = {data_note.DATA: str(old.claim["wrote"])}
+            found["metadata"]["annotations"] = {data_annotations.DATA_ANNOTATION_KEY: str(old.claim["wrote"])}
     found["spec"]["volumeName"] = volume
     return found
 
@@ -77,7 +77,7 @@ def member_claim(journal: Journal, ordinal: int, volume: str) -> Object:
 def old_claim(live: Object) -> Object:
     """A claim as the journal keeps it."""
     meta = live["metadata"]
-    wrote = (meta.get("annotations") or {}).get(data_note.DATA, "")
+    wrote = (meta.get("annotations") or {}).get(data_annotations.DATA_ANNOTATION_KEY, "")
     return {"uid": meta["uid"], "labels": meta.get("labels", {}), "wrote": wrote, "spec": live["spec"]}
 
 

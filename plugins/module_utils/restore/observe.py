@@ -26,7 +26,7 @@ from ..k8s.connections import MAX_POOL_CONNECTIONS
 from ..operation import client_access
 from ..server.calls import KeyValueClient, read_member_records
 from ..server.protocol import MalformedReply
-from ..volumes.model import volume_view
+from ..volumes.model import parse_persistent_volume
 from . import belongings, objects, verify
 from . import journal as restore_journal
 from .first_members import have_first_members_caught_up
@@ -214,7 +214,7 @@ class RestoreObserver:
         look = replace(
             look,
             claims=claims,
-            volumes={name: volume_view(live) for name, live in mine.items()},
+            volumes={name: parse_persistent_volume(live) for name, live in mine.items()},
             foreign=frozenset(named & self.seen.volumes.keys() - mine.keys()),
             kept=frozenset(name for name, live in mine.items() if restore_journal.was_kept(live)),
             copies=frozenset(name for name, v in mine.items() if restore_journal.holds_copy(journal, v)),

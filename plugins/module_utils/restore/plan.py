@@ -27,7 +27,7 @@ from ..reasons import get_rule
 from ..server import versions
 from ..server.profiles import PROFILES, Profile
 from ..untrusted import has_typed_keys
-from ..volumes.model import EBS
+from ..volumes.model import EBS_PROVISIONERS
 from . import belongings, model, objects, verify
 from .journal import Journal
 from .model import State
@@ -188,8 +188,8 @@ def _storage(paper: t.Mapping[str, t.Any], facts: Facts) -> t.Iterator[Refused]:
     snapshot_driver = where.get("driver")
     if snapshot_driver and facts.storage_class:
         driver = facts.storage_class.get("provisioner", "")
-        if driver in EBS:
-            driver = EBS[0]
+        if driver in EBS_PROVISIONERS:
+            driver = EBS_PROVISIONERS[0]
         if driver != snapshot_driver:
             text = f"the snapshot is {snapshot_driver}'s, and volumes of class {name} are made by {driver}"
             yield Refused("driver_differs", text)

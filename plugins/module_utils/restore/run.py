@@ -20,7 +20,7 @@ from ..operation.reconcile import LoopResult
 from ..operation.run_context import RunContext
 from ..operation.runner import Ending, Plan, Procedure, run_procedure
 from ..timing import read_timing
-from ..volumes import data_note_act
+from ..volumes import data_annotations_act
 from . import journal as restore_journal
 from . import plan as restore_plan
 from . import source
@@ -127,7 +127,11 @@ class _Restore(Procedure[State]):
         if ended.action.state == DONE:
             job = self._job
             self.add_concerns(_keep_paper(job, self._plan))
-            self.add_concerns(data_note_act.note_new(job.new_observer(find_profile(job, self._plan.paper))))
+            self.add_concerns(
+                data_annotations_act.try_annotate_new_pvcs(
+                    job.new_observer(find_profile(job, self._plan.paper))
+                )
+            )
 
 
 def _build_restoration(run: RunContext, plan: RestorePlan) -> Restoration:

@@ -10,7 +10,7 @@ from ..aliases import Object
 from ..cluster.model import Health, Member, Observation
 from ..cluster.names import STAGED_ANNOTATION
 from ..errors import Refused
-from ..volumes.data_note import never_whole
+from ..volumes.data_annotations import is_bootstrap_incomplete
 from . import candidates
 
 
@@ -54,7 +54,7 @@ def unhealthy(
     if not any(m.ordinal in may_go and candidates.only_it_is_broken(verdict, m) for m in first):
         reason = verdict.reasons[0]
         hint = "mend it first; ``status`` says what to do"
-        if live and never_whole(live, [m.pvc.volume for m in seen.members if m.pvc]):
+        if live and is_bootstrap_incomplete(live, [m.pvc.volume for m in seen.members if m.pvc]):
             hint = (
                 "mend that; or begin anew, since this cluster never was whole: ``destroy``, which keeps the"
                 " claims, then ``deploy``"

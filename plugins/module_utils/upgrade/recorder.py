@@ -16,8 +16,8 @@ from ..operation.reconcile import LoopResult
 from ..operation.restart_costs import read_restart_costs
 from ..operation.run_context import RunContext
 from ..operation.write_probe import WriteProbe
-from ..volumes.claims import note_data
-from ..volumes.data_note import of_members
+from ..volumes.data_annotations import build_annotations_from_members
+from ..volumes.pvc_writes import write_data_annotations
 from .decide import Action, Goal, ReplacePod, State
 from .forecast import rest_of
 from .progress import record
@@ -114,8 +114,10 @@ class UpgradeRecorder:
         worth knowing, and no failure.
         """
         if ended.write_count:
-            wrote = of_members(ended.state.seen)
-            said = call_or_describe_error(Reason, note_data, self._job.kube, self._job.namespace, wrote)
+            wrote = build_annotations_from_members(ended.state.seen)
+            said = call_or_describe_error(
+                Reason, write_data_annotations, self._job.kube, self._job.namespace, wrote
+            )
             self._concerns += [said] if isinstance(said, Reason) else []
 
     def close(self, state: str, code: str, ended_at: float) -> Receipt:

@@ -26,7 +26,7 @@ from ..k8s.lookups import ignore_node_size_if_autoscaled
 from ..k8s.pod_references import find_config_references
 from ..server import versions
 from ..server.profiles import Profile
-from ..volumes.record import passing
+from ..volumes.pvc_record import is_transient
 from ..wait import Clock, wait_until_stable
 from . import checks
 from . import template as upgrade_template
@@ -158,7 +158,7 @@ def look(job: ModuleContext, records_installs: bool) -> tuple[Observation, Healt
 
     return wait_until_stable(
         observe=judged,
-        is_good=lambda last: last[1].healthy or not passing(last[1].reasons),
+        is_good=lambda last: last[1].healthy or not is_transient(last[1].reasons),
         stable_seconds=0,
         timeout_seconds=PATIENCE,
         clock=Clock(),

@@ -11,7 +11,7 @@ from ..cluster.pvc_findings import DEFAULT_MIN_FREE_PERCENT, mark_usage_unavaila
 from ..context import ModuleContext
 from ..errors import BadInput, Refused
 from . import findings, report
-from .observe import Storage
+from .observe import StorageObserver
 
 
 def check_pvcs(job: ModuleContext) -> dict[str, t.Any]:
@@ -28,13 +28,14 @@ def check_pvcs(job: ModuleContext) -> dict[str, t.Any]:
             "is no result of this module",
             "give a registered result as it is, or {} for none",
         )
-    seen = Storage(job.kube, job.namespace, job.name).look()
+    seen = StorageObserver(job.kube, job.namespace, job.name).observe()
     if given is None:
         seen = replace(
-            seen, claims={name: mark_usage_unavailable(claim, seen.at) for name, claim in seen.claims.items()}
+            seen,
+            pvcs={name: mark_usage_unavailable(claim, seen.observed_at) for name, claim in seen.pvcs.items()},
         )
-    found = findings.judge(seen, least)
-    facts = {"changed": False, **report.result(seen, found, rows)}
+    found = findings.evaluate_pvcs(seen, least)
+    facts = {"changed": False, **report.build_check_result(seen, found, rows)}
     if job.params["must_pass"] and found.reasons:
         first = found.reasons[0]
         text = f"the claims are not as they should be: {first.code}: {first.message}"

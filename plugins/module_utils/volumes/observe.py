@@ -28,20 +28,27 @@ from ..k8s.client import Kube
 from ..k8s.connections import MAX_POOL_CONNECTIONS
 from ..k8s.event_messages import find_relevant_event, format_relevant_event, get_event_timestamp
 from ..k8s.objects import get_desired_ordinals
-from .model import Facts, Owner, Template, Volume, class_view, volume_view
+from .model import (
+    PersistentVolumeView,
+    PvcTemplate,
+    StatefulSetStorageView,
+    StorageObservation,
+    parse_persistent_volume,
+    parse_storage_class,
+)
 
 T = t.TypeVar("T")
 
 
 @dataclass(frozen=True)
-class Storage:
+class StorageObserver:
     """Looks at the claims of one StatefulSet."""
 
     kube: Kube
     namespace: str
     name: str
 
-    def look(self) -> Facts:
+    def observe(self) -> StorageObservation:
         """One pass.
 
         :raises PcError: the set or the claims could not be read; what else could not be is among the facts.
@@ -49,36 +56,44 @@ class Storage:
         start = time.monotonic()
         before = self.kube.request_count
         with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
-            seen = self._look(pool)
+            seen = self._read_storage(pool)
         return replace(
-            seen, took_ms=round((time.monotonic() - start) * 1000), requests=self.kube.request_count - before
+            seen,
+            duration_ms=round((time.monotonic() - start) * 1000),
+            request_count=self.kube.request_count - before,
         )
 
-    def _look(self, pool: ThreadPoolExecutor) -> Facts:
+    def _read_storage(self, pool: ThreadPoolExecutor) -> StorageObservation:
         asked_set = pool.submit(self.kube.get, "StatefulSet", self.name, self.namespace)
         asked_pods = pool.submit(
             call_or_describe_error, Reason, lambda: self.kube.list_objects("Pod", self.namespace).items
         )
-        asked_snapshots = pool.submit(call_or_describe_error, Reason, self._snapshots)
+        asked_snapshots = pool.submit(call_or_describe_error, Reason, self._read_snapshot_drivers)
         claims = self.kube.list_objects("PersistentVolumeClaim", self.namespace).items
 
         sts = asked_set.result()
         pods = asked_pods.result()
-        seen = Facts(self.kube.now(), 0, 0, None, snapshots=asked_snapshots.result())
+        seen = StorageObservation(self.kube.now(), 0, 0, None, snapshot_drivers=asked_snapshots.result())
         if sts is None:
             return seen
 
         if isinstance(pods, Reason):
-            seen = replace(seen, unknown=(pods,))
+            seen = replace(seen, read_failures=(pods,))
             pods = []
-        owner = owner_view(sts, pods)
+        owner = parse_statefulset_storage(sts, pods)
         mounted = find_pvc_mounts(pods, sts)
-        seen = replace(seen, set=owner, mounts=mounted)
-        return self._behind(pool, seen, owner.templates, claim_views(claims, owner, mounted))
+        seen = replace(seen, sts=owner, mounts_by_pvc=mounted)
+        return self._add_volume_details(
+            pool, seen, owner.pvc_templates, parse_statefulset_pvcs(claims, owner, mounted)
+        )
 
-    def _behind(
-        self, pool: ThreadPoolExecutor, seen: Facts, templates: tuple[Template, ...], claims: list[Pvc]
-    ) -> Facts:
+    def _add_volume_details(
+        self,
+        pool: ThreadPoolExecutor,
+        seen: StorageObservation,
+        templates: tuple[PvcTemplate, ...],
+        claims: list[Pvc],
+    ) -> StorageObservation:
         """What stands behind the claims: volumes, classes, use; and the words about those that are not at
         rest.
         """
@@ -87,19 +102,25 @@ class Storage:
             kind: str, names: t.Iterable[str | None], view: t.Callable[[Object], T]
         ) -> dict[str, Future[T | Reason | None]]:
             return {
-                name: pool.submit(call_or_describe_error, Reason, self._one, kind, name, view)
+                name: pool.submit(call_or_describe_error, Reason, self._read_and_parse, kind, name, view)
                 for name in set(names)
                 if name
             }
 
-        volumes = each("PersistentVolume", [c.volume for c in claims], volume_view)
+        volumes = each("PersistentVolume", [c.volume for c in claims], parse_persistent_volume)
         class_names = [c.storage_class for c in claims] + [wanted.storage_class for wanted in templates]
-        classes = each("StorageClass", class_names, class_view)
+        classes = each("StorageClass", class_names, parse_storage_class)
         nodes = {m.node for c in claims for m in c.mounts if m.node}
-        usages_of = {node: pool.submit(call_or_describe_error, Reason, self._usages, node) for node in nodes}
+        usages_of = {
+            node: pool.submit(call_or_describe_error, Reason, self._read_volume_usage, node) for node in nodes
+        }
 
-        unknown = seen.unknown
-        events = call_or_describe_error(Reason, self._events) if any(_restless(c) for c in claims) else []
+        unknown = seen.read_failures
+        events = (
+            call_or_describe_error(Reason, self._list_pvc_events)
+            if any(_is_unbound_or_resizing(c) for c in claims)
+            else []
+        )
         if isinstance(events, Reason):
             unknown = (*unknown, events)
             events = []
@@ -110,65 +131,71 @@ class Storage:
         for claim in claims:
             room = find_pvc_usage(claim.name, claim.mounts, measured)
             behind = found_volumes.get(claim.volume)
-            if not isinstance(room, VolumeUsage) and isinstance(behind, Volume) and not behind.measurable:
+            if (
+                not isinstance(room, VolumeUsage)
+                and isinstance(behind, PersistentVolumeView)
+                and not behind.has_usage_stats
+            ):
                 room = HOST_PATH_HAS_NO_STATS
             found[claim.name] = replace(
                 claim,
                 usage=room,
                 event_message=format_relevant_event(events, claim.uid),
-                event_timestamp=heard_at(events, claim.uid),
+                event_timestamp=find_last_event_time(events, claim.uid),
             )
         return replace(
             seen,
-            claims=found,
+            pvcs=found,
             volumes=found_volumes,
-            classes={name: asked.result() for name, asked in classes.items()},
-            unknown=unknown,
+            storage_classes={name: asked.result() for name, asked in classes.items()},
+            read_failures=unknown,
         )
 
-    def _one(self, kind: str, name: str, view: t.Callable[[Object], T]) -> T | None:
+    def _read_and_parse(self, kind: str, name: str, view: t.Callable[[Object], T]) -> T | None:
         found = self.kube.get(kind, name)
         return None if found is None else view(found)
 
-    def _usages(self, node: str) -> dict[str, VolumeUsage]:
+    def _read_volume_usage(self, node: str) -> dict[str, VolumeUsage]:
         return parse_volume_stats(self.kube.read_kubelet_stats(node), self.namespace)
 
-    def _snapshots(self) -> frozenset[str] | None:
+    def _read_snapshot_drivers(self) -> frozenset[str] | None:
         found = self.kube.list_objects("VolumeSnapshotClass")
         exists = bool(found.resource_version)  # as every list that there is has one
         return frozenset(each["driver"] for each in found.items) if exists else None
 
-    def _events(self) -> list[Object]:
+    def _list_pvc_events(self) -> list[Object]:
         return self.kube.list_objects(
             "Event", self.namespace, field_selector="involvedObject.kind=PersistentVolumeClaim"
         ).items
 
 
-def _restless(claim: Pvc) -> bool:
+def _is_unbound_or_resizing(claim: Pvc) -> bool:
     """Not bound, or growing: what is told about it matters."""
     return claim.phase != "Bound" or any(check_resize(claim))
 
 
-def owner_view(sts: Object, pods: list[Object]) -> Owner:
+def parse_statefulset_storage(sts: Object, pods: list[Object]) -> StatefulSetStorageView:
     """A StatefulSet as far as its claims go; ``pods`` are those of its namespace."""
     meta = sts["metadata"]
     spec = sts["spec"]
     pod_spec = spec["template"]["spec"]
     pod_uids = [pod["metadata"]["uid"] for pod in find_owned_pods(pods, sts).values()]
 
-    return Owner(
+    return StatefulSetStorageView(
         name=meta["name"],
         ordinals=get_desired_ordinals(sts),
-        templates=tuple(_template(each, pod_spec) for each in spec.get("volumeClaimTemplates", [])),
-        labels=spec["selector"].get("matchLabels", {}),
-        uids=frozenset([meta["uid"], *pod_uids]),
-        deletes=list_pvc_deletion_triggers(sts),
+        pvc_templates=tuple(
+            _parse_pvc_template(each, pod_spec) for each in spec.get("volumeClaimTemplates", [])
+        ),
+        selector_labels=spec["selector"].get("matchLabels", {}),
+        owner_uids=frozenset([meta["uid"], *pod_uids]),
+        deletes_pvcs_when=list_pvc_deletion_triggers(sts),
         annotations=meta.get("annotations", {}),
-        data=find_data_pvc_template(sts),
+        data_template_name=find_data_pvc_template(sts),
     )
 
 
-def _template(obj: Object, pod: Object) -> Template:
+def _parse_pvc_template(obj: Object, pod: Object) -> PvcTemplate:
     name = obj["metadata"]["name"]
     spec = obj["spec"]
     used = {
@@ -176,7 +203,7 @@ def _template(obj: Object, pod: Object) -> Template:
         for c in pod["containers"]
         for m in (*c.get("volumeMounts", []), *c.get("volumeDevices", []))
     }
-    return Template(
+    return PvcTemplate(
         name,
         spec["resources"]["requests"]["storage"],
         spec.get("storageClassName"),
@@ -185,20 +212,20 @@ def _template(obj: Object, pod: Object) -> Template:
     )
 
 
-def claim_views(
-    claims: list[Object], owner: Owner, mounted: t.Mapping[str, tuple[PvcMount, ...]]
+def parse_statefulset_pvcs(
+    claims: list[Object], owner: StatefulSetStorageView, mounted: t.Mapping[str, tuple[PvcMount, ...]]
 ) -> list[Pvc]:
     """Those claims that bear a name of the set's, as the model has them."""
     found = []
     for claim in claims:
         name = claim["metadata"]["name"]
-        for template in owner.templates:
+        for template in owner.pvc_templates:
             ordinal = parse_pvc_ordinal(name, owner.name, template.name)
             if ordinal is not None:
                 found.append(parse_pvc(claim, ordinal, mounted.get(name, ())))
     return found
 
 
-def heard_at(events: list[Object], uid: str) -> float | None:
+def find_last_event_time(events: list[Object], uid: str) -> float | None:
     """When those words were said."""
     return parse_timestamp(get_event_timestamp(find_relevant_event(events, uid)))

@@ -13,20 +13,25 @@ from ..cluster import names
 from ..errors import Forbidden, Refused
 from ..k8s.client import Kube
 
-POLICY, BINDING = "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding"
+POLICY_KIND, BINDING_KIND = "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding"
 # They empty a namespace that somebody was allowed to delete. The garbage collector is none of them: by an
 # owner anybody could have it delete a claim.
-CONTROLLERS = ("system:kube-controller-manager", "system:serviceaccount:kube-system:namespace-controller")
+EXEMPT_CONTROLLER_USERS = (
+    "system:kube-controller-manager",
+    "system:serviceaccount:kube-system:namespace-controller",
+)
 
 
-def name_of(namespace: str, name: str) -> str:
+def build_policy_name(namespace: str, name: str) -> str:
     """Of policy and binding, which have no namespace of their own."""
     return f"{name}.{namespace}.{names.KEY_PREFIX.rstrip('/')}"
 
 
-def objects(namespace: str, name: str, template: str, users: t.Iterable[str]) -> list[Object]:
+def build_policy_and_binding(
+    namespace: str, name: str, template: str, users: t.Iterable[str]
+) -> list[Object]:
     """The policy and its binding. :param template: of the claims that hold the data."""
-    own = name_of(namespace, name)
+    own = build_policy_name(namespace, name)
     patterns = {
         "namespaces": re.escape(namespace),
         "statefulsets": re.escape(name),
@@ -34,7 +39,7 @@ def objects(namespace: str, name: str, template: str, users: t.Iterable[str]) ->
     }
     # The request has no name where all of a kind are deleted at once.
     ours = f"oldObject.metadata.name.matches('^' + {json.dumps(patterns)}[request.resource.resource] + '$')"
-    allowed = json.dumps(sorted({*users, *CONTROLLERS}))
+    allowed = json.dumps(sorted({*users, *EXEMPT_CONTROLLER_USERS}))
     deletions = {
         "apiGroups": ["", "apps"],
         "apiVersions": ["*"],
@@ -61,7 +66,7 @@ def objects(namespace: str, name: str, template: str, users: t.Iterable[str]) ->
             }
         ],
     }
-    specs = {POLICY: policy, BINDING: {"policyName": own, "validationActions": ["Deny"]}}
+    specs = {POLICY_KIND: policy, BINDING_KIND: {"policyName": own, "validationActions": ["Deny"]}}
     return [
         {
             "apiVersion": "admissionregistration.k8s.io/v1",
@@ -75,16 +80,16 @@ def objects(namespace: str, name: str, template: str, users: t.Iterable[str]) ->
 
 def require_policy_api(kube: Kube, name: str) -> None:
     """:raises Refused: the API server has no ValidatingAdmissionPolicy."""
-    if not kube.has_kind(POLICY):
+    if not kube.has_kind(POLICY_KIND):
         raise Refused(
             "kubernetes_too_old",
-            f"Cannot protect {name} from deletion: the API server does not offer {POLICY} in"
+            f"Cannot protect {name} from deletion: the API server does not offer {POLICY_KIND} in"
             " admissionregistration.k8s.io/v1.",
             "Upgrade Kubernetes to 1.30 or later, or deploy without protection: ``pc_protect=false``.",
         )
 
 
-def put(kube: Kube, wanted: t.Iterable[Object], dry_run: bool) -> list[Object]:
+def apply_changed_objects(kube: Kube, wanted: t.Iterable[Object], dry_run: bool) -> list[Object]:
     """Write those that differ, after all were rehearsed; returns them."""
     differing = []
     for each in wanted:
@@ -101,14 +106,18 @@ def put(kube: Kube, wanted: t.Iterable[Object], dry_run: bool) -> list[Object]:
     return differing
 
 
-def find(kube: Kube, namespace: str, name: str) -> list[Object]:
+def find_policy_objects(kube: Kube, namespace: str, name: str) -> list[Object]:
     """What is there of it, in the order in which it goes. :raises Forbidden: that may not be read."""
-    return list(filter(None, (kube.get(kind, name_of(namespace, name)) for kind in (BINDING, POLICY))))
+    return list(
+        filter(
+            None, (kube.get(kind, build_policy_name(namespace, name)) for kind in (BINDING_KIND, POLICY_KIND))
+        )
+    )
 
 
-def known(kube: Kube, namespace: str, name: str) -> list[Object]:
+def find_policy_objects_if_permitted(kube: Kube, namespace: str, name: str) -> list[Object]:
     """The same; nothing for an account that has nothing to do with policies."""
     try:
-        return find(kube, namespace, name)
+        return find_policy_objects(kube, namespace, name)
     except Forbidden:
         return []

@@ -10,12 +10,12 @@ from datetime import datetime
 from ..cluster.model import Pvc, Reason, VolumeUsage
 from ..cluster.report import align_columns
 from . import findings, model
-from .model import Facts
+from .model import StorageObservation
 
 Row = dict[str, t.Any]
 
 
-_BEHIND = (
+_STORAGE_DETAIL_KEYS = (
     "uid",
     "size",
     "capacity",
@@ -26,7 +26,7 @@ _BEHIND = (
     "expandable",
     "snapshot_capable",
 )
-_SPACE = (
+_DISK_USAGE_KEYS = (
     "measured",
     "capacity_bytes",
     "used_bytes",
@@ -40,55 +40,57 @@ _SPACE = (
 )
 
 
-def result(seen: Facts, found: findings.Judgement, previous: t.Iterable[t.Any]) -> Row:
+def build_check_result(
+    seen: StorageObservation, found: findings.PvcFindings, previous: t.Iterable[t.Any]
+) -> Row:
     """The return value of the module; ``previous`` are the rows of a former one."""
     before = {row.get("claim"): row for row in previous if isinstance(row, dict)}
     rows = [
-        _row(slot, seen, before.get(slot.claim, {}))
-        for slot in (findings.slots(seen.set) if seen.set else [])
+        _build_pvc_row(slot, seen, before.get(slot.pvc, {}))
+        for slot in (findings.list_expected_pvcs(seen.sts) if seen.sts else [])
     ]
     return {
         "ok": not found.reasons,
-        "reasons": [_finding(f) for f in found.reasons],
-        "concerns": [_finding(f) for f in found.concerns],
+        "reasons": [_build_finding_row(f) for f in found.reasons],
+        "concerns": [_build_finding_row(f) for f in found.concerns],
         "claims": rows,
-        "orphans": [{**_finding(f), **_brief(f, seen)} for f in found.orphans],
-        "foreign": [_finding(f) for f in found.foreign],
-        "summary": _summary(rows, found),
-        "table": _table(rows),
-        "requests": seen.requests,
-        "observed_in_ms": seen.took_ms,
+        "orphans": [{**_build_finding_row(f), **_build_orphan_details(f, seen)} for f in found.orphaned_pvcs],
+        "foreign": [_build_finding_row(f) for f in found.foreign_pvcs],
+        "summary": _format_summary(rows, found),
+        "table": _format_pvc_table(rows),
+        "requests": seen.request_count,
+        "observed_in_ms": seen.duration_ms,
     }
 
 
-def _finding(f: Reason) -> Row:
+def _build_finding_row(f: Reason) -> Row:
     return {"code": f.code, "claim": f.pvc, "ordinal": f.member, "message": f.message}
 
 
-def _brief(f: Reason, seen: Facts) -> Row:
-    claim = seen.claims[f.pvc or ""]
-    behind = model.volume(claim, seen)
+def _build_orphan_details(f: Reason, seen: StorageObservation) -> Row:
+    claim = seen.pvcs[f.pvc or ""]
+    behind = model.find_volume(claim, seen)
     return {
         "size": claim.requested_size,
         "volume": claim.volume or None,
-        "reclaim_policy": behind.reclaim if behind else None,
+        "reclaim_policy": behind.reclaim_policy if behind else None,
     }
 
 
-def _row(slot: findings.Slot, seen: Facts, before: Row) -> Row:
-    row: Row = {"ordinal": slot.ordinal, "template": slot.template.name, "claim": slot.claim}
-    claim = seen.claims.get(slot.claim)
+def _build_pvc_row(slot: findings.ExpectedPvc, seen: StorageObservation, before: Row) -> Row:
+    row: Row = {"ordinal": slot.ordinal, "template": slot.template.name, "claim": slot.pvc}
+    claim = seen.pvcs.get(slot.pvc)
     if claim is None:
         return {
-            **dict.fromkeys(_BEHIND),
-            **dict.fromkeys(_SPACE),
+            **dict.fromkeys(_STORAGE_DETAIL_KEYS),
+            **dict.fromkeys(_DISK_USAGE_KEYS),
             **row,
             "phase": "Missing",
             "bound": False,
             "modes": [],
             "pods": [],
         }
-    behind = model.volume(claim, seen)
+    behind = model.find_volume(claim, seen)
     return {
         **row,
         "uid": claim.uid,
@@ -99,19 +101,19 @@ def _row(slot: findings.Slot, seen: Facts, before: Row) -> Row:
         "class": claim.storage_class,
         "modes": sorted(claim.modes),
         "volume": claim.volume or None,
-        "reclaim_policy": behind.reclaim if behind else None,
-        "driver": model.driver(claim, seen) or None,
-        "expandable": model.expandable(claim, seen),
-        "snapshot_capable": model.snapshot_capable(claim, seen),
+        "reclaim_policy": behind.reclaim_policy if behind else None,
+        "driver": model.find_csi_driver(claim, seen) or None,
+        "expandable": model.can_expand(claim, seen),
+        "snapshot_capable": model.can_snapshot(claim, seen),
         "pods": sorted(m.pod for m in claim.mounts),
-        **_space(claim, before),
+        **_build_disk_usage_fields(claim, before),
     }
 
 
-def _space(claim: Pvc, before: Row) -> Row:
+def _build_disk_usage_fields(claim: Pvc, before: Row) -> Row:
     used = claim.usage
     if not isinstance(used, VolumeUsage):
-        return dict.fromkeys(_SPACE)
+        return dict.fromkeys(_DISK_USAGE_KEYS)
 
     row = {
         "measured": used.measured_at,
@@ -123,7 +125,7 @@ def _space(claim: Pvc, before: Row) -> Row:
         "inodes_free": used.inodes_free,
         "free_percent": round(used.free_percent, 1),
     }
-    rate = growth(before, {**row, "uid": claim.uid, "volume": claim.volume})
+    rate = compute_growth_bytes_per_hour(before, {**row, "uid": claim.uid, "volume": claim.volume})
     hours = used.free_bytes / rate if rate is not None and rate > 0 else None
     return {
         **row,
@@ -132,20 +134,20 @@ def _space(claim: Pvc, before: Row) -> Row:
     }
 
 
-def growth(before: Row, now: Row) -> float | None:
+def compute_growth_bytes_per_hour(before: Row, now: Row) -> float | None:
     """Bytes an hour between two measurements of one volume; None where they do not compare."""
     same = before.get("uid") == now["uid"] and before.get("volume") == now["volume"]
     then = before.get("used_bytes")
     if not same or not isinstance(then, int):
         return None
 
-    hours = _hours(before.get("measured"), now["measured"])
+    hours = _compute_hours_between(before.get("measured"), now["measured"])
     if hours is None or hours <= 0:
         return None
     return float(now["used_bytes"] - then) / hours
 
 
-def _hours(since: object, until: object) -> float | None:
+def _compute_hours_between(since: object, until: object) -> float | None:
     try:
         passed = datetime.fromisoformat(str(until)) - datetime.fromisoformat(str(since))
     except (ValueError, TypeError):
@@ -153,7 +155,7 @@ def _hours(since: object, until: object) -> float | None:
     return passed.total_seconds() / 3600
 
 
-def _summary(rows: list[Row], found: findings.Judgement) -> str:
+def _format_summary(rows: list[Row], found: findings.PvcFindings) -> str:
     if found.reasons:
         first, *others = found.reasons
         more = f" (and {len(others)} more)" if others else ""
@@ -168,27 +170,27 @@ def _summary(rows: list[Row], found: findings.Judgement) -> str:
     return text
 
 
-def _table(rows: list[Row]) -> list[str]:
+def _format_pvc_table(rows: list[Row]) -> list[str]:
     """A row a claim under a heading."""
     lines = [["CLAIM", "PHASE", "SIZE", "CLASS", "RECLAIM", "DRIVER", "USED", "FREE", "GROWS", "FULL IN"]]
     named = ("claim", "phase", "capacity", "class", "reclaim_policy", "driver")
     for row in rows:
         cells = [str(row.get(key) or "-") for key in named]
         cells += [
-            _size(row.get("used_bytes")),
-            _told(row.get("free_percent"), " %"),
-            _size(row.get("bytes_per_hour"), "/h"),
-            _told(row.get("hours_until_full"), " h"),
+            _format_bytes(row.get("used_bytes")),
+            _format_number_with_unit(row.get("free_percent"), " %"),
+            _format_bytes(row.get("bytes_per_hour"), "/h"),
+            _format_number_with_unit(row.get("hours_until_full"), " h"),
         ]
         lines.append(cells)
     return align_columns(lines)
 
 
-def _told(number: float | None, unit: str) -> str:
+def _format_number_with_unit(number: float | None, unit: str) -> str:
     return "-" if number is None else f"{number:.1f}{unit}"
 
 
-def _size(number: int | None, unit: str = "") -> str:
+def _format_bytes(number: int | None, unit: str = "") -> str:
     """Bytes in the multiple that a person reads."""
     if number is None:
         return "-"

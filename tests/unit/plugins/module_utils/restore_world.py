@@ -26,7 +26,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.
     State,
     in_place,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import Volume
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import (
+    PersistentVolumeView,
+)
 
 LIKE = {"size": "1Gi", "class": "ssd", "mode": "ReadWriteOnce", "labels": {}}
 WANTED = Journal("20261125-070501-4f3a", "new", "2026-11-25T07:05:01Z", "ns", "pc", "data", 0, 3, None, LIKE)
@@ -87,7 +89,7 @@ class World:
             for n, c in self.claims.items()
         }
         volumes = {
-            n: Volume(self.phase(v.claim[0]), v.reclaim, "ebs", v.claim[1], claim=v.claim[0])
+            n: PersistentVolumeView(self.phase(v.claim[0]), v.reclaim, "ebs", v.claim[1], pvc=v.claim[0])
             for n, v in self.volumes.items()
         }
         owner = None

@@ -26,9 +26,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.o
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import DEFAULT_HINT, RULES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import (
-    Class,
-    Facts,
-    Volume,
+    PersistentVolumeView,
+    StorageClassView,
+    StorageObservation,
 )
 from hypothesis import given
 from hypothesis import strategies as st
@@ -148,17 +148,17 @@ def look(**changed: t.Any) -> Observation:
     )
 
 
-def codes(want: plan.BackupOptions, claims: Facts | None = None, **changed: t.Any) -> list[str]:
+def codes(want: plan.BackupOptions, claims: StorageObservation | None = None, **changed: t.Any) -> list[str]:
     seen = look(**changed)
     found = plan.refusals(seen, evaluation.evaluate_health(seen, LIMITS), claims or facts(), LIMITS, want)
     assert all(r.hint and (r.hint != DEFAULT_HINT) for r in found), found
     return [r.reason for r in found]
 
 
-DELETES = facts(set=replace(OWNER, deletes=("scaled in",)))
-SET_GOES = facts(set=replace(OWNER, deletes=("deleted",)))
-NO_CLASS = facts(snapshots=frozenset({"other"}))
-TABLE: list[tuple[str, plan.BackupOptions, Facts, Object, list[str]]] = [
+DELETES = facts(sts=replace(OWNER, deletes_pvcs_when=("scaled in",)))
+SET_GOES = facts(sts=replace(OWNER, deletes_pvcs_when=("deleted",)))
+NO_CLASS = facts(snapshot_drivers=frozenset({"other"}))
+TABLE: list[tuple[str, plan.BackupOptions, StorageObservation, Object, list[str]]] = [
     ("a whole cluster", WARM, facts(), {}, []),
     ("a whole cluster, cold", COLD, facts(), {}, []),
     ("nobody leads", WARM, facts(), {"m1": None}, ["no_leader"]),
@@ -183,9 +183,9 @@ TABLE: list[tuple[str, plan.BackupOptions, Facts, Object, list[str]]] = [
     ("no class for snapshots", WARM, NO_CLASS, {}, ["no_snapshot_class"]),
     ("no class for snapshots, restic from one", STORED, NO_CLASS, {}, ["no_snapshot_class"]),
     ("no class for snapshots, cold", COLD, NO_CLASS, {}, []),
-    ("no API for snapshots", WARM, facts(snapshots=None), {}, ["no_snapshot_class"]),
-    ("whether there is one is unknown", WARM, facts(snapshots=FORBIDDEN), {}, ["no_snapshot_class"]),
-    ("whose volume it is is unknown", WARM, facts(volumes={}, classes={}), {}, ["no_snapshot_class"]),
+    ("no API for snapshots", WARM, facts(snapshot_drivers=None), {}, ["no_snapshot_class"]),
+    ("whether there is one is unknown", WARM, facts(snapshot_drivers=FORBIDDEN), {}, ["no_snapshot_class"]),
+    ("whose volume it is is unknown", WARM, facts(volumes={}, storage_classes={}), {}, ["no_snapshot_class"]),
     (
         "the claim grows",
         WARM,
@@ -205,18 +205,18 @@ TABLE: list[tuple[str, plan.BackupOptions, Facts, Object, list[str]]] = [
         WARM,
         replace(
             facts(claim(2, requested_size="2Gi", conditions={"ControllerResizeError": "full"})),
-            snapshots=frozenset(),
+            snapshot_drivers=frozenset(),
         ),
         {},
         ["resize_failed", "no_snapshot_class"],
     ),
-    ("the claim is unknown", WARM, facts(claims={}), {}, ["claim_missing"]),
+    ("the claim is unknown", WARM, facts(pvcs={}), {}, ["claim_missing"]),
 ]
 
 
 @pytest.mark.parametrize("want, claims, changed, wanted", [c[1:] for c in TABLE], ids=[c[0] for c in TABLE])
 def test_why_a_backup_may_not_be_made(
-    want: plan.BackupOptions, claims: Facts, changed: Object, wanted: list[str]
+    want: plan.BackupOptions, claims: StorageObservation, changed: Object, wanted: list[str]
 ) -> None:
     assert codes(want, claims, **changed) == wanted
 
@@ -413,7 +413,8 @@ def test_the_claim_of_a_member_is_its_own() -> None:
     assert plan.claim_of(facts(), replace(seen.members[0], pvc=None)) is None
     assert plan.claim_of(
         facts(
-            volumes={"pv": Volume("Bound", "Retain", "ebs", "x")}, classes={"ssd": Class("ebs", True, True)}
+            volumes={"pv": PersistentVolumeView("Bound", "Retain", "ebs", "x")},
+            storage_classes={"ssd": StorageClassView("ebs", True, True)},
         ),
         seen.members[1],
     )

@@ -35,7 +35,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import findings
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.observe import Storage
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.observe import StorageObserver
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -140,8 +140,10 @@ def said(api: Api) -> tuple[t.Sequence[Reason], t.Sequence[Reason]]:
     """The verdict's reasons, and those of ``pc_pvc_check``."""
     kube = t.cast(t.Any, api)
     seen = Observer(kube, "ns", "pc", PROFILES["contract"]).observe()
-    storage = Storage(kube, "ns", "pc").look()
-    return evaluate_health(seen, LIMITS).reasons, findings.judge(storage, LIMITS.min_free_percent).reasons
+    storage = StorageObserver(kube, "ns", "pc").observe()
+    return evaluate_health(seen, LIMITS).reasons, findings.evaluate_pvcs(
+        storage, LIMITS.min_free_percent
+    ).reasons
 
 
 def of_claim(reasons: t.Sequence[Reason]) -> set[str]:
@@ -273,7 +275,7 @@ def test_both_are_concerned_about_the_same(change: t.Callable[[Api], None], clai
     change(api)
     kube = t.cast(t.Any, api)
     verdict = evaluate_health(Observer(kube, "ns", "pc", PROFILES["contract"]).observe(), LIMITS)
-    check = findings.judge(Storage(kube, "ns", "pc").look(), LIMITS.min_free_percent)
+    check = findings.evaluate_pvcs(StorageObserver(kube, "ns", "pc").observe(), LIMITS.min_free_percent)
     for concerns in (verdict.concerns, check.concerns):
         assert [r.pvc for r in concerns if r.code == "claim_unknown"] == claims
 
@@ -286,7 +288,7 @@ def test_a_volume_that_no_kubelet_measures_is_a_concern_and_nobody_waits_for_it(
     assert [of_claim(reasons) for reasons in said(api)] == [set(), set()]
     kube = t.cast(t.Any, api)
     verdict = evaluate_health(Observer(kube, "ns", "pc", PROFILES["contract"]).observe(), LIMITS)
-    check = findings.judge(Storage(kube, "ns", "pc").look(), LIMITS.min_free_percent)
+    check = findings.evaluate_pvcs(StorageObserver(kube, "ns", "pc").observe(), LIMITS.min_free_percent)
     for concerns in (verdict.concerns, check.concerns):
         (told,) = [r for r in concerns if r.code == "space_unmeasurable"]
         assert "hostPath" in told.message and told.member == 0
@@ -300,11 +302,11 @@ def test_a_right_that_nobody_has_demanded_is_missed_by_nobody() -> None:
     def looked() -> list[tuple[set[str], list[str]]]:
         seen = tolerate_missing_volume_stats(Observer(kube, "ns", "pc", PROFILES["contract"]).observe())
         verdict = evaluate_health(seen, LIMITS)
-        storage = Storage(kube, "ns", "pc").look()
+        storage = StorageObserver(kube, "ns", "pc").observe()
         storage = replace(
-            storage, claims={n: mark_usage_unavailable(c, storage.at) for n, c in storage.claims.items()}
+            storage, pvcs={n: mark_usage_unavailable(c, storage.observed_at) for n, c in storage.pvcs.items()}
         )
-        check = findings.judge(storage, LIMITS.min_free_percent)
+        check = findings.evaluate_pvcs(storage, LIMITS.min_free_percent)
         return [
             (of_claim(each.reasons), [r.code for r in each.concerns if r.code == "space_unread"])
             for each in (verdict, check)
@@ -326,7 +328,7 @@ def test_that_nothing_is_recorded_is_a_concern_of_the_check_alone() -> None:
     api = Api()
     kube = t.cast(t.Any, api)
     verdict = evaluate_health(Observer(kube, "ns", "pc", PROFILES["contract"]).observe(), LIMITS)
-    check = findings.judge(Storage(kube, "ns", "pc").look(), LIMITS.min_free_percent)
+    check = findings.evaluate_pvcs(StorageObserver(kube, "ns", "pc").observe(), LIMITS.min_free_percent)
     (unrecorded,) = [r.message for r in check.concerns if r.code == "claim_unknown"]
     assert mentions(unrecorded, 0)
     assert "claim_unknown" not in {r.code for r in (*verdict.reasons, *verdict.concerns, *check.reasons)}

@@ -11,7 +11,7 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import GUARD_FINALIZER
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.claims import delete_claim
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.pvc_writes import delete_pvc
 
 Object = dict[str, t.Any]
 
@@ -50,19 +50,19 @@ def claim(uid: str = "u", version: str = "1") -> Object:
 @pytest.mark.parametrize("writes", [0, 1, 2])
 def test_a_guard_goes_although_others_write_meanwhile(writes: int) -> None:
     kube = Contested(writes)
-    delete_claim(t.cast(t.Any, kube), claim())
+    delete_pvc(t.cast(t.Any, kube), claim())
     assert kube.deleted == "u"
 
 
 def test_who_writes_without_end_is_told() -> None:
     kube = Contested(9)
     with pytest.raises(Conflict):
-        delete_claim(t.cast(t.Any, kube), claim())
+        delete_pvc(t.cast(t.Any, kube), claim())
     assert not kube.deleted
 
 
 def test_another_claim_of_the_same_name_is_left_alone() -> None:
     kube = Contested(1, uid="another")
     with pytest.raises(Conflict):
-        delete_claim(t.cast(t.Any, kube), claim())
+        delete_pvc(t.cast(t.Any, kube), claim())
     assert not kube.deleted

@@ -15,7 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
     Refused,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList as Listed
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import claims
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import pvc_writes
 
 Object = dict[str, t.Any]
 NAMES = [f"data-pc-{ordinal}" for ordinal in range(3)]
@@ -75,11 +75,11 @@ class World:
 
 @pytest.fixture(autouse=True)
 def at_once(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(claims, "PAUSE", 0.0)
+    monkeypatch.setattr(pvc_writes, "POLL_INTERVAL_SECONDS", 0.0)
 
 
 def retain(world: World, seconds: float) -> None:
-    claims.retain(t.cast(t.Any, world), world.set, {"pod"}, seconds)
+    pvc_writes.retain_pvcs(t.cast(t.Any, world), world.set, {"pod"}, seconds)
 
 
 @pytest.mark.parametrize("late, conflicts", [(0, 0), (3, 0), (0, 2)])

@@ -25,7 +25,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.k
     MemberConfig,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.data_note import DATA
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.data_annotations import (
+    DATA_ANNOTATION_KEY,
+)
 
 from .test_manifests import DEFAULTS, cluster
 
@@ -116,7 +118,7 @@ VOLUMES = {
     "restarted": (pvc(), [pod(restartCount=1)], False),
     "an existing volume": (pvc(volumeName="disk-1"), [pod()], False),
     "from a snapshot": (pvc(dataSource={"name": "s"}), [pod()], False),
-    "recorded as written": (pvc({DATA: "{}"}), [pod()], False),
+    "recorded as written": (pvc({DATA_ANNOTATION_KEY: "{}"}), [pod()], False),
 }
 
 

@@ -32,7 +32,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.d
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import template
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.data_note import DATA
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.data_annotations import (
+    DATA_ANNOTATION_KEY,
+)
 
 PROFILE = PROFILES["v0_4"]
 WHERE = settings.Cluster("robustmq", "pc", 3, "cluster.local", PROFILE)
@@ -215,7 +217,10 @@ def kept_pvcs(recorded: t.Mapping[str, int]) -> Facts:
     for name in WHERE.claims:
         meta = {"name": name, "resourceVersion": "1", "annotations": {}}
         patch = kept_settings.record_patch({"metadata": meta}, dict(recorded)) or {"metadata": meta}
-        notes = {**patch["metadata"]["annotations"], DATA: f'{{"image": "{image(6)}", "members": 3}}'}
+        notes = {
+            **patch["metadata"]["annotations"],
+            DATA_ANNOTATION_KEY: f'{{"image": "{image(6)}", "members": 3}}',
+        }
         pvcs[name] = {"metadata": {**meta, "annotations": notes}, "spec": {"volumeName": "pv"}}
     return dataclasses.replace(NOTHING, claims=pvcs)
 

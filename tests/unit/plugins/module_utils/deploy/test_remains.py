@@ -12,7 +12,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import remains, settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.remains import Left
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.data_note import DATA
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.data_annotations import (
+    DATA_ANNOTATION_KEY,
+)
 
 from tests.messages import mentions
 
@@ -55,7 +57,7 @@ def test_volumes_that_members_would_miss(volumes: list[Object], found: dict[str,
 
 
 def claim(ordinal: int, members: int = 0, phase: str = "Bound", **meta: t.Any) -> Object:
-    notes = {DATA: json.dumps({"image": "r/pc:0.4.0", "members": members})} if members else {}
+    notes = {DATA_ANNOTATION_KEY: json.dumps({"image": "r/pc:0.4.0", "members": members})} if members else {}
     spec = {"volumeName": "" if phase == "Pending" else f"v{ordinal}"}
     named = {"name": f"data-pc-{ordinal}", "annotations": notes, **meta}
     return {"metadata": named, "spec": spec, "status": {"phase": phase}}

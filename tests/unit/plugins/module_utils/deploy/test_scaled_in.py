@@ -11,7 +11,9 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import founding, settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import Step
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.data_note import DATA
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.data_annotations import (
+    DATA_ANNOTATION_KEY,
+)
 
 Object = dict[str, t.Any]
 WHERE = settings.Cluster("n", "pc", 3, "cluster.local", PROFILES["contract"])
@@ -23,7 +25,7 @@ def claims(count: int, *noted: int, **meta: str) -> dict[str, Object]:
     for ordinal in range(count):
         notes = {}
         if ordinal < len(noted):
-            notes[DATA] = json.dumps({"image": "r/pc:0.4.0", "members": noted[ordinal]})
+            notes[DATA_ANNOTATION_KEY] = json.dumps({"image": "r/pc:0.4.0", "members": noted[ordinal]})
         name = f"data-pc-{ordinal}"
         found[name] = {"metadata": {"name": name, "annotations": notes, **meta}, "spec": {"volumeName": "v"}}
     return found

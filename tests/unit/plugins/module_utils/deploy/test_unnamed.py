@@ -13,7 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.security import (
     OPENSHIFT_UID_RANGE_ANNOTATION,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import data_note
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import data_annotations
 
 NEWER = "robustmq/placement-center:0.4.0"
 
@@ -27,7 +27,7 @@ def live(*containers: tuple[str, str], **notes: str) -> dict[str, t.Any]:
 def claims(*images: str) -> list[dict[str, t.Any]]:
     """Of members that run these; one that is empty says nothing."""
     notes = [json.dumps({"image": image, "members": 3}) for image in images]
-    return [{"metadata": {"annotations": {data_note.DATA: note}}} for note in notes]
+    return [{"metadata": {"annotations": {data_annotations.DATA_ANNOTATION_KEY: note}}} for note in notes]
 
 
 @pytest.mark.parametrize(

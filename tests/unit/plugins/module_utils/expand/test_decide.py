@@ -44,7 +44,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     StallTracker,
     Wait,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import Class, Facts
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import (
+    StorageClassView,
+    StorageObservation,
+)
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -58,21 +61,21 @@ SET = StatefulSetView("pc", "set", 3, 0, True, 0, "r1", "r1", "image")
 SEEN = Observation(0.0, 1, 1, SET, ())
 WELL = Health(True, (), (), ())
 STEADY = Memory(at=0.0, healthy_for=10.0)
-NEW = replace(OWNER, templates=(replace(DATA, size="2Gi"),))
+NEW = replace(OWNER, pvc_templates=(replace(DATA, size="2Gi"),))
 
 
 def grown(ordinal: int, **other: t.Any) -> Pvc:
     return claim(ordinal, requested_size="2Gi", capacity="2Gi", **other)
 
 
-def measured(seen: Facts, *ordinals: int) -> Facts:
+def measured(seen: StorageObservation, *ordinals: int) -> StorageObservation:
     """The kubelet has measured the new size of these."""
     now = VolumeUsage(2 * GIB, GIB, 1000, 900, "2026-01-01T00:00:00Z")
-    found = {n: replace(c, usage=now) for n, c in seen.claims.items() if c.ordinal in ordinals}
-    return replace(seen, claims={**seen.claims, **found})
+    found = {n: replace(c, usage=now) for n, c in seen.pvcs.items() if c.ordinal in ordinals}
+    return replace(seen, pvcs={**seen.pvcs, **found})
 
 
-def look(seen: Facts, memory: Memory = STEADY, verdict: Health = WELL, **other: t.Any) -> State:
+def look(seen: StorageObservation, memory: Memory = STEADY, verdict: Health = WELL, **other: t.Any) -> State:
     return State(seen, SEEN, verdict, memory, **other)
 
 
@@ -106,16 +109,16 @@ WARNED = claim(
     [
         (ALL, True),
         (without("claims", "data-pc-1"), False),
-        (facts(grown(0), grown(1), grown(2), set=replace(OWNER, ordinals=range(0))), False),
-        (facts(set=None), False),
+        (facts(grown(0), grown(1), grown(2), sts=replace(OWNER, ordinals=range(0))), False),
+        (facts(sts=None), False),
     ],
 )
-def test_claims_that_are_not_there_have_not_grown(seen: Facts, is_so: bool) -> None:
+def test_claims_that_are_not_there_have_not_grown(seen: StorageObservation, is_so: bool) -> None:
     assert whole(seen) is is_so
 
 
 TABLE: list[tuple[str, State, type, str]] = [
-    ("nothing there", look(facts(set=None)), Hold, "set_missing"),
+    ("nothing there", look(facts(sts=None)), Hold, "set_missing"),
     ("the first is asked", look(facts()), Ask, ""),
     ("the next is asked once the first has grown", look(ONE), Ask, ""),
     ("a growth is waited for", look(PENDING), Wait, "resize_pending"),
@@ -173,16 +176,16 @@ TABLE: list[tuple[str, State, type, str]] = [
     ),
     ("well, but not for long", look(ONE, replace(STEADY, healthy_for=1)), Wait, "not_stable"),
     ("the template comes last", look(ALL), Recreate, ""),
-    ("all is done", look(replace(ALL, set=NEW)), Done, ""),
+    ("all is done", look(replace(ALL, sts=NEW)), Done, ""),
     (
         "done, and nothing asked of the cluster's health",
-        look(replace(ALL, set=NEW), verdict=ill(Reason("no_leader", "none"))),
+        look(replace(ALL, sts=NEW), verdict=ill(Reason("no_leader", "none"))),
         Done,
         "",
     ),
     (
         "after a write the end is proven",
-        look(replace(ALL, set=NEW), replace(STEADY, wrote=True), ill(Reason("pod_missing", "p", 1))),
+        look(replace(ALL, sts=NEW), replace(STEADY, wrote=True), ill(Reason("pod_missing", "p", 1))),
         Wait,
         "pod_missing",
     ),
@@ -208,33 +211,33 @@ def test_without_measuring_the_claims_status_is_believed() -> None:
 
 
 CANNOT: list[tuple[str, State, str, str]] = [
-    ("no set", look(facts(set=None)), "2Gi", "set_missing"),
+    ("no set", look(facts(sts=None)), "2Gi", "set_missing"),
     ("smaller than the template", look(facts()), "512Mi", "claim_shrink"),
     ("smaller than a claim", look(facts(grown(1))), "1536Mi", "claim_shrink"),
     ("back to what a failed one has", look(BROKEN), "1Gi", "claim_shrink"),
     (
         "a class that does not grow",
-        look(facts(classes={"ssd": Class("ebs", False, True)})),
+        look(facts(storage_classes={"ssd": StorageClassView("ebs", False, True)})),
         "2Gi",
         "not_expandable",
     ),
-    ("a class that is gone", look(facts(classes={"ssd": None})), "2Gi", "class_missing"),
+    ("a class that is gone", look(facts(storage_classes={"ssd": None})), "2Gi", "class_missing"),
     (
         "a class that may not be read",
-        look(facts(classes={"ssd": Reason("forbidden", "no")})),
+        look(facts(storage_classes={"ssd": Reason("forbidden", "no")})),
         "2Gi",
         "forbidden",
     ),
     (
         "a claim that is missing",
-        look(replace(facts(), claims={c.name: c for c in (claim(0), claim(1))})),
+        look(replace(facts(), pvcs={c.name: c for c in (claim(0), claim(1))})),
         "2Gi",
         "claim_missing",
     ),
     ("a cluster that is ill", look(facts(), verdict=ill(Reason("lagging", "behind", 1))), "2Gi", "lagging"),
     (
         "claims that go with the set",
-        look(facts(set=replace(OWNER, deletes=("deleted",)))),
+        look(facts(sts=replace(OWNER, deletes_pvcs_when=("deleted",)))),
         "2Gi",
         "retention_delete",
     ),
@@ -269,7 +272,8 @@ def test_a_quota_without_room_is_refused_with_what_is_missing(resource: str) -> 
 
 def test_every_refusal_is_told() -> None:
     seen = look(
-        facts(classes={"ssd": Class("ebs", False, True)}), verdict=ill(Reason("lagging", "behind", 1))
+        facts(storage_classes={"ssd": StorageClassView("ebs", False, True)}),
+        verdict=ill(Reason("lagging", "behind", 1)),
     )
     assert {r.reason for r in refusals(seen, GOAL, [quota("3Gi")])} == {
         "not_expandable",
@@ -292,9 +296,9 @@ def test_a_line_for_each_change_of_a_claim_and_for_nothing_else() -> None:
         (facts(grown(2)), "1.00Gi"),
         (ONE, "2.00Gi"),
     ):
-        seen = look(replace(after, at=seen.claims.at + 61))
+        seen = look(replace(after, observed_at=seen.claims.observed_at + 61))
         told, lines = progress_lines(
-            told, seen, GOAL, Wait((Reason("not_stable", "s"),)), {"data-pc-2": seen.claims.at - 61}
+            told, seen, GOAL, Wait((Reason("not_stable", "s"),)), {"data-pc-2": seen.claims.observed_at - 61}
         )
         assert len(lines) == 1 and words in lines[0] and lines[0].endswith("01:01"), lines
         assert progress_lines(told, seen, GOAL, Wait((Reason("not_stable", "s"),)), {})[1] == []
@@ -317,7 +321,7 @@ def test_whatever_happens_one_claim_grows_at_a_time_and_the_template_last(
     """
     seen, memory, verdict, wrote = facts(), Memory(), WELL, False
     for what, ordinal in steps:
-        seen = replace(_happens(what, ordinal, seen), at=seen.at + 2)
+        seen = replace(_happens(what, ordinal, seen), observed_at=seen.observed_at + 2)
         verdict = {"sick": ill(Reason("no_leader", "none")), "well": WELL}.get(what, verdict)
         now = look(seen, memory, verdict)
         memory = remember(memory, now, GOAL, wrote)
@@ -333,21 +337,21 @@ def test_whatever_happens_one_claim_grows_at_a_time_and_the_template_last(
         if isinstance(action, Ask):
             assert verdict.healthy and not under_way and action.claim.requested_size == "1Gi"
             seen = replace(
-                seen, claims={**seen.claims, action.claim.name: replace(action.claim, requested_size="2Gi")}
+                seen, pvcs={**seen.pvcs, action.claim.name: replace(action.claim, requested_size="2Gi")}
             )
         if isinstance(action, (Recreate, Done)):
             assert all(_fs(c) == 2 * GIB for c in ordered(seen))
         if isinstance(action, Recreate):
             assert verdict.healthy
-            seen = replace(seen, set=NEW)
+            seen = replace(seen, sts=NEW)
 
 
 def _fs(c: Pvc) -> int:
     return c.usage.capacity_bytes if isinstance(c.usage, VolumeUsage) else 0
 
 
-def _happens(what: str, ordinal: int, seen: Facts) -> Facts:
-    c = seen.claims[f"data-pc-{ordinal}"]
+def _happens(what: str, ordinal: int, seen: StorageObservation) -> StorageObservation:
+    c = seen.pvcs[f"data-pc-{ordinal}"]
     if c.requested_size == "1Gi":
         return seen
     if what == "measure" and c.capacity == "2Gi":
@@ -357,7 +361,7 @@ def _happens(what: str, ordinal: int, seen: Facts) -> Facts:
         "fail": replace(c, conditions={"NodeResizeError": "no"}) if c.capacity == "1Gi" else c,
         "mend": replace(c, conditions={}),
     }.get(what, c)
-    return replace(seen, claims={**seen.claims, c.name: changed})
+    return replace(seen, pvcs={**seen.pvcs, c.name: changed})
 
 
 UNREST = ("no_leader", "lagging", "pod_missing")
@@ -372,14 +376,14 @@ def test_a_growth_that_gains_nothing_ends_in_a_hold(how: str) -> None:
     if how == "template_undone":
         seen = ALL
     for turn in range(400):
-        seen = replace(seen, at=seen.at + 2)
+        seen = replace(seen, observed_at=seen.observed_at + 2)
         if how == "never_grows":
             words = ("NodeResizePending", "ControllerResizeInProgress")[turn % 2]
             seen = replace(
                 seen,
-                claims={
+                pvcs={
                     n: replace(c, resize_status=words) if c.requested_size == "2Gi" else c
-                    for n, c in seen.claims.items()
+                    for n, c in seen.pvcs.items()
                 },
             )
         verdict = ill(Reason(UNREST[turn % 3], "now this")) if how == "restless" and turn % 2 else WELL
@@ -392,7 +396,7 @@ def test_a_growth_that_gains_nothing_ends_in_a_hold(how: str) -> None:
         writes += wrote
         if isinstance(action, Ask) and how != "shrunk_again":
             seen = replace(
-                seen, claims={**seen.claims, action.claim.name: replace(action.claim, requested_size="2Gi")}
+                seen, pvcs={**seen.pvcs, action.claim.name: replace(action.claim, requested_size="2Gi")}
             )
     assert isinstance(action, Hold) and action.reasons[0].code in ("step_timeout", "no_progress"), action
     assert writes <= MAX_STALLED_WRITES + 1

@@ -75,7 +75,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.m
     ProbeResult,
     RaftGroupView,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import Volume
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import (
+    PersistentVolumeView,
+)
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_replace_member
 
 from tests.messages import are_distinct, mentions
@@ -97,8 +99,8 @@ BROKEN = replace(
     running(1, ready=False), problem_code="pod_crashing", message="CrashLoopBackOff", container_running=False
 )
 RETAINED, DELETED = (
-    Volume("Bound", "Retain", "ebs", "old", version="3"),
-    Volume("Bound", "Delete", "ebs", "old", version="3"),
+    PersistentVolumeView("Bound", "Retain", "ebs", "old", resource_version="3"),
+    PersistentVolumeView("Bound", "Delete", "ebs", "old", resource_version="3"),
 )
 
 
@@ -147,7 +149,7 @@ def seen(
 
 def look(
     found: Observation | None = None,
-    volume: Volume | Reason | None = RETAINED,
+    volume: PersistentVolumeView | Reason | None = RETAINED,
     memory: Memory | None = None,
     **other: t.Any,
 ) -> State:

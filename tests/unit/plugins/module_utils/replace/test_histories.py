@@ -112,7 +112,7 @@ class Raft(Hollow):
     def _make(self) -> None:
         self.made += 1
         if self.claim is None:
-            assert self.copied and self.copy and not self.copy.claim_uid, "an empty volume"
+            assert self.copied and self.copy and not self.copy.pvc_uid, "an empty volume"
             self.claim = replace(bound(1), uid=f"c{self.made}", volume="seed")
             self.disks[TARGET], self.copied = self.copied, None
         self.pod, self.starts_at = f"p{self.made}", self.now + 2 + self.late

@@ -164,7 +164,7 @@ class Ordered(Hollow):
 
     def _claim(self) -> None:
         if self.claim is None:
-            assert self.copy and self.copy.claim == bound(1).name, "an empty volume"
+            assert self.copy and self.copy.pvc == bound(1).name, "an empty volume"
             self.volumes += 1
             self.claim = replace(bound(1), uid=f"c{self.volumes}", volume="seed")
 

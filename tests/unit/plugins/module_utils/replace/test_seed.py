@@ -40,7 +40,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
     SNAPSHOT_KEEPS_DELETED,
     RaftSnapshotBehavior,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import Volume
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import (
+    PersistentVolumeView,
+)
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -64,7 +66,7 @@ class Hollow(World):
     rate: int = 10  # entries a second
     rush: int = 0  # more of them while the target is away
     missing: int = 700  # records that the target lacks
-    copy: Volume | None = None
+    copy: PersistentVolumeView | None = None
     copy_ends: int = 0
     copies: int = 0
     late: int = 0  # seconds that the next pod takes to start
@@ -85,9 +87,7 @@ class Hollow(World):
         """The controller's claim binds to whatever waits for it."""
         self.made += 1
         if self.claim is None:
-            assert self.copy and (self.copy.claim, self.copy.claim_uid) == (bound(1).name, ""), (
-                "an empty volume"
-            )
+            assert self.copy and (self.copy.pvc, self.copy.pvc_uid) == (bound(1).name, ""), "an empty volume"
             self.claim = replace(bound(1), uid=f"c{self.made}", volume="seed")
             self.volumes += 1
             behind = self.log + (2 + self.late) * self.rate - self.copy_ends
@@ -115,13 +115,13 @@ class Hollow(World):
             self.copy_ends, self.copies = self.log, self.copies + 1
             for _second in range(COPYING):
                 self.tick()
-            self.copy = Volume("Bound", "Delete", "ebs", "seed-claim", claim="seed-claim")
+            self.copy = PersistentVolumeView("Bound", "Delete", "ebs", "seed-claim", pvc="seed-claim")
             note = t.cast(names.ReplacementRecord, names.read_replacement(self.annotations))
             marks = {f"g{n}": self.copy_ends for n in range(len(self.groups))}
             said = note._replace(phase=PHASE_SEEDED, seed="seed", seeds=note.seeds + 1, marks=marks)
             self.annotations = names.build_replacement_patch("1", said)["metadata"]["annotations"]
         elif isinstance(action, HandOver):
-            self.copy = Volume("Available", "Retain", "ebs", "", claim=action.claim)
+            self.copy = PersistentVolumeView("Available", "Retain", "ebs", "", pvc=action.claim)
         elif isinstance(action, DiscardCopy):
             self.copy = None
             self.annotations = names.build_replacement_patch("1", action.note)["metadata"]["annotations"]

@@ -52,7 +52,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.m
     ProbeResult,
     RaftGroupView,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import Volume
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import (
+    PersistentVolumeView,
+)
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -311,7 +313,11 @@ class Run:
 
     def _look(self, memory: Memory, wrote: bool) -> State:
         seen, claim = self.world.look(), self.world.claim
-        volume = Volume("Bound", self.world.reclaim, "ebs", claim.uid, version="1") if claim else None
+        volume = (
+            PersistentVolumeView("Bound", self.world.reclaim, "ebs", claim.uid, resource_version="1")
+            if claim
+            else None
+        )
         found = State(
             seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), volume, memory
         )

@@ -15,7 +15,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.clie
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.act import Executor
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import Journal
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.observe import volume_view
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.observe import (
+    parse_persistent_volume,
+)
 
 Object = dict[str, t.Any]
 ID = "20261125-070501-4f3a"
@@ -42,7 +44,7 @@ class Volumes:
 
 def discarded(kube: Volumes) -> None:
     """A restore that is undone lets go what its journal names as new."""
-    look = SimpleNamespace(journal=JOURNAL, volumes={"pv-1": volume_view(kube.live)})
+    look = SimpleNamespace(journal=JOURNAL, volumes={"pv-1": parse_persistent_volume(kube.live)})
     parts = t.cast(t.Any, None)
     executor = Executor(t.cast(Kube, kube), parts, parts, JOURNAL, (), {})
     executor.act(model.Discard("pv-1"), t.cast(t.Any, look))

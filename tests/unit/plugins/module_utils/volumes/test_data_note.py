@@ -18,10 +18,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.s
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import claims, data_note
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.data_note import (
-    DATA,
-    DataNote,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import (
+    data_annotations,
+    pvc_writes,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.data_annotations import (
+    DATA_ANNOTATION_KEY,
+    DataAnnotation,
 )
 from hypothesis import given
 from hypothesis import strategies as st
@@ -32,7 +35,7 @@ Object = dict[str, t.Any]
 
 
 def claim(ordinal: int, said: object = None, volume: str = "v", **meta: t.Any) -> Object:
-    notes = {} if said is None else {DATA: said if isinstance(said, str) else json.dumps(said)}
+    notes = {} if said is None else {DATA_ANNOTATION_KEY: said if isinstance(said, str) else json.dumps(said)}
     named = {"name": f"data-pc-{ordinal}", "resourceVersion": "7", "annotations": notes, **meta}
     return {"metadata": named, "spec": {"volumeName": volume}}
 
@@ -69,8 +72,8 @@ CASES: list[tuple[str, list[Object], str, int, bool, list[str]]] = [
 def test_who_may_start_on_claims_that_are_met_again(
     met: list[Object], version: str, members: int, named: bool, codes: list[str]
 ) -> None:
-    wanted = DataNote(f"r/pc:{version}", members)
-    found = list(data_note.refusals(PROFILES["contract"], met, wanted, named))
+    wanted = DataAnnotation(f"r/pc:{version}", members)
+    found = list(data_annotations.check_existing_pvcs(PROFILES["contract"], met, wanted, named))
     assert [each.reason for each in found] == codes
     for each in found:
         assert each.reason == "replicas_changed" or "pc_image=" in each.hint
@@ -78,7 +81,9 @@ def test_who_may_start_on_claims_that_are_met_again(
 
 def test_the_way_out_names_the_newest_image_that_has_written() -> None:
     met = [claim(0, wrote("0.9.0")), claim(1, wrote("0.10.0"))]
-    (refused,) = data_note.refusals(PROFILES["contract"], met, DataNote("r/pc:0.9.0", 3), True)
+    (refused,) = data_annotations.check_existing_pvcs(
+        PROFILES["contract"], met, DataAnnotation("r/pc:0.9.0", 3), True
+    )
     assert "pc_image=r/pc:0.10.0" in refused.hint
 
 
@@ -91,20 +96,28 @@ def test_the_way_out_names_the_newest_image_that_has_written() -> None:
     ],
 )
 def test_what_was_not_written_here_is_no_note(said: object) -> None:
-    assert data_note.read(claim(0, said)) is None
+    assert data_annotations.read_data_annotation(claim(0, said)) is None
 
 
 @given(st.from_regex(r"[a-z]{1,9}(/[a-z]{1,9})?:[0-9a-z.]{1,9}", fullmatch=True), st.integers(1, 9))
 def test_what_is_written_is_read_and_written_once(image: str, members: int) -> None:
-    note = DataNote(image, members)
-    patch = data_note.patch(claim(0), note)
+    note = DataAnnotation(image, members)
+    patch = data_annotations.build_annotation_patch(claim(0), note)
     assert patch and patch["metadata"]["resourceVersion"] == "7"
-    after = claim(0, patch["metadata"]["annotations"][DATA])
-    assert data_note.read(after) == note and data_note.patch(after, note) is None
+    after = claim(0, patch["metadata"]["annotations"][DATA_ANNOTATION_KEY])
+    assert (
+        data_annotations.read_data_annotation(after) == note
+        and data_annotations.build_annotation_patch(after, note) is None
+    )
 
 
 def test_a_claim_that_is_being_deleted_is_left_alone() -> None:
-    assert data_note.patch(claim(0, deletionTimestamp="now"), DataNote("r/pc:1", 3)) is None
+    assert (
+        data_annotations.build_annotation_patch(
+            claim(0, deletionTimestamp="now"), DataAnnotation("r/pc:1", 3)
+        )
+        is None
+    )
 
 
 class Claims:
@@ -120,16 +133,16 @@ class Claims:
         if self.conflicts:
             self.conflicts -= 1
             raise Conflict("written meanwhile")
-        self.notes[name] = patch["metadata"]["annotations"][DATA]
+        self.notes[name] = patch["metadata"]["annotations"][DATA_ANNOTATION_KEY]
 
 
 @pytest.mark.parametrize("conflicts", [0, 1, 2])
 def test_the_claims_of_all_members_and_no_others_are_noted_once(conflicts: int) -> None:
     kube: t.Any = Claims(conflicts)
     names = ["data-pc-1", "data-pc-2", "data-pc-3"]
-    wrote = data_note.of_members(three())
-    assert claims.note_data(kube, "n", wrote) == names == sorted(kube.notes)
-    assert claims.note_data(kube, "n", wrote) == []
+    wrote = data_annotations.build_annotations_from_members(three())
+    assert pvc_writes.write_data_annotations(kube, "n", wrote) == names == sorted(kube.notes)
+    assert pvc_writes.write_data_annotations(kube, "n", wrote) == []
 
 
 def pod(ordinal: int, version: str, state: Object, **last: Object) -> Object:
@@ -152,8 +165,11 @@ def test_pods_that_go_have_written_where_their_server_ever_ran() -> None:
         pod(2, "0.5.0", waits),
         pod(3, "0.4.0", {"running": {}}),
     ]
-    found = data_note.of_pods(pods, there, PROFILES["contract"])
-    assert found == {"data-pc-0": DataNote("r/pc:0.4.0", 3), "data-pc-1": DataNote("r/pc:0.4.0", 5)}
+    found = data_annotations.build_annotations_from_pods(pods, there, PROFILES["contract"])
+    assert found == {
+        "data-pc-0": DataAnnotation("r/pc:0.4.0", 3),
+        "data-pc-1": DataAnnotation("r/pc:0.4.0", 5),
+    }
 
 
 def test_an_image_is_noted_as_the_set_calls_it() -> None:
@@ -161,13 +177,19 @@ def test_an_image_is_noted_as_the_set_calls_it() -> None:
     seen = three()
     assert seen.sts is not None
     of_set = replace(seen.sts, image="r/pc:0.4.0", update_revision="rev")
-    assert {note.image for note in data_note.of_members(replace(seen, sts=of_set)).values()} == {"r/pc:0.4.0"}
+    assert {
+        note.image
+        for note in data_annotations.build_annotations_from_members(replace(seen, sts=of_set)).values()
+    } == {"r/pc:0.4.0"}
     older = replace(of_set, update_revision="next")
     unseen = replace(
         of_set, generation_observed=False
     )  # the revision that it tells is of the template before
     for each in (older, unseen):
-        assert {note.image for note in data_note.of_members(replace(seen, sts=each)).values()} == {"img:1"}
+        assert {
+            note.image
+            for note in data_annotations.build_annotations_from_members(replace(seen, sts=each)).values()
+        } == {"img:1"}
 
 
 @pytest.mark.parametrize(
@@ -186,8 +208,10 @@ def test_a_cluster_has_as_many_members_as_its_set_wants_or_as_claims(
     claims_there = [claim(ordinal) for ordinal in range(there)]
     runs = pod(0, "0.4.0", {"running": {}})
     live = {"metadata": {"name": "pc", "uid": "u"}, "spec": {"replicas": replicas, "template": runs}}
-    found = data_note.of_pods([runs], claims_there, PROFILES["contract"], live if replicas else None)
-    assert found == {"data-pc-0": DataNote("r/pc:0.4.0", members)}
+    found = data_annotations.build_annotations_from_pods(
+        [runs], claims_there, PROFILES["contract"], live if replicas else None
+    )
+    assert found == {"data-pc-0": DataAnnotation("r/pc:0.4.0", members)}
 
 
 STOPPED = [
@@ -215,20 +239,24 @@ def test_the_first_members_of_a_deployment_that_stopped_lack_nobody(
     runs = pod(0, "0.4.0", {"running": {}})
     meta = {"name": "pc", "uid": "u", "annotations": {PROFILE_ANNOTATION: "contract", **notes}}
     live = {"metadata": meta, "spec": {"replicas": replicas, "template": runs}}
-    found = data_note.of_pods([runs], there, PROFILES["contract"], live)
-    again = DataNote("r/pc:0.4.0", members)
+    found = data_annotations.build_annotations_from_pods([runs], there, PROFILES["contract"], live)
+    again = DataAnnotation("r/pc:0.4.0", members)
     assert found == {"data-pc-0": again}
 
     there[0] = claim(0, again._asdict())
     where = Cluster("n", "pc", replicas, "cluster.local", PROFILES["contract"])
     assert bool(remains.refusals(where, {each["metadata"]["name"]: each for each in there}, {})) is refused
     wanted = again._replace(members=replicas)
-    assert not list(data_note.refusals(PROFILES["contract"], there[:1], wanted, named=False))
+    assert not list(
+        data_annotations.check_existing_pvcs(PROFILES["contract"], there[:1], wanted, is_image_explicit=False)
+    )
 
 
 def test_others_that_write_without_end_are_told() -> None:
     with pytest.raises(Conflict):
-        claims.note_data(t.cast(t.Any, Claims(9)), "n", data_note.of_members(three()))
+        pvc_writes.write_data_annotations(
+            t.cast(t.Any, Claims(9)), "n", data_annotations.build_annotations_from_members(three())
+        )
 
 
 def test_what_is_not_noted_is_whatever_does_not_say_what_the_set_writes() -> None:
@@ -238,5 +266,5 @@ def test_what_is_not_noted_is_whatever_does_not_say_what_the_set_writes() -> Non
         "spec": {"replicas": 3, "template": {"spec": {"containers": containers}}},
     }
     there = {"data-pc-0": NOTED[0], "data-pc-1": claim(1, wrote("0.3.0"))}
-    found = data_note.unnoted(live, PROFILES["contract"], there)
+    found = data_annotations.list_pvcs_needing_annotation(live, PROFILES["contract"], there)
     assert found == ["data-pc-1", "data-pc-2"]

@@ -28,11 +28,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes 
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import report
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import (
-    Class,
-    Facts,
-    Owner,
-    Template,
-    Volume,
+    PersistentVolumeView,
+    PvcTemplate,
+    StatefulSetStorageView,
+    StorageClassView,
+    StorageObservation,
 )
 from ansible_collections.robustmq.placement_center.plugins.modules import pc_pvc_check
 from hypothesis import given
@@ -41,11 +41,11 @@ from hypothesis import strategies as st
 from tests.messages import are_distinct, mentions
 
 MODES = frozenset({"ReadWriteOnce", "Filesystem"})
-DATA = Template("data", "1Gi", "ssd", MODES)
+DATA = PvcTemplate("data", "1Gi", "ssd", MODES)
 RECORD = build_pvc_record_annotation(
     {}, {f"data-pc-{o}": PvcBinding(f"uid-data-pc-{o}", f"pv-data-pc-{o}") for o in range(3)}
 )
-OWNER = Owner(
+OWNER = StatefulSetStorageView(
     "pc",
     range(3),
     (DATA,),
@@ -79,51 +79,51 @@ def claim(ordinal: int, **other: t.Any) -> Pvc:
     return Pvc(**{**fields, **other})
 
 
-def facts(*claims: Pvc, **other: t.Any) -> Facts:
+def facts(*claims: Pvc, **other: t.Any) -> StorageObservation:
     """Three members whose claims are whole; a claim given replaces the one of its name or is added."""
     held = {c.name: c for c in (*(claim(o) for o in range(3)), *claims)}
     fields: dict[str, t.Any] = {
         "claims": held,
-        "volumes": {c.volume: Volume("Bound", "Retain", "ebs", c.uid) for c in held.values()},
-        "classes": {"ssd": Class("ebs", True, True)},
+        "volumes": {c.volume: PersistentVolumeView("Bound", "Retain", "ebs", c.uid) for c in held.values()},
+        "classes": {"ssd": StorageClassView("ebs", True, True)},
         "snapshots": frozenset({"ebs"}),
     }
-    return Facts(NOW, 1, 1, **{"set": OWNER, **fields, **other})
+    return StorageObservation(NOW, 1, 1, **{"set": OWNER, **fields, **other})
 
 
 def codes(findings: t.Iterable[Reason]) -> list[str]:
     return sorted(f.code for f in findings)
 
 
-def volume(**other: t.Any) -> Facts:
+def volume(**other: t.Any) -> StorageObservation:
     whole = facts()
     return replace(
         whole,
         volumes={
             **whole.volumes,
-            "pv-data-pc-1": replace(Volume("Bound", "Retain", "ebs", "uid-data-pc-1"), **other),
+            "pv-data-pc-1": replace(PersistentVolumeView("Bound", "Retain", "ebs", "uid-data-pc-1"), **other),
         },
     )
 
 
-def without(field: str, key: str) -> Facts:
+def without(field: str, key: str) -> StorageObservation:
     whole = facts()
     return replace(whole, **{field: {k: v for k, v in getattr(whole, field).items() if k != key}})
 
 
-def used(usage: VolumeUsage | Reason | None, *ordinals: int) -> Facts:
+def used(usage: VolumeUsage | Reason | None, *ordinals: int) -> StorageObservation:
     """That was measured of these claims, or of the second."""
     return facts(*(claim(o, usage=usage) for o in ordinals or (1,)))
 
 
-REASONS: list[tuple[str, Facts, list[str]]] = [
+REASONS: list[tuple[str, StorageObservation, list[str]]] = [
     ("nothing is wrong", facts(), []),
-    ("no set", facts(set=None), ["set_missing"]),
-    ("no members", facts(set=replace(OWNER, ordinals=range(0))), ["no_members"]),
-    ("no claim template", facts(set=replace(OWNER, templates=())), ["no_claim_template"]),
+    ("no set", facts(sts=None), ["set_missing"]),
+    ("no members", facts(sts=replace(OWNER, ordinals=range(0))), ["no_members"]),
+    ("no claim template", facts(sts=replace(OWNER, pvc_templates=())), ["no_claim_template"]),
     (
         "no container mounts it",
-        facts(set=replace(OWNER, templates=(replace(DATA, mounted=False),))),
+        facts(sts=replace(OWNER, pvc_templates=(replace(DATA, is_mounted=False),))),
         ["claim_unused"],
     ),
     ("a claim is not there", without("claims", "data-pc-1"), ["claim_missing"]),
@@ -132,7 +132,7 @@ REASONS: list[tuple[str, Facts, list[str]]] = [
     ("a claim has lost its volume", facts(claim(1, phase="Lost")), ["claim_lost"]),
     ("the volume does not exist", without("volumes", "pv-data-pc-1"), ["claim_lost"]),
     ("the volume has failed", volume(phase="Failed"), ["claim_lost"]),
-    ("the volume is another claim's", volume(claim_uid="other"), ["claim_lost"]),
+    ("the volume is another claim's", volume(pvc_uid="other"), ["claim_lost"]),
     ("the volume is being deleted", volume(terminating=True), ["claim_terminating"]),
     ("the claim is being deleted", facts(claim(1, terminating=True)), ["claim_terminating"]),
     ("too small", facts(claim(1, requested_size="500Mi")), ["claim_size"]),
@@ -141,12 +141,15 @@ REASONS: list[tuple[str, Facts, list[str]]] = [
         "another class",
         facts(
             claim(1, storage_class="slow"),
-            classes={"ssd": Class("ebs", True, True), "slow": Class("ebs", True, True)},
+            storage_classes={
+                "ssd": StorageClassView("ebs", True, True),
+                "slow": StorageClassView("ebs", True, True),
+            },
         ),
         ["claim_class"],
     ),
     ("no class", facts(claim(1, storage_class="")), ["claim_class"]),
-    ("any class will do", facts(set=replace(OWNER, templates=(replace(DATA, storage_class=None),))), []),
+    ("any class will do", facts(sts=replace(OWNER, pvc_templates=(replace(DATA, storage_class=None),))), []),
     (
         "another access mode",
         facts(claim(1, modes=frozenset({"ReadWriteMany", "Filesystem"}))),
@@ -189,69 +192,87 @@ REASONS: list[tuple[str, Facts, list[str]]] = [
         used(HALF._replace(capacity_bytes=0, free_bytes=0, inodes=0, inodes_free=0)),
         ["volume_full"],
     ),
-    ("not measured for a quarter of an hour", replace(facts(), at=NOW + 901), ["free_space_unknown"] * 3),
+    (
+        "not measured for a quarter of an hour",
+        replace(facts(), observed_at=NOW + 901),
+        ["free_space_unknown"] * 3,
+    ),
     ("measured nobody knows when", used(HALF._replace(measured_at="")), ["free_space_unknown"]),
     ("statistics are forbidden", used(FORBIDDEN), ["free_space_unknown"]),
     ("not measured yet", used(None), ["free_space_unknown"]),
     ("volumes are forbidden", facts(volumes=dict.fromkeys(facts().volumes, FORBIDDEN)), ["forbidden"] * 3),
-    ("the class is forbidden", facts(classes={"ssd": FORBIDDEN}), ["forbidden"]),
-    ("snapshot classes are forbidden", facts(snapshots=FORBIDDEN), ["forbidden"]),
-    ("pods are forbidden", facts(unknown=(FORBIDDEN,)), ["forbidden"]),
+    ("the class is forbidden", facts(storage_classes={"ssd": FORBIDDEN}), ["forbidden"]),
+    ("snapshot classes are forbidden", facts(snapshot_drivers=FORBIDDEN), ["forbidden"]),
+    ("pods are forbidden", facts(read_failures=(FORBIDDEN,)), ["forbidden"]),
 ]
 
 
 @pytest.mark.parametrize("seen, wanted", [c[1:] for c in REASONS], ids=[c[0] for c in REASONS])
-def test_one_fault_has_its_own_code(seen: Facts, wanted: list[str]) -> None:
-    assert codes(volumes_findings.judge(seen, LEAST).reasons) == wanted
+def test_one_fault_has_its_own_code(seen: StorageObservation, wanted: list[str]) -> None:
+    assert codes(volumes_findings.evaluate_pvcs(seen, LEAST).reasons) == wanted
 
 
-CONCERNS: list[tuple[str, Facts, list[str]]] = [
-    ("nobody has recorded the claims", facts(set=replace(OWNER, annotations={})), ["claim_unknown"]),
+CONCERNS: list[tuple[str, StorageObservation, list[str]]] = [
+    ("nobody has recorded the claims", facts(sts=replace(OWNER, annotations={})), ["claim_unknown"]),
     ("no concern", facts(), []),
     ("the volume goes with the claim", volume(reclaim="Delete"), ["reclaim_delete"]),
-    ("the set deletes its claims", facts(set=replace(OWNER, deletes=("deleted",))), ["retention_delete"]),
-    ("the class does not let it grow", facts(classes={"ssd": Class("ebs", False, True)}), ["not_expandable"]),
-    ("the class is gone", facts(classes={"ssd": None}), ["class_missing"]),
-    ("no snapshot class", facts(snapshots=frozenset({"other"})), ["no_snapshot_class"]),
+    (
+        "the set deletes its claims",
+        facts(sts=replace(OWNER, deletes_pvcs_when=("deleted",))),
+        ["retention_delete"],
+    ),
+    (
+        "the class does not let it grow",
+        facts(storage_classes={"ssd": StorageClassView("ebs", False, True)}),
+        ["not_expandable"],
+    ),
+    ("the class is gone", facts(storage_classes={"ssd": None}), ["class_missing"]),
+    ("no snapshot class", facts(snapshot_drivers=frozenset({"other"})), ["no_snapshot_class"]),
     (
         "no CSI driver",
-        facts(volumes={c.volume: Volume("Bound", "Retain", "", c.uid) for c in facts().claims.values()}),
+        facts(
+            volumes={
+                c.volume: PersistentVolumeView("Bound", "Retain", "", c.uid) for c in facts().pvcs.values()
+            }
+        ),
         ["no_snapshot_class"],
     ),
-    ("no snapshot API", facts(snapshots=None), ["no_snapshot_class"]),
+    ("no snapshot API", facts(snapshot_drivers=None), ["no_snapshot_class"]),
     ("larger than the template", facts(claim(1, requested_size="2Gi", capacity="2Gi")), ["claim_larger"]),
     ("left by a scale-in", facts(claim(3, mounts=())), ["orphan"]),
 ]
 
 
 @pytest.mark.parametrize("seen, wanted", [c[1:] for c in CONCERNS], ids=[c[0] for c in CONCERNS])
-def test_what_is_worth_knowing_is_no_reason(seen: Facts, wanted: list[str]) -> None:
-    found = volumes_findings.judge(seen, LEAST)
+def test_what_is_worth_knowing_is_no_reason(seen: StorageObservation, wanted: list[str]) -> None:
+    found = volumes_findings.evaluate_pvcs(seen, LEAST)
     assert codes(found.concerns) == wanted and found.reasons == ()
 
 
 def test_an_orphan_that_was_made_for_something_else_is_named_as_foreign() -> None:
-    found = volumes_findings.judge(facts(claim(3, labels={"app": "other"}), claim(4)), LEAST)
-    assert [f.pvc for f in found.foreign] == ["data-pc-3"] and [f.pvc for f in found.orphans] == ["data-pc-4"]
-    assert found.reasons == () and mentions(found.orphans[0].message, "data-pc-4", "pc-4")
+    found = volumes_findings.evaluate_pvcs(facts(claim(3, labels={"app": "other"}), claim(4)), LEAST)
+    assert [f.pvc for f in found.foreign_pvcs] == ["data-pc-3"] and [f.pvc for f in found.orphaned_pvcs] == [
+        "data-pc-4"
+    ]
+    assert found.reasons == () and mentions(found.orphaned_pvcs[0].message, "data-pc-4", "pc-4")
 
 
 def test_ordinals_may_begin_anywhere_and_every_template_is_checked() -> None:
-    owner = replace(OWNER, ordinals=range(2, 4), templates=(DATA, replace(DATA, name="log")))
-    found = volumes_findings.judge(facts(set=owner), LEAST)
+    owner = replace(OWNER, ordinals=range(2, 4), pvc_templates=(DATA, replace(DATA, name="log")))
+    found = volumes_findings.evaluate_pvcs(facts(sts=owner), LEAST)
     assert [(r.pvc, r.member) for r in found.reasons] == [
         ("log-pc-2", 2),
         ("data-pc-3", 3),
         ("log-pc-3", 3),
     ]
-    assert [f.pvc for f in found.orphans] == ["data-pc-0", "data-pc-1"]
+    assert [f.pvc for f in found.orphaned_pvcs] == ["data-pc-0", "data-pc-1"]
 
 
 def test_a_pending_claim_tells_the_provisioners_words_else_what_it_waits_for() -> None:
     waiting = claim(1, phase="Pending", volume="", capacity="", mounts=())
 
     def said(one: Pvc) -> str:
-        return volumes_findings.judge(facts(one), LEAST).reasons[0].message
+        return volumes_findings.evaluate_pvcs(facts(one), LEAST).reasons[0].message
 
     assert said(replace(waiting, event_message="ProvisioningFailed: no room")).endswith(
         "Pending: ProvisioningFailed: no room"
@@ -262,7 +283,7 @@ def test_a_pending_claim_tells_the_provisioners_words_else_what_it_waits_for() -
 
 def test_without_the_gate_free_space_is_nobodys_concern() -> None:
     for usage in (None, FORBIDDEN, HALF._replace(free_bytes=0)):
-        assert volumes_findings.judge(used(usage, 0, 1, 2), 0).reasons == ()
+        assert volumes_findings.evaluate_pvcs(used(usage, 0, 1, 2), 0).reasons == ()
 
 
 NAMES = [
@@ -313,7 +334,7 @@ FAULTS: list[tuple[str, t.Any]] = [
 ]
 
 
-def worse(seen: Facts, field: str, fault: t.Any, ordinal: int) -> Facts:
+def worse(seen: StorageObservation, field: str, fault: t.Any, ordinal: int) -> StorageObservation:
     """One fact changed to a fault, or forgotten (None), or told as unlearned."""
     if field in ("unknown", "classes", "snapshots"):
         return replace(seen, **{field: fault})
@@ -334,9 +355,9 @@ def test_adding_faults_or_removing_knowledge_never_makes_it_good(
     seen = facts()
     for (field, fault), ordinal in history:
         seen = worse(seen, field, fault, ordinal)
-        found = volumes_findings.judge(seen, LEAST)
+        found = volumes_findings.evaluate_pvcs(seen, LEAST)
         assert found.reasons
-        told = report.result(seen, found, [])
+        told = report.build_check_result(seen, found, [])
         assert not told["ok"] and len(told["claims"]) == 3 and len(told["table"]) == 4
 
 
@@ -371,7 +392,9 @@ def test_growth_is_told_where_two_measurements_compare(
     before: dict[str, t.Any], rate: int | None, hours: float | None
 ) -> None:
     seen = facts()
-    now = report.result(seen, volumes_findings.judge(seen, LEAST), [before, "garbage"])["claims"][1]
+    now = report.build_check_result(seen, volumes_findings.evaluate_pvcs(seen, LEAST), [before, "garbage"])[
+        "claims"
+    ][1]
     assert (now["bytes_per_hour"], now["hours_until_full"]) == (rate, hours)
 
 
@@ -379,11 +402,13 @@ def test_a_row_tells_what_is_behind_the_claim_and_null_where_it_is_unknown() -> 
     seen = facts(
         claim(2, phase="Pending", volume=""),
         volumes={
-            "pv-data-pc-0": Volume("Bound", "Delete", "ebs", "uid-data-pc-0"),
+            "pv-data-pc-0": PersistentVolumeView("Bound", "Delete", "ebs", "uid-data-pc-0"),
             "pv-data-pc-1": FORBIDDEN,
         },
     )
-    first, second, third = report.result(seen, volumes_findings.judge(seen, LEAST), [])["claims"]
+    first, second, third = report.build_check_result(seen, volumes_findings.evaluate_pvcs(seen, LEAST), [])[
+        "claims"
+    ]
     assert (first["reclaim_policy"], first["driver"], first["snapshot_capable"], first["expandable"]) == (
         "Delete",
         "ebs",
@@ -398,13 +423,15 @@ def test_a_row_tells_what_is_behind_the_claim_and_null_where_it_is_unknown() -> 
 def test_every_row_has_the_fields_that_the_manual_names() -> None:
     documented = set(yaml.safe_load(pc_pvc_check.RETURN)["claims"]["contains"])
     for seen in (facts(), without("claims", "data-pc-1"), used(None)):
-        for told in report.result(seen, volumes_findings.judge(seen, LEAST), [])["claims"]:
+        for told in report.build_check_result(seen, volumes_findings.evaluate_pvcs(seen, LEAST), [])[
+            "claims"
+        ]:
             assert set(told) == documented
 
 
 def test_the_answer_is_one_sentence_and_a_line_a_claim() -> None:
     seen = facts(claim(3, mounts=()))
-    told = report.result(seen, volumes_findings.judge(seen, LEAST), [row()])
+    told = report.build_check_result(seen, volumes_findings.evaluate_pvcs(seen, LEAST), [row()])
     assert mentions(told["summary"], "ok", 3, "50.0 %", "orphan")
     assert "512.0Mi" in told["table"][2] and "1.0Gi/h" in told["table"][2] and "0.5 h" in told["table"][2]
     assert mentions(told["orphans"][0].pop("message"), "data-pc-3")
@@ -420,10 +447,10 @@ def test_the_answer_is_one_sentence_and_a_line_a_claim() -> None:
     ]
     full = used(HALF._replace(free_bytes=0))
     now = row(used_bytes=GIB - 100)
-    assert report.result(full, volumes_findings.judge(full, LEAST), [now])["table"][2].endswith(
-        "1.0Gi    0.0 %   200/h  0.0 h"
-    )
-    seen = facts(set=None)
-    missing = volumes_findings.judge(seen, LEAST)
-    summary = report.result(seen, missing, [])["summary"]
+    assert report.build_check_result(full, volumes_findings.evaluate_pvcs(full, LEAST), [now])["table"][
+        2
+    ].endswith("1.0Gi    0.0 %   200/h  0.0 h")
+    seen = facts(sts=None)
+    missing = volumes_findings.evaluate_pvcs(seen, LEAST)
+    summary = report.build_check_result(seen, missing, [])["summary"]
     assert mentions(summary, "set_missing", missing.reasons[0].message) and not summary.startswith("ok")

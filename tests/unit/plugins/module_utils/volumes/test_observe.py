@@ -15,7 +15,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.even
     format_relevant_event,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import findings, observe
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import Volume
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import (
+    PersistentVolumeView,
+)
 
 Object = dict[str, t.Any]
 SET: Object = {
@@ -129,15 +131,17 @@ class Stub:
 
 
 def look(**refused: Exception) -> t.Any:
-    return observe.Storage(t.cast(t.Any, Stub(**refused)), "ns", "pc").look()
+    return observe.StorageObserver(t.cast(t.Any, Stub(**refused)), "ns", "pc").observe()
 
 
 def test_one_look_asks_each_question_once() -> None:
     seen = look()
-    assert findings.judge(seen, 10).reasons == ()
-    assert sorted(seen.claims) == ["data-pc-0", "data-pc-1", "data-pc-2"] and seen.set.deletes == ("deleted",)
-    assert seen.volumes["pv-data-pc-1"] == Volume("Bound", "Retain", "ebs.csi.aws.com", "uid-data-pc-1")
-    assert seen.requests == 4 + 3 + 1 + 1  # set, pods, claims, snapshot classes; volumes; class; node
+    assert findings.evaluate_pvcs(seen, 10).reasons == ()
+    assert sorted(seen.pvcs) == ["data-pc-0", "data-pc-1", "data-pc-2"] and seen.sts.deletes == ("deleted",)
+    assert seen.volumes["pv-data-pc-1"] == PersistentVolumeView(
+        "Bound", "Retain", "ebs.csi.aws.com", "uid-data-pc-1"
+    )
+    assert seen.request_count == 4 + 3 + 1 + 1  # set, pods, claims, snapshot classes; volumes; class; node
 
 
 def test_what_is_refused_is_told_and_never_passes() -> None:
@@ -149,19 +153,19 @@ def test_what_is_refused_is_told_and_never_passes() -> None:
         ("stats", Forbidden("no stats"), "free_space_unknown"),
     ]
     for kind, error, code in refusals:
-        found = findings.judge(look(**{kind: error}), 10)
+        found = findings.evaluate_pvcs(look(**{kind: error}), 10)
         assert code in {r.code for r in found.reasons}, kind
         assert any(str(error) in r.message for r in found.reasons), kind
 
 
 def test_events_are_asked_for_only_where_a_claim_is_not_at_rest() -> None:
     stub = Stub(Event=Forbidden("no events"))
-    storage = observe.Storage(t.cast(t.Any, stub), "ns", "pc")
-    assert storage.look().unknown == ()
+    storage = observe.StorageObserver(t.cast(t.Any, stub), "ns", "pc")
+    assert storage.observe().read_failures == ()
     stub.lists["PersistentVolumeClaim"][0] = claim(
         "data-pc-1", conditions=[{"type": "Resizing", "status": "True"}]
     )
-    assert storage.look().unknown == (Reason("forbidden", "no events"),)
+    assert storage.observe().read_failures == (Reason("forbidden", "no events"),)
 
 
 def test_a_pod_mounts_as_the_member_that_its_set_and_name_say() -> None:

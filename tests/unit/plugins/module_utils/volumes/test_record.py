@@ -27,7 +27,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
     SNAPSHOT_COMPLETE,
     SNAPSHOT_EMPTY,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import record, record_act
+from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import (
+    pvc_record,
+    pvc_record_act,
+)
 
 from tests.messages import mentions
 
@@ -87,7 +90,7 @@ AGAINST: list[tuple[str, Observation, set[str]]] = [
 @pytest.mark.parametrize("seen, wanted", [case[1:] for case in AGAINST], ids=[case[0] for case in AGAINST])
 def test_what_speaks_against_recording(seen: Observation, wanted: set[str]) -> None:
     verdict = evaluate_health(seen, HealthLimits(min_free_percent=0, require_verified_content=False))
-    assert {reason.code for reason in record.against(seen, verdict, "ns")} == wanted
+    assert {reason.code for reason in pvc_record.find_recording_blockers(seen, verdict, "ns")} == wanted
 
 
 LEFT: list[tuple[str, dict[str, PvcBinding], dict[str, str], tuple[str, ...]]] = [
@@ -105,7 +108,7 @@ LEFT: list[tuple[str, dict[str, PvcBinding], dict[str, str], tuple[str, ...]]] =
 def test_which_claims_are_left(
     now: dict[str, PvcBinding], annotations: dict[str, str], left: tuple[str, ...]
 ) -> None:
-    assert record.unrecorded(NAMES, now, annotations) == left
+    assert pvc_record.list_unrecorded_pvcs(NAMES, now, annotations) == left
 
 
 def _in_full(m: Member) -> Member:
@@ -175,51 +178,57 @@ class Api:
 
 @pytest.fixture(autouse=True)
 def _hasty(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(record_act, "PAUSE", 0)
+    monkeypatch.setattr(pvc_record_act, "RETRY_INTERVAL_SECONDS", 0)
 
 
-def run(api: Api, check_mode: bool = False) -> record.Recorded:
-    return record_act.record_claims(t.cast(t.Any, api), check_mode)
+def run(api: Api, check_mode: bool = False) -> pvc_record.PvcRecordResult:
+    return pvc_record_act.record_member_pvcs(t.cast(t.Any, api), check_mode)
 
 
 def test_it_is_written_once_and_a_second_run_asks_no_member() -> None:
     api = Api({"of": "somebody else"})
-    assert run(api) == record.Recorded(wrote=True)
+    assert run(api) == pvc_record.PvcRecordResult(changed=True)
     assert pvc_findings.read_pvc_record(api.annotations) == NOW and api.annotations["of"] == "somebody else"
-    assert run(api) == record.Recorded() and api.looks == 1
+    assert run(api) == pvc_record.PvcRecordResult() and api.looks == 1
 
 
 def test_a_plan_rehearses_the_write() -> None:
     api = Api()
-    assert run(api, check_mode=True).wrote and api.rehearsed == 1 and not api.annotations
-    assert run(Api(there=False), check_mode=True).wrote, "of a set that is yet to be made"
+    assert run(api, check_mode=True).changed and api.rehearsed == 1 and not api.annotations
+    assert run(Api(there=False), check_mode=True).changed, "of a set that is yet to be made"
 
 
 def test_it_waits_for_claims_that_are_not_there() -> None:
     api = Api(claims=2)
-    assert run(api) == record.Recorded(left=tuple(NAMES)) and not api.looks and not api.annotations
+    assert (
+        run(api) == pvc_record.PvcRecordResult(unrecorded_pvcs=tuple(NAMES))
+        and not api.looks
+        and not api.annotations
+    )
 
 
 def test_a_set_that_changes_is_looked_at_again_but_not_for_ever() -> None:
     api = Api(conflicts=2)
-    assert run(api).wrote and api.looks == 3
+    assert run(api).changed and api.looks == 3
     api = Api(conflicts=99)
-    assert [r.code for r in run(api).against] == ["changed_meanwhile"] and api.looks == record_act.CONFLICTS
+    assert [r.code for r in run(api).blockers] == [
+        "changed_meanwhile"
+    ] and api.looks == pvc_record_act.MAX_CONFLICT_ATTEMPTS
 
 
 def test_a_member_that_has_just_begun_on_another_claim_is_given_time_to_follow() -> None:
     api = Api(on_other_volumes(3), joined_at=4)
-    assert run(api).wrote and api.looks == 4 and pvc_findings.read_pvc_record(api.annotations) == NOW
+    assert run(api).changed and api.looks == 4 and pvc_findings.read_pvc_record(api.annotations) == NOW
 
 
 def test_nobody_waits_for_a_member_on_the_claim_that_it_had_nor_for_what_no_time_mends() -> None:
     """A deployment goes on to what may cure it."""
     api = Api({}, joined_at=4)
-    assert run(api).against and api.looks == 1
+    assert run(api).blockers and api.looks == 1
     api = Api(on_other_volumes(3), joined_at=4)
-    assert run(api, check_mode=True).against and api.looks == 1, "a plan does not wait"
+    assert run(api, check_mode=True).blockers and api.looks == 1, "a plan does not wait"
     api = Api(on_other_volumes(3), found=three(SNAPSHOT_COMPLETE, {**SAME, 3: RecordComparison(100, 7)}))
-    assert [r.code for r in run(api).against] == ["content_missing"] and api.looks == 1
+    assert [r.code for r in run(api).blockers] == ["content_missing"] and api.looks == 1
 
 
 def test_members_that_may_not_be_asked_fail_no_deployment(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -227,7 +236,7 @@ def test_members_that_may_not_be_asked_fail_no_deployment(monkeypatch: pytest.Mo
         raise Forbidden("pods may not be listed")
 
     monkeypatch.setattr(Api, "look", forbidden)
-    (text,) = record.warnings(run(Api()))
+    (text,) = pvc_record.format_record_warnings(run(Api()))
     assert "forbidden: pods may not be listed" in text
 
 
@@ -235,7 +244,7 @@ def test_a_claim_that_is_not_accepted_is_told_with_the_reason() -> None:
     api = Api(on_other_volumes(2, 3))
     before = dict(api.annotations)
     refused = run(api)
-    assert refused.left == tuple(NAMES[1:]) and api.annotations == before and api.looks == 1
-    (text,) = record.warnings(refused)
+    assert refused.unrecorded_pvcs == tuple(NAMES[1:]) and api.annotations == before and api.looks == 1
+    (text,) = pvc_record.format_record_warnings(refused)
     assert mentions(text, "claim_unknown", 2, 3)
     assert f"kubectl annotate statefulset pc -n ns {names.PVC_RECORD_ANNOTATION}-" in text

@@ -15,16 +15,16 @@ from ..errors import Conflict, Refused, retry_on_conflict
 from ..k8s.client import Kube
 from ..k8s.objects import get_owner_uids
 from ..wait import poll_until_timeout
-from . import data_note
-from .data_note import DataNote
+from . import data_annotations
+from .data_annotations import DataAnnotation
 
-KIND = "PersistentVolumeClaim"
-ATTEMPTS = 3  # others write a claim's status
-PAUSE = 0.3  # seconds between two looks at what the controller does with claims
+PVC_KIND = "PersistentVolumeClaim"
+MAX_CONFLICT_ATTEMPTS = 3  # others write a claim's status
+POLL_INTERVAL_SECONDS = 0.3  # seconds between two looks at what the controller does with claims
 
 
-def note_data(
-    kube: Kube, namespace: str, wanted: t.Mapping[str, DataNote], dry_run: bool = False
+def write_data_annotations(
+    kube: Kube, namespace: str, wanted: t.Mapping[str, DataAnnotation], dry_run: bool = False
 ) -> list[str]:
     """Note on claims which server has written to them; returns those that did not say so.
 
@@ -33,19 +33,19 @@ def note_data(
     written: set[str] = set()
 
     def write() -> None:
-        for claim in kube.list_objects(KIND, namespace).items:
+        for claim in kube.list_objects(PVC_KIND, namespace).items:
             name = claim["metadata"]["name"]
-            patch = data_note.patch(claim, wanted[name]) if name in wanted else None
+            patch = data_annotations.build_annotation_patch(claim, wanted[name]) if name in wanted else None
             if patch and name not in written:
-                kube.merge_patch(KIND, namespace, name, patch, dry_run)
+                kube.merge_patch(PVC_KIND, namespace, name, patch, dry_run)
                 written.add(name)
 
     if wanted:
-        retry_on_conflict(write, ATTEMPTS)
+        retry_on_conflict(write, MAX_CONFLICT_ATTEMPTS)
     return sorted(written)
 
 
-def delete_claim(kube: Kube, claim: Object, dry_run: bool = False) -> None:
+def delete_pvc(kube: Kube, claim: Object, dry_run: bool = False) -> None:
     """Delete a claim of a member on purpose: its guard goes first. A run that is killed between the two
     leaves one that the next deletes.
     """
@@ -54,17 +54,17 @@ def delete_claim(kube: Kube, claim: Object, dry_run: bool = False) -> None:
         meta = claim["metadata"]
         try:
             if patch:
-                kube.merge_patch(KIND, meta["namespace"], meta["name"], patch, dry_run)
+                kube.merge_patch(PVC_KIND, meta["namespace"], meta["name"], patch, dry_run)
             break
         except Conflict:  # a claim's status is written by others too, as when its pod has just gone
-            fresh = kube.get(KIND, meta["name"], meta["namespace"])
+            fresh = kube.get(PVC_KIND, meta["name"], meta["namespace"])
             if last or fresh is None or fresh["metadata"]["uid"] != meta["uid"]:
                 raise
             claim = fresh
-    kube.delete({**claim, "kind": KIND}, dry_run)
+    kube.delete({**claim, "kind": PVC_KIND}, dry_run)
 
 
-def retain(kube: Kube, set_object: Object, pods: t.AbstractSet[str], seconds: float) -> None:
+def retain_pvcs(kube: Kube, set_object: Object, pods: t.AbstractSet[str], seconds: float) -> None:
     """Have the claims outlive the set and its pods: no owner is left on them when this returns.
 
     :param pods: their UIDs.
@@ -80,21 +80,21 @@ def retain(kube: Kube, set_object: Object, pods: t.AbstractSet[str], seconds: fl
     generation = written["metadata"]["generation"]
     ours = pods | {meta["uid"]}
 
-    for _attempt in poll_until_timeout(seconds, PAUSE):
+    for _attempt in poll_until_timeout(seconds, POLL_INTERVAL_SECONDS):
         # Once the controller has seen the policy it gives no claim an owner any more. It takes the owner away
         # only where the member has a pod.
         live = kube.get("StatefulSet", meta["name"], meta["namespace"]) or {}
         seen = live.get("status", {}).get("observedGeneration", 0) >= generation
-        owned = [claim for claim in _of_set(kube, set_object) if get_owner_uids(claim) & ours]
+        owned = [claim for claim in _list_statefulset_pvcs(kube, set_object) if get_owner_uids(claim) & ours]
         if seen and not owned:
             return
         for claim in owned if seen else ():
-            _disown(kube, claim, ours)
+            _remove_owner_references(kube, claim, ours)
     text = f"the StatefulSet deletes its claims with itself, and still would after {seconds:.0f} s"
     raise Refused("retention_delete", text, "see whether the controller-manager runs, then run again")
 
 
-def _disown(kube: Kube, claim: Object, ours: t.Container[str]) -> None:
+def _remove_owner_references(kube: Kube, claim: Object, ours: t.Container[str]) -> None:
     """Take these owners off a claim; where somebody else writes it meanwhile, the next pass does it."""
     meta = claim["metadata"]
     left = [owner for owner in meta["ownerReferences"] if owner["uid"] not in ours]
@@ -103,8 +103,8 @@ def _disown(kube: Kube, claim: Object, ours: t.Container[str]) -> None:
         kube.merge_patch("PersistentVolumeClaim", meta["namespace"], meta["name"], patch)
 
 
-def _of_set(kube: Kube, set_object: Object) -> list[Object]:
+def _list_statefulset_pvcs(kube: Kube, set_object: Object) -> list[Object]:
     """The claims that the set has made, and may delete."""
     meta = set_object["metadata"]
-    every = kube.list_objects(KIND, meta["namespace"]).items
+    every = kube.list_objects(PVC_KIND, meta["namespace"]).items
     return names.filter_cluster_pvcs(every, meta["name"], set_object, ())

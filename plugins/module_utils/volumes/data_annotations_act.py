@@ -11,11 +11,11 @@ from ..cluster.model import Reason
 from ..cluster.observe import COMPARE_AUTO, Observer
 from ..cluster.raft import HealthLimits
 from ..errors import Refused, call_or_describe_error
-from . import data_note
-from .claims import KIND, note_data
+from . import data_annotations
+from .pvc_writes import PVC_KIND, write_data_annotations
 
 
-def note_members(observer: Observer, dry_run: bool) -> tuple[list[str], list[str]]:
+def annotate_member_pvcs(observer: Observer, dry_run: bool) -> tuple[list[str], list[str]]:
     """Note it on the claims of a cluster whose members prove themselves at one look. Where every claim says
     it already, no member is asked.
 
@@ -28,8 +28,8 @@ def note_members(observer: Observer, dry_run: bool) -> tuple[list[str], list[str
         return [], []
 
     profile = observer.profile_of(live) if observer.profile_of else observer.profile
-    there = {claim["metadata"]["name"]: claim for claim in kube.list_objects(KIND, namespace).items}
-    silent = data_note.unnoted(live, profile, there)
+    there = {claim["metadata"]["name"]: claim for claim in kube.list_objects(PVC_KIND, namespace).items}
+    silent = data_annotations.list_pvcs_needing_annotation(live, profile, there)
     if not silent or not there.keys() >= set(silent):
         return [], silent
 
@@ -38,15 +38,15 @@ def note_members(observer: Observer, dry_run: bool) -> tuple[list[str], list[str
     if not evaluate_health(seen, limits).healthy:
         return [], silent
 
-    notes = data_note.of_members(seen)
-    said = call_or_describe_error(Refused, note_data, kube, namespace, notes, dry_run)
+    notes = data_annotations.build_annotations_from_members(seen)
+    said = call_or_describe_error(Refused, write_data_annotations, kube, namespace, notes, dry_run)
     wrote = [] if isinstance(said, Refused) else said  # the members serve all the same
     return wrote, [name for name in silent if name not in wrote]
 
 
-def note_new(observer: Observer) -> list[Reason]:
+def try_annotate_new_pvcs(observer: Observer) -> list[Reason]:
     """Note it after an operation that has made claims, whose success an error does not undo. Members that do
     not prove themselves at this look are noted by the next deployment.
     """
-    said = call_or_describe_error(Reason, note_members, observer, False)
+    said = call_or_describe_error(Reason, annotate_member_pvcs, observer, False)
     return [said] if isinstance(said, Reason) else []

@@ -29,11 +29,11 @@ from ..server import versions
 from ..server.profiles import Profile, find_server_container
 from ..untrusted import has_typed_keys, parse_json_object
 
-DATA = f"{KEY_PREFIX}data"
-_IMAGE = re.compile(r"[0-9A-Za-z][0-9A-Za-z._:/@-]{0,300}")
+DATA_ANNOTATION_KEY = f"{KEY_PREFIX}data"
+_IMAGE_NAME_PATTERN = re.compile(r"[0-9A-Za-z][0-9A-Za-z._:/@-]{0,300}")
 
 
-class DataNote(t.NamedTuple):
+class DataAnnotation(t.NamedTuple):
     """The image that has served from a volume, and the number of members that its cluster had; 0 where that
     never was whole.
     """
@@ -42,36 +42,38 @@ class DataNote(t.NamedTuple):
     members: int
 
 
-def read(claim: Object) -> DataNote | None:
+def read_data_annotation(claim: Object) -> DataAnnotation | None:
     """What a claim says of its data; None where it says nothing, or nothing that was written here."""
     try:
-        said = parse_json_object((claim["metadata"].get("annotations") or {}).get(DATA, ""))
+        said = parse_json_object((claim["metadata"].get("annotations") or {}).get(DATA_ANNOTATION_KEY, ""))
     except ValueError:
         return None
-    known = has_typed_keys(said, {"image": str, "members": int}) and _IMAGE.fullmatch(said["image"])
-    return DataNote(said["image"], said["members"]) if known and said["members"] >= 0 else None
+    known = has_typed_keys(said, {"image": str, "members": int}) and _IMAGE_NAME_PATTERN.fullmatch(
+        said["image"]
+    )
+    return DataAnnotation(said["image"], said["members"]) if known and said["members"] >= 0 else None
 
 
-def members_of(name: str, live: Object | None, claims: t.Iterable[Object]) -> int | None:
+def infer_member_count(name: str, live: Object | None, claims: t.Iterable[Object]) -> int | None:
     """How many members a cluster has: as its claims say, which outlast whoever scales its set by hand; else
     as the set does. None where nothing tells it.
     """
-    notes = [read(claim) for claim in filter_cluster_pvcs(claims, name, live, ())]
+    notes = [read_data_annotation(claim) for claim in filter_cluster_pvcs(claims, name, live, ())]
     noted = {note.members for note in notes if note and note.members <= MAX_PLAUSIBLE_MEMBERS} - {0}
     replicas = live["spec"].get("replicas", 1) if live else 0
     return next((count for count in (max(noted, default=0), replicas) if count % 2), None)
 
 
-def patch(claim: Object, note: DataNote) -> Object | None:
+def build_annotation_patch(claim: Object, note: DataAnnotation) -> Object | None:
     """The merge patch that notes it, under the version that was read; None where nothing is to be written."""
-    if is_pvc_terminating(claim) or read(claim) == note:
+    if is_pvc_terminating(claim) or read_data_annotation(claim) == note:
         return None
     text = json.dumps(note._asdict(), sort_keys=True)
     version = claim["metadata"]["resourceVersion"]
-    return {"metadata": {"resourceVersion": version, "annotations": {DATA: text}}}
+    return {"metadata": {"resourceVersion": version, "annotations": {DATA_ANNOTATION_KEY: text}}}
 
 
-def _image(pod: Pod, sts: StatefulSetView | None) -> str:
+def _resolve_pod_image(pod: Pod, sts: StatefulSetView | None) -> str:
     """What the set calls a pod's image: an admission may have put another registry or a digest there. Until
     the controller has seen a template, the revision is that of the one before.
     """
@@ -80,17 +82,17 @@ def _image(pod: Pod, sts: StatefulSetView | None) -> str:
     return pod.image
 
 
-def of_members(seen: Observation) -> dict[str, DataNote]:
+def build_annotations_from_members(seen: Observation) -> dict[str, DataAnnotation]:
     """Claim -> what its member has written to it; one whose server never ran has written nothing."""
     count = len(seen.members)
     return {
-        m.pvc.name: DataNote(_image(m.pod, seen.sts), count)
+        m.pvc.name: DataAnnotation(_resolve_pod_image(m.pod, seen.sts), count)
         for m in seen.members
         if m.pvc and m.pod and (m.pod.container_running or m.pod.last_exit)
     }
 
 
-def never_whole(set_object: Object, volumes: t.Sequence[str]) -> bool:
+def is_bootstrap_incomplete(set_object: Object, volumes: t.Sequence[str]) -> bool:
     """Has a first deployment stopped before a majority of its members ever had a volume? The first, which
     have one, are then all that raft knows.
 
@@ -105,19 +107,19 @@ def never_whole(set_object: Object, volumes: t.Sequence[str]) -> bool:
     return PVC_RECORD_ANNOTATION not in annotations and 2 * len(list(filter(None, volumes))) <= members
 
 
-def of_pods(
+def build_annotations_from_pods(
     pods: t.Iterable[Object], claims: t.Sequence[Object], profile: Profile, live: Object | None = None
-) -> dict[str, DataNote]:
+) -> dict[str, DataAnnotation]:
     """The same of pods that nobody has proven: the number of members stays as it is noted, else there are as
     many as claims, or as their set wants.
 
     :param live: their set, if there is one.
     """
-    known = {claim["metadata"]["name"]: read(claim) for claim in claims}
+    known = {claim["metadata"]["name"]: read_data_annotation(claim) for claim in claims}
     members = max(len(known), live["spec"].get("replicas", 1) if live else 0)
     proven = any(note and note.members for note in known.values())
     volumes = [claim["spec"].get("volumeName", "") for claim in claims]
-    if live and not proven and never_whole(live, volumes):
+    if live and not proven and is_bootstrap_incomplete(live, volumes):
         members = 0
     found = {}
     for pod in pods:
@@ -128,18 +130,24 @@ def of_pods(
         for name in mounted & known.keys() if view.container_running or view.last_exit else ():
             note = known[name]
             sts = parse_statefulset(live, profile) if live else None
-            found[name] = DataNote(_image(view, sts), (note.members if note else 0) or members)
+            found[name] = DataAnnotation(
+                _resolve_pod_image(view, sts), (note.members if note else 0) or members
+            )
     return found
 
 
-def refusals(
-    profile: Profile, claims: t.Iterable[Object], wanted: DataNote, named: bool
+def check_existing_pvcs(
+    profile: Profile, claims: t.Iterable[Object], wanted: DataAnnotation, is_image_explicit: bool
 ) -> t.Iterator[Refused]:
     """Why a new cluster may not start on these claims. One that never had a volume holds nothing.
 
     :param named: somebody has said which image it is to be; else it is the default.
     """
-    full = {each["metadata"]["name"]: read(each) for each in claims if each["spec"].get("volumeName")}
+    full = {
+        each["metadata"]["name"]: read_data_annotation(each)
+        for each in claims
+        if each["spec"].get("volumeName")
+    }
     notes = {note for note in full.values() if note}
     images = {note.image for note in notes}
 
@@ -150,7 +158,7 @@ def refusals(
     there = f"there are claims of a cluster: {', '.join(sorted(full))}"
     as_before = f"name the image that they had: pc_image={newest or 'IMAGE:TAG'}"
 
-    if full and not named and images != {wanted.image}:
+    if full and not is_image_explicit and images != {wanted.image}:
         wrote = f"{newest} has written to them" if newest else "what has written to them is not noted"
         text = f"{there}; {wrote}, and no image is named for what starts on them now"
         yield Refused("image_unnamed", text, as_before)
@@ -167,18 +175,20 @@ def refusals(
         yield Refused("replicas_changed", text, f"deploy with that number: pc_replicas={had}")
 
 
-def told(names: t.Iterable[str]) -> list[dict[str, str]]:
+def build_pvc_record_actions(names: t.Iterable[str]) -> list[dict[str, str]]:
     """The writes as a deployment's actions."""
     return [{"action": "record", "kind": "PersistentVolumeClaim", "name": name} for name in names]
 
 
-def unnoted(set_object: Object, profile: Profile, claims: t.Mapping[str, Object]) -> list[str]:
+def list_pvcs_needing_annotation(
+    set_object: Object, profile: Profile, claims: t.Mapping[str, Object]
+) -> list[str]:
     """Members' claims that are not there yet, or do not say what this set's members write to them."""
     spec = set_object["spec"]
     name = set_object["metadata"]["name"]
     server = find_server_container(spec["template"]["spec"], profile.container_name)
-    note = DataNote(server["image"], spec["replicas"])
+    note = DataAnnotation(server["image"], spec["replicas"])
 
     template = find_data_pvc_template(set_object)
     expected = [format_pvc_name(name, ordinal, template) for ordinal in get_desired_ordinals(set_object)]
-    return [name for name in expected if name not in claims or patch(claims[name], note)]
+    return [name for name in expected if name not in claims or build_annotation_patch(claims[name], note)]
