@@ -11,12 +11,12 @@ import pathlib
 import typing as t
 from datetime import UTC, datetime
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.facts import (
-    Operation,
-    backup,
-    operation,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import (
+    OperationReport,
+    parse_backup,
+    parse_receipt,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.page import Content
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.page import ReportContent
 
 RECEIPTS = pathlib.Path(__file__).parent / "receipts"
 ALL = ("rollback", "hold", "update", "growth")  # the newest first
@@ -29,19 +29,19 @@ def said(name: str) -> t.Any:
     return json.loads((RECEIPTS / f"{name}.json").read_text())
 
 
-def drawn(name: str) -> Operation:
+def drawn(name: str) -> OperationReport:
     """A receipt's facts."""
-    found = operation(said(name))
+    found = parse_receipt(said(name))
     assert found is not None
     return found
 
 
-def content(*names: str) -> Content:
+def content(*names: str) -> ReportContent:
     """A report of these receipts, and of the backups."""
-    return Content(
+    return ReportContent(
         "placement-center in robustmq",
         [drawn(n) for n in names],
-        [backup(b) for b in said("backups")],
+        [parse_backup(b) for b in said("backups")],
         "",
         NOW,
     )

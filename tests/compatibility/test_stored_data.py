@@ -26,7 +26,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     disruption_budget,
     state_annotations,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report import facts
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import belongings, journal
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import restart, template
@@ -180,7 +180,7 @@ def test_a_pod_disruption_budget_that_blocks_evictions_has_its_earlier_limit():
 
 def load_newest_receipt(release, step):
     receipts = load(release, step, "ConfigMap", "-receipts")[-1]["data"]
-    return facts.operation(json.loads(receipts[max(receipts)]))
+    return model.parse_receipt(json.loads(receipts[max(receipts)]))
 
 
 @pytest.mark.parametrize(
@@ -189,18 +189,25 @@ def load_newest_receipt(release, step):
 )
 def test_the_receipt_of_an_upgrade(release, operation_id, away_ms, gap_ms, acknowledged):
     receipt = load_newest_receipt(release, "canary")
-    assert (receipt.id, receipt.state, receipt.members) == (operation_id, "canary", (0, 1, 2))
-    assert (receipt.writer["acknowledged"], receipt.writer["lost"]) == (acknowledged, 0)
+    assert (receipt.id, receipt.state, receipt.member_ordinals) == (operation_id, "canary", (0, 1, 2))
+    assert (receipt.write_probe_stats["acknowledged"], receipt.write_probe_stats["lost"]) == (acknowledged, 0)
     (step,) = receipt.steps
-    assert (step.ordinal, step.before, step.after, step.done) == (2, "0.3.0", "0.4.0", True)
-    assert (step.away_ms, step.gap_ms) == (away_ms, gap_ms)
+    assert (step.ordinal, step.version_before, step.version_after, step.is_done) == (
+        2,
+        "0.3.0",
+        "0.4.0",
+        True,
+    )
+    assert (step.downtime_ms, step.write_gap_ms) == (away_ms, gap_ms)
 
 
 @each_release
 def test_the_receipt_of_a_rollback(release):
     receipt = load_newest_receipt(release, "rollback")
     assert (receipt.kind, receipt.state) == ("rollback", "done")
-    assert [(step.ordinal, step.before, step.after) for step in receipt.steps] == [(2, "0.4.0", "0.3.0")]
+    assert [(step.ordinal, step.version_before, step.version_after) for step in receipt.steps] == [
+        (2, "0.4.0", "0.3.0")
+    ]
 
 
 # Volumes
@@ -236,7 +243,7 @@ def test_the_statefulset_that_an_interrupted_expansion_has_to_create_again(relea
 def test_the_receipt_of_an_expansion(release):
     receipt = load_newest_receipt(release, "expand")
     assert (receipt.kind, receipt.state) == ("expand", "done")
-    assert sorted((pvc.name, pvc.before, pvc.after) for pvc in receipt.claims) == [
+    assert sorted((pvc.name, pvc.size_before, pvc.size_after) for pvc in receipt.pvcs) == [
         (name, "1Gi", "2Gi") for name in PVC_NAMES
     ]
 
@@ -373,4 +380,4 @@ def test_a_hibernating_cluster():
 )
 def test_the_receipt_of_an_operation_without_steps(step, kind, subject):
     receipt = load_newest_receipt(SECOND, step)
-    assert (receipt.kind, receipt.state, receipt.about) == (kind, "done", subject)
+    assert (receipt.kind, receipt.state, receipt.target_name) == (kind, "done", subject)

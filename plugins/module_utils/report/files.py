@@ -13,26 +13,28 @@ from ..k8s.client import Kube
 from ..operation import receipts_and_events
 from ..operation.receipt import format_receipt_filename
 from ..untrusted import parse_json
-from .facts import Operation, operation
-from .page import Content, page
-from .poster import poster
-from .style import POSTER
-from .svg import svg
+from .model import OperationReport, parse_receipt
+from .page import ReportContent, render_page
+from .style import SUMMARY_IMAGE_CSS
+from .summary_image import draw_summary_image
+from .svg import render_svg
 
-LARGEST = 2_000_000  # bytes of a receipt's file
-MOST = 20  # receipts that are read
-ROOM = 1_000_000  # bytes of a page
+MAX_RECEIPT_BYTES = 2_000_000  # bytes of a receipt's file
+MAX_RECEIPTS = 20  # receipts that are read
+MAX_PAGE_BYTES = 1_000_000  # bytes of a page
 
 
-def stored(kube: Kube, namespace: str, name: str, wanted: t.Sequence[str]) -> list[Operation]:
+def read_stored_receipts(
+    kube: Kube, namespace: str, name: str, wanted: t.Sequence[str]
+) -> list[OperationReport]:
     """What the cluster keeps: all, or those that are named by their operation or their key.
 
     :raises Refused: one that is named is not there.
     """
     known = [
-        (found, _names(said))
+        (found, _list_receipt_aliases(said))
         for said in receipts_and_events.list_stored_receipts(kube, namespace, name)
-        if (found := operation(said)) is not None
+        if (found := parse_receipt(said)) is not None
     ]
 
     for each in wanted:
@@ -45,21 +47,21 @@ def stored(kube: Kube, namespace: str, name: str, wanted: t.Sequence[str]) -> li
     return [found for found, names in known if not wanted or names.intersection(wanted)]
 
 
-def _names(said: t.Mapping[str, t.Any]) -> set[str]:
+def _list_receipt_aliases(said: t.Mapping[str, t.Any]) -> set[str]:
     operation = str(said.get("operation"))
     key = format_receipt_filename(str(said.get("started")), operation)
     return {operation, key, key.removesuffix(".json")}
 
 
-def read(path: str) -> Operation:
+def read_receipt_file(path: str) -> OperationReport:
     """One receipt from a file.
 
     :raises BadInput: it cannot be read, or is none.
     """
     try:
         with open(os.path.expanduser(path), encoding="utf-8") as file:
-            said = file.read(LARGEST + 1)
-        found = operation(parse_json(said)) if len(said) <= LARGEST else None
+            said = file.read(MAX_RECEIPT_BYTES + 1)
+        found = parse_receipt(parse_json(said)) if len(said) <= MAX_RECEIPT_BYTES else None
     except OSError as exc:
         raise BadInput(
             "files", path, f"cannot be read: {exc.strerror}", "name a receipt that this user may read"
@@ -72,22 +74,22 @@ def read(path: str) -> Operation:
     return found
 
 
-def made(content: Content) -> tuple[str, str]:
+def render_report(content: ReportContent) -> tuple[str, str]:
     """The page, and the picture for chats and tickets. Receipts that are too full are left out of the page,
     the oldest first.
     """
-    picture = poster(content.title, content.operations, content.backups, content.now)
-    drawn = svg(picture, style=POSTER)
+    picture = draw_summary_image(content.title, content.operations, content.backups, content.now)
+    drawn = render_svg(picture, style=SUMMARY_IMAGE_CSS)
 
-    told = page(content)
-    while len(told.encode()) > ROOM and len(content.operations) > 1:
+    told = render_page(content)
+    while len(told.encode()) > MAX_PAGE_BYTES and len(content.operations) > 1:
         newer = content.operations[:-1]
-        content = content._replace(operations=newer, left_out=content.left_out + 1)
-        told = page(content)
+        content = content._replace(operations=newer, omitted_receipt_count=content.omitted_receipt_count + 1)
+        told = render_page(content)
     return told, f"{drawn}\n"
 
 
-def put(path: str, text: str, check: bool) -> bool:
+def write_if_changed(path: str, text: str, check_mode: bool) -> bool:
     """Write it where it is not what stands there; True if that is, or in check mode would be, a change.
 
     :raises BadInput: nothing can be written there.
@@ -99,7 +101,7 @@ def put(path: str, text: str, check: bool) -> bool:
     except (OSError, ValueError):
         pass
 
-    if not check:
+    if not check_mode:
         try:
             local_files.write_atomically(path, text)
         except OSError as exc:

@@ -8,15 +8,15 @@ import typing as t
 
 from .. import compat
 from ..aliases import Object
-from . import tables, words
-from .bars import claims, comparison
-from .charts import lanes
-from .facts import Backup, Operation
+from . import formatting, tables
+from .bar_charts import draw_forecast_comparison, draw_pvc_expansion
+from .model import BackupSummary, OperationReport
 from .shapes import Picture
-from .style import PAGE
-from .svg import svg
+from .style import PAGE_CSS
+from .svg import render_svg
+from .timeline import draw_timeline
 
-TEXT = """\
+PAGE_TEMPLATE = """\
 {% macro table(made) %}
 <h3 id="{{ made.id }}">{{ made.table.caption }}</h3>
 <table{% if made.table.crowded %} class="crowded"{% endif %} aria-labelledby="{{ made.id }}">
@@ -114,23 +114,26 @@ TEXT = """\
 """
 
 
-BROAD, SLIM = 920.0, 352.0  # one drawing for each kind of screen: shrunken letters could not be read
-COLUMNS = ("Begun", "Took", "Longest write gap", "Elections", "Holds")
-FOOT = "Times are UTC. Ages count to the full hour. This page needs no network and runs no script."
+DESKTOP_CHART_WIDTH, MOBILE_CHART_WIDTH = (
+    920.0,
+    352.0,
+)  # one drawing for each kind of screen: shrunken letters could not be read
+OVERVIEW_COLUMNS = ("Begun", "Took", "Longest write gap", "Elections", "Holds")
+FOOTER_TEXT = "Times are UTC. Ages count to the full hour. This page needs no network and runs no script."
 
 
-class Content(t.NamedTuple):
+class ReportContent(t.NamedTuple):
     """What a report tells; ``backups`` is None where nobody asked, ``unknown`` why they could not be had."""
 
     title: str
-    operations: t.Sequence[Operation]
-    backups: t.Sequence[Backup] | None
-    unknown: str
+    operations: t.Sequence[OperationReport]
+    backups: t.Sequence[BackupSummary] | None
+    backups_error: str
     now: float
-    left_out: int = 0  # older receipts for which there was no room
+    omitted_receipt_count: int = 0  # older receipts for which there was no room
 
 
-def page(content: Content) -> str:
+def render_page(content: ReportContent) -> str:
     """The whole page.
 
     :raises MissingLibrary: jinja2 is not installed where this runs.
@@ -148,93 +151,101 @@ def page(content: Content) -> str:
         autoescape=True, trim_blocks=True, lstrip_blocks=True, undefined=jinja2.StrictUndefined
     )
 
-    operations = [_section(op, n, content, trusted) for n, op in enumerate(content.operations, 1)]
-    costs = tables.overview(content.operations)
+    operations = [
+        _build_operation_section(op, n, content, trusted) for n, op in enumerate(content.operations, 1)
+    ]
+    costs = tables.build_overview_rows(content.operations)
     named = []
     for op, row in zip(operations, costs):
         state = op["badge"][0]
         named.append((str(op["title"]), str(state), *row))
 
-    return environment.from_string(TEXT).render(
+    return environment.from_string(PAGE_TEMPLATE).render(
         title=content.title,
-        span=_span(content.operations),
-        style=trusted(PAGE),
+        span=_format_time_range(content.operations),
+        style=trusted(PAGE_CSS),
         operations=operations,
         overview={
-            "columns": COLUMNS,
+            "columns": OVERVIEW_COLUMNS,
             "rows": costs,
-            "crowded": tables.Table("", ("", "", *COLUMNS), tuple(named)).crowded,
+            "crowded": tables.Table("", ("", "", *OVERVIEW_COLUMNS), tuple(named)).crowded,
         },
-        backups=_backups(content),
-        foot=f"{_left_out(content.left_out)}{FOOT}",
+        backups=_build_backups_section(content),
+        foot=f"{_format_omitted_notice(content.omitted_receipt_count)}{FOOTER_TEXT}",
     )
 
 
-def _left_out(number: int) -> str:
-    return f"{words.many(number, 'older receipt')} had no room on this page. " if number else ""
+def _format_omitted_notice(number: int) -> str:
+    return f"{formatting.format_count(number, 'older receipt')} had no room on this page. " if number else ""
 
 
-def _span(ops: t.Sequence[Operation]) -> str:
+def _format_time_range(ops: t.Sequence[OperationReport]) -> str:
     if not ops:
         return ""
 
-    oldest = words.moment(ops[-1].started)
-    newest = words.moment(ops[0].started)
+    oldest = formatting.format_timestamp(ops[-1].started_at)
+    newest = formatting.format_timestamp(ops[0].started_at)
     if len(ops) == 1:
         return oldest
-    span = oldest if ops[0].started == ops[-1].started else f"{oldest} to {newest}"
-    return f"{words.many(len(ops), 'operation')}, the newest first: {span}"
+    span = oldest if ops[0].started_at == ops[-1].started_at else f"{oldest} to {newest}"
+    return f"{formatting.format_count(len(ops), 'operation')}, the newest first: {span}"
 
 
-def _section(op: Operation, n: int, content: Content, trusted: t.Any) -> Object:
-    said, means = words.state(op)
-    cluster = f"{op.name} in {op.namespace}"
-    when = f"{op.id}, begun {words.moment(op.started)}"
+def _build_operation_section(op: OperationReport, n: int, content: ReportContent, trusted: t.Any) -> Object:
+    said, means = formatting.get_state_badge(op)
+    cluster = f"{op.cluster_name} in {op.namespace}"
+    when = f"{op.id}, begun {formatting.format_timestamp(op.started_at)}"
 
     return {
         "id": f"operation-{n}",
-        "title": words.title(op),
-        "badge": (said, means, words.MARKS[means]),
+        "title": formatting.format_title(op),
+        "badge": (said, means, formatting.SEVERITY_SYMBOLS[means]),
         "when": when if cluster == content.title else f"{cluster}: {when}",
-        "say": words.headline(op),
-        "holds": op.holds,
-        "advice": words.advice(op.reason),
-        "figures": words.figures(op),
+        "say": formatting.format_headline(op),
+        "holds": op.hold_reasons,
+        "advice": formatting.get_hint(op.reason),
+        "figures": formatting.list_key_metrics(op),
         "notes": op.notes,
         "pictures": [
-            [trusted(svg(draw(width), kind)) for kind, width in (("broad", BROAD), ("slim", SLIM))]
-            for draw in _drawn(op)
+            [
+                trusted(render_svg(draw(width), kind))
+                for kind, width in (("broad", DESKTOP_CHART_WIDTH), ("slim", MOBILE_CHART_WIDTH))
+            ]
+            for draw in _list_chart_builders(op)
         ],
-        "tables": [{"id": f"table-{n}-{m}", "table": made} for m, made in enumerate(tables.of(op), 1)],
+        "tables": [
+            {"id": f"table-{n}-{m}", "table": made}
+            for m, made in enumerate(tables.build_operation_tables(op), 1)
+        ],
     }
 
 
-def _drawn(op: Operation) -> list[t.Callable[[float], Picture]]:
+def _list_chart_builders(op: OperationReport) -> list[t.Callable[[float], Picture]]:
     """The pictures of an operation, each as a function of its width; one that is about one thing has none."""
-    if op.about:
+    if op.target_name:
         return []
 
     found: list[t.Callable[[float], Picture]] = [
-        lambda width: claims(op, width) if op.claims else lanes(op, width)
+        lambda width: draw_pvc_expansion(op, width) if op.pvcs else draw_timeline(op, width)
     ]
-    if comparison(op, BROAD) is not None:
-        found.append(lambda width: t.cast(Picture, comparison(op, width)))
+    if draw_forecast_comparison(op, DESKTOP_CHART_WIDTH) is not None:
+        found.append(lambda width: t.cast(Picture, draw_forecast_comparison(op, width)))
     return found
 
 
-def _backups(content: Content) -> Object | None:
-    if content.backups is None and not content.unknown:
+def _build_backups_section(content: ReportContent) -> Object | None:
+    if content.backups is None and not content.backups_error:
         return None
     if content.backups is None:
         return {
-            "say": f"They could not be read: {content.unknown}",
-            "badge": ("Unknown", "note", words.MARKS["note"]),
+            "say": f"They could not be read: {content.backups_error}",
+            "badge": ("Unknown", "note", formatting.SEVERITY_SYMBOLS["note"]),
             "table": None,
         }
 
-    said, means = words.newest(content.backups, content.now)
+    said, means = formatting.summarize_newest_backup(content.backups, content.now)
     word = {"good": "Proven", "note": "Not proven", "bad": "None"}[means]
     table = None
     if content.backups:
-        table = {"id": "table-backups", "table": tables.backups(content.backups, content.now)}
-    return {"say": said, "badge": (word, means, words.MARKS[means]), "table": table}
+        table = {"id": "table-backups", "table": tables.build_backups_table(content.backups, content.now)}
+    return {"say": said, "badge": (word, means, formatting.SEVERITY_SYMBOLS[means]), "table": table}

@@ -13,69 +13,69 @@ from ..compat import UTC
 from ..operation.receipt import STEP_PHASES
 from ..redact import sanitize_line
 
-MOST = 60  # of anything
-LONGEST = 600  # characters of a text
-LARGEST = 1e15  # of a number
+MAX_ITEMS = 60  # of anything
+MAX_TEXT_CHARS = 600  # characters of a text
+MAX_NUMBER = 1e15  # of a number
 
 
-def text(value: t.Any) -> str:
+def parse_text(value: t.Any) -> str:
     """One line of a string; nothing of anything else."""
     if not isinstance(value, str):
         return ""
-    return sanitize_line(" ".join(value[: 4 * LONGEST].split()), LONGEST)
+    return sanitize_line(" ".join(value[: 4 * MAX_TEXT_CHARS].split()), MAX_TEXT_CHARS)
 
 
-def number(value: t.Any) -> float | None:
+def parse_number(value: t.Any) -> float | None:
     """A number of a size that can be drawn."""
     if isinstance(value, bool) or not isinstance(value, (int, float)):
         return None
-    return float(value) if -LARGEST < value < LARGEST else None
+    return float(value) if -MAX_NUMBER < value < MAX_NUMBER else None
 
 
-def whole(value: t.Any) -> int | None:
+def parse_int(value: t.Any) -> int | None:
     """A whole number."""
-    return value if isinstance(value, int) and number(value) is not None else None
+    return value if isinstance(value, int) and parse_number(value) is not None else None
 
 
-def table(value: t.Any) -> ReadOnlyDict:
+def parse_dict(value: t.Any) -> ReadOnlyDict:
     """A table, by text."""
     if not isinstance(value, dict):
         return {}
-    first = itertools.islice(value.items(), MOST)
+    first = itertools.islice(value.items(), MAX_ITEMS)
     return {key: each for key, each in first if isinstance(key, str)}
 
 
-def items(value: t.Any) -> list[t.Any]:
+def parse_list(value: t.Any) -> list[t.Any]:
     """A list's items."""
-    return list(value[:MOST]) if isinstance(value, (list, tuple)) else []
+    return list(value[:MAX_ITEMS]) if isinstance(value, (list, tuple)) else []
 
 
-def rows(value: t.Any) -> list[ReadOnlyDict]:
+def parse_dict_list(value: t.Any) -> list[ReadOnlyDict]:
     """A list's tables."""
-    return [table(row) for row in items(value) if isinstance(row, dict)]
+    return [parse_dict(row) for row in parse_list(value) if isinstance(row, dict)]
 
 
-def numbers(value: t.Any) -> dict[str, float]:
+def parse_number_dict(value: t.Any) -> dict[str, float]:
     """What is a number in a table."""
     found = {}
-    for name, each in table(value).items():
-        said = number(each)
+    for name, each in parse_dict(value).items():
+        said = parse_number(each)
         if said is not None:
             found[name] = said
     return found
 
 
-def moment(value: t.Any) -> float | None:
+def parse_timestamp(value: t.Any) -> float | None:
     """Unix time of what a receipt or a manifest writes; None where it is no such time."""
     try:
-        at = datetime.fromisoformat(text(value).replace("Z", "+00:00"))
+        at = datetime.fromisoformat(parse_text(value).replace("Z", "+00:00"))
         return at.replace(tzinfo=at.tzinfo or UTC).timestamp()
     except (ValueError, OverflowError):
         return None
 
 
-NEVER = float("inf")
-ORDER = ("gate", "gone", "created", "joined", "caught_up", "ready", "stable")  # as they mostly come
+NEVER_REACHED = float("inf")
+PHASE_ORDER = ("gate", "gone", "created", "joined", "caught_up", "ready", "stable")  # as they mostly come
 
 
 class Phase(t.NamedTuple):
@@ -83,38 +83,38 @@ class Phase(t.NamedTuple):
 
     name: str
     kind: str
-    start: float
-    end: float
+    start_seconds: float
+    end_seconds: float
 
 
-class Led(t.NamedTuple):
+class LeadershipPeriod(t.NamedTuple):
     """A member leads these groups, each in its term."""
 
     member: int
-    start: float
-    end: float
+    start_seconds: float
+    end_seconds: float
     groups: tuple[tuple[str, int | None], ...]
 
 
-class Change(t.NamedTuple):
+class LeaderChange(t.NamedTuple):
     """From then on this member leads the group; None is nobody."""
 
-    at: float
+    at_seconds: float
     group: str
     member: int | None
     term: int | None
 
 
-def reached(step: ReadOnlyDict) -> dict[str, float]:
+def parse_phase_end_times(step: ReadOnlyDict) -> dict[str, float]:
     """Seconds into the step at which phases ended; an older receipt says how long each took."""
-    told = numbers(step.get("reached"))
+    told = parse_number_dict(step.get("reached"))
     found = {phase: told[phase] for phase in STEP_PHASES if phase in told and told[phase] >= 0}
-    return found or _added_up(step)
+    return found or _derive_end_times_from_durations(step)
 
 
-def _added_up(step: ReadOnlyDict) -> dict[str, float]:
-    took = numbers(step.get("durations"))
-    away = number(step.get("away_ms"))
+def _derive_end_times_from_durations(step: ReadOnlyDict) -> dict[str, float]:
+    took = parse_number_dict(step.get("durations"))
+    away = parse_number(step.get("away_ms"))
 
     found: dict[str, float] = {}
     passed = 0.0
@@ -133,12 +133,12 @@ def _added_up(step: ReadOnlyDict) -> dict[str, float]:
     return found
 
 
-def phases(start: float, end: float, ends: t.Mapping[str, float]) -> tuple[Phase, ...]:
+def split_into_phases(start: float, end: float, ends: t.Mapping[str, float]) -> tuple[Phase, ...]:
     """The step cut at the ``ends`` of its phases, which are counted like its start and end."""
-    joined = ends.get("joined", NEVER)
+    joined = ends.get("joined", NEVER_REACHED)
     found = []
     at = start
-    for name in sorted(ends, key=lambda phase: (ends[phase], ORDER.index(phase))):
+    for name in sorted(ends, key=lambda phase: (ends[phase], PHASE_ORDER.index(phase))):
         until = ends[name]
         if until <= at:
             continue
@@ -150,76 +150,78 @@ def phases(start: float, end: float, ends: t.Mapping[str, float]) -> tuple[Phase
         at = until
 
     if "stable" not in ends and end > at:
-        pending = next(name for name in ORDER if name not in ends)
+        pending = next(name for name in PHASE_ORDER if name not in ends)
         found.append(Phase(pending, "stuck", at, end))
     return tuple(found)
 
 
-def changes(step: ReadOnlyDict, start: float, end: float) -> list[Change]:
+def parse_leader_changes(step: ReadOnlyDict, start: float, end: float) -> list[LeaderChange]:
     """Who leads from when on; a receipt that is older than that tells it of the step's begin and end."""
-    told = rows(step.get("leaders"))
+    told = parse_dict_list(step.get("leaders"))
     if not told:
-        return [*_leaders(step, "before", start), *_leaders(step, "after", end)]
+        return [*_parse_legacy_leaders(step, "before", start), *_parse_legacy_leaders(step, "after", end)]
 
     found = []
     for change in told:
-        at = number(change.get("at"))
+        at = parse_number(change.get("at"))
         if at is not None:
-            member = whole(change.get("member"))
-            term = whole(change.get("term"))
-            found.append(Change(start + at, text(change.get("group")), member, term))
+            member = parse_int(change.get("member"))
+            term = parse_int(change.get("term"))
+            found.append(LeaderChange(start + at, parse_text(change.get("group")), member, term))
     return found
 
 
-def _leaders(step: ReadOnlyDict, side: str, at: float) -> t.Iterator[Change]:
+def _parse_legacy_leaders(step: ReadOnlyDict, side: str, at: float) -> t.Iterator[LeaderChange]:
     """Of one side of an older receipt's step, which names them by raft id."""
-    groups = table(step.get(side)).get("groups")
-    for group, said in table(groups).items():
-        facts = table(said)
-        leader = whole(facts.get("leader"))
-        term = whole(facts.get("term"))
+    groups = parse_dict(step.get(side)).get("groups")
+    for group, said in parse_dict(groups).items():
+        facts = parse_dict(said)
+        leader = parse_int(facts.get("leader"))
+        term = parse_int(facts.get("term"))
         member = None if leader is None else leader - 1
-        yield Change(at, text(group), member, term)
+        yield LeaderChange(at, parse_text(group), member, term)
 
 
-class Span(t.NamedTuple):
+class GroupLeadership(t.NamedTuple):
     """For so long a member leads this one group in this term."""
 
-    start: float
-    end: float
-    group: tuple[str, int | None]
+    start_seconds: float
+    end_seconds: float
+    group_and_term: tuple[str, int | None]
 
 
-def leads(told: t.Iterable[Change], end: float) -> tuple[Led, ...]:
+def build_leadership_periods(told: t.Iterable[LeaderChange], end: float) -> tuple[LeadershipPeriod, ...]:
     """Per member, the spans in which it leads the same groups in the same terms."""
-    spans: dict[int, list[Span]] = {}
-    ordered = sorted(told, key=lambda change: (change.group, change.at))
+    spans: dict[int, list[GroupLeadership]] = {}
+    ordered = sorted(told, key=lambda change: (change.group, change.at_seconds))
     for change, after in zip(ordered, [*ordered[1:], None]):
         until = end
         if after and after.group == change.group:
-            until = after.at
-        if change.member is not None and until > change.at:
-            span = Span(change.at, until, (change.group, change.term))
+            until = after.at_seconds
+        if change.member is not None and until > change.at_seconds:
+            span = GroupLeadership(change.at_seconds, until, (change.group, change.term))
             spans.setdefault(change.member, []).append(span)
 
-    found: list[Led] = []
+    found: list[LeadershipPeriod] = []
     for member in sorted(spans):
-        found += _merged(member, spans[member])
+        found += _merge_group_leaderships(member, spans[member])
     return tuple(found)
 
 
-def _merged(member: int, spans: t.Sequence[Span]) -> list[Led]:
+def _merge_group_leaderships(member: int, spans: t.Sequence[GroupLeadership]) -> list[LeadershipPeriod]:
     """One for as long as its groups stay the same."""
-    starts = {span.start for span in spans}
-    ends = {span.end for span in spans}
-    found: list[Led] = []
+    starts = {span.start_seconds for span in spans}
+    ends = {span.end_seconds for span in spans}
+    found: list[LeadershipPeriod] = []
     for start, end in itertools.pairwise(sorted(starts | ends)):
-        led = [span.group for span in spans if span.start <= start and end <= span.end]
+        led = [
+            span.group_and_term for span in spans if span.start_seconds <= start and end <= span.end_seconds
+        ]
         groups = tuple(sorted(led, key=str))
 
         if found and found[-1].groups == groups:
-            found[-1] = found[-1]._replace(end=end)
+            found[-1] = found[-1]._replace(end_seconds=end)
         else:
-            found.append(Led(member, start, end, groups))
+            found.append(LeadershipPeriod(member, start, end, groups))
 
     return [span for span in found if span.groups]

@@ -8,10 +8,10 @@ what is behind them, and more.
 
 from __future__ import annotations
 
-FONT = 'system-ui, -apple-system, "Segoe UI", Roboto, "Helvetica Neue", Arial, sans-serif'
+FONT_FAMILY = 'system-ui, -apple-system, "Segoe UI", Roboto, "Helvetica Neue", Arial, sans-serif'
 
 
-LIGHT = {
+LIGHT_PALETTE = {
     "ink": "#1a2129",
     "soft": "#515c68",
     "paper": "#ffffff",
@@ -30,7 +30,7 @@ LIGHT = {
     "lead": "#3d5a99",
     "flow": "#7f8a96",
 }
-DARK = {
+DARK_PALETTE = {
     "ink": "#e7eaee",
     "soft": "#a6b0bb",
     "paper": "#161b21",
@@ -51,7 +51,7 @@ DARK = {
 }
 
 
-DRAWN = """
+CHART_CSS = """
 .pc text { font-family: FONT; fill: var(--ink); font-variant-numeric: tabular-nums; }
 .pc text { paint-order: stroke; stroke: var(--paper); stroke-width: 4; stroke-linejoin: round; }
 .pc .strong { font-weight: 600; }
@@ -85,10 +85,10 @@ DRAWN = """
 .pc .stop { fill: var(--bad); }
 .pc .expected { fill: var(--paper); stroke: var(--soft); stroke-width: 1; stroke-dasharray: 3 2; }
 .pc .came { fill: var(--lead); }
-""".replace("FONT", FONT)
+""".replace("FONT", FONT_FAMILY)
 
 
-SHOWN = """
+PAGE_LAYOUT_CSS = """
 * { box-sizing: border-box; }
 body { margin: 0; background: var(--ground); color: var(--ink); font: 15px/1.5 FONT; }
 main, header { max-width: 1120px; margin: 0 auto; padding: 0 16px; }
@@ -134,16 +134,17 @@ footer { max-width: 1120px; margin: 0 auto; padding: 4px 16px 32px; font-size: 1
   .broad { display: none; } .slim { display: block; } figure svg.slim { max-width: 560px; }
 }
 @media print { body { background: none; } section { break-inside: avoid; } }
-""".replace("FONT", FONT)
+""".replace("FONT", FONT_FAMILY)
 
 
-def colours(where: str) -> str:
+def build_palette_css(where: str) -> str:
     """The palette's variables, for a selector."""
     light, dark = (
-        ";".join(f"--{name}:{value}" for name, value in palette.items()) for palette in (LIGHT, DARK)
+        ";".join(f"--{name}:{value}" for name, value in palette.items())
+        for palette in (LIGHT_PALETTE, DARK_PALETTE)
     )
     return f"{where} {{{light}}} @media (prefers-color-scheme: dark) {{ {where} {{{dark}}} }}"
 
 
-PAGE = f"{colours(':root')}{SHOWN}{DRAWN}"
-POSTER = f"{colours('svg')}{DRAWN}"
+PAGE_CSS = f"{build_palette_css(':root')}{PAGE_LAYOUT_CSS}{CHART_CSS}"
+SUMMARY_IMAGE_CSS = f"{build_palette_css('svg')}{CHART_CSS}"

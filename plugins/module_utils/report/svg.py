@@ -10,7 +10,7 @@ from .. import compat
 from .shapes import Box, Curve, Label, Picture, Shape
 
 
-def library() -> t.Any:
+def import_drawsvg() -> t.Any:
     """drawsvg itself.
 
     :raises MissingLibrary: it is not installed where this runs.
@@ -24,58 +24,61 @@ def library() -> t.Any:
     return drawsvg
 
 
-def svg(picture: Picture, css: str = "", style: str = "") -> str:
+def render_svg(picture: Picture, css: str = "", style: str = "") -> str:
     """The picture as text; ``css`` is its class, ``style`` goes into it where it stands alone.
 
     The library puts words into elements with care, and values of attributes as they are: only numbers and
     classes of ours go there.
     """
-    draw = library()
+    draw = import_drawsvg()
     drawing = draw.Drawing(
-        _short(picture.width), _short(picture.height), role="img", class_=f"pc {css}".strip()
+        _round_coordinate(picture.width),
+        _round_coordinate(picture.height),
+        role="img",
+        class_=f"pc {css}".strip(),
     )
 
     drawing.append(draw.Title(picture.title))
-    if picture.about:
-        drawing.append(_described(draw, picture.about))
+    if picture.description:
+        drawing.append(_build_desc_element(draw, picture.description))
     if style:
         drawing.append_css(style)
     for shape in picture.shapes:
-        drawing.append(_drawn(draw, shape))
+        drawing.append(_build_shape_element(draw, shape))
     return str(drawing.as_svg(header=""))
 
 
-def _described(draw: t.Any, about: str) -> t.Any:
+def _build_desc_element(draw: t.Any, about: str) -> t.Any:
     element = draw.Title(about)
     element.TAG_NAME = "desc"
     return element
 
 
-def _drawn(draw: t.Any, shape: Shape) -> t.Any:
+def _build_shape_element(draw: t.Any, shape: Shape) -> t.Any:
     if isinstance(shape, Label):
         anchor = {} if shape.anchor == "start" else {"text_anchor": shape.anchor}
-        place = _short(shape.x), _short(shape.y)
-        made = draw.Text(shape.words, shape.size, *place, class_=shape.css, **anchor)
+        place = _round_coordinate(shape.x), _round_coordinate(shape.y)
+        made = draw.Text(shape.text, shape.font_size, *place, class_=shape.css_class, **anchor)
     elif isinstance(shape, Box):
-        sides = map(_short, (shape.x, shape.y, shape.width, shape.height))
-        made = draw.Rectangle(*sides, class_=shape.css)
+        sides = map(_round_coordinate, (shape.x, shape.y, shape.width, shape.height))
+        made = draw.Rectangle(*sides, class_=shape.css_class)
     else:
-        made = draw.Path(d=_path(shape), class_=shape.css)
+        made = draw.Path(d=_format_path_data(shape), class_=shape.css_class)
 
     if getattr(shape, "tip", ""):
         made.append_title(shape.tip)
     return made
 
 
-def _path(curve: Curve) -> str:
-    end = "Z" if curve.closed else ""
+def _format_path_data(curve: Curve) -> str:
+    end = "Z" if curve.is_closed else ""
     path = ""
-    for line in filter(None, curve.lines):
-        points = "L".join(f"{_short(x)},{_short(y)}" for x, y in line)
+    for line in filter(None, curve.polylines):
+        points = "L".join(f"{_round_coordinate(x)},{_round_coordinate(y)}" for x, y in line)
         path += f"M{points}{end}"
     return path or "M0,0"
 
 
-def _short(number: float) -> float:
+def _round_coordinate(number: float) -> float:
     short = round(number, 1)
     return int(short) if short == int(short) else short

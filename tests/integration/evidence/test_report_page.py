@@ -12,7 +12,10 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report import files as report_files
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.facts import backup, operation
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import (
+    parse_backup,
+    parse_receipt,
+)
 
 from tests.integration.support.services.browser import Browser, Tab
 from tests.reports import ALL, content, contrast, drawn, poisoned, said
@@ -70,20 +73,20 @@ def browser(tmp_path_factory: pytest.TempPathFactory) -> t.Iterator[Browser]:
 def files(tmp_path_factory: pytest.TempPathFactory) -> dict[str, pathlib.Path]:
     """A page of each kind, and the picture of an update that holds."""
     folder = tmp_path_factory.mktemp("pages")
-    bad = [op for op in (operation(poisoned(said(name))) for name in ALL) if op]
+    bad = [op for op in (parse_receipt(poisoned(said(name))) for name in ALL) if op]
     kinds = {
         "all": content(*ALL),
         "held": content("hold", "update"),
         "hostile": (
             content()._replace(
-                operations=bad, backups=[backup(poisoned(b)) for b in said("backups")], title="x" * 300
+                operations=bad, backups=[parse_backup(poisoned(b)) for b in said("backups")], title="x" * 300
             )
         ),
-        "empty": content()._replace(backups=None, unknown="forbidden: may not list configmaps"),
+        "empty": content()._replace(backups=None, backups_error="forbidden: may not list configmaps"),
     }
     made = {}
     for name, told in kinds.items():
-        page, picture = report_files.made(told)
+        page, picture = report_files.render_report(told)
         made[name], made[f"{name} picture"] = folder / f"{name}.html", folder / f"{name}.svg"
         made[name].write_text(page)
         made[f"{name} picture"].write_text(picture)
@@ -140,7 +143,7 @@ def test_every_lane_is_seen(browser: Browser, files: dict[str, pathlib.Path], wi
     tab = Tab(browser, files["all"].as_uri(), width, dark)
     texts = [x for x in tab.ask(TEXTS) if x["svg"] >= 0]
     for name in ("rollback", "hold", "update"):
-        for ordinal in drawn(name).members:
+        for ordinal in drawn(name).member_ordinals:
             lanes = [x for x in texts if x["words"] == f"placement-center-{ordinal}"]
             assert len(lanes) == 3, "one for each operation, and the other drawing is hidden"
     assert len([x for x in texts if x["words"] == "Writes"]) == 3

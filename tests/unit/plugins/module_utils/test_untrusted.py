@@ -25,7 +25,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s impo
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.quantities import parse_quantity
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import state_annotations
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import Redactor
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report import facts
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal, verify
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.verify import Who
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import metrics, protocol, toml
@@ -253,7 +253,7 @@ READERS = {
         (Refused,),
     ),
     "an identity": Reader(text(lambda said: verify.rewritten(said, Who(1, "a"), Who(2, "b"))), "who"),
-    "a receipt": Reader(lambda said: facts.operation(parse_json(said)), "journal", (ValueError,)),
+    "a receipt": Reader(lambda said: model.parse_receipt(parse_json(said)), "journal", (ValueError,)),
     "a token": Reader(text(credential_expiry.read_token_expiry), "who"),
     "a certificate": Reader(credential_expiry.read_certificate_expiry, "who"),
     "TOML": Reader(text(toml.parse), "status", (ValueError,)),

@@ -9,55 +9,60 @@ import itertools
 import xml.etree.ElementTree as ET
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.bars import (
-    claims,
-    comparison,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.bar_charts import (
+    draw_forecast_comparison,
+    draw_pvc_expansion,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.charts import (
-    Frame,
-    lanes,
-    ticks,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import (
+    OperationReport,
+    parse_receipt,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.facts import (
-    Operation,
-    operation,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.page import (
+    DESKTOP_CHART_WIDTH,
+    MOBILE_CHART_WIDTH,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.page import BROAD, SLIM
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.poster import poster
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.shapes import (
     Box,
     Curve,
     Label,
     Picture,
+    draw_hatching,
     ellipsize,
-    hatch,
-    width,
-    wrap,
+    estimate_text_width,
+    wrap_text,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.style import (
-    DARK,
-    LIGHT,
-    POSTER,
+    DARK_PALETTE,
+    LIGHT_PALETTE,
+    SUMMARY_IMAGE_CSS,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.svg import svg
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.summary_image import (
+    draw_summary_image,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.svg import render_svg
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.timeline import (
+    TimeAxis,
+    choose_tick_seconds,
+    draw_timeline,
+)
 from hypothesis import given
 from hypothesis import strategies as st
 
 from tests.reports import ALL, content, contrast, drawn, poisoned, said
 
-WIDTHS = [BROAD, SLIM]
+WIDTHS = [DESKTOP_CHART_WIDTH, MOBILE_CHART_WIDTH]
 
 
 def extent(shape: object) -> tuple[float, float, float, float]:
     """Left, top, right, bottom."""
     if isinstance(shape, Label):
-        long = width(shape.words, shape.size)
+        long = estimate_text_width(shape.text, shape.font_size)
         left = shape.x - {"start": 0.0, "middle": long / 2, "end": long}[shape.anchor]
-        return left, shape.y - shape.size * 0.75, left + long, shape.y + shape.size * 0.2
+        return left, shape.y - shape.font_size * 0.75, left + long, shape.y + shape.font_size * 0.2
     if isinstance(shape, Box):
         return shape.x, shape.y, shape.x + shape.width, shape.y + shape.height
     assert isinstance(shape, Curve)
-    points = [p for line in shape.lines for p in line] or [(0.0, 0.0)]
+    points = [p for line in shape.polylines for p in line] or [(0.0, 0.0)]
     return (
         min(x for x, _y in points),
         min(y for _x, y in points),
@@ -73,14 +78,18 @@ def check(picture: Picture) -> None:
     labels = [(shape, extent(shape)) for shape in picture.shapes if isinstance(shape, Label)]
     for (one, a), (other, b) in itertools.combinations(labels, 2):
         apart = a[2] <= b[0] or b[2] <= a[0] or a[3] <= b[1] or b[3] <= a[1]
-        assert apart, f"{one.words!r} lies on {other.words!r}"
+        assert apart, f"{one.text!r} lies on {other.text!r}"
 
 
 @pytest.mark.parametrize("across", WIDTHS)
 @pytest.mark.parametrize("name", ALL)
 def test_a_picture_keeps_to_its_frame(name: str, across: float) -> None:
     op = drawn(name)
-    for picture in (lanes(op, across), claims(op, across) if op.claims else None, comparison(op, across)):
+    for picture in (
+        draw_timeline(op, across),
+        draw_pvc_expansion(op, across) if op.pvcs else None,
+        draw_forecast_comparison(op, across),
+    ):
         if picture is not None:
             check(picture)
 
@@ -88,29 +97,29 @@ def test_a_picture_keeps_to_its_frame(name: str, across: float) -> None:
 @pytest.mark.parametrize("name", ALL)
 def test_so_does_the_picture_for_chats(name: str) -> None:
     told = content(name, *(n for n in ALL if n != name))
-    check(poster(told.title, told.operations, told.backups, told.now))
+    check(draw_summary_image(told.title, told.operations, told.backups, told.now))
 
 
 @pytest.mark.parametrize("across", WIDTHS)
 @pytest.mark.parametrize("name", ALL)
 def test_a_hostile_receipt_is_drawn_inside_the_frame_too(name: str, across: float) -> None:
-    op = operation(poisoned(said(name)))
+    op = parse_receipt(poisoned(said(name)))
     assert op is not None
-    picture = lanes(op, across)
+    picture = draw_timeline(op, across)
     assert all(extent(shape)[2] <= across + 6 for shape in picture.shapes)
-    assert ET.fromstring(svg(picture)).tag.endswith("svg")
+    assert ET.fromstring(render_svg(picture)).tag.endswith("svg")
 
 
 @pytest.mark.parametrize("across", WIDTHS)
 def test_every_member_has_a_lane_and_every_phase_is_seen(across: float) -> None:
     op = drawn("update")
-    picture = lanes(op, across)
-    said_there = {shape.words for shape in picture.shapes if isinstance(shape, Label)}
-    assert {f"placement-center-{n}" for n in op.members} <= said_there
+    picture = draw_timeline(op, across)
+    said_there = {shape.text for shape in picture.shapes if isinstance(shape, Label)}
+    assert {f"placement-center-{n}" for n in op.member_ordinals} <= said_there
     boxes = [
         shape
         for shape in picture.shapes
-        if isinstance(shape, Box) and shape.css.startswith("phase") and shape.tip
+        if isinstance(shape, Box) and shape.css_class.startswith("phase") and shape.tip
     ]
     assert len(boxes) == sum(len(step.phases) for step in op.steps) and all(box.width >= 1.5 for box in boxes)
 
@@ -136,40 +145,42 @@ def test_words_never_lie_on_words(
     receipt["writer"]["stops"] = [
         {"after_ms": 1000 * at, "ms": 1000 * seconds} for at, seconds in sorted(stops)
     ]
-    op = operation(receipt)
+    op = parse_receipt(receipt)
     assert op is not None
-    check(lanes(op, across))
+    check(draw_timeline(op, across))
 
 
 def test_no_lane_for_writes_where_nobody_wrote() -> None:
-    quiet = dataclasses.replace(drawn("update"), writer={}, stops=(), latency={})
-    assert "Writes" not in {shape.words for shape in lanes(quiet, BROAD).shapes if isinstance(shape, Label)}
+    quiet = dataclasses.replace(drawn("update"), write_probe_stats={}, write_gaps=(), write_latency_ms={})
+    assert "Writes" not in {
+        shape.text for shape in draw_timeline(quiet, DESKTOP_CHART_WIDTH).shapes if isinstance(shape, Label)
+    }
 
 
 @given(st.floats(0.01, 1e15), st.integers(2, 12))
 def test_a_scale_has_few_round_ticks(seconds: float, most: int) -> None:
-    found = ticks(seconds, most)
+    found = choose_tick_seconds(seconds, most)
     assert 1 <= len(found) <= most + 1 and found[0] == 0 and found[-1] <= seconds * 1.0001
 
 
 @given(st.floats(-1e6, 1e12))
 def test_what_is_outside_of_time_is_at_the_edge(at: float) -> None:
-    frame = Frame(352.0, 60.0)
-    assert frame.left <= frame.x(at) <= frame.right
+    frame = TimeAxis(352.0, 60.0)
+    assert frame.left_x <= frame.seconds_to_x(at) <= frame.right_x
 
 
 @given(st.floats(1, 2000), st.floats(4, 60), st.floats(3, 20))
 def test_slanted_lines_stay_in_their_box(across: float, high: float, gap: float) -> None:
-    left, top, right, bottom = extent(hatch(Box(5, 7, across, high, ""), "", gap))
+    left, top, right, bottom = extent(draw_hatching(Box(5, 7, across, high, ""), "", gap))
     assert left >= 0 and top >= 0 and right <= 5 + across + 0.01 and bottom <= 7 + high + 0.01
 
 
 @given(st.text(), st.floats(0, 300))
 def test_fitted_words_fit(words: str, room: float) -> None:
-    assert width(ellipsize(words, 12, room), 12) <= max(room, 0) + 0.01
+    assert estimate_text_width(ellipsize(words, 12, room), 12) <= max(room, 0) + 0.01
     assert (
-        all(width(line, 12) <= room + 0.01 for line in wrap(words, 12, room, 3))
-        and len(wrap(words, 12, room, 3)) <= 3
+        all(estimate_text_width(line, 12) <= room + 0.01 for line in wrap_text(words, 12, room, 3))
+        and len(wrap_text(words, 12, room, 3)) <= 3
     )
 
 
@@ -198,9 +209,9 @@ WORDS_ON += [
 SIGNS_ON = [("lead", "paper"), ("flow", "paper"), ("bad", "paper"), ("good", "paper"), ("note", "paper")]
 
 
-@pytest.mark.parametrize("palette", [LIGHT, DARK], ids=["light", "dark"])
+@pytest.mark.parametrize("palette", [LIGHT_PALETTE, DARK_PALETTE], ids=["light", "dark"])
 def test_words_and_signs_have_contrast(palette: dict[str, str]) -> None:
-    assert set(palette) == set(LIGHT)
+    assert set(palette) == set(LIGHT_PALETTE)
     for one, other in WORDS_ON:
         assert contrast(rgb(palette[one]), rgb(palette[other])) >= 4.5, (one, other)
     for one, other in SIGNS_ON:
@@ -209,18 +220,20 @@ def test_words_and_signs_have_contrast(palette: dict[str, str]) -> None:
 
 def test_a_picture_stands_alone() -> None:
     told = content(*ALL)
-    text = svg(poster(told.title, told.operations, told.backups, told.now), style=POSTER)
+    text = render_svg(
+        draw_summary_image(told.title, told.operations, told.backups, told.now), style=SUMMARY_IMAGE_CSS
+    )
     root = ET.fromstring(text)
     assert root.find("{http://www.w3.org/2000/svg}title") is not None and "prefers-color-scheme" in text
     assert "url(" not in text and "@import" not in text and "href=" not in text
 
 
 def test_a_cluster_without_an_operation_has_a_picture_too() -> None:
-    check(poster("placement-center in robustmq", [], None, 0.0))
+    check(draw_summary_image("placement-center in robustmq", [], None, 0.0))
 
 
-def whole(ops: list[Operation]) -> str:
-    return "".join(svg(lanes(op, BROAD)) for op in ops)
+def whole(ops: list[OperationReport]) -> str:
+    return "".join(render_svg(draw_timeline(op, DESKTOP_CHART_WIDTH)) for op in ops)
 
 
 def test_the_same_receipt_makes_the_same_picture() -> None:

@@ -16,21 +16,24 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     Receipt,
     StepReceipt,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.facts import backup, operation
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import (
+    parse_backup,
+    parse_receipt,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.parse import (
-    LONGEST,
-    Change,
-    Led,
+    MAX_TEXT_CHARS,
+    LeaderChange,
+    LeadershipPeriod,
     Phase,
-    leads,
-    moment,
-    number,
-    numbers,
-    phases,
-    rows,
-    table,
-    text,
-    whole,
+    build_leadership_periods,
+    parse_dict,
+    parse_dict_list,
+    parse_int,
+    parse_number,
+    parse_number_dict,
+    parse_text,
+    parse_timestamp,
+    split_into_phases,
 )
 from hypothesis import given
 from hypothesis import strategies as st
@@ -51,21 +54,25 @@ TEXTS = [
 
 @pytest.mark.parametrize("value, line", TEXTS)
 def test_a_text_is_one_line_that_can_be_shown(value: t.Any, line: str) -> None:
-    assert text(value) == line
+    assert parse_text(value) == line
 
 
 def test_a_text_has_an_end() -> None:
-    assert len(text("x" * 10**6)) == LONGEST and text("x" * 10**6).endswith("…")
+    assert len(parse_text("x" * 10**6)) == MAX_TEXT_CHARS and parse_text("x" * 10**6).endswith("…")
 
 
 @pytest.mark.parametrize("value", [True, "7", None, float("nan"), float("inf"), 1e300, 10**400, [], {}])
 def test_what_is_no_number_that_can_be_drawn_is_unknown(value: t.Any) -> None:
-    assert number(value) is None and whole(value) is None
-    assert numbers({"a": value, "b": 2}) == {"b": 2.0}
+    assert parse_number(value) is None and parse_int(value) is None
+    assert parse_number_dict({"a": value, "b": 2}) == {"b": 2.0}
 
 
 def test_a_table_has_texts_as_keys_and_rows_are_tables() -> None:
-    assert table([1]) == {} and table({1: 2, "a": 3}) == {"a": 3} and rows([{"a": 1}, 7, None]) == [{"a": 1}]
+    assert (
+        parse_dict([1]) == {}
+        and parse_dict({1: 2, "a": 3}) == {"a": 3}
+        and parse_dict_list([{"a": 1}, 7, None]) == [{"a": 1}]
+    )
 
 
 MOMENTS = [
@@ -79,7 +86,7 @@ MOMENTS = [
 
 @pytest.mark.parametrize("value, at", MOMENTS)
 def test_moments(value: t.Any, at: float | None) -> None:
-    assert moment(value) == at
+    assert parse_timestamp(value) == at
 
 
 def test_a_step_is_cut_at_the_ends_of_its_phases() -> None:
@@ -92,30 +99,32 @@ def test_a_step_is_cut_at_the_ends_of_its_phases() -> None:
         "caught_up": 17.0,
         "stable": 70.0,
     }
-    assert phases(10.0, 70.0, ends) == (
+    assert split_into_phases(10.0, 70.0, ends) == (
         Phase("gone", "away", 10.0, 13.0),
         Phase("created", "away", 13.0, 13.5),
         Phase("joined", "away", 13.5, 17.0),
         Phase("ready", "back", 17.0, 60.0),
         Phase("stable", "proof", 60.0, 70.0),
     )
-    assert phases(10.0, 40.0, {"gate": 10.0, "gone": 13.0})[-1] == Phase("created", "stuck", 13.0, 40.0)
-    assert phases(10.0, 10.0, {}) == ()
+    assert split_into_phases(10.0, 40.0, {"gate": 10.0, "gone": 13.0})[-1] == Phase(
+        "created", "stuck", 13.0, 40.0
+    )
+    assert split_into_phases(10.0, 10.0, {}) == ()
 
 
 def test_leads_are_spans_with_the_same_groups() -> None:
     told = [
-        Change(0, "g", 1, 4),
-        Change(0, "h", 1, 2),
-        Change(5, "g", None, 4),
-        Change(7, "g", 2, 5),
-        Change(9, "g", 2, 6),
+        LeaderChange(0, "g", 1, 4),
+        LeaderChange(0, "h", 1, 2),
+        LeaderChange(5, "g", None, 4),
+        LeaderChange(7, "g", 2, 5),
+        LeaderChange(9, "g", 2, 6),
     ]
-    assert leads(told, 20.0) == (
-        Led(1, 0, 5, (("g", 4), ("h", 2))),
-        Led(1, 5, 20.0, (("h", 2),)),
-        Led(2, 7, 9, (("g", 5),)),
-        Led(2, 9, 20.0, (("g", 6),)),
+    assert build_leadership_periods(told, 20.0) == (
+        LeadershipPeriod(1, 0, 5, (("g", 4), ("h", 2))),
+        LeadershipPeriod(1, 5, 20.0, (("h", 2),)),
+        LeadershipPeriod(2, 7, 9, (("g", 5),)),
+        LeadershipPeriod(2, 9, 20.0, (("g", 6),)),
     )
 
 
@@ -126,13 +135,13 @@ def test_an_older_receipt_is_drawn_from_what_it_has() -> None:
     for step in old["steps"]:
         for name in ("reached", "lag", "leaders", "write_latency_ms"):
             del step[name]
-    op = operation(old)
-    assert op is not None and op.members == (0, 1, 2)
+    op = parse_receipt(old)
+    assert op is not None and op.member_ordinals == (0, 1, 2)
     assert [p.name for p in op.steps[0].phases[:4]] == ["gone", "created", "joined", "ready"] and op.steps[
         0
-    ].phases[2].end == pytest.approx(7.202)
-    assert [led.member for led in op.leads] == [0, 2] and all(
-        step.done and step.phases[-1].kind == "proof" for step in op.steps
+    ].phases[2].end_seconds == pytest.approx(7.202)
+    assert [led.member for led in op.leadership_periods] == [0, 2] and all(
+        step.is_done and step.phases[-1].kind == "proof" for step in op.steps
     )
 
 
@@ -155,16 +164,18 @@ def test_what_these_receipts_say() -> None:
     hold, update = drawn("hold"), drawn("update")
     assert (
         [s.ordinal for s in update.steps] == [2, 1, 0]
-        and all(s.done for s in update.steps)
-        and len(update.stops) == 2
+        and all(s.is_done for s in update.steps)
+        and len(update.write_gaps) == 2
     )
     assert (
-        not hold.steps[0].done
+        not hold.steps[0].is_done
         and hold.steps[0].phases[-1].kind == "stuck"
-        and [h.code for h in hold.holds] == ["pod_crashing", "step_timeout"]
+        and [h.code for h in hold.hold_reasons] == ["pod_crashing", "step_timeout"]
     )
-    assert [c.seconds for c in drawn("growth").claims] == [41.2, 68.7, 39.5] and drawn("growth").steps == ()
-    assert [(b.grade, b.level, b.counts) for b in map(backup, said("backups"))] == [
+    assert [c.duration_seconds for c in drawn("growth").pvcs] == [41.2, 68.7, 39.5] and drawn(
+        "growth"
+    ).steps == ()
+    assert [(b.grade, b.verification_level, b.is_usable) for b in map(parse_backup, said("backups"))] == [
         ("B", 2, True),
         ("B", 3, True),
         ("A", 1, True),
@@ -177,7 +188,7 @@ def test_what_these_receipts_say() -> None:
     [None, [], "x", {}, {"operation": "update-1"}, {"operation": "u", "started": "soon", "state": "done"}],
 )
 def test_what_is_no_receipt(value: t.Any) -> None:
-    assert operation(value) is None
+    assert parse_receipt(value) is None
 
 
 JUNK = st.recursive(
@@ -221,14 +232,15 @@ def test_junk_in_a_receipt_is_unknown_and_nothing_worse(
 ) -> None:
     receipt = said("update")
     receipt["steps"][1] |= inner
-    op = operation({**receipt, **outer})
-    assert op is not None and op.end >= 1.0
+    op = parse_receipt({**receipt, **outer})
+    assert op is not None and op.timeline_end_seconds >= 1.0
     assert all(
-        0 <= step.start <= step.end <= op.end and all(p.start < p.end for p in step.phases)
+        0 <= step.start_seconds <= step.end_seconds <= op.timeline_end_seconds
+        and all(p.start_seconds < p.end_seconds for p in step.phases)
         for step in op.steps
     )
 
 
 @given(JUNK | st.dictionaries(st.sampled_from(["id", "created", "level", "bytes", "proven", "grade"]), JUNK))
 def test_junk_as_a_backup(value: t.Any) -> None:
-    assert backup(value).counts is False
+    assert parse_backup(value).is_usable is False

@@ -18,10 +18,16 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
     MissingLibrary,
     Refused,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report import files, words
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.facts import backup, operation
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.page import Content, page
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.svg import library
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report import files, formatting
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import (
+    parse_backup,
+    parse_receipt,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.page import (
+    ReportContent,
+    render_page,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.svg import import_drawsvg
 
 from tests.messages import mentions
 from tests.reports import ALL, NOW, RECEIPTS, content, poisoned, said
@@ -54,20 +60,20 @@ class Reader(html.parser.HTMLParser):
         self.tags.append((tag, {k: v or "" for k, v in attrs}))
 
 
-def hostile() -> Content:
-    ops = [operation(poisoned(said(name))) for name in ALL]
+def hostile() -> ReportContent:
+    ops = [parse_receipt(poisoned(said(name))) for name in ALL]
     return content()._replace(
-        operations=[op for op in ops if op], backups=[backup(poisoned(b)) for b in said("backups")]
+        operations=[op for op in ops if op], backups=[parse_backup(poisoned(b)) for b in said("backups")]
     )
 
 
 @pytest.mark.parametrize(
     "told",
-    [content(*ALL), hostile(), content()._replace(backups=None, unknown="<b>x</b>")],
+    [content(*ALL), hostile(), content()._replace(backups=None, backups_error="<b>x</b>")],
     ids=["plain", "hostile", "unknown"],
 )
-def test_nothing_on_a_page_acts_or_asks(told: Content) -> None:
-    for text in files.made(told):
+def test_nothing_on_a_page_acts_or_asks(told: ReportContent) -> None:
+    for text in files.render_report(told):
         found = Reader(text).tags
         assert not {tag for tag, _attrs in found} & ACTING
         for _tag, attrs in found:
@@ -80,7 +86,7 @@ def test_nothing_on_a_page_acts_or_asks(told: Content) -> None:
 
 
 def test_hostile_text_is_shown_as_text() -> None:
-    text = page(hostile())
+    text = render_page(hostile())
     assert (
         "<script" not in text
         and "&lt;script&gt;alert(1)&lt;/script&gt;" in text
@@ -89,12 +95,12 @@ def test_hostile_text_is_shown_as_text() -> None:
     )
     assert text.count("</style>") == 1 and text.count("</html>") == 1
     assert {tag for tag, _attrs in Reader(text).tags} <= {
-        tag for tag, _attrs in Reader(page(content(*ALL))).tags
+        tag for tag, _attrs in Reader(render_page(content(*ALL))).tags
     }
 
 
 def test_a_page_has_what_readers_and_their_machines_need() -> None:
-    text = page(content(*ALL))
+    text = render_page(content(*ALL))
     found = Reader(text).tags
     ids = [attrs["id"] for _tag, attrs in found if "id" in attrs]
     assert len(ids) == len(set(ids))
@@ -115,48 +121,55 @@ def test_a_page_has_what_readers_and_their_machines_need() -> None:
 
 
 def test_the_newest_comes_first_and_each_is_a_section() -> None:
-    text = page(content(*ALL))
+    text = render_page(content(*ALL))
     order = [text.index(f'<h2 id="operation-{n}">') for n in range(1, 5)]
     assert order == sorted(order) and text.index("rollback-91e5aa") < text.index(
         "update-b07d42"
     ) < text.index("update-3f9a1c")
     assert (
-        str(markupsafe.escape(words.advice("pod_crashing"))) in text and "<code>pod_crashing</code>" in text
+        str(markupsafe.escape(formatting.get_hint("pod_crashing"))) in text
+        and "<code>pod_crashing</code>" in text
     )
 
 
 def test_backups_are_told_or_why_they_are_not() -> None:
-    assert "20261125-011503-7c21" in page(content())
-    assert "forbidden: secrets" in page(content()._replace(backups=None, unknown="forbidden: secrets"))
+    assert "20261125-011503-7c21" in render_page(content())
+    assert "forbidden: secrets" in render_page(
+        content()._replace(backups=None, backups_error="forbidden: secrets")
+    )
 
 
 def test_screen_layout_of_a_page_without_backups_or_receipts() -> None:
-    assert "Backups" in page(content()) and "Backups" not in page(content()._replace(backups=None))
-    assert "No operation has left a receipt" in page(content())
+    assert "Backups" in render_page(content()) and "Backups" not in render_page(
+        content()._replace(backups=None)
+    )
+    assert "No operation has left a receipt" in render_page(content())
 
 
 def test_a_page_stays_below_a_megabyte() -> None:
     twenty = content(*ALL * 5)
-    assert len(page(twenty).encode()) < files.ROOM / 2
+    assert len(render_page(twenty).encode()) < files.MAX_PAGE_BYTES / 2
     full = said("update")
     step = {**full["steps"][0], "lag": [[n, n * 7919 % 9973] for n in range(60)]}
     step["leaders"] = [{"at": n, "group": "metadata_0", "member": n % 7, "term": n} for n in range(20)]
     step["holds"] = [{"code": "pod_crashing", "message": "x" * 500, "member": 1, "group": None}] * 5
     full["steps"] = [{**step, "ordinal": n} for n in range(7)]
-    op = operation(full)
+    op = parse_receipt(full)
     assert op is not None
     # Two receipts more than fit: the page is rendered again for each receipt that is left out.
-    size = len(page(content()._replace(operations=[op] * 2))) - len(page(content()._replace(operations=[op])))
-    count = files.ROOM // size + 2
-    assert count <= files.MOST
-    text, _picture = files.made(content()._replace(operations=[op] * count))
-    assert 500_000 < len(text.encode()) <= files.ROOM
+    size = len(render_page(content()._replace(operations=[op] * 2))) - len(
+        render_page(content()._replace(operations=[op]))
+    )
+    count = files.MAX_PAGE_BYTES // size + 2
+    assert count <= files.MAX_RECEIPTS
+    text, _picture = files.render_report(content()._replace(operations=[op] * count))
+    assert 500_000 < len(text.encode()) <= files.MAX_PAGE_BYTES
     omitted = count - text.count('<h2 id="operation-')
     assert omitted > 0 and mentions(text.partition("<footer>")[2], omitted)
 
 
 def test_the_same_receipts_make_the_same_bytes() -> None:
-    assert files.made(content(*ALL)) == files.made(content(*ALL))
+    assert files.render_report(content(*ALL)) == files.render_report(content(*ALL))
 
 
 # Files
@@ -164,12 +177,16 @@ def test_the_same_receipts_make_the_same_bytes() -> None:
 
 def test_a_file_is_written_once(tmp_path: pathlib.Path) -> None:
     path = str(tmp_path / "new" / "page.html")
-    assert files.put(path, "a", check=True) and not pathlib.Path(path).exists()
-    assert [files.put(path, text, check=False) for text in ("a", "a", "b")] == [True, False, True]
+    assert files.write_if_changed(path, "a", check_mode=True) and not pathlib.Path(path).exists()
+    assert [files.write_if_changed(path, text, check_mode=False) for text in ("a", "a", "b")] == [
+        True,
+        False,
+        True,
+    ]
     assert pathlib.Path(path).read_text() == "b" and pathlib.Path(path).stat().st_mode & 0o777 == 0o600
     (tmp_path / "file").write_text("")
     with pytest.raises(BadInput, match=r"^dest: .*/file/page\.html.*File exists"):
-        files.put(str(tmp_path / "file" / "page.html"), "a", check=False)
+        files.write_if_changed(str(tmp_path / "file" / "page.html"), "a", check_mode=False)
 
 
 NO_RECEIPTS = [
@@ -184,16 +201,16 @@ NO_RECEIPTS = [
 def test_a_file_that_is_no_receipt_is_refused(text: str, reason: str, tmp_path: pathlib.Path) -> None:
     (tmp_path / "receipt.json").write_text(text)
     with pytest.raises(BadInput) as refused:
-        files.read(str(tmp_path / "receipt.json"))
+        files.read_receipt_file(str(tmp_path / "receipt.json"))
     assert refused.value.reason == reason
 
 
 def test_so_is_one_that_is_not_there_or_no_text(tmp_path: pathlib.Path) -> None:
     with pytest.raises(BadInput, match=r"^files: .*/none\.json.*No such file"):
-        files.read(str(tmp_path / "none.json"))
+        files.read_receipt_file(str(tmp_path / "none.json"))
     (tmp_path / "binary").write_bytes(b"\xff\xfe\x00")
     with pytest.raises(BadInput, check=lambda error: error.reason == "receipt_unreadable"):
-        files.read(str(tmp_path / "binary"))
+        files.read_receipt_file(str(tmp_path / "binary"))
 
 
 class Kept:
@@ -219,26 +236,29 @@ class Kept:
 
 def test_receipts_are_found_by_operation_or_key() -> None:
     kube: t.Any = Kept(*ALL)
-    assert [op.id for op in files.stored(kube, "n", "pc", [])] == [
+    assert [op.id for op in files.read_stored_receipts(kube, "n", "pc", [])] == [
         "rollback-91e5aa",
         "update-b07d42",
         "update-3f9a1c",
         "expand",
     ]
-    assert [op.id for op in files.stored(kube, "n", "pc", ["expand", "update-3f9a1c"])] == [
+    assert [op.id for op in files.read_stored_receipts(kube, "n", "pc", ["expand", "update-3f9a1c"])] == [
         "update-3f9a1c",
         "expand",
     ]
-    assert [op.id for op in files.stored(kube, "n", "pc", ["20261125T025840.102Z-update-b07d42.json"])] == [
-        "update-b07d42"
-    ]
+    assert [
+        op.id
+        for op in files.read_stored_receipts(kube, "n", "pc", ["20261125T025840.102Z-update-b07d42.json"])
+    ] == ["update-b07d42"]
     with pytest.raises(Refused) as refused:
-        files.stored(kube, "n", "pc", ["expand", "update-1"])
+        files.read_stored_receipts(kube, "n", "pc", ["expand", "update-1"])
     assert refused.value.reason == "receipt_missing"
     assert mentions(refused.value, "update-1", "n/pc-receipts", "expand", "rollback-91e5aa")
 
 
-@pytest.mark.parametrize("name, call", [("drawsvg", library), ("jinja2", lambda: page(content()))])
+@pytest.mark.parametrize(
+    "name, call", [("drawsvg", import_drawsvg), ("jinja2", lambda: render_page(content()))]
+)
 def test_a_library_that_is_missing_is_told_in_a_line(
     name: str, call: t.Callable[[], t.Any], monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -254,10 +274,12 @@ def test_a_library_that_is_missing_is_told_in_a_line(
 
 def test_ages_are_news_by_the_hour() -> None:
     told = content("update")
-    assert page(told) == page(told._replace(now=NOW)) != page(told._replace(now=NOW + 3600))
+    assert (
+        render_page(told) == render_page(told._replace(now=NOW)) != render_page(told._replace(now=NOW + 3600))
+    )
 
 
 def test_what_a_receipt_notes_is_on_its_page() -> None:
-    told = operation({**said("update"), "notes": ["it is <slow>", 7, ""]})
+    told = parse_receipt({**said("update"), "notes": ["it is <slow>", 7, ""]})
     assert told and told.notes == ("it is <slow>",)
-    assert '<p class="soft">it is &lt;slow&gt;.</p>' in page(content()._replace(operations=[told]))
+    assert '<p class="soft">it is &lt;slow&gt;.</p>' in render_page(content()._replace(operations=[told]))

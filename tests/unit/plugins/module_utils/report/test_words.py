@@ -9,12 +9,15 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report import words
-from ansible_collections.robustmq.placement_center.plugins.module_utils.report.facts import backup, operation
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report import formatting
+from ansible_collections.robustmq.placement_center.plugins.module_utils.report.model import (
+    parse_backup,
+    parse_receipt,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report.tables import (
-    backups,
-    of,
-    overview,
+    build_backups_table,
+    build_operation_tables,
+    build_overview_rows,
 )
 
 from tests.messages import are_distinct, mentions
@@ -35,7 +38,7 @@ DURATIONS += [(184.04, "3 min 4 s"), (3600, "1 h"), (3905, "1 h 5 min")]
 
 @pytest.mark.parametrize("seconds, told", DURATIONS)
 def test_screen_layout_of_durations(seconds: float, told: str) -> None:
-    assert words.duration(seconds).replace("\u00a0", " ") == told
+    assert formatting.format_duration(seconds).replace("\u00a0", " ") == told
 
 
 AGES = [
@@ -50,7 +53,7 @@ AGES = [
 
 @pytest.mark.parametrize("created, told", AGES)
 def test_screen_layout_of_ages_counts_full_hours(created: float | None, told: str) -> None:
-    assert words.age(created, NOW) == told
+    assert formatting.format_age(created, NOW) == told
 
 
 HEADLINES = [
@@ -65,7 +68,8 @@ HEADLINES = [
 
 def test_headlines() -> None:
     lines = [
-        words.headline(dataclasses.replace(drawn(name), state=state)) for name, state, _facts in HEADLINES
+        formatting.format_headline(dataclasses.replace(drawn(name), state=state))
+        for name, state, _facts in HEADLINES
     ]
     for line, (_name, _state, facts) in zip(lines, HEADLINES, strict=True):
         assert mentions(line, *facts)
@@ -80,7 +84,11 @@ def test_titles() -> None:
         ("expand", "40Gi"),
     ]
     for name, (kind, change) in zip(ALL, wanted, strict=True):
-        assert mentions(words.title(drawn(name)).replace("\u00a0", " "), words.KINDS[kind], change)
+        assert mentions(
+            formatting.format_title(drawn(name)).replace("\u00a0", " "),
+            formatting.OPERATION_TITLES[kind],
+            change,
+        )
 
 
 def test_lost_writes_are_told_and_so_is_not_knowing() -> None:
@@ -88,7 +96,9 @@ def test_lost_writes_are_told_and_so_is_not_knowing() -> None:
         receipt = said("update")
         del receipt["writer"]["lost"]
         receipt["writer"] |= known
-        (writes,) = [value for _name, value in words.figures(operation(receipt)) if "3,391" in value]
+        (writes,) = [
+            value for _name, value in formatting.list_key_metrics(parse_receipt(receipt)) if "3,391" in value
+        ]
         return writes
 
     assert format_writes() == "3,391"
@@ -97,24 +107,27 @@ def test_lost_writes_are_told_and_so_is_not_knowing() -> None:
 
 
 def test_advice_is_plain_text() -> None:
-    assert words.advice("pod_crashing") == RULES["pod_crashing"].next and words.advice("unheard_of") == ""
-    assert "`" not in words.advice("claim_lost")
+    assert (
+        formatting.get_hint("pod_crashing") == RULES["pod_crashing"].next
+        and formatting.get_hint("unheard_of") == ""
+    )
+    assert "`" not in formatting.get_hint("claim_lost")
 
 
 def test_the_newest_backup_that_counts_is_told() -> None:
-    known = [backup(b) for b in said("backups")]
-    line, means = words.newest(known, NOW)
+    known = [parse_backup(b) for b in said("backups")]
+    line, means = formatting.summarize_newest_backup(known, NOW)
     assert means == "good" and mentions(
         line, 2, "B", 22
     )  # hours since the backup, grade, hours since a drill
-    none, means = words.newest(known[-1:], NOW)
+    none, means = formatting.summarize_newest_backup(known[-1:], NOW)
     assert means == "bad" and are_distinct(none, line)
-    assert words.newest(known[:1], NOW)[1] == "note"
+    assert formatting.summarize_newest_backup(known[:1], NOW)[1] == "note"
 
 
 def test_screen_layout_of_the_tables() -> None:
-    made = [table for name in ALL for table in of(drawn(name))] + [
-        backups([backup(b) for b in said("backups")], NOW)
+    made = [table for name in ALL for table in build_operation_tables(drawn(name))] + [
+        build_backups_table([parse_backup(b) for b in said("backups")], NOW)
     ]
     assert all(len(row) == len(table.columns) for table in made for row in table.rows)
     assert {t.caption for t in made} == {
@@ -127,7 +140,7 @@ def test_screen_layout_of_the_tables() -> None:
         "Backups",
     }
     assert not any(table.crowded for table in made)
-    assert {len(row) for row in overview([drawn(name) for name in ALL])} == {5}
+    assert {len(row) for row in build_overview_rows([drawn(name) for name in ALL])} == {5}
 
 
 ABOUT: list[tuple[str, dict[str, t.Any], str, str]] = [  # case, receipt, subject, fact in the headline
@@ -135,7 +148,7 @@ ABOUT: list[tuple[str, dict[str, t.Any], str, str]] = [  # case, receipt, subjec
         "a replacement",
         {"operation": "replace_member", "state": "done", "facts": {"member": "pc-1"}},
         "pc-1",
-        words.ENDS["replace_member"].format("pc-1"),
+        formatting.COMPLETION_MESSAGES["replace_member"].format("pc-1"),
     ),
     (
         "a replacement that holds",
@@ -147,7 +160,7 @@ ABOUT: list[tuple[str, dict[str, t.Any], str, str]] = [  # case, receipt, subjec
         "a restore",
         {"operation": "restore", "state": "done", "facts": {"backup": {"id": "20260101-abc"}}},
         "20260101-abc",
-        words.ENDS["restore"].format("20260101-abc"),
+        formatting.COMPLETION_MESSAGES["restore"].format("20260101-abc"),
     ),
     (
         "a restore that was undone",
@@ -165,8 +178,8 @@ ABOUT: list[tuple[str, dict[str, t.Any], str, str]] = [  # case, receipt, subjec
 
 @pytest.mark.parametrize("paper, subject, fact", [c[1:] for c in ABOUT], ids=[c[0] for c in ABOUT])
 def test_what_is_about_one_thing_is_told_as_that(paper: dict[str, t.Any], subject: str, fact: str) -> None:
-    op = operation({"started": "2026-01-01T00:00:00Z", "ended": "2026-01-01T00:01:00Z", **paper})
+    op = parse_receipt({"started": "2026-01-01T00:00:00Z", "ended": "2026-01-01T00:01:00Z", **paper})
     assert op is not None
-    assert mentions(words.title(op), words.KINDS[paper["operation"]], subject)
-    assert mentions(words.headline(op), fact)
-    assert [value for _name, value in words.figures(op)] == [words.duration(60)]
+    assert mentions(formatting.format_title(op), formatting.OPERATION_TITLES[paper["operation"]], subject)
+    assert mentions(formatting.format_headline(op), fact)
+    assert [value for _name, value in formatting.list_key_metrics(op)] == [formatting.format_duration(60)]
