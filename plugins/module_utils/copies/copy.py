@@ -117,10 +117,10 @@ def pod(sts: Object, ordinal: int, claim: str, name: str, labels: t.Mapping[str,
     for each in spec["containers"]:
         for probe in PROBES:
             each.pop(probe, None)
-    for gone in (spread.RULES, "hostNetwork", "hostAliases", "subdomain"):
+    for gone in (spread.SPREAD_CONSTRAINTS_KEY, "hostNetwork", "hostAliases", "subdomain"):
         spec.pop(gone, None)
     # A member whose node is gone gets its volume where this one is made.
-    spec["affinity"] = spread.away_from(sts["spec"]["selector"])
+    spec["affinity"] = spread.build_preferred_anti_affinity(sts["spec"]["selector"])
 
     meta = {
         "name": name,

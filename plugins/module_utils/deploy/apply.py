@@ -19,7 +19,7 @@ from ..k8s.lookups import list_api_server_cidrs, read_cluster_domain
 from ..k8s.objects import get_desired_ordinals
 from ..k8s.permissions import ADMIN_SECRET_PERMISSIONS, HEALTH_PERMISSIONS, PVC_GUARD_PERMISSION, Permission
 from ..nodes import spread
-from ..nodes.observe import listed_nodes
+from ..nodes.observe import try_list_nodes
 from ..volumes.model import EBS_PROVISIONERS
 from . import admin as deploy_admin
 from . import (
@@ -72,7 +72,7 @@ def gather(kube: Kube, where: Cluster, params: Options) -> Facts:
         drivers = ask(storage, kube.list_objects, "CSIDriver")
         claim_list = ask(inside, kube.list_objects, "PersistentVolumeClaim", space)
         quotas = ask(members, kube.list_objects, "ResourceQuota", space)
-        nodes = ask(members, listed_nodes, kube)
+        nodes = ask(members, try_list_nodes, kube)
         servers = ask(members, _api_servers, kube, members)
         policies = ask(members and members["network_policy"], _policies, kube, space)
         asked = {
@@ -168,7 +168,9 @@ def _stateful_set(
     admin = deploy_admin.mounted(where, facts.admin, data)
     made = manifests.stateful_set(where, params["statefulset"], name, data, generation, admin)
     rules = plan.spread_of(where, made, params["storage"], facts)
-    made["spec"]["template"]["spec"][spread.RULES] = spread.as_asked(rules, params["statefulset"]["spread"])
+    made["spec"]["template"]["spec"][spread.SPREAD_CONSTRAINTS_KEY] = spread.apply_spread_option(
+        rules, params["statefulset"]["spread"]
+    )
 
     live = facts.stateful_set
     # The partition of an update that is under way is not a deployment's to move.

@@ -242,7 +242,9 @@ def _pod_spec(
         # A Service called like the server's prefix would inject variables that override its configuration.
         "enableServiceLinks": False,
         "automountServiceAccountToken": False,
-        spread.RULES: spread.as_asked(spread.kept({}, where.labels), options["spread"]),
+        spread.SPREAD_CONSTRAINTS_KEY: spread.apply_spread_option(
+            spread.extract_existing_constraints({}, where.labels), options["spread"]
+        ),
         **_some(
             imagePullSecrets=[{"name": n} for n in options["pull_secrets"]],
             nodeSelector=stringify_values("statefulset.node_selector", options["node_selector"]),

@@ -344,14 +344,16 @@ def spread_of(where: Cluster, wanted: Object, storage: Options | None, facts: Fa
     """The rules that keep members apart: a node that comes or goes changes no template."""
     there = [facts.stateful_set["spec"]["template"]] if facts.stateful_set else list(facts.orphans.values())
     if there and not facts.founding:
-        return spread.kept(there[0]["spec"], where.labels)
+        return spread.extract_existing_constraints(there[0]["spec"], where.labels)
 
     kind = facts.storage_class or {"volumeBindingMode": storage and storage["binding_mode"]}
     follows = kind.get("volumeBindingMode") == "WaitForFirstConsumer" and not kind.get("allowedTopologies")
     notes = (facts.namespace or {}).get("metadata", {}).get("annotations") or {}
     pinned = any(value and key.endswith("/node-selector") for key, value in notes.items())
     new = facts.founding or not facts.met(where)
-    return spread.founded(wanted, facts.nodes or (), free=follows and new and not pinned)
+    return spread.build_initial_constraints(
+        wanted, facts.nodes or (), is_placement_unrestricted=follows and new and not pinned
+    )
 
 
 def too_large(requests: t.Mapping[str, t.Any], every: t.Iterable[Object]) -> t.Iterator[Refused]:

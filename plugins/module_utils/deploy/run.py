@@ -15,7 +15,7 @@ from ..context import ModuleContext
 from ..errors import Forbidden, PcError, raise_first, report_changed_on_error
 from ..k8s.lookups import ignore_node_size_if_autoscaled
 from ..k8s.tested_versions import version_warnings
-from ..nodes.observe import unenforced
+from ..nodes.observe import check_network_policy_enforcement
 from ..operation.run_context import run_with_lease
 from ..volumes import data_annotations, data_annotations_act, pvc_record, pvc_record_act
 from ..volumes.pvc_record import PvcRecordResult
@@ -157,7 +157,7 @@ def _finished(job: ModuleContext, planned: Planned, brought: list[dict[str, str]
         noted += apply.claims_to_come(where, facts)
 
     first = members and members["network_policy"] and facts.stateful_set is None
-    exposed = unenforced(job.kube, facts.nodes or ()) if first else []
+    exposed = check_network_policy_enforcement(job.kube, facts.nodes or ()) if first else []
 
     steps = planned.steps + [step for step in planned.guards if step.action != "unchanged"]
     differing = [step for step in steps if step.action != "unchanged"]

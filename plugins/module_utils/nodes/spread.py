@@ -10,12 +10,12 @@ from ..aliases import Object
 from ..cluster import scheduling
 from ..cluster.scheduling import HOSTNAME_LABEL, ZONE_LABEL
 
-AUTO, SOFT, HARD = "auto", "ScheduleAnyway", "DoNotSchedule"
-PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution"
-RULES = "topologySpreadConstraints"
+SPREAD_AUTO, SCHEDULE_ANYWAY, DO_NOT_SCHEDULE = "auto", "ScheduleAnyway", "DoNotSchedule"
+PREFERRED_AFFINITY_KEY = "preferredDuringSchedulingIgnoredDuringExecution"
+SPREAD_CONSTRAINTS_KEY = "topologySpreadConstraints"
 
 
-def rule(key: str, how: str, labels: t.Mapping[str, str]) -> Object:
+def build_spread_constraint(key: str, how: str, labels: t.Mapping[str, str]) -> Object:
     """One constraint: evenly over the values of a node's label."""
     return {
         "maxSkew": 1,
@@ -25,19 +25,21 @@ def rule(key: str, how: str, labels: t.Mapping[str, str]) -> Object:
     }
 
 
-def candidates(template: Object, nodes: t.Sequence[Object]) -> list[Object]:
+def list_eligible_nodes(template: Object, nodes: t.Sequence[Object]) -> list[Object]:
     """The nodes that would take a first pod of this template now."""
     names = scheduling.list_schedulable_nodes(template, None, nodes, ())
     return [node for node in nodes if node["metadata"]["name"] in names]
 
 
-def founded(wanted: Object, nodes: t.Sequence[Object], free: bool) -> list[Object]:
+def build_initial_constraints(
+    wanted: Object, nodes: t.Sequence[Object], is_placement_unrestricted: bool
+) -> list[Object]:
     """The rules of a new set: hard only where there are more places than members, so that one may be lost.
 
     :param free: nothing but the template says where members and their volumes can be.
     """
     spec = wanted["spec"]
-    usable = candidates(spec["template"], nodes)
+    usable = list_eligible_nodes(spec["template"], nodes)
     counts = {HOSTNAME_LABEL: len(usable)}
     zones = set(map(scheduling.get_zone, usable))
     if len(zones) > 1 and "" not in zones:  # the scheduler shuns a node that lacks the label
@@ -45,18 +47,18 @@ def founded(wanted: Object, nodes: t.Sequence[Object], free: bool) -> list[Objec
 
     labels = spec["selector"]["matchLabels"]
     return [
-        rule(key, HARD, labels) | {"minDomains": spec["replicas"]}
-        if free and count > spec["replicas"] > 1
-        else rule(key, SOFT, labels)
+        build_spread_constraint(key, DO_NOT_SCHEDULE, labels) | {"minDomains": spec["replicas"]}
+        if is_placement_unrestricted and count > spec["replicas"] > 1
+        else build_spread_constraint(key, SCHEDULE_ANYWAY, labels)
         for key, count in counts.items()
     ]
 
 
-def kept(pod_spec: Object, labels: t.Mapping[str, str]) -> list[Object]:
+def extract_existing_constraints(pod_spec: Object, labels: t.Mapping[str, str]) -> list[Object]:
     """The rules that members run by, as far as they are of our kind; one for hosts in any case."""
     ours = [
         each
-        for each in pod_spec.get(RULES) or ()
+        for each in pod_spec.get(SPREAD_CONSTRAINTS_KEY) or ()
         if each["topologyKey"] in (HOSTNAME_LABEL, ZONE_LABEL)
         and each.get("labelSelector") == {"matchLabels": labels}
         and each["maxSkew"] == 1
@@ -64,38 +66,42 @@ def kept(pod_spec: Object, labels: t.Mapping[str, str]) -> list[Object]:
     return (
         ours
         if any(each["topologyKey"] == HOSTNAME_LABEL for each in ours)
-        else [rule(HOSTNAME_LABEL, SOFT, labels)]
+        else [build_spread_constraint(HOSTNAME_LABEL, SCHEDULE_ANYWAY, labels)]
     )
 
 
-def as_asked(rules: t.Sequence[Object], how: str) -> list[Object]:
+def apply_spread_option(rules: t.Sequence[Object], how: str) -> list[Object]:
     """These rules under the option ``spread``: softness is asked of all, hardness of hosts alone."""
     found = {}
     for each in rules:
         key = each["topologyKey"]
-        changes = how != each["whenUnsatisfiable"] and (how == SOFT or (how, key) == (HARD, HOSTNAME_LABEL))
-        made = rule(key, how, each["labelSelector"]["matchLabels"]) if changes else each
+        changes = how != each["whenUnsatisfiable"] and (
+            how == SCHEDULE_ANYWAY or (how, key) == (DO_NOT_SCHEDULE, HOSTNAME_LABEL)
+        )
+        made = build_spread_constraint(key, how, each["labelSelector"]["matchLabels"]) if changes else each
         found[key, made["whenUnsatisfiable"]] = made
     return list(found.values())
 
 
-def elsewhere(pod_spec: Object) -> Object:
+def relax_spread_constraints(pod_spec: Object) -> Object:
     """A pod's specification for other nodes and volumes than it was founded on: no rule counts on those."""
     rules = [
-        {**{key: each[key] for key in each if key != "minDomains"}, "whenUnsatisfiable": SOFT}
+        {**{key: each[key] for key in each if key != "minDomains"}, "whenUnsatisfiable": SCHEDULE_ANYWAY}
         if "minDomains" in each
         else each
-        for each in pod_spec.get(RULES) or ()
+        for each in pod_spec.get(SPREAD_CONSTRAINTS_KEY) or ()
     ]
-    return {**pod_spec, RULES: rules} if rules else pod_spec
+    return {**pod_spec, SPREAD_CONSTRAINTS_KEY: rules} if rules else pod_spec
 
 
-def dealt(template: Object, nodes: t.Sequence[Object], ordinals: t.Sequence[int]) -> dict[int, Object]:
+def assign_preferred_nodes(
+    template: Object, nodes: t.Sequence[Object], ordinals: t.Sequence[int]
+) -> dict[int, Object]:
     """Ordinal -> the affinity of a pod that makes its volume, so that volumes are as far apart as can be.
 
     It is a preference: a class may not serve every zone, and a node may be full.
     """
-    left = sorted(candidates(template, nodes), key=lambda node: node["metadata"]["name"])
+    left = sorted(list_eligible_nodes(template, nodes), key=lambda node: node["metadata"]["name"])
     own = (template["spec"].get("affinity") or {}).get("nodeAffinity") or {}
     zones: list[str] = []
     found = {}
@@ -111,14 +117,14 @@ def dealt(template: Object, nodes: t.Sequence[Object], ordinals: t.Sequence[int]
             if key in labels
         ]
         terms = [{"weight": 100, "preference": {"matchExpressions": [each]}} for each in wishes]
-        found[ordinal] = {"nodeAffinity": {**own, PREFERRED: terms}}
+        found[ordinal] = {"nodeAffinity": {**own, PREFERRED_AFFINITY_KEY: terms}}
     return found
 
 
-def away_from(selector: Object) -> Object:
+def build_preferred_anti_affinity(selector: Object) -> Object:
     """The affinity of a pod that prefers a zone and a node without any of these."""
     terms = [
         {"weight": 100, "podAffinityTerm": {"labelSelector": selector, "topologyKey": key}}
         for key in (ZONE_LABEL, HOSTNAME_LABEL)
     ]
-    return {"podAntiAffinity": {PREFERRED: terms}}
+    return {"podAntiAffinity": {PREFERRED_AFFINITY_KEY: terms}}

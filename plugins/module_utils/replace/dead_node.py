@@ -16,7 +16,7 @@ from ..cluster import content, members, names, scheduling
 from ..cluster.model import Health, Member, Observation, Pod, Reason
 from ..cluster.raft import HealthLimits
 from ..cluster.scheduling import is_out_of_service
-from ..nodes.drain import Surroundings
+from ..nodes.drain import NodeLayout
 from ..operation import model
 from ..operation.model import Hold, Stability, Wait
 from ..timing import Timing
@@ -42,7 +42,7 @@ class State:
 
     seen: Observation
     verdict: Health
-    around: Surroundings
+    around: NodeLayout
     template: Object  # of the members' pods
     roll: Stability = field(default_factory=Stability)
     watched: float = 0.0  # seconds, in which nothing has spoken against the person's word

@@ -15,7 +15,7 @@ from ..cluster.scheduling import OUT_OF_SERVICE_TAINT, is_out_of_service
 from ..context import ModuleContext
 from ..errors import Refused
 from ..k8s.client import require_statefulset
-from ..nodes.observe import surroundings
+from ..nodes.observe import read_node_layout
 from ..operation import model
 from ..operation.model import Stability, Wait
 from ..operation.receipt import Receipt
@@ -50,7 +50,7 @@ class Departure(Operation[State]):
         look = State(
             seen,
             evaluate_health(seen, self.options.limits),
-            surroundings(job.kube, live, seen),
+            read_node_layout(job.kube, live, seen),
             live["spec"]["template"],
         )
 

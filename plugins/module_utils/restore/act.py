@@ -20,7 +20,7 @@ from ..k8s.volume_specs import (
 )
 from ..k8s.volumes import patch_owned_pv
 from ..nodes import spread
-from ..nodes.observe import listed_nodes
+from ..nodes.observe import try_list_nodes
 from ..operation import client_access
 from ..operation.model import StallTracker
 from ..operation.reconcile import Iteration, Operation
@@ -141,7 +141,9 @@ class Executor:
         """Where volumes are made that have no predecessor: left to itself the scheduler may take one zone."""
         sts = belongings.set_of(self.paper)
         return (
-            spread.dealt(sts["spec"]["template"], listed_nodes(self.kube) or (), journal.ordinals)
+            spread.assign_preferred_nodes(
+                sts["spec"]["template"], try_list_nodes(self.kube) or (), journal.ordinals
+            )
             if sts
             else {}
         )

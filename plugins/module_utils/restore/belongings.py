@@ -179,7 +179,7 @@ def again(wanted: Object, journal: Journal, servers: t.Sequence[str] = ()) -> Ob
     if found["kind"] == "StatefulSet":
         found["spec"]["replicas"] = 0
         template = found["spec"]["template"]
-        template["spec"] = spread.elsewhere(template["spec"])
+        template["spec"] = spread.relax_spread_constraints(template["spec"])
     if found["kind"] == "NetworkPolicy":
         patch = build_block_clients_patch(found, journal.backup, servers)
         found["spec"] |= patch["spec"]

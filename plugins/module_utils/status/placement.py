@@ -20,14 +20,18 @@ from ..redact import sanitize_line
 def check_placement(job: ModuleContext) -> dict[str, t.Any]:
     """Look at the nodes; at the members only where an outage is asked about."""
     live = require_statefulset(job.kube, job.namespace, job.name)
-    around = observe.at_a_glance(job.kube, live)
-    concerns = (*outage.concerns(around, live), *observe.unenforced(job.kube, around.nodes.values()))
+    around = observe.read_layout_without_volumes(job.kube, live)
+    concerns = (
+        *outage.find_placement_warnings(around, live),
+        *observe.check_network_policy_enforcement(job.kube, around.nodes.values()),
+    )
     outages, election_ms = _outages(job, live) if job.params["what_if"] else ([], 0)
 
     screen = [(text, "note") for text in report.format_reasons_with_hints(concerns)]
     for each in outages:
         screen += [
-            (text, "bad" if each.stopped else "good") for text in outage.lines(job.name, each, election_ms)
+            (text, "bad" if each.stopped else "good")
+            for text in outage.format_outage_impact(job.name, each, election_ms)
         ]
 
     return {
@@ -41,17 +45,19 @@ def check_placement(job: ModuleContext) -> dict[str, t.Any]:
     }
 
 
-def _outages(job: ModuleContext, live: Object) -> tuple[list[outage.Outage], int]:
+def _outages(job: ModuleContext, live: Object) -> tuple[list[outage.OutageImpact], int]:
     """Those that were asked about, and the milliseconds of an election."""
     profile = job.profile_for_statefulset(live)
     observer = job.new_observer(profile)
     seen = observer.observe()
     verdict = evaluate_health(seen, job.health_limits(profile))
-    around = observe.surroundings(job.kube, live, seen)
+    around = observe.read_node_layout(job.kube, live, seen)
     costs = read_restart_costs(
         job.kube, job.namespace, seen, profile, seen.sts.config_map if seen.sts else ""
     )
 
     placement = survey_shards(observer, seen, {m.id for m in seen.members})
-    found = [outage.what_if(place, around, seen, verdict, placement) for place in job.params["what_if"]]
+    found = [
+        outage.simulate_outage(place, around, seen, verdict, placement) for place in job.params["what_if"]
+    ]
     return found, costs.estimate_election_ms(max(1, len(seen.members) - 1))

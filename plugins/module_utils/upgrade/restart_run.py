@@ -14,7 +14,7 @@ from ..context import ModuleContext
 from ..errors import BadInput, Refused, raise_first, report_changed_on_error
 from ..k8s.client import require_statefulset
 from ..nodes import drain
-from ..nodes.observe import surroundings
+from ..nodes.observe import read_node_layout
 from ..operation.restart_costs import read_restart_costs
 from ..operation.run_context import run_with_lease
 from ..progress import Progress
@@ -69,11 +69,13 @@ def _drain(job: ModuleContext, before: Before, progress: Progress) -> dict[str, 
     """Restart who is on these nodes, which take nobody back."""
     seen, cordon = before.seen, job.params["cordon"]
     names = sorted(set(job.params["nodes"]))
-    around = surroundings(job.kube, before.live, seen)
-    moves = drain.moves(around, names)
+    around = read_node_layout(job.kube, before.live, seen)
+    moves = drain.plan_member_moves(around, names)
     chosen = restart.begin(seen, f"on:{','.join(names)}", [move.ordinal for move in moves])
     there = [name for name in names if name in around.nodes]  # one may have gone since it was begun
-    refusals = drain.refusals(job.name, around, there if chosen.begun else names, cordon, moves)
+    refusals = drain.check_drain_preconditions(
+        job.name, around, there if chosen.begun else names, cordon, moves
+    )
     raise_first([*refusals, *(_refusals(job, before, chosen) if moves else ())])
 
     cordoned = cordon and _cordon(job, around, there)
@@ -81,7 +83,7 @@ def _drain(job: ModuleContext, before: Before, progress: Progress) -> dict[str, 
         return _nobody_there(before, names, cordoned)
     if chosen.begun:
         progress.log("goes on with the drain that was begun")
-    for line in drain.lines(job.name, moves):
+    for line in drain.format_move_plan(job.name, moves):
         progress.log(line)
     with report_changed_on_error(changed=cordoned):
         done = _go(job, before, chosen, "drain", progress)
@@ -127,9 +129,9 @@ def _go(
     return {**roll(job, lambda _first: aim, STATES[operation], operation, chosen), "plan": plan}
 
 
-def _cordon(job: ModuleContext, around: drain.Surroundings, names: t.Iterable[str]) -> bool:
+def _cordon(job: ModuleContext, around: drain.NodeLayout, names: t.Iterable[str]) -> bool:
     """Let these nodes take no new pods; True where one of them did."""
-    taking = [name for name in names if drain.takes_pods(around, name)]
+    taking = [name for name in names if drain.is_node_schedulable(around, name)]
     patch = {"spec": {"unschedulable": True}}
     for name in taking:
         job.kube.merge_patch("Node", "", name, patch, dry_run=True)

@@ -8,12 +8,12 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.drain import (
-    Move,
-    Surroundings,
-    lines,
-    moves,
-    refusals,
-    takes_pods,
+    MemberMove,
+    NodeLayout,
+    check_drain_preconditions,
+    format_move_plan,
+    is_node_schedulable,
+    plan_member_moves,
 )
 
 from tests.messages import mentions
@@ -32,16 +32,16 @@ APART = {
 
 def around(
     cordoned: str = "", volumes: dict[int, Object] | None = None, names: str = "abcd", **spec: t.Any
-) -> Surroundings:
+) -> NodeLayout:
     """Nodes, and members 0 to 2 on the first three."""
     nodes = {name: node(name, **(CORDONED if name in cordoned else {})) for name in names}
     pods = {ordinal: pod(nodeName=name, **spec) for ordinal, name in enumerate("abc")}
-    return Surroundings(nodes, pods, volumes or {})
+    return NodeLayout(nodes, pods, volumes or {})
 
 
 LOCAL = {1: volume("kubernetes.io/hostname", "b")}
 TOLERANT = [{"operator": "Exists"}]
-CASES: list[tuple[str, Surroundings, str, bool, dict[int, str], list[str]]] = [
+CASES: list[tuple[str, NodeLayout, str, bool, dict[int, str], list[str]]] = [
     ("one node", around(), "b", True, {1: "acd"}, []),
     ("members keep apart", around(affinity=APART), "b", True, {1: "d"}, []),
     ("two have one place", around(affinity=APART), "ab", True, {0: "d", 1: ""}, ["nowhere_to_go"]),
@@ -75,19 +75,22 @@ CASES: list[tuple[str, Surroundings, str, bool, dict[int, str], list[str]]] = [
 
 @pytest.mark.parametrize("seen, names, cordon, to, codes", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
 def test_who_leaves_and_where_to(
-    seen: Surroundings, names: str, cordon: bool, to: dict[int, str], codes: list[str]
+    seen: NodeLayout, names: str, cordon: bool, to: dict[int, str], codes: list[str]
 ) -> None:
-    found = moves(seen, set(names))
+    found = plan_member_moves(seen, set(names))
     assert {move.ordinal: "".join(move.to) for move in found} == to
-    assert [refused.reason for refused in refusals("pc", seen, names, cordon, found)] == codes
+    assert [
+        refused.reason for refused in check_drain_preconditions("pc", seen, names, cordon, found)
+    ] == codes
 
 
 def test_a_member_on_a_node_that_is_gone_is_not_asked_about() -> None:
     seen = around()
     gone = seen._replace(nodes={name: each for name, each in seen.nodes.items() if name != "b"})
-    assert [refused.reason for refused in refusals("pc", gone, "b", True, moves(gone, "b"))] == [
-        "node_missing"
-    ]
+    assert [
+        refused.reason
+        for refused in check_drain_preconditions("pc", gone, "b", True, plan_member_moves(gone, "b"))
+    ] == ["node_missing"]
 
 
 @pytest.mark.parametrize(
@@ -99,17 +102,17 @@ def test_a_member_on_a_node_that_is_gone_is_not_asked_about() -> None:
     ],
     ids=["its volume keeps it", "no node takes its pod", "it tolerates the cordon"],
 )
-def test_the_way_out_is_that_of_the_case(seen: Surroundings, code: str, facts: tuple[str, ...]) -> None:
-    (refused,) = refusals("pc", seen, "b", True, moves(seen, "b"))
+def test_the_way_out_is_that_of_the_case(seen: NodeLayout, code: str, facts: tuple[str, ...]) -> None:
+    (refused,) = check_drain_preconditions("pc", seen, "b", True, plan_member_moves(seen, "b"))
     assert refused.reason == code and mentions(refused, 1, "b") and mentions(refused.hint, *facts)
 
 
 def test_only_who_takes_pods_is_cordoned() -> None:
-    assert [name for name in "abx" if takes_pods(around("b"), name)] == ["a"]
+    assert [name for name in "abx" if is_node_schedulable(around("b"), name)] == ["a"]
 
 
 def test_the_plan_names_a_few_nodes() -> None:
-    said = lines("pc", [Move(1, "b", ("a", "c")), Move(0, "a", tuple("cdefg"))])
+    said = format_move_plan("pc", [MemberMove(1, "b", ("a", "c")), MemberMove(0, "a", tuple("cdefg"))])
     first, second = said
     assert mentions(first, "pc-1", "b", "a, c")
     assert mentions(second, "pc-0", "c, d, e", 2) and not mentions(second, "f")

@@ -16,7 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import (
     outage,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.drain import Surroundings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.drain import NodeLayout
 
 from tests.messages import mentions
 
@@ -26,10 +26,10 @@ from ..cluster.test_verdict import recorded
 from .test_spread import nodes, wanted
 
 
-def around(zones: str, members: str) -> Surroundings:
+def around(zones: str, members: str) -> NodeLayout:
     """:param members: the number of each one's node; ordinals count from 1."""
     pods = {ordinal: pod(nodeName=f"n{n}") for ordinal, n in enumerate(members, 1)}
-    return Surroundings({each["metadata"]["name"]: each for each in nodes(zones)}, pods, {})
+    return NodeLayout({each["metadata"]["name"]: each for each in nodes(zones)}, pods, {})
 
 
 @pytest.mark.parametrize(
@@ -48,7 +48,7 @@ def around(zones: str, members: str) -> Surroundings:
 def test_members_in_one_place_are_told_with_what_it_costs(
     zones: str, members: str, said: list[tuple]
 ) -> None:
-    found = outage.concerns(around(zones, members), wanted(len(members)))
+    found = outage.find_placement_warnings(around(zones, members), wanted(len(members)))
     for concern, (code, *facts) in zip(found, said, strict=True):
         assert concern.code == code and mentions(concern.message, *facts)
         if len(facts) == 1 and code == "voters_together":  # writes stop, so no remaining members are counted
@@ -72,23 +72,23 @@ def test_a_loss_is_weighed_by_who_leads_and_who_is_well(
     state: str, place: str, stopped: tuple[str, ...], elections: tuple[str, ...]
 ) -> None:
     seen = recorded(state)
-    found = outage.what_if(place, around("abbc", "012"), seen, evaluate_health(seen, HealthLimits()))
+    found = outage.simulate_outage(place, around("abbc", "012"), seen, evaluate_health(seen, HealthLimits()))
     assert (found.stopped, found.elections) == (stopped, elections)
-    line = outage.lines("pc", found, 30_000)[0]
+    line = outage.format_outage_impact("pc", found, 30_000)[0]
     assert mentions(line, place, *stopped, *elections) and mentions(line, 30) == bool(elections)
 
 
 @pytest.mark.parametrize("place, topics", [("n0", ("first",)), ("n1", ()), ("b", ("pair",)), ("n3", ())])
 def test_an_outage_names_the_topics_whose_copies_are_all_there(place: str, topics: tuple[str, ...]) -> None:
     seen, placement = recorded("whole"), ShardPlacement([shard("first", 1), shard("pair", 2, 3)])
-    found = outage.what_if(
+    found = outage.simulate_outage(
         place, around("abbc", "012"), seen, evaluate_health(seen, HealthLimits()), placement
     )
     assert found.topics == topics
-    assert all(topic in outage.lines("pc", found, 30_000)[-1] for topic in topics)
+    assert all(topic in outage.format_outage_impact("pc", found, 30_000)[-1] for topic in topics)
 
 
 def test_a_place_that_does_not_exist_is_not_called_harmless() -> None:
     seen = recorded("whole")
     with pytest.raises(Refused, check=lambda error: error.reason == "node_missing" and mentions(error, "x")):
-        outage.what_if("x", around("abc", "012"), seen, evaluate_health(seen, HealthLimits()))
+        outage.simulate_outage("x", around("abc", "012"), seen, evaluate_health(seen, HealthLimits()))

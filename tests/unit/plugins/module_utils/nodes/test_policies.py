@@ -5,9 +5,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import (
-    policies,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import network_policies
 
 from ..cluster.test_places import pod
 
@@ -29,5 +27,7 @@ def test_a_plugin_counts_where_it_runs(name: str, pods: int, args: list[str], en
         "spec": spec,
         "status": {"numberReady": pods},
     }
-    assert (policies.unenforced([found], ()) is None) == enforced
-    assert policies.unenforced([found | {"metadata": {"name": name, "namespace": "tenant"}}], ())
+    assert (network_policies.find_unenforced_policy_warning([found], ()) is None) == enforced
+    assert network_policies.find_unenforced_policy_warning(
+        [found | {"metadata": {"name": name, "namespace": "tenant"}}], ()
+    )

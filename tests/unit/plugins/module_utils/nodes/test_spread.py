@@ -13,7 +13,11 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes import (
     spread,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.spread import AUTO, HARD, SOFT
+from ansible_collections.robustmq.placement_center.plugins.module_utils.nodes.spread import (
+    DO_NOT_SCHEDULE,
+    SCHEDULE_ANYWAY,
+    SPREAD_AUTO,
+)
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -38,7 +42,9 @@ def nodes(zones: str) -> list[Object]:
 
 
 def wanted(replicas: int = 3) -> Object:
-    template = pod(topologySpreadConstraints=[spread.rule(HOSTNAME_LABEL, SOFT, LABELS)])
+    template = pod(
+        topologySpreadConstraints=[spread.build_spread_constraint(HOSTNAME_LABEL, SCHEDULE_ANYWAY, LABELS)]
+    )
     return {"spec": {"replicas": replicas, "selector": {"matchLabels": LABELS}, "template": template}}
 
 
@@ -47,36 +53,49 @@ def how(rules: list[Object]) -> list[str]:
 
 
 FOUNDED = {
-    "": [SOFT],
-    "aaa": [SOFT],
-    "aaaa": [HARD],
-    "aaaA": [SOFT],
-    "abc": [SOFT, SOFT],
-    "abca": [HARD, SOFT],
-    "abcd": [HARD, HARD],
-    "abc-": [HARD],
+    "": [SCHEDULE_ANYWAY],
+    "aaa": [SCHEDULE_ANYWAY],
+    "aaaa": [DO_NOT_SCHEDULE],
+    "aaaA": [SCHEDULE_ANYWAY],
+    "abc": [SCHEDULE_ANYWAY, SCHEDULE_ANYWAY],
+    "abca": [DO_NOT_SCHEDULE, SCHEDULE_ANYWAY],
+    "abcd": [DO_NOT_SCHEDULE, DO_NOT_SCHEDULE],
+    "abc-": [DO_NOT_SCHEDULE],
 }
 
 
 @pytest.mark.parametrize("zones", FOUNDED)
 def test_a_rule_is_hard_only_with_a_place_to_spare(zones: str) -> None:
-    rules = spread.founded(wanted(), nodes(zones), free=True)
+    rules = spread.build_initial_constraints(wanted(), nodes(zones), is_placement_unrestricted=True)
     assert how(rules) == FOUNDED[zones]
-    assert spread.as_asked(spread.kept({spread.RULES: rules}, LABELS), AUTO) == rules
-    assert HARD not in how(spread.founded(wanted(), nodes(zones), free=False))
+    assert (
+        spread.apply_spread_option(
+            spread.extract_existing_constraints({spread.SPREAD_CONSTRAINTS_KEY: rules}, LABELS), SPREAD_AUTO
+        )
+        == rules
+    )
+    assert DO_NOT_SCHEDULE not in how(
+        spread.build_initial_constraints(wanted(), nodes(zones), is_placement_unrestricted=False)
+    )
 
 
 @pytest.mark.parametrize("zones", FOUNDED)
 def test_no_soft_rule_has_min_domains_which_kubernetes_refuses(zones: str) -> None:
-    rules = spread.founded(wanted(), nodes(zones), free=True)
-    soft = spread.founded(wanted(), nodes(zones), free=False)
-    assert spread.as_asked(rules, SOFT) == spread.elsewhere({spread.RULES: rules})[spread.RULES] == soft
+    rules = spread.build_initial_constraints(wanted(), nodes(zones), is_placement_unrestricted=True)
+    soft = spread.build_initial_constraints(wanted(), nodes(zones), is_placement_unrestricted=False)
+    assert (
+        spread.apply_spread_option(rules, SCHEDULE_ANYWAY)
+        == spread.relax_spread_constraints({spread.SPREAD_CONSTRAINTS_KEY: rules})[
+            spread.SPREAD_CONSTRAINTS_KEY
+        ]
+        == soft
+    )
 
 
 @given(st.text("abcd", min_size=1, max_size=9))
 def test_new_volumes_are_in_as_many_zones_and_nodes_as_there_are(zones: str) -> None:
     taken: dict[str, set[str]] = {ZONE_LABEL: set(), HOSTNAME_LABEL: set()}
-    for affinity in spread.dealt(pod(), nodes(zones), range(3)).values():
+    for affinity in spread.assign_preferred_nodes(pod(), nodes(zones), range(3)).values():
         for term in affinity["nodeAffinity"]["preferredDuringSchedulingIgnoredDuringExecution"]:
             (wish,) = term["preference"]["matchExpressions"]
             taken[wish["key"]].update(wish["values"])
@@ -90,6 +109,6 @@ def test_no_volume_is_made_outside_the_members_pool() -> None:
     pool = {
         scheduling.REQUIRED_AFFINITY_FIELD: volume(HOSTNAME_LABEL, "n2")["spec"]["nodeAffinity"]["required"]
     }
-    found = spread.dealt(pod(affinity={"nodeAffinity": pool}), nodes("abc"), range(3))
+    found = spread.assign_preferred_nodes(pod(affinity={"nodeAffinity": pool}), nodes("abc"), range(3))
     assert list(found) == [0]
     assert pool.items() <= found[0]["nodeAffinity"].items() and "n0" not in str(found)
