@@ -213,7 +213,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.r
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     OBJECT_DEFAULTS_SPEC,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import MOVER_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_options import MOVER_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
 SPEC: dict[str, t.Any] = {

@@ -118,7 +118,7 @@ entries:
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import MOVER_SPEC
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_options import MOVER_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.seed_options import SEED_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.gather_run import (
     GATHER_SPEC,

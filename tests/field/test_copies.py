@@ -7,7 +7,9 @@ from __future__ import annotations
 import base64
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.runner import line_ends
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.job_runner import (
+    find_keys_with_trailing_newline,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import get_exit_code
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.security import (
     inherit_security_context,
@@ -18,7 +20,7 @@ def test_a_line_end_in_a_key_is_found_before_the_storage_says_invalid_header() -
     """https://github.com/argoproj/argo-workflows/issues/981: a Secret's value with a line end behind it."""
     data = {"AWS_ACCESS_KEY_ID": "AKIA\n", "AWS_SECRET_ACCESS_KEY": "s3cr3t"}
     encoded = {name: base64.b64encode(value.encode()).decode() for name, value in data.items()}
-    assert line_ends(encoded) == ["AWS_ACCESS_KEY_ID"]
+    assert find_keys_with_trailing_newline(encoded) == ["AWS_ACCESS_KEY_ID"]
 
 
 def test_a_copy_has_ended_though_the_proxy_beside_it_runs_on() -> None:
@@ -33,8 +35,8 @@ def test_a_volume_that_is_read_beside_its_server_keeps_its_label_of_selinux() ->
     """https://github.com/mariadb-operator/mariadb-operator/issues/1592: the backup's pod gave every file its
     own label, and the database could not read them any more.
     """
-    mover = jobs.Mover("n", {}, {}, {"rclone": "r"})
-    pod = jobs.job(mover, jobs.hashing("h", "data-pc-0", "node"))["spec"]["template"]["spec"]
+    mover = jobs.MoverConfig("n", {}, {}, {"rclone": "r"})
+    pod = jobs.build_job(mover, jobs.build_hash_task("h", "data-pc-0", "node"))["spec"]["template"]["spec"]
     (data,) = [each for each in pod["volumes"] if each["name"] == "data"]
     assert data["persistentVolumeClaim"]["readOnly"]
 
@@ -43,7 +45,9 @@ def test_no_autoscaler_takes_a_copy_away_from_its_node() -> None:
     """https://github.com/kubernetes-sigs/karpenter/issues/701: the node of a lone Job looks empty, and
     it begins again elsewhere.
     """
-    made = jobs.job(jobs.Mover("n", {}, {}, {"rclone": "r"}), jobs.hashing("h", "data-pc-0"))
+    made = jobs.build_job(
+        jobs.MoverConfig("n", {}, {}, {"rclone": "r"}), jobs.build_hash_task("h", "data-pc-0")
+    )
     notes = made["spec"]["template"]["metadata"]["annotations"]
     assert notes["karpenter.sh/do-not-disrupt"] == "true"
 

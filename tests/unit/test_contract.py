@@ -22,7 +22,7 @@ from ansible_collections.robustmq.placement_center.plugins.doc_fragments import 
     cluster,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils import connection, context, reasons
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import output
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import mover_output
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import pod_diagnosis
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.permissions import (
     EVIDENCE_PERMISSIONS,
@@ -175,8 +175,8 @@ def codes_in_source() -> set[str]:
     found = (
         set(pod_diagnosis.CODE_BY_WAITING_REASON.values())
         | {code for code, rule in reasons.RULES.items() if rule.is_stuck}
-        | set(output.CODES.values())
-        | {code for code, _mark in output.MEANINGS}
+        | set(mover_output.REASON_BY_EXIT_CODE.values())
+        | {code for code, _mark in mover_output.RESTIC_ERROR_PATTERNS}
     )
     for path in (ROOT / "plugins").rglob("*.py"):
         for node in ast.walk(ast.parse(path.read_text())):

@@ -68,7 +68,7 @@ def _explain_unusable(captured: Captured, ordinal: int, groups: Object) -> str:
         return "it has no bound PVC to copy"
     if volume.is_main or volume.defect:
         return volume.defect
-    if incomplete := commit_index.incomplete_members(observation).get(ordinal):
+    if incomplete := commit_index.find_incomplete_members(observation).get(ordinal):
         return incomplete.message
     if any(group["voters"] != [sorted(m.id for m in observation.members)] for group in groups.values()):
         return "the raft voters are not exactly the members of the StatefulSet"

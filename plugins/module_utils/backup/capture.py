@@ -65,7 +65,7 @@ def capture_volumes(run: BackupRun, previous_bytes: t.Mapping[int, int]) -> Capt
     """
     for attempt in range(1, ATTEMPTS + 1):
         captured = _capture_once(run, previous_bytes, attempt)
-        changes = commit_index.moved(captured.main.before, captured.main.after)
+        changes = commit_index.list_raft_changes(captured.main.before, captured.main.after)
         if run.wish.source != "snapshot":
             for volume in captured.volumes.values():
                 if changes and not volume.is_main:
@@ -119,7 +119,7 @@ def _capture_once(run: BackupRun, previous_bytes: t.Mapping[int, int], attempt: 
     else:
         pod = f"{observer.name}-{main.ordinal}"
         captured.shards = read_shards(run.kube, observer.namespace, pod, observer.profile)
-        caught_up = commit_index.caught_up_ordinals(observation, verdict, run.raft.limits)
+        caught_up = commit_index.find_caught_up_ordinals(observation, verdict, run.raft.limits)
         for member in observation.members:
             if member is not main and commit_index.has_usable_pvc(member):
                 volumes[member.ordinal] = _plan_other(

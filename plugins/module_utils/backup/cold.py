@@ -18,7 +18,7 @@ from ..cluster.content import (
     has_incomplete_snapshots,
     measure_write_rate,
 )
-from ..copies.commit_index import Marks
+from ..copies.commit_index import LogIndexByGroup
 from ..errors import Conflict, Refused, TimedOut, Unreachable
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.objects import get_desired_ordinals
@@ -42,7 +42,7 @@ class Absence:
 
     raft: Fencing
     pace: WriteRate = field(default_factory=WriteRate)
-    since: Marks = field(default_factory=dict)  # where the logs ended when it went
+    since: LogIndexByGroup = field(default_factory=dict)  # where the logs ended when it went
     _return_seconds: float = 0.0  # from the end of the copy until it follows again
     _next: float = 0.0  # when to look again
 
@@ -96,7 +96,7 @@ class Absence:
             raise Refused("log_window", text, WAY_OUT)
 
 
-def most_written(then: Marks, now: Marks) -> int:
+def most_written(then: LogIndexByGroup, now: LogIndexByGroup) -> int:
     """Entries of the group that has got most of them; one without a leader now has got none."""
     grown = [end - then[name] for name, end in now.items() if name in then]
     return max(grown, default=0)

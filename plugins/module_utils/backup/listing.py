@@ -7,8 +7,8 @@ from __future__ import annotations
 import typing as t
 
 from ..context import ModuleContext
-from ..copies.options import mover_of
-from ..copies.runner import Runner
+from ..copies.job_runner import JobRunner
+from ..copies.mover_options import build_mover_config
 from ..wait import Waiter
 from . import catalog, manifest
 from .store import Store
@@ -26,12 +26,12 @@ def list_backups(job: ModuleContext) -> dict[str, t.Any]:
     return {"changed": False, "backups": rows, "newest": newest, "unfinished": left, "signing_keys": ids}
 
 
-def _reader(job: ModuleContext) -> Runner:
+def _reader(job: ModuleContext) -> JobRunner:
     template = (
         (job.kube.get("StatefulSet", job.name, job.namespace) or {})
         .get("spec", {})
         .get("template", {})
         .get("spec", {})
     )
-    mover = mover_of(job, manifest.labels(job.name, "info"), template)
-    return Runner(job.kube, mover, job.progress.log, Waiter(job.params["step_timeout"]))
+    mover = build_mover_config(job, manifest.labels(job.name, "info"), template)
+    return JobRunner(job.kube, mover, job.progress.log, Waiter(job.params["step_timeout"]))

@@ -15,10 +15,10 @@ from ..aliases import Object
 from ..cluster.content import has_incomplete_snapshots
 from ..cluster.model import Member, Reason
 from ..cluster.observe import COMPARE_OFF
-from ..copies import commit_index, copy
-from ..copies.copy import Opener
-from ..copies.output import File
-from ..copies.runner import Runner
+from ..copies import commit_index, verification
+from ..copies.job_runner import JobRunner
+from ..copies.mover_output import HashedFile
+from ..copies.verification import CopyVerifier
 from ..errors import PcError, Refused
 from ..k8s.client import Kube
 from ..k8s.objects import get_container_status
@@ -73,7 +73,7 @@ class BackupRun:
     raft: Fencing
     witness: Witness
     wish: BackupOptions
-    runner: Runner
+    runner: JobRunner
     snapshots: VolumeSnapshotClient
     cold: Cold
     marker: KeyValueClient
@@ -142,12 +142,12 @@ class BackupRun:
         finally:
             self.runner = before
 
-    def listed(self, claim: str, newest: int | None, node: str = "") -> tuple[File, ...]:
+    def listed(self, claim: str, newest: int | None, node: str = "") -> tuple[HashedFile, ...]:
         """The files of the copy, which must look like a copy.
 
         :raises Refused: it is empty, or far smaller than the one before.
         """
-        files = copy.listed(self.runner, self.ref.named("hash"), claim, node)
+        files = verification.list_files_with_hashes(self.runner, self.ref.named("hash"), claim, node)
         refused = plan.suspicious(files, newest, self.wish)
         if refused:
             raise refused
@@ -166,7 +166,7 @@ class BackupRun:
             self.seconds[self.wish.method] = round(time.monotonic() - start, 1)
         return {self.wish.method: where}
 
-    def read_back(self, like: Object, data: Object) -> tuple[File, ...]:
+    def read_back(self, like: Object, data: Object) -> tuple[HashedFile, ...]:
         """What is kept, in a volume of its own: that of the claim ``proof``."""
         where = data[self.wish.method]
         snapshot = self.method.data_source(self.runner, self.ref, where)
@@ -175,14 +175,14 @@ class BackupRun:
         start = time.monotonic()
         self.method.fill(self.runner, self.ref, where, "fill", claim, None)
         self.seconds["fill"] = round(time.monotonic() - start, 1)
-        return copy.listed(self.runner, self.ref.named("rehash"), claim)
+        return verification.list_files_with_hashes(self.runner, self.ref.named("rehash"), claim)
 
     def claim(self, part: str, like: Object, snapshot: str = "", least: int = 0) -> str:
         """Make one for a moment. :param least: bytes that the snapshot needs."""
         name = self.ref.named(part)
         wanted = {**like, "size": max(like["size"], str(least), key=parse_quantity)}
         pvc = build_pvc(self.ref.namespace, name, self.ref.labels, wanted, snapshot)
-        copy.create_within_quota(self.kube, pvc, QUOTA_SECONDS, self.waiter)
+        verification.create_within_quota(self.kube, pvc, QUOTA_SECONDS, self.waiter)
         return name
 
     def drop(self, claim: str) -> None:
@@ -197,21 +197,23 @@ class BackupRun:
         :raises Refused: the copy lacks what was committed, or does not open.
         """
         observer = self.raft.observer
-        opener = Opener(observer, self.ref.labels, self.waiter, quota_seconds=QUOTA_SECONDS)
+        opener = CopyVerifier(observer, self.ref.labels, self.waiter, quota_wait_seconds=QUOTA_SECONDS)
         listed: list[RecordLists | str] = []
 
         def ask(pod: str) -> None:
             if self.witness.held is not None:
                 listed.append(read_member_records(self.kube, observer.namespace, pod, observer.profile))
 
-        groups = commit_index.group_facts(*copied.before)
-        said = opener.open(live, copied.member.ordinal, claim, self.ref.named("open"), groups, ask)
+        groups = commit_index.describe_raft_groups(*copied.before)
+        said = opener.run_server_on_copy(
+            live, copied.member.ordinal, claim, self.ref.named("open"), groups, ask
+        )
         if isinstance(said, str):
             self.concerns.append(Reason("not_opened", f"the copy was not opened: {said}"))
             return None
 
         required = copied.fence if copied.is_caught_up else dict.fromkeys(copied.fence, 0)
-        doubts = commit_index.doubts(said, required, groups)
+        doubts = commit_index.list_copy_problems(said, required, groups)
         if copied.was_read_live:
             doubts += commit_index.find_torn_logs(said, observer.profile.raft_snapshots)
         if doubts:
@@ -221,7 +223,7 @@ class BackupRun:
         self.say(f"the server opens the copy: {logs}")
         lists = listed[0] if listed else self.witness.why
         self._hold_against(copied, said, lists)
-        return commit_index.copy_facts(said)
+        return commit_index.describe_copy_raft_state(said)
 
     def _hold_against(
         self, copied: Copy, said: t.Mapping[str, RaftGroupView], own: RecordLists | str
@@ -240,13 +242,15 @@ class BackupRun:
 
         group = profile.kv_raft_group
         missing = self.witness.missing(copied.member, own)
-        if missing > sum(commit_index.unapplied(said[name], end) for name, end in copied.fence.items()):
+        if missing > sum(
+            commit_index.count_unapplied_entries(said[name], end) for name, end in copied.fence.items()
+        ):
             text = (
                 f"{group}: the copy of member {copied.member.ordinal} lacks {missing} of the"
                 f" {count_records(self.witness.held)} records that were there before it was made and after it"
             )
             raise Refused("content_missing", text)
-        self.content = commit_index.content_facts(group, said[group], own)
+        self.content = commit_index.describe_copy_records(group, said[group], own)
         self.say(
             f"the copy has {count_records(own)} records, and all that the members had before it and after it"
         )
@@ -260,7 +264,9 @@ class BackupRun:
 VERSION = "0.1.0"
 
 
-def describe(maker: BackupRun, live: Object, copied: Copy, files: tuple[File, ...], facts: Object) -> Object:
+def describe(
+    maker: BackupRun, live: Object, copied: Copy, files: tuple[HashedFile, ...], facts: Object
+) -> Object:
     """The paper of a copy. :param facts: where the data is, of which claim it came, and what the server found
     in it.
     """
@@ -283,8 +289,8 @@ def describe(maker: BackupRun, live: Object, copied: Copy, files: tuple[File, ..
         "level": level,
         "tools": {"collection": VERSION, **maker.runner.mover.images},
         "cluster": _cluster(maker, live, copied),
-        "groups": commit_index.group_facts(*copied.before),
-        "after": commit_index.group_facts(*copied.after),
+        "groups": commit_index.describe_raft_groups(*copied.before),
+        "after": commit_index.describe_raft_groups(*copied.after),
         "fence": copied.fence,
         "canary": {"key": plan.CANARY, "value": maker.id},
         **manifest.describe_files(files),

@@ -19,7 +19,7 @@ from datetime import datetime
 
 from ..aliases import Object
 from ..cluster.names import KEY_PREFIX
-from ..copies.output import File
+from ..copies.mover_output import HashedFile
 from ..k8s.volume_specs import ReadySnapshot
 from ..server.content import RecordDigest
 from ..server.profiles import INTERNAL_KEY_PREFIX, PROFILES
@@ -129,7 +129,7 @@ class Content(t.NamedTuple):
     """What is to be kept of a member's volume."""
 
     claim: str  # through which it is read
-    files: tuple[File, ...]  # none where they may change meanwhile
+    files: tuple[HashedFile, ...]  # none where they may change meanwhile
     host: str  # the member's own claim
     node: str = ""  # where it has to be read; empty: anywhere
     taken: ReadySnapshot | None = None  # what the claim was made of
@@ -390,7 +390,7 @@ def unpacked(text: str) -> dict[str, str]:
     return {str(k): str(v) for k, v in found.items()}
 
 
-def tree(files: t.Sequence[File]) -> str:
+def tree(files: t.Sequence[HashedFile]) -> str:
     """One hash over all files: path, size and content of each."""
     lines = []
     for file in sorted(files, key=lambda file: file.path):
@@ -398,17 +398,17 @@ def tree(files: t.Sequence[File]) -> str:
     return hashlib.sha256("\n".join(lines).encode()).hexdigest()
 
 
-def rows(files: t.Sequence[File]) -> list[Object]:
+def rows(files: t.Sequence[HashedFile]) -> list[Object]:
     """The files as a paper has them."""
     return [{"path": f.path, "size": f.size, "mode": f.mode, "sha256": f.sha256} for f in files]
 
 
-def describe_files(files: t.Sequence[File]) -> Object:
+def describe_files(files: t.Sequence[HashedFile]) -> Object:
     """Return the manifest's keys that describe the files of one volume."""
     return {"files": rows(files), "bytes": sum(file.size for file in files), "tree": tree(files)}
 
 
-def differences(paper: t.Mapping[str, t.Any], files: t.Sequence[File]) -> list[str]:
+def differences(paper: t.Mapping[str, t.Any], files: t.Sequence[HashedFile]) -> list[str]:
     """What is not as the paper says: paths, with what is wrong."""
     wanted = {row["path"]: (row["size"], row["sha256"]) for row in paper["files"]}
     found = {file.path: (file.size, file.sha256) for file in files}

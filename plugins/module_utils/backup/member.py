@@ -66,9 +66,9 @@ class Fencing:
         fence: dict[str, int] = {}
         for _attempt in self.waiter.poll(LOOK_SECONDS):
             look = self.calm()
-            fence = fence or commit_index.index(*look)
+            fence = fence or commit_index.read_commit_indexes(*look)
             found = plan.member(*look, self.limits, self.wish)
-            behind = commit_index.short(found, fence) if isinstance(found, Member) else [found]
+            behind = commit_index.list_lagging_groups(found, fence) if isinstance(found, Member) else [found]
             if isinstance(found, Member) and not behind:
                 told = ", ".join(f"{name} at {mark}" for name, mark in sorted(fence.items()))
                 self.say(f"fence: {told}; member {found.ordinal} has it all")
@@ -83,7 +83,7 @@ class Fencing:
         """
         for _attempt in self.waiter.poll(LOOK_SECONDS, min(UNREST_SECONDS, self.waiter.timeout_seconds)):
             seen, verdict = self.look()
-            bars = commit_index.blockers(verdict)
+            bars = commit_index.list_backup_blockers(verdict)
             if not bars:
                 return seen, verdict
             lasting = [r for r in bars if not get_rule(r.code).is_transient]
@@ -138,7 +138,7 @@ class Witness:
 
     def _read(self, look: Look, source: Member | Reason, initials: t.Iterable[str]) -> RecordLists | None:
         observer = self.raft.observer
-        asked = commit_index.witness(*look, self.raft.limits, source)
+        asked = commit_index.choose_member_for_comparison(*look, self.raft.limits, source)
         if asked is None or asked.pod is None:
             self.why = "no member is known to hold everything"
             return None

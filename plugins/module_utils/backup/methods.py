@@ -9,7 +9,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object, Options
-from ..copies.runner import Runner
+from ..copies.job_runner import JobRunner
 from ..errors import Refused
 from ..k8s.client import Kube
 from ..untrusted import has_typed_keys
@@ -31,20 +31,20 @@ class Method(t.Protocol):
     def check(self, want: Options) -> None:
         """:raises BadInput: options that cannot work."""
 
-    def prepare(self, runner: Runner, ref: BackupRef) -> None:
+    def prepare(self, runner: JobRunner, ref: BackupRef) -> None:
         """Called before anything is copied. :raises Refused: there is no place to keep it."""
 
     # Keeping
 
-    def store(self, runner: Runner, ref: BackupRef, content: Content) -> Object:
+    def store(self, runner: JobRunner, ref: BackupRef, content: Content) -> Object:
         """Keeps it, and tells where. :raises Refused: it could not, or has not all of it."""
 
-    def keep_manifest(self, runner: Runner, ref: BackupRef, paper: Object, seal: Signature) -> None:
+    def keep_manifest(self, runner: JobRunner, ref: BackupRef, paper: Object, seal: Signature) -> None:
         """Beside the data too, for the day when the namespace is gone. A method that is ``APART`` finds it in
         the ConfigMap ``ref.named("papers")``.
         """
 
-    def manifests(self, kube: Kube, ref: BackupRef, runner: Runner | None) -> list[Stored]:
+    def manifests(self, kube: Kube, ref: BackupRef, runner: JobRunner | None) -> list[Stored]:
         """Backups of one StatefulSet whose manifest lies there. Without a runner no Job is run for it; with
         one, an id in ``ref`` is the only one that is wanted.
         """
@@ -57,14 +57,14 @@ class Method(t.Protocol):
 
     # Giving back, to a restore, a drill, and the proof of a backup
 
-    def unusable(self, runner: Runner, ref: BackupRef, where: Object, clone: bool) -> str:
+    def unusable(self, runner: JobRunner, ref: BackupRef, where: Object, clone: bool) -> str:
         """Why it cannot be read now, in words; empty where it can. :param clone: from another cluster."""
 
-    def data_source(self, runner: Runner, ref: BackupRef, where: Object) -> str:
+    def data_source(self, runner: JobRunner, ref: BackupRef, where: Object) -> str:
         """The VolumeSnapshot that claims for it are made of; empty where they are made empty."""
 
     def fill(
-        self, runner: Runner, ref: BackupRef, where: Object, part: str, claim: str, place: Object | None
+        self, runner: JobRunner, ref: BackupRef, where: Object, part: str, claim: str, place: Object | None
     ) -> None:
         """Brings it to a claim that was made so. It may be there in part already.
 
@@ -73,7 +73,9 @@ class Method(t.Protocol):
 
     # Forgetting
 
-    def forget(self, runner: Runner, ref: BackupRef, now: str, old: t.Sequence[Object]) -> t.Iterator[Object]:
+    def forget(
+        self, runner: JobRunner, ref: BackupRef, now: str, old: t.Sequence[Object]
+    ) -> t.Iterator[Object]:
         """Removes what it keeps of old backups; yields the manifest of each once nothing else is left of it.
 
         :param ref: of the newest backup. :param now: when that was made, RFC 3339.

@@ -14,7 +14,7 @@ from ..cluster.names import KEY_PREFIX, PROFILE_ANNOTATION
 from ..cluster.pvc_findings import check_resize
 from ..cluster.raft import HealthLimits
 from ..copies import commit_index
-from ..copies.output import File
+from ..copies.mover_output import HashedFile
 from ..errors import Refused
 from ..k8s.api_server_peers import API_SERVERS_ANNOTATION
 from ..server.profiles import Profile
@@ -52,13 +52,13 @@ class BackupOptions:
 def member(seen: Observation, verdict: Health, limits: HealthLimits, want: BackupOptions) -> Member | Reason:
     """Whom to copy. A cold copy takes the highest ordinal: a StatefulSet can do without no other."""
     if want.source != "cold":
-        return commit_index.voter(seen, verdict, limits, want.ordinal)
+        return commit_index.choose_voter_to_copy(seen, verdict, limits, want.ordinal)
 
     last = seen.members[-1].ordinal if seen.members else None
     if want.ordinal not in (None, last):
         text = f"a cold copy is made of the highest ordinal, {last}, not of {want.ordinal}"
         return Reason("voter_not_fit", text, want.ordinal)
-    found = commit_index.voter(seen, verdict, limits, last)
+    found = commit_index.choose_voter_to_copy(seen, verdict, limits, last)
     if isinstance(found, Reason):
         return found
 
@@ -73,7 +73,7 @@ def refusals(
     seen: Observation, verdict: Health, claims: StorageObservation, limits: HealthLimits, want: BackupOptions
 ) -> list[Refused]:
     """Every reason against it; none is a go."""
-    found = [Refused(r.code, r.message) for r in commit_index.blockers(verdict)]
+    found = [Refused(r.code, r.message) for r in commit_index.list_backup_blockers(verdict)]
     if found:
         return found
 
@@ -132,7 +132,7 @@ def _cold(claims: StorageObservation, want: BackupOptions) -> t.Iterator[Refused
         )
 
 
-def suspicious(files: t.Sequence[File], before: int | None, want: BackupOptions) -> Refused | None:
+def suspicious(files: t.Sequence[HashedFile], before: int | None, want: BackupOptions) -> Refused | None:
     """An empty source, or one that has shrunk to less than half, is a mistake until somebody says that it is
     none.
     """

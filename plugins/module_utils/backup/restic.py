@@ -10,8 +10,8 @@ import secrets
 import typing as t
 
 from ..aliases import Object, Options
-from ..copies import jobs, output
-from ..copies.runner import Runner
+from ..copies import jobs, mover_output
+from ..copies.job_runner import JobRunner
 from ..errors import BadInput, Refused
 from ..k8s.client import Kube
 from . import manifest
@@ -38,7 +38,7 @@ def check(want: Options) -> None:
         )
 
 
-def prepare(runner: Runner, ref: BackupRef) -> None:
+def prepare(runner: JobRunner, ref: BackupRef) -> None:
     """Make sure that the repository is there and opens, before anything is copied.
 
     :raises Refused: it does not.
@@ -46,34 +46,36 @@ def prepare(runner: Runner, ref: BackupRef) -> None:
     code, why = _asked(runner, ref.named("repo"))
     # A prune that was killed leaves its lock for ever; one that nobody has renewed for half an hour is taken.
     if code == "repository_locked":
-        runner.good(jobs.restic(ref.named("unlock"), "unlock"))
+        runner.run_checked(jobs.build_restic_task(ref.named("unlock"), "unlock"))
         code, why = _asked(runner, ref.named("repo2"))
     if code == "repository_missing":
-        runner.good(jobs.restic(ref.named("init"), "init"))
-        runner.say("the repository was empty: made a new one in it")
+        runner.run_checked(jobs.build_restic_task(ref.named("init"), "init"))
+        runner.log("the repository was empty: made a new one in it")
     elif code:
-        raise runner.refusal(code, f"repository: {why}")
+        raise runner.build_error(code, f"repository: {why}")
 
 
-def _asked(runner: Runner, name: str) -> output.Failure:
+def _asked(runner: JobRunner, name: str) -> mover_output.MoverFailure:
     """What is wrong with the repository; no code where nothing is."""
     try:
-        ended = runner.run(jobs.restic(name, "cat", "config"), patience=REPOSITORY_SECONDS)
+        ended = runner.run(jobs.build_restic_task(name, "cat", "config"), timeout_seconds=REPOSITORY_SECONDS)
     except Refused as exc:
-        return output.Failure(exc.reason, str(exc))
-    if ended.code == 0:
-        return output.Failure("", "")
-    return output.failure("restic", ended.code, ended.log)
+        return mover_output.MoverFailure(exc.reason, str(exc))
+    if ended.exit_code == 0:
+        return mover_output.MoverFailure("", "")
+    return mover_output.classify_failure("restic", ended.exit_code, ended.log)
 
 
-def store(runner: Runner, ref: BackupRef, content: Content) -> Object:
+def store(runner: JobRunner, ref: BackupRef, content: Content) -> Object:
     """The repository, and the full id of restic's snapshot.
 
     :raises Refused: restic failed, or has not stored all of it.
     """
-    task = jobs.storing(ref.named("store"), content.claim, content.host, _tags(ref, DATA), content.node)
-    ended = runner.good(task, progress_line)
-    summaries = output.lines_of(ended.log, "summary")
+    task = jobs.build_backup_task(
+        ref.named("store"), content.claim, content.host, _tags(ref, DATA), content.node
+    )
+    ended = runner.run_checked(task, progress_line)
+    summaries = mover_output.list_messages_of_type(ended.log, "summary")
     said = summaries[-1] if summaries else {}
 
     stored = said.get("total_files_processed")
@@ -82,23 +84,23 @@ def store(runner: Runner, ref: BackupRef, content: Content) -> Object:
         text = f"restic has stored {stored} of {wanted} files"
         raise Refused("backup_incomplete", text)
 
-    snapshot = output.snapshot_id(said.get("snapshot_id"))
-    added = output.count(said, "data_added") or 0
+    snapshot = mover_output.validate_snapshot_id(said.get("snapshot_id"))
+    added = mover_output.read_count(said, "data_added") or 0
     new = _mib(added)
-    runner.say(f"restic snapshot {snapshot[:8]}: {new:.1f} MiB new, {ended.seconds:.0f} s")
+    runner.log(f"restic snapshot {snapshot[:8]}: {new:.1f} MiB new, {ended.duration_seconds:.0f} s")
     return {"repository": runner.mover.repository, "snapshot": snapshot}
 
 
-def keep_manifest(runner: Runner, ref: BackupRef, paper: Object, seal: Signature) -> None:
+def keep_manifest(runner: JobRunner, ref: BackupRef, paper: Object, seal: Signature) -> None:
     """In the repository too, as a snapshot of its own; from the ConfigMap, which is there already."""
     host = paper["source"]["claim"]
     tags = ",".join(_tags(ref, PAPER))
-    words = ("backup", "--host", host, "--tag", tags, "--force", jobs.PAPERS)
-    task = jobs.restic(ref.named("papers"), *words, papers=ref.named("papers"))
-    runner.good(task)
+    words = ("backup", "--host", host, "--tag", tags, "--force", jobs.CONFIGMAP_MOUNT)
+    task = jobs.build_restic_task(ref.named("papers"), *words, configmap=ref.named("papers"))
+    runner.run_checked(task)
 
 
-def manifests(kube: Kube, ref: BackupRef, runner: Runner | None) -> list[Stored]:
+def manifests(kube: Kube, ref: BackupRef, runner: JobRunner | None) -> list[Stored]:
     """Those of the repository; one Job lists them, and two read each.
 
     :raises PcError: it could not be read.
@@ -111,19 +113,19 @@ def manifests(kube: Kube, ref: BackupRef, runner: Runner | None) -> list[Stored]
 
     head = _reading(ref)
     words = ("snapshots", "--no-lock", "--tag", ",".join(tags))
-    listed = runner.good(jobs.restic(f"{head}-list", *words))
+    listed = runner.run_checked(jobs.build_restic_task(f"{head}-list", *words))
     found = []
-    for number, snapshot in enumerate(output.snapshots(listed.log)):
+    for number, snapshot in enumerate(mover_output.parse_snapshot_list(listed.log)):
         found.append(_manifest(runner, f"{head}-{number}", snapshot))
     return found
 
 
-def _manifest(runner: Runner, name: str, snapshot: Object) -> Stored:
+def _manifest(runner: JobRunner, name: str, snapshot: Object) -> Stored:
     texts = {}
-    for file in jobs.FILES:
+    for file in jobs.MANIFEST_FILES:
         part, _dot, _suffix = file.partition(".")
-        words = ("dump", "--no-lock", snapshot["id"], f"{jobs.PAPERS}/{file}")
-        ended = runner.good(jobs.restic(f"{name}-{part}", *words))
+        words = ("dump", "--no-lock", snapshot["id"], f"{jobs.CONFIGMAP_MOUNT}/{file}")
+        ended = runner.run_checked(jobs.build_restic_task(f"{name}-{part}", *words))
         texts[file] = ended.log.strip()
 
     backup = _backup_of(snapshot.get("tags") or ())
@@ -140,35 +142,39 @@ def lost(kube: Kube, kept: t.Mapping[str, Object]) -> t.Iterable[str]:
     return ()
 
 
-def unusable(runner: Runner, ref: BackupRef, where: Object, clone: bool) -> str:
+def unusable(runner: JobRunner, ref: BackupRef, where: Object, clone: bool) -> str:
     """Why restic could not give it back now.
 
     :raises PcError: the repository could not be read.
     """
     words = ("snapshots", "--no-lock", "--tag", f"{ID}{ref.id}")
-    listed = runner.good(jobs.restic(f"{_reading(ref)}-look", *words))
+    listed = runner.run_checked(jobs.build_restic_task(f"{_reading(ref)}-look", *words))
     wanted = where["snapshot"]
-    for snapshot in output.snapshots(listed.log):
+    for snapshot in mover_output.parse_snapshot_list(listed.log):
         if snapshot["id"] == wanted:
             return ""
     return f"the repository has no snapshot {wanted}"
 
 
-def data_source(runner: Runner, ref: BackupRef, where: Object) -> str:
+def data_source(runner: JobRunner, ref: BackupRef, where: Object) -> str:
     """Claims are made empty."""
     return ""
 
 
-def fill(runner: Runner, ref: BackupRef, where: Object, part: str, claim: str, place: Object | None) -> None:
+def fill(
+    runner: JobRunner, ref: BackupRef, where: Object, part: str, claim: str, place: Object | None
+) -> None:
     """Write restic's snapshot into the claim.
 
     :raises Refused: restic failed.
     """
-    task = jobs.filling(ref.named(part), output.snapshot_id(where["snapshot"]), claim)
-    runner.good(task._replace(affinity=place), progress_line)
+    task = jobs.build_restore_task(
+        ref.named(part), mover_output.validate_snapshot_id(where["snapshot"]), claim
+    )
+    runner.run_checked(task._replace(affinity=place), progress_line)
 
 
-def forget(runner: Runner, ref: BackupRef, now: str, old: t.Sequence[Object]) -> t.Iterator[Object]:
+def forget(runner: JobRunner, ref: BackupRef, now: str, old: t.Sequence[Object]) -> t.Iterator[Object]:
     """Both snapshots of each, data and manifest, and data that killed runs have left; then what nothing uses
     any more.
 
@@ -176,13 +182,13 @@ def forget(runner: Runner, ref: BackupRef, now: str, old: t.Sequence[Object]) ->
     """
     if not old:
         return
-    listed = runner.good(jobs.restic(ref.named("list"), "snapshots", "--tag", _of_set(ref)))
-    ids = forgotten(output.snapshots(listed.log), [paper["id"] for paper in old], now)
+    listed = runner.run_checked(jobs.build_restic_task(ref.named("list"), "snapshots", "--tag", _of_set(ref)))
+    ids = forgotten(mover_output.parse_snapshot_list(listed.log), [paper["id"] for paper in old], now)
     if ids:
         # A killed pod leaves its lock for ever, and a prune minds every lock; unlock takes those that nobody
         # has renewed for half an hour.
-        runner.good(jobs.restic(ref.named("unlock"), "unlock"))
-        runner.good(jobs.restic(ref.named("forget"), "forget", "--prune", *ids))
+        runner.run_checked(jobs.build_restic_task(ref.named("unlock"), "unlock"))
+        runner.run_checked(jobs.build_restic_task(ref.named("forget"), "forget", "--prune", *ids))
     yield from old
 
 
@@ -239,7 +245,7 @@ def _reading(ref: BackupRef) -> str:
 
 def progress_line(log: str) -> str:
     """How far restic is, for people."""
-    pace = output.pace(log)
+    pace = mover_output.parse_progress(log)
     if pace is None:
         return ""
 

@@ -11,10 +11,10 @@ from ..aliases import Object, Options
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..copies.commit_index import has_usable_pvc
-from ..copies.copy import when_written
-from ..copies.jobs import checked_repository
-from ..copies.options import mover_of
-from ..copies.runner import Runner
+from ..copies.job_runner import JobRunner
+from ..copies.jobs import validate_repository
+from ..copies.mover_options import build_mover_config
+from ..copies.verification import retry_after_disk_sync
 from ..errors import BadInput, PcError, raise_first
 from ..k8s.client import require_statefulset
 from ..k8s.objects import get_desired_ordinals
@@ -49,7 +49,7 @@ def parse_options(want: Options) -> BackupOptions:
     if source == "auto":
         source = "snapshot"
     method.check(want)
-    checked_repository(want["repository"] or "")
+    validate_repository(want["repository"] or "")
 
     if not method.APART and source != "snapshot":
         apart = " or ".join(name for name, each in METHODS.items() if each.APART)
@@ -112,7 +112,7 @@ def maker_of(
     clock_offset = job.kube.clock_offset_seconds()
     backup = new_id(time.time() + clock_offset)
     template = require_statefulset(job.kube, job.namespace, job.name)["spec"]["template"]["spec"]
-    mover = mover_of(job, manifest.labels(job.name, backup), template)
+    mover = build_mover_config(job, manifest.labels(job.name, backup), template)
     observer = job.new_observer(records_installs=not job.check_mode)
     raft = Fencing(observer, job.health_limits(), wish, run.log, run.waiter)
     verify = want.get("verify", True)
@@ -125,7 +125,7 @@ def maker_of(
         raft=raft,
         witness=Witness(raft),
         wish=wish,
-        runner=Runner(job.kube, mover, run.log, run.waiter),
+        runner=JobRunner(job.kube, mover, run.log, run.waiter),
         snapshots=VolumeSnapshotClient(job.kube, job.namespace, run.waiter),
         cold=Cold(job.kube, job.namespace, job.name, run.log, run.waiter),
         marker=KeyValueClient(job.kube, job.namespace, job.profile),
@@ -249,4 +249,4 @@ def back_up(job: ModuleContext) -> dict[str, t.Any]:
             raise_first(refused)
             return result(job, later, {**facts, "member": member.ordinal if member else None})
 
-        return when_written(attempt, wish.unwritten_seconds(job.profile), run.log)
+        return retry_after_disk_sync(attempt, wish.unwritten_seconds(job.profile), run.log)

@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object, Options
-from ..copies.runner import Runner
+from ..copies.job_runner import JobRunner
 from ..errors import Refused
 from ..k8s.client import Kube
 from ..k8s.snapshots import VolumeSnapshotClient, get_snapshot_handle
@@ -24,11 +24,11 @@ def check(want: Options) -> None:
     """It has no options of its own that could be wrong."""
 
 
-def prepare(runner: Runner, ref: BackupRef) -> None:
+def prepare(runner: JobRunner, ref: BackupRef) -> None:
     """The storage keeps it, and needs nothing."""
 
 
-def store(runner: Runner, ref: BackupRef, content: Content) -> Object:
+def store(runner: JobRunner, ref: BackupRef, content: Content) -> Object:
     """The snapshot of which the files were read is kept as it is."""
     taken = t.cast(ReadySnapshot, content.taken)
     return {
@@ -40,7 +40,7 @@ def store(runner: Runner, ref: BackupRef, content: Content) -> Object:
     }
 
 
-def keep_manifest(runner: Runner, ref: BackupRef, paper: Object, seal: Signature) -> None:
+def keep_manifest(runner: JobRunner, ref: BackupRef, paper: Object, seal: Signature) -> None:
     """Store the manifest with each snapshot, where it outlives the namespace.
 
     :raises Refused: the manifest is too large, or a snapshot is gone.
@@ -61,7 +61,7 @@ def _locations(paper: Object) -> list[Object]:
     return [manifest.location(volume)[1] for volume in manifest.list_volumes(paper)]
 
 
-def manifests(kube: Kube, ref: BackupRef, runner: Runner | None) -> list[Stored]:
+def manifests(kube: Kube, ref: BackupRef, runner: JobRunner | None) -> list[Stored]:
     """Those beside the snapshots of this namespace, whether that still exists or not."""
     told = []
     for content in kube.list_objects(
@@ -106,7 +106,7 @@ def lost(kube: Kube, kept: t.Mapping[str, Object]) -> t.Iterable[str]:
     return [backup for backup, where in kept.items() if str(where.get("handle")) not in there]
 
 
-def unusable(runner: Runner, ref: BackupRef, where: Object, clone: bool) -> str:
+def unusable(runner: JobRunner, ref: BackupRef, where: Object, clone: bool) -> str:
     """Why no volume can be made of it now."""
     live = runner.kube.get("VolumeSnapshot", where["name"], ref.namespace)
     if live is not None:
@@ -136,7 +136,7 @@ def _theirs(handle: str, owners: t.Iterable[str]) -> str:
     return f"snapshot {handle} of the storage belongs to namespace {', '.join(sorted(owners))}"
 
 
-def data_source(runner: Runner, ref: BackupRef, where: Object) -> str:
+def data_source(runner: JobRunner, ref: BackupRef, where: Object) -> str:
     """The VolumeSnapshot, bound here where its own namespace is gone.
 
     :raises Refused: it is another namespace's: whoever signs a manifest names any.
@@ -148,16 +148,18 @@ def data_source(runner: Runner, ref: BackupRef, where: Object) -> str:
     owners = _owners(runner.kube, where["handle"])
     if owners - {ref.namespace}:
         raise Refused("volume_foreign", f"the manifest's {_theirs(where['handle'], owners)}")
-    runner.say(f"snapshot {name}: bound to namespace {ref.namespace}")
+    runner.log(f"snapshot {name}: bound to namespace {ref.namespace}")
     bound = _snapshots(runner).import_snapshot(name, where["handle"], where["driver"], ref.labels)
     return bound.name
 
 
-def fill(runner: Runner, ref: BackupRef, where: Object, part: str, claim: str, place: Object | None) -> None:
+def fill(
+    runner: JobRunner, ref: BackupRef, where: Object, part: str, claim: str, place: Object | None
+) -> None:
     """A claim that is made of the snapshot has everything."""
 
 
-def forget(runner: Runner, ref: BackupRef, now: str, old: t.Sequence[Object]) -> t.Iterator[Object]:
+def forget(runner: JobRunner, ref: BackupRef, now: str, old: t.Sequence[Object]) -> t.Iterator[Object]:
     """Each with what the storage keeps of it."""
     snapshots = _snapshots(runner)
     for paper in old:
@@ -169,5 +171,5 @@ def forget(runner: Runner, ref: BackupRef, now: str, old: t.Sequence[Object]) ->
         yield paper
 
 
-def _snapshots(runner: Runner) -> VolumeSnapshotClient:
+def _snapshots(runner: JobRunner) -> VolumeSnapshotClient:
     return VolumeSnapshotClient(runner.kube, runner.mover.namespace, runner.waiter)

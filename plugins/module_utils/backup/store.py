@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 
 from ..aliases import Log, Object
 from ..cluster.model import Reason
-from ..copies.runner import Runner
+from ..copies.job_runner import JobRunner
 from ..errors import BadInput, Conflict, PcError, Refused
 from ..k8s.client import Kube
 from . import catalog, manifest, methods
@@ -93,7 +93,7 @@ class Store:
 
     # The papers
 
-    def all(self, known: Keys | None, runner: Runner | None = None, wanted: str = "") -> list[Stored]:
+    def all(self, known: Keys | None, runner: JobRunner | None = None, wanted: str = "") -> list[Stored]:
         """Every backup that the cluster or its storage knows, the newest first; one in both is told once.
 
         :param known: the keys that a manifest may be signed with. :param runner: asks the movers' repository
@@ -198,7 +198,7 @@ class Store:
     # What the rules let go
 
     def expire(
-        self, runner: Runner, rules: Rules, known: Keys, latest: Object, say: Log
+        self, runner: JobRunner, rules: Rules, known: Keys, latest: Object, say: Log
     ) -> tuple[list[str], list[Reason]]:
         """Called after a good backup only, and among those that were kept in the same way and place as this
         ``latest``. Ids of what was removed, and what kept others from it.

@@ -9,8 +9,8 @@ from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
 from ..cluster.model import Member, Pvc
-from ..copies import copy
-from ..copies.output import File
+from ..copies import verification
+from ..copies.mover_output import HashedFile
 from ..errors import Refused, raise_first
 from ..k8s.client import require_statefulset
 from ..operation import disruption_budget
@@ -20,7 +20,7 @@ from .make import BackupRun, Copy
 from .manifest import Content
 
 # The server opened the copy, or tried to, and the copy cannot be used.
-DEFECTS = (*copy.UNWRITTEN, "content_missing")
+DEFECTS = (*verification.UNSYNCED_DISK_CODES, "content_missing")
 
 
 @dataclass
@@ -39,7 +39,7 @@ class VolumeCopy:
     is_caught_up: bool = True
     pvc: Object = field(default_factory=dict)
     data: Object = field(default_factory=dict)  # where the copy is stored; empty until it is
-    files: tuple[File, ...] = ()
+    files: tuple[HashedFile, ...] = ()
     opened: Object | None = None  # what the server found in the copy; None if it did not open the copy
     defect: str = ""  # why a restore must not use the copy
     _snapshot: str = ""
@@ -93,7 +93,9 @@ class VolumeCopy:
         pvc = self.member.pvc.name if self.member.pvc else ""
         is_running = bool(self.member.pod and self.member.pod.container_running)
         settling = run.settling if is_running else 0
-        with copy.on_disk(run.runner, run.ref.named(f"sync{attempt}"), self.member, settling):
+        with verification.keep_disk_synced(
+            run.runner, run.ref.named(f"sync{attempt}"), self.member, settling
+        ):
             self._requested_at = time.monotonic()
             run.snapshots.create_and_wait_until_taken(self._snapshot, pvc, run.snapshot_class, run.ref.labels)
 
@@ -159,7 +161,7 @@ class VolumeCopy:
         except Refused as refused:
             # The caller repeats the backup with synced disks after such a failure.
             can_sync = self.is_required and self.source == "snapshot" and not self.run.settling
-            is_retried = can_sync and refused.reason in copy.UNWRITTEN
+            is_retried = can_sync and refused.reason in verification.UNSYNCED_DISK_CODES
             if self.is_main or is_retried or refused.reason not in DEFECTS:
                 raise
             self.defect = str(refused)

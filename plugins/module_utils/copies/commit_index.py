@@ -15,10 +15,10 @@ from ..server.content import RecordLists, build_record_digest
 from ..server.metrics import RaftGroupView
 from ..server.profiles import SNAPSHOT_EMPTY, RaftSnapshotBehavior
 
-Marks = t.Mapping[str, int]  # group -> log index
+LogIndexByGroup = t.Mapping[str, int]  # group -> log index
 
 
-def blockers(verdict: Health) -> tuple[Reason, ...]:
+def list_backup_blockers(verdict: Health) -> tuple[Reason, ...]:
     """Why no copy would be worth anything now; where nothing bars, every group has one leader and one
     membership.
     """
@@ -28,12 +28,12 @@ def blockers(verdict: Health) -> tuple[Reason, ...]:
     return found
 
 
-def index(seen: Observation, verdict: Health) -> dict[str, int]:
+def read_commit_indexes(seen: Observation, verdict: Health) -> dict[str, int]:
     """What is committed in every group at least: what its leader has applied."""
     return {name: head.applied or 0 for name, head in get_leader_views(seen, verdict).items()}
 
 
-def voter(
+def choose_voter_to_copy(
     seen: Observation, verdict: Health, limits: HealthLimits, wanted: int | None = None
 ) -> Member | Reason:
     """Whom to copy: a voter of every group that is caught up, holds everything and serves; rather one that
@@ -45,17 +45,17 @@ def voter(
     disputed = content.find_ambiguous_surplus(seen)
     if disputed and wanted is None:
         return disputed
-    incomplete = incomplete_members(seen, wanted)
+    incomplete = find_incomplete_members(seen, wanted)
     if wanted in incomplete:
         return incomplete[wanted]
-    fit = _ranked(seen, verdict, limits, incomplete)
+    fit = _rank_copy_candidates(seen, verdict, limits, incomplete)
 
     if wanted is not None:
         for m in fit:
             if m.ordinal == wanted:
                 return m
         text = f"member {wanted} is no caught-up voter of every group, so its copy would lack writes"
-        if wanted in _going(seen):
+        if wanted in _list_ordinals_with_terminating_pvc(seen):
             text = f"the claim of member {wanted} is being deleted, and nothing is copied of such a one"
         return Reason("voter_not_fit", text, wanted)
 
@@ -64,30 +64,30 @@ def voter(
     if incomplete:
         return next(iter(incomplete.values()))
     text = "no member is a caught-up voter of every group with a volume of its own"
-    if going := _going(seen):
+    if going := _list_ordinals_with_terminating_pvc(seen):
         text += f"; the claims of members {', '.join(map(str, going))} are being deleted"
     return Reason("no_voter_fit", text)
 
 
-def _going(seen: Observation) -> list[int]:
+def _list_ordinals_with_terminating_pvc(seen: Observation) -> list[int]:
     """Members whose claim somebody has deleted: no snapshot is taken of it, and once its pod has stopped
     nobody mounts it any more.
     """
     return [m.ordinal for m in seen.members if m.pvc and m.pvc.terminating]
 
 
-def witness(
+def choose_member_for_comparison(
     seen: Observation, verdict: Health, limits: HealthLimits, source: Member | Reason
 ) -> Member | None:
     """Whose records are held against a copy of ``source``: another's that holds everything, if one does."""
-    fit = _ranked(seen, verdict, limits, incomplete_members(seen))
+    fit = _rank_copy_candidates(seen, verdict, limits, find_incomplete_members(seen))
     others = fit
     if isinstance(source, Member):
         others = [m for m in fit if m.ordinal != source.ordinal]
     return next(reversed(others or fit), None)
 
 
-def incomplete_members(seen: Observation, wanted: int | None = None) -> dict[int | None, Reason]:
+def find_incomplete_members(seen: Observation, wanted: int | None = None) -> dict[int | None, Reason]:
     """Members that lack something, or may; not the one that only holds more, where a person has ``wanted``
     it.
     """
@@ -100,12 +100,16 @@ def incomplete_members(seen: Observation, wanted: int | None = None) -> dict[int
     return found
 
 
-def _ranked(
+def _rank_copy_candidates(
     seen: Observation, verdict: Health, limits: HealthLimits, incomplete: t.Container[int | None]
 ) -> list[Member]:
     """Whoever can be copied, the best first."""
     leaders = [group.leader for group in verdict.groups]
-    fit = [m for m in seen.members if m.ordinal not in incomplete and _fit(m, seen, verdict, limits)]
+    fit = [
+        m
+        for m in seen.members
+        if m.ordinal not in incomplete and _is_copy_candidate(m, seen, verdict, limits)
+    ]
 
     def rank(m: Member) -> tuple[int, int]:
         groups_led = leaders.count(m.id)
@@ -114,9 +118,9 @@ def _ranked(
     return sorted(fit, key=rank)
 
 
-def caught_up_ordinals(seen: Observation, verdict: Health, limits: HealthLimits) -> set[int]:
+def find_caught_up_ordinals(seen: Observation, verdict: Health, limits: HealthLimits) -> set[int]:
     """Return the members that vote in every group, are caught up, and have all records."""
-    return {m.ordinal for m in _ranked(seen, verdict, limits, incomplete_members(seen))}
+    return {m.ordinal for m in _rank_copy_candidates(seen, verdict, limits, find_incomplete_members(seen))}
 
 
 def has_usable_pvc(member: Member) -> bool:
@@ -124,7 +128,7 @@ def has_usable_pvc(member: Member) -> bool:
     return member.pvc is not None and member.pvc.phase == "Bound" and not member.pvc.terminating
 
 
-def _fit(m: Member, seen: Observation, verdict: Health, limits: HealthLimits) -> bool:
+def _is_copy_candidate(m: Member, seen: Observation, verdict: Health, limits: HealthLimits) -> bool:
     if m.pod is None or m.pod.terminating or not m.raft:
         return False
     if not has_usable_pvc(m):
@@ -143,7 +147,7 @@ def _fit(m: Member, seen: Observation, verdict: Health, limits: HealthLimits) ->
     return bool(verdict.groups)
 
 
-def short(m: Member, fence: Marks) -> list[Reason]:
+def list_lagging_groups(m: Member, fence: LogIndexByGroup) -> list[Reason]:
     """Groups in which a member has not applied all that the fence asks for."""
     found = []
     for name, mark in sorted(fence.items()):
@@ -157,7 +161,9 @@ def short(m: Member, fence: Marks) -> list[Reason]:
     return found
 
 
-def moved(before: tuple[Observation, Health], after: tuple[Observation, Health]) -> tuple[Reason, ...]:
+def list_raft_changes(
+    before: tuple[Observation, Health], after: tuple[Observation, Health]
+) -> tuple[Reason, ...]:
     """What was not the same after a copy as before it; a copy between two looks that agree lies in one term
     of one leader.
     """
@@ -168,23 +174,23 @@ def moved(before: tuple[Observation, Health], after: tuple[Observation, Health])
         found.append(Reason("bracket_broken", f"{name} could not be read after the copy", group=name))
 
     for name in sorted(one.keys() & two.keys()):
-        then = _bracket(one[name])
-        now = _bracket(two[name])
+        then = _read_leadership_state(one[name])
+        now = _read_leadership_state(two[name])
         for what, was in then.items():
             if was != now[what]:
                 text = f"{name}: its {what} was {was} before the copy and {now[what]} after it"
                 found.append(Reason("bracket_broken", text, group=name))
 
     _seen, verdict = after
-    return (*found, *blockers(verdict))
+    return (*found, *list_backup_blockers(verdict))
 
 
-def _bracket(head: RaftGroupView) -> dict[str, object]:
+def _read_leadership_state(head: RaftGroupView) -> dict[str, object]:
     """What a copy may not see change."""
-    return {"leader": head.id, "term": head.term, "voters": _sets(head)}
+    return {"leader": head.id, "term": head.term, "voters": _list_voter_sets(head)}
 
 
-def group_facts(seen: Observation, verdict: Health) -> Object:
+def describe_raft_groups(seen: Observation, verdict: Health) -> Object:
     """Every group as a manifest tells it."""
     told = {}
     for name, head in sorted(get_leader_views(seen, verdict).items()):
@@ -200,18 +206,18 @@ def group_facts(seen: Observation, verdict: Health) -> Object:
             "term": head.term,
             "committed": head.applied,
             "last_log": head.last_log,
-            "voters": _sets(head),
+            "voters": _list_voter_sets(head),
             "nodes": {str(number): address for number, address in sorted(head.nodes.items())},
             "members": members,
         }
     return told
 
 
-def _sets(view: RaftGroupView) -> list[list[int]]:
+def _list_voter_sets(view: RaftGroupView) -> list[list[int]]:
     return [sorted(c) for c in view.voters]
 
 
-def doubts(
+def list_copy_problems(
     said: t.Mapping[str, RaftGroupView], fence: t.Mapping[str, int], groups: t.Mapping[str, t.Any]
 ) -> tuple[Reason, ...]:
     """What an opened copy does not have that the manifest demands: every entry up to the fence, the term, the
@@ -223,7 +229,7 @@ def doubts(
         if view is None or view.last_log is None:
             texts = ["the copy tells no log index"]
         else:
-            texts = _lacks(view, view.last_log, mark, groups[name])
+            texts = _list_group_problems(view, view.last_log, mark, groups[name])
         found += [Reason("copy_short", f"{name}: {text}", group=name) for text in texts]
 
     return tuple(found)
@@ -243,7 +249,9 @@ def find_torn_logs(
     )
 
 
-def _lacks(view: RaftGroupView, end: int, mark: int, wanted: t.Mapping[str, t.Any]) -> list[str]:
+def _list_group_problems(
+    view: RaftGroupView, end: int, mark: int, wanted: t.Mapping[str, t.Any]
+) -> list[str]:
     """The same of one group, whose log ends there."""
     found = []
     if end < mark:
@@ -251,13 +259,13 @@ def _lacks(view: RaftGroupView, end: int, mark: int, wanted: t.Mapping[str, t.An
 
     if (view.term or 0) < wanted["term"]:
         found.append(f"the copy is in term {view.term}, the cluster was in {wanted['term']}")
-    voters = _sets(view)
+    voters = _list_voter_sets(view)
     if voters != wanted["voters"]:
         found.append(f"the copy knows voters {voters}, the cluster had {wanted['voters']}")
     return found
 
 
-def copy_facts(said: t.Mapping[str, RaftGroupView]) -> Object:
+def describe_copy_raft_state(said: t.Mapping[str, RaftGroupView]) -> Object:
     """What an opened copy has, as a manifest tells it."""
     told = {}
     for name, view in sorted(said.items()):
@@ -265,20 +273,20 @@ def copy_facts(said: t.Mapping[str, RaftGroupView]) -> Object:
             "last_log": view.last_log,
             "applied": view.applied,
             "applied_term": view.applied_term,
-            "voters": _sets(view),
+            "voters": _list_voter_sets(view),
         }
     return told
 
 
-def unapplied(view: RaftGroupView, end: int) -> int:
+def count_unapplied_entries(view: RaftGroupView, end: int) -> int:
     """How many entries up to this one a copy has in its log alone: what they change, its records lack."""
     return max(0, end - (view.applied or 0))
 
 
-def content_facts(group: str, view: RaftGroupView, records: RecordLists) -> Object:
+def describe_copy_records(group: str, view: RaftGroupView, records: RecordLists) -> Object:
     """The records of an opened copy, as a manifest tells them: by the first character of their keys."""
     return {
         "group": group,
-        "unapplied": unapplied(view, view.last_log or 0),
+        "unapplied": count_unapplied_entries(view, view.last_log or 0),
         "records": build_record_digest(records),
     }

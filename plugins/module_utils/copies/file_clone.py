@@ -19,15 +19,15 @@ from ..errors import PcError, Refused
 from ..k8s.client import require_statefulset
 from ..k8s.quantities import parse_quantity
 from . import jobs
-from .snapshot_clone import Seed, VolumeCopier
+from .snapshot_clone import SeedVolume, VolumeCopier
 
 
-def bytes_to_copy(copier: VolumeCopier, source: Member) -> int | None:
+def estimate_bytes_to_copy(copier: VolumeCopier, source: Member) -> int | None:
     """What a member's volume holds; its size where no kubelet tells that. None: there are snapshots, or a
     class of them was named.
     """
     claim = t.cast(Pvc, source.pvc)
-    if copier.snapshot_class or not _lacks_class(copier, claim):
+    if copier.snapshot_class or not _has_no_snapshot_class(copier, claim):
         return None
 
     usage = None
@@ -41,15 +41,15 @@ def bytes_to_copy(copier: VolumeCopier, source: Member) -> int | None:
     )
 
 
-def _lacks_class(copier: VolumeCopier, claim: Pvc) -> bool:
+def _has_no_snapshot_class(copier: VolumeCopier, claim: Pvc) -> bool:
     try:
-        copier.class_of(claim)
+        copier.find_snapshot_class(claim)
     except Refused as refused:
         return refused.reason == "no_snapshot_class"
     return False
 
 
-def _within(hold: Object, task: jobs.Task, now: float) -> jobs.Task:
+def _bind_task_to_blocker_pod(hold: Object, task: jobs.MoverTask, now: float) -> jobs.MoverTask:
     """A task on the hold's node, which has image and disk; it ends when the source wants its volume."""
     passed = now - (views.parse_timestamp(hold["metadata"]["creationTimestamp"]) or now)
     left = max(1, round(hold["spec"]["activeDeadlineSeconds"] - passed))
@@ -58,49 +58,59 @@ def _within(hold: Object, task: jobs.Task, now: float) -> jobs.Task:
     there = {
         "requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [{"matchFields": [node]}]}
     }
-    return task._replace(owner=hold, seconds=left, affinity={"nodeAffinity": there})
+    return task._replace(owner_pod=hold, deadline_seconds=left, affinity={"nodeAffinity": there})
 
 
 @dataclass(frozen=True)
 class FileCopier:
     """Copies by a Job that mounts both claims."""
 
-    copier: VolumeCopier
+    volume_copier: VolumeCopier
 
-    def rehearse(self, source: Member, m: Member, look: EvaluatedState) -> None:
+    def dry_run(self, source: Member, m: Member, look: EvaluatedState) -> None:
         """:raises PcError: no copy could be made for ``m``, or its pod could not run on one."""
-        copier = self.copier
+        copier = self.volume_copier
         origin = t.cast(Pvc, source.pvc)
         name = f"{copier.observer.name}-seed-{m.ordinal}"
 
-        copier.stopped_for_good(m.pod.node if m.pod else "")
-        self._has_place(origin, m, look)
-        copier.kube.create(copier.claim(name, self._set(), origin), dry_run=True)
-        copier.kube.create(jobs.job(copier.mover, jobs.copying(name, origin.name, name)), dry_run=True)
+        copier.require_node_ready_or_off(m.pod.node if m.pod else "")
+        self._check_member_can_be_scheduled(origin, m, look)
+        copier.kube.create(copier.build_pvc(name, self._read_statefulset(), origin), dry_run=True)
+        copier.kube.create(
+            jobs.build_job(copier.mover, jobs.build_copy_task(name, origin.name, name)), dry_run=True
+        )
 
-    def warm_up(self, source: Member) -> None:
+    def pre_pull_image(self, source: Member) -> None:
         """Run the program once on the source's node: nobody is stopped for an image that does not come."""
         node = source.pod.node if source.pod else ""
-        task = jobs.rclone(f"{self.copier.observer.name}-seed-trial-{secrets.token_hex(3)}", "version")
-        self.copier.runner.good(task._replace(node=node))
+        task = jobs.build_rclone_task(
+            f"{self.volume_copier.observer.name}-seed-trial-{secrets.token_hex(3)}", "version"
+        )
+        self.volume_copier.runner.run_checked(task._replace(node=node))
 
-    def make(self, source: Member, look: EvaluatedState, note: ReplacementRecord, hold: Object) -> Seed:
+    def create_seed(
+        self, source: Member, look: EvaluatedState, note: ReplacementRecord, hold: Object
+    ) -> SeedVolume:
         """A copy of the source that ``hold`` keeps stopped. :raises PcError: nothing of it is left."""
-        copier = self.copier
+        copier = self.volume_copier
         origin = t.cast(Pvc, source.pvc)
         began = time.monotonic()
 
-        with copier.making(note) as name:
-            copier.kube.create(copier.claim(name, self._set(), origin))
-            copier.runner.good(_within(hold, jobs.copying(name, origin.name, name), copier.kube.now()))
-            volume = copier.bound(name)
+        with copier.seed_name_with_cleanup(note) as name:
+            copier.kube.create(copier.build_pvc(name, self._read_statefulset(), origin))
+            copier.runner.run_checked(
+                _bind_task_to_blocker_pod(
+                    hold, jobs.build_copy_task(name, origin.name, name), copier.kube.now()
+                )
+            )
+            volume = copier.wait_for_bound_volume(name)
 
-        copier.say(f"the copy is on {volume}, each file compared, after {time.monotonic() - began:.0f} s")
-        return Seed(volume, get_leader_log_indexes(look.observation, look.health))
+        copier.log(f"the copy is on {volume}, each file compared, after {time.monotonic() - began:.0f} s")
+        return SeedVolume(volume, get_leader_log_indexes(look.observation, look.health))
 
-    def _has_place(self, origin: Pvc, m: Member, look: EvaluatedState) -> None:
+    def _check_member_can_be_scheduled(self, origin: Pvc, m: Member, look: EvaluatedState) -> None:
         """The copy is made where the source's volume is, and the member has to run there."""
-        kube = self.copier.kube
+        kube = self.volume_copier.kube
         volume = kube.get("PersistentVolume", origin.volume)
         if volume is None or not volume["spec"].get("nodeAffinity"):
             return
@@ -109,13 +119,13 @@ class FileCopier:
             other.pod.node for other in look.observation.members if other.pod and other.ordinal != m.ordinal
         ]
         if not scheduling.list_schedulable_nodes(
-            self._set()["spec"]["template"], volume, kube.list_objects("Node").items, taken
+            self._read_statefulset()["spec"]["template"], volume, kube.list_objects("Node").items, taken
         ):
             text = f"a copy of {origin.name} is made where that volume is, and member {m.ordinal} may not run"
             raise Refused(
                 "nowhere_to_go", f"{text} there", "install a VolumeSnapshotClass, or add a node there"
             )
 
-    def _set(self) -> Object:
-        observer = self.copier.observer
+    def _read_statefulset(self) -> Object:
+        observer = self.volume_copier.observer
         return require_statefulset(observer.kube, observer.namespace, observer.name)

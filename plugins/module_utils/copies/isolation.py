@@ -18,18 +18,21 @@ from ..cluster.views import find_server_container
 from ..operation.pod_specs import build_owner_reference
 
 # A mesh's proxy could not reach its mesh, and the server would wait for it.
-NO_MESH = {
+MESH_OPT_OUT_METADATA = {
     "labels": {"sidecar.istio.io/inject": "false"},
     "annotations": {"sidecar.istio.io/inject": "false", "linkerd.io/inject": "disabled"},
 }
 
 
-def outside_meshes(meta: Object) -> Object:
+def disable_mesh_injection(meta: Object) -> Object:
     """A pod's metadata by which no mesh takes it in, whatever its namespace says."""
-    return {**meta, **{kind: {**(meta.get(kind) or {}), **marks} for kind, marks in NO_MESH.items()}}
+    return {
+        **meta,
+        **{kind: {**(meta.get(kind) or {}), **marks} for kind, marks in MESH_OPT_OUT_METADATA.items()},
+    }
 
 
-def server_alone(spec: Object) -> Object:
+def strip_sidecars(spec: Object) -> Object:
     """A member's pod without what runs beside the server: that would speak for a member which is none, or
     wait for what no copy reaches. Init containers that end stay, since the server may read what they write.
     """
@@ -48,7 +51,7 @@ def server_alone(spec: Object) -> Object:
     return found
 
 
-def in_place_of_claims(set_object: Object, data: str) -> list[Object]:
+def build_placeholder_volumes(set_object: Object, data: str) -> list[Object]:
     """Volumes that go with the pod, for what a set mounts beside its members' data, as claims for logs.
 
     :param data: the claim template of which a copy is.
@@ -58,7 +61,9 @@ def in_place_of_claims(set_object: Object, data: str) -> list[Object]:
     return [{"name": name, "emptyDir": {}} for name in names if name != data]
 
 
-def spec(copies: t.Mapping[str, str], among: t.Sequence[Object], asking: t.Sequence[Object]) -> Object:
+def build_network_policy_spec(
+    copies: t.Mapping[str, str], among: t.Sequence[Object], asking: t.Sequence[Object]
+) -> Object:
     """What a policy says: out to nobody, and in for the API server alone.
 
     :param copies: the labels of the copies. :param among: copies that may speak to one another.
@@ -76,17 +81,17 @@ def spec(copies: t.Mapping[str, str], among: t.Sequence[Object], asking: t.Seque
     return found
 
 
-def policy(namespace: str, name: str, asking: t.Sequence[Object]) -> Object:
+def build_network_policy(namespace: str, name: str, asking: t.Sequence[Object]) -> Object:
     """The policy of all copies of one cluster. It stays: a pod may outlive whoever has started it."""
     return {
         "apiVersion": "networking.k8s.io/v1",
         "kind": "NetworkPolicy",
         "metadata": {"name": copy_network_policy_name(name), "namespace": namespace},
-        "spec": spec({COPY_OF_LABEL: name}, (), asking),
+        "spec": build_network_policy_spec({COPY_OF_LABEL: name}, (), asking),
     }
 
 
-def fixed(host: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
+def parse_ip_address(host: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
     """The address that a host is; None for a name, which can be made to mean something else."""
     try:
         return ipaddress.ip_address(host.strip("[]"))
@@ -94,14 +99,14 @@ def fixed(host: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
         return None
 
 
-def reachable(groups: t.Mapping[str, t.Mapping[str, t.Any]]) -> str:
+def explain_isolation_risk(groups: t.Mapping[str, t.Mapping[str, t.Any]]) -> str:
     """Why a copy would find the members by itself; empty where it cannot.
 
     :param groups: raft's groups as a manifest has them, with the address of each node.
     """
     for group in groups.values():
         for number, address in group["nodes"].items():
-            found = fixed(str(address).rpartition(":")[0])
+            found = parse_ip_address(str(address).rpartition(":")[0])
             if found and not found.is_loopback:
                 return (
                     f"raft knows member {number} as {address}, where a copy would find it and be a second one"
@@ -109,10 +114,15 @@ def reachable(groups: t.Mapping[str, t.Mapping[str, t.Any]]) -> str:
     return ""
 
 
-def beside_members(set_object: Object, meta: Object, pod_spec: Object) -> Object:
+def build_helper_pod(set_object: Object, meta: Object, pod_spec: Object) -> Object:
     """A pod that goes with the set, and that no mesh takes in. :param meta: its name, labels and notes."""
     own = {
         "namespace": set_object["metadata"]["namespace"],
         "ownerReferences": [build_owner_reference(set_object)],
     }
-    return {"apiVersion": "v1", "kind": "Pod", "metadata": outside_meshes(meta | own), "spec": pod_spec}
+    return {
+        "apiVersion": "v1",
+        "kind": "Pod",
+        "metadata": disable_mesh_injection(meta | own),
+        "spec": pod_spec,
+    }

@@ -18,44 +18,49 @@ from ..cluster.names import KEY_PREFIX
 from ..errors import BadInput
 from ..k8s.security import CONTAINER_SECURITY_CONTEXT
 
-DATA = "/data"  # where a volume is mounted
-SOURCE = "/source"  # and another, of which that one gets the files
-REPOSITORY = "/repository"  # where a claim is that serves as repository
-PAPERS = "/papers"  # where a ConfigMap is that goes with the data
+DATA_MOUNT = "/data"  # where a volume is mounted
+SOURCE_MOUNT = "/source"  # and another, of which that one gets the files
+REPOSITORY_MOUNT = "/repository"  # where a claim is that serves as repository
+CONFIGMAP_MOUNT = "/papers"  # where a ConfigMap is that goes with the data
 # A certificate is no secret: it comes with the pod, as a note that is mounted as a file.
-CA, CA_NOTE, CA_FILE = "/ca", f"{KEY_PREFIX}ca", "ca.crt"
-LONGEST_CA = 200_000  # characters; a pod's annotations have 256 KiB together
-FILES = ("manifest.json", "seal.json")
-LOST = "lost+found"  # ext4's own, which only root may read
-RETRIES = 6  # pods of one Job that may be killed before it fails
+CA_MOUNT, CA_ANNOTATION, CA_FILE = "/ca", f"{KEY_PREFIX}ca", "ca.crt"
+MAX_CA_LENGTH = 200_000  # characters; a pod's annotations have 256 KiB together
+MANIFEST_FILES = ("manifest.json", "seal.json")
+LOST_AND_FOUND_DIR = "lost+found"  # ext4's own, which only root may read
+BACKOFF_LIMIT = 6  # pods of one Job that may be killed before it fails
 # Exit codes that a repetition would only repeat: restic has repeated for a quarter of an hour before it ends
 # with 1.
-FINAL = (1, 2, 3, 10, 12)
+FATAL_EXIT_CODES = (1, 2, 3, 10, 12)
 # Where nobody is there to end a Job, it and the Secret's contents in its pod are gone after a day of work and
 # one of rest; the next run still finds how it ended.
-DAY = 86400
-ROOM = "2Gi"  # for restic's cache, on the node's own disk
+DAY_SECONDS = 86400
+CACHE_SIZE_LIMIT = "2Gi"  # for restic's cache, on the node's own disk
 
 
-DISRUPTED = "DisruptionTarget"  # the condition of an evicted pod
+DISRUPTION_CONDITION = "DisruptionTarget"  # the condition of an evicted pod
 # An evicted pod is replaced whatever its exit code, so this rule comes first.
-EVICTED = {"action": "Ignore", "onPodConditions": [{"type": DISRUPTED, "status": "True"}]}
+IGNORE_EVICTION_RULE = {
+    "action": "Ignore",
+    "onPodConditions": [{"type": DISRUPTION_CONDITION, "status": "True"}],
+}
 
 
 @dataclass(frozen=True)
-class Mover:
+class MoverConfig:
     """What every program of one operation shares."""
 
     namespace: str
     labels: t.Mapping[str, str]
-    security: Object  # of its pods: what they read and write is the members'
+    security_context: Object  # of its pods: what they read and write is the members'
     images: t.Mapping[str, str]  # program -> image
     resources: t.Mapping[str, t.Any] = field(default_factory=dict)
     repository: str = ""  # restic's name of it, or pvc:CLAIM[/folder]
-    secret: str = ""  # password and keys, as environment variables
-    ca: str = ""  # by which restic knows the repository's server, instead of those that its image has
+    secret_name: str = ""  # password and keys, as environment variables
+    ca_certificate: str = (
+        ""  # by which restic knows the repository's server, instead of those that its image has
+    )
 
-    def on_claim(self) -> tuple[str, str] | None:
+    def parse_pvc_repository(self) -> tuple[str, str] | None:
         """Claim and folder, where the repository is a claim."""
         if not self.repository.startswith("pvc:"):
             return None
@@ -64,43 +69,47 @@ class Mover:
 
 
 # Autoscalers empty nodes on which little is asked for, and a copy that is evicted begins again.
-NOT_MOVED = {
+DO_NOT_EVICT_ANNOTATIONS = {
     "cluster-autoscaler.kubernetes.io/safe-to-evict": "false",
     "karpenter.sh/do-not-disrupt": "true",
 }
 
 
-class Task(t.NamedTuple):
+class MoverTask(t.NamedTuple):
     """One run of one program."""
 
     name: str
     program: str  # restic or rclone
     args: tuple[str, ...]
-    claim: str = ""  # mounted at DATA
-    write: bool = False
-    papers: str = ""  # a ConfigMap mounted at PAPERS
+    pvc: str = ""  # mounted at DATA
+    is_writable: bool = False
+    configmap: str = ""  # a ConfigMap mounted at PAPERS
     node: str = ""  # a live claim can only be mounted where its member runs
-    paths: tuple[str, ...] = FILES  # where its keys are there; a slash of a path is a dot of the key
+    configmap_paths: tuple[str, ...] = (
+        MANIFEST_FILES  # where its keys are there; a slash of a path is a dot of the key
+    )
     affinity: t.Mapping[str, t.Any] | None = None  # where the volume has to be made
-    repository: bool = False  # it needs the mover's, mounted at REPOSITORY where that is a claim
-    source: str = ""  # a claim that is mounted at SOURCE, to be read
-    owner: Object | None = None  # a pod with which its Job goes
+    needs_repository: bool = False  # it needs the mover's, mounted at REPOSITORY where that is a claim
+    source_pvc: str = ""  # a claim that is mounted at SOURCE, to be read
+    owner_pod: Object | None = None  # a pod with which its Job goes
     command: tuple[str, ...] = ()  # in place of the image's own program
-    seconds: int = DAY  # after which it is ended
+    deadline_seconds: int = DAY_SECONDS  # after which it is ended
 
 
-_CREDENTIALS = re.compile(r"://.*@", re.DOTALL)  # a password may have a slash, and a token stands alone
-_SSH_USER = re.compile(r"sftp://[^:/@]+@[^@]*")
-_CLAIM = re.compile(r"pvc:[a-z0-9][-a-z0-9.]*(/(?!\.\.(/|$))[^/]+)*/?")
+_URL_CREDENTIALS_PATTERN = re.compile(
+    r"://.*@", re.DOTALL
+)  # a password may have a slash, and a token stands alone
+_SFTP_USER_PATTERN = re.compile(r"sftp://[^:/@]+@[^@]*")
+_PVC_REPOSITORY_PATTERN = re.compile(r"pvc:[a-z0-9][-a-z0-9.]*(/(?!\.\.(/|$))[^/]+)*/?")
 
 
-def checked_repository(repository: str) -> str:
+def validate_repository(repository: str) -> str:
     """The name of a repository, which stands in a Job for everybody to read.
 
     :raises BadInput: it may hold a password, or names no claim.
     """
-    if _CREDENTIALS.search(repository) and not _SSH_USER.fullmatch(repository):
-        hidden = _CREDENTIALS.sub("://…@", repository)
+    if _URL_CREDENTIALS_PATTERN.search(repository) and not _SFTP_USER_PATTERN.fullmatch(repository):
+        hidden = _URL_CREDENTIALS_PATTERN.sub("://…@", repository)
         raise BadInput(
             "repository",
             hidden,
@@ -108,38 +117,38 @@ def checked_repository(repository: str) -> str:
             "leave it out, and put RESTIC_REST_USERNAME and RESTIC_REST_PASSWORD into the Secret; an @ that"
             " belongs to a folder is written %40",
         )
-    if repository.startswith("pvc:") and not _CLAIM.fullmatch(repository):
+    if repository.startswith("pvc:") and not _PVC_REPOSITORY_PATTERN.fullmatch(repository):
         raise BadInput("repository", repository, "is no claim and folder", "write it as pvc:CLAIM/folder")
     return repository
 
 
-_CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----")
+_PEM_CERTIFICATE_PATTERN = re.compile(r"-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----")
 
 
-def checked_ca(text: str, said: str) -> str:
+def extract_ca_certificates(text: str, said: str) -> str:
     """The certificates of a PEM text, and nothing else that is in it. :param said: the option's value.
 
     :raises BadInput: there is none, or they are too many.
     """
-    found = "".join(f"{each}\n" for each in _CERTIFICATE.findall(text))
+    found = "".join(f"{each}\n" for each in _PEM_CERTIFICATE_PATTERN.findall(text))
     if not found:
         hint = "give the CA's certificate as PEM: -----BEGIN CERTIFICATE-----"
         raise BadInput("ca", said, "has no certificate", hint)
-    if len(found) > LONGEST_CA:
+    if len(found) > MAX_CA_LENGTH:
         hint = "give the certificate alone that has signed the server's, not all that a system trusts"
-        raise BadInput("ca", said, f"has more than {LONGEST_CA} characters of certificates", hint)
+        raise BadInput("ca", said, f"has more than {MAX_CA_LENGTH} characters of certificates", hint)
     return found
 
 
-def job(mover: Mover, task: Task) -> Object:
+def build_job(mover: MoverConfig, task: MoverTask) -> Object:
     """The Job of a task."""
     pod: Object = {
         "restartPolicy": "Never",
         "automountServiceAccountToken": False,
         "enableServiceLinks": False,
-        "securityContext": dict(mover.security),
-        "containers": [_container(mover, task)],
-        "volumes": _volumes(mover, task),
+        "securityContext": dict(mover.security_context),
+        "containers": [_build_container(mover, task)],
+        "volumes": _build_volumes(mover, task),
     }
     if task.node:
         pod["nodeName"] = task.node
@@ -147,19 +156,19 @@ def job(mover: Mover, task: Task) -> Object:
         pod["affinity"] = dict(task.affinity)
 
     labels = dict(mover.labels)
-    pod_meta: Object = {"labels": labels, "annotations": dict(NOT_MOVED)}
-    if _trusts(mover, task):
-        pod_meta["annotations"][CA_NOTE] = mover.ca
+    pod_meta: Object = {"labels": labels, "annotations": dict(DO_NOT_EVICT_ANNOTATIONS)}
+    if _needs_custom_ca(mover, task):
+        pod_meta["annotations"][CA_ANNOTATION] = mover.ca_certificate
     spec = {
-        "activeDeadlineSeconds": task.seconds,
-        "ttlSecondsAfterFinished": DAY,
-        "backoffLimit": RETRIES,
-        "podFailurePolicy": {"rules": [EVICTED, _final(task.program)]},
+        "activeDeadlineSeconds": task.deadline_seconds,
+        "ttlSecondsAfterFinished": DAY_SECONDS,
+        "backoffLimit": BACKOFF_LIMIT,
+        "podFailurePolicy": {"rules": [IGNORE_EVICTION_RULE, _build_fail_job_rule(task.program)]},
         "template": {"metadata": pod_meta, "spec": pod},
     }
     meta: Object = {"name": task.name, "namespace": mover.namespace, "labels": labels}
-    if task.owner:
-        named = {part: task.owner["metadata"][part] for part in ("name", "uid")}
+    if task.owner_pod:
+        named = {part: task.owner_pod["metadata"][part] for part in ("name", "uid")}
         meta["ownerReferences"] = [{"apiVersion": "v1", "kind": "Pod", **named}]
 
     return {
@@ -170,13 +179,13 @@ def job(mover: Mover, task: Task) -> Object:
     }
 
 
-def same(live: Object, wanted: Object) -> bool:
+def is_equivalent_job(live: Object, wanted: Object) -> bool:
     """Does a Job that is there do what the wanted one would?"""
     program = wanted["spec"]["template"]["spec"]["containers"][0]["name"]
-    return _work(live, program) == _work(wanted, program)
+    return _read_image_args_and_pvcs(live, program) == _read_image_args_and_pvcs(wanted, program)
 
 
-def _work(job: Object, program: str) -> tuple[object, ...]:
+def _read_image_args_and_pvcs(job: Object, program: str) -> tuple[object, ...]:
     """By which image, how, and on which claims."""
     pod = job["spec"]["template"]["spec"]
     volumes = [v["persistentVolumeClaim"] for v in pod.get("volumes") or () if "persistentVolumeClaim" in v]
@@ -187,18 +196,18 @@ def _work(job: Object, program: str) -> tuple[object, ...]:
     return container.get("image"), container.get("args"), claims
 
 
-def _trusts(mover: Mover, task: Task) -> bool:
-    return bool(mover.ca) and task.program == "restic"
+def _needs_custom_ca(mover: MoverConfig, task: MoverTask) -> bool:
+    return bool(mover.ca_certificate) and task.program == "restic"
 
 
-def _final(program: str) -> Object:
+def _build_fail_job_rule(program: str) -> Object:
     return {
         "action": "FailJob",
-        "onExitCodes": {"containerName": program, "operator": "In", "values": list(FINAL)},
+        "onExitCodes": {"containerName": program, "operator": "In", "values": list(FATAL_EXIT_CODES)},
     }
 
 
-def _container(mover: Mover, task: Task) -> Object:
+def _build_container(mover: MoverConfig, task: MoverTask) -> Object:
     env = {
         "HOME": "/tmp",
         "RCLONE_CONFIG": "/dev/null",
@@ -208,11 +217,11 @@ def _container(mover: Mover, task: Task) -> Object:
     }
     more: Object = {"command": list(task.command)} if task.command else {}
     if task.program == "restic":
-        where = mover.on_claim()
-        env["RESTIC_REPOSITORY"] = f"{REPOSITORY}/{where[1]}" if where else mover.repository
-        if mover.ca:
-            env["RESTIC_CACERT"] = f"{CA}/{CA_FILE}"
-        more["envFrom"] = [{"secretRef": {"name": mover.secret}}]
+        where = mover.parse_pvc_repository()
+        env["RESTIC_REPOSITORY"] = f"{REPOSITORY_MOUNT}/{where[1]}" if where else mover.repository
+        if mover.ca_certificate:
+            env["RESTIC_CACERT"] = f"{CA_MOUNT}/{CA_FILE}"
+        more["envFrom"] = [{"secretRef": {"name": mover.secret_name}}]
 
     return {
         "name": task.program,
@@ -222,94 +231,120 @@ def _container(mover: Mover, task: Task) -> Object:
         "env": [{"name": name, "value": value} for name, value in sorted(env.items())],
         "resources": dict(mover.resources),
         "securityContext": {**CONTAINER_SECURITY_CONTEXT, "readOnlyRootFilesystem": True},
-        "volumeMounts": _mounts(mover, task),
+        "volumeMounts": _build_volume_mounts(mover, task),
         **more,
     }
 
 
-def _mounts(mover: Mover, task: Task) -> list[Object]:
+def _build_volume_mounts(mover: MoverConfig, task: MoverTask) -> list[Object]:
     found: list[Object] = [{"name": "tmp", "mountPath": "/tmp"}]
-    if task.claim:
-        found.append({"name": "data", "mountPath": DATA, "readOnly": not task.write})
-    if task.source:
-        found.append({"name": "source", "mountPath": SOURCE, "readOnly": True})
+    if task.pvc:
+        found.append({"name": "data", "mountPath": DATA_MOUNT, "readOnly": not task.is_writable})
+    if task.source_pvc:
+        found.append({"name": "source", "mountPath": SOURCE_MOUNT, "readOnly": True})
 
-    if _trusts(mover, task):
-        found.append({"name": "ca", "mountPath": CA, "readOnly": True})
-    if task.papers:  # one by one: the folder of a ConfigMap is made of links
-        for path in task.paths:
-            mount = {"name": "papers", "mountPath": f"{PAPERS}/{path}", "subPath": map_key(path)}
+    if _needs_custom_ca(mover, task):
+        found.append({"name": "ca", "mountPath": CA_MOUNT, "readOnly": True})
+    if task.configmap:  # one by one: the folder of a ConfigMap is made of links
+        for path in task.configmap_paths:
+            mount = {
+                "name": "papers",
+                "mountPath": f"{CONFIGMAP_MOUNT}/{path}",
+                "subPath": to_configmap_key(path),
+            }
             found.append({**mount, "readOnly": True})
-    if task.repository and mover.on_claim():
-        found.append({"name": "repository", "mountPath": REPOSITORY})
+    if task.needs_repository and mover.parse_pvc_repository():
+        found.append({"name": "repository", "mountPath": REPOSITORY_MOUNT})
     return found
 
 
-def map_key(path: str) -> str:
+def to_configmap_key(path: str) -> str:
     """Under which key a ConfigMap has a file: it takes no slash."""
     return path.replace("/", ".")
 
 
-def _volumes(mover: Mover, task: Task) -> list[Object]:
-    found: list[Object] = [{"name": "tmp", "emptyDir": {"sizeLimit": ROOM}}]
-    if task.claim:
-        source: Object = {"claimName": task.claim}
+def _build_volumes(mover: MoverConfig, task: MoverTask) -> list[Object]:
+    found: list[Object] = [{"name": "tmp", "emptyDir": {"sizeLimit": CACHE_SIZE_LIMIT}}]
+    if task.pvc:
+        source: Object = {"claimName": task.pvc}
         if task.node:  # else its files get this pod's group and SELinux label, and its member loses them
             source["readOnly"] = True
         found.append({"name": "data", "persistentVolumeClaim": source})
-    if task.source:
-        read = {"claimName": task.source, "readOnly": True}
+    if task.source_pvc:
+        read = {"claimName": task.source_pvc, "readOnly": True}
         found.append({"name": "source", "persistentVolumeClaim": read})
-    if task.papers:
-        found.append({"name": "papers", "configMap": {"name": task.papers}})
-    if _trusts(mover, task):
-        item = {"path": CA_FILE, "fieldRef": {"fieldPath": f"metadata.annotations['{CA_NOTE}']"}}
+    if task.configmap:
+        found.append({"name": "papers", "configMap": {"name": task.configmap}})
+    if _needs_custom_ca(mover, task):
+        item = {"path": CA_FILE, "fieldRef": {"fieldPath": f"metadata.annotations['{CA_ANNOTATION}']"}}
         found.append({"name": "ca", "downwardAPI": {"items": [item]}})
-    where = mover.on_claim() if task.repository else None
+    where = mover.parse_pvc_repository() if task.needs_repository else None
     if where:
         found.append({"name": "repository", "persistentVolumeClaim": {"claimName": where[0]}})
     return found
 
 
-def rclone(name: str, *words: str, claim: str = "") -> Task:
+def build_rclone_task(name: str, *words: str, pvc: str = "") -> MoverTask:
     """One command of rclone."""
-    return Task(name, "rclone", (*words, "--log-level", "ERROR"), claim)
+    return MoverTask(name, "rclone", (*words, "--log-level", "ERROR"), pvc)
 
 
-def hashing(name: str, claim: str, node: str = "") -> Task:
+def build_hash_task(name: str, claim: str, node: str = "") -> MoverTask:
     """List every file of a volume with its hash."""
     words = ("lsjson", "--recursive", "--files-only", "--hash", "--hash-type", "sha256", "--metadata")
-    return rclone(name, *words, "--exclude", f"/{LOST}/**", DATA, claim=claim)._replace(node=node)
+    return build_rclone_task(
+        name, *words, "--exclude", f"/{LOST_AND_FOUND_DIR}/**", DATA_MOUNT, pvc=claim
+    )._replace(node=node)
 
 
-def copying(name: str, source: str, claim: str) -> Task:
+def build_copy_task(name: str, source: str, claim: str) -> MoverTask:
     """Bring every file of one claim to another; rclone compares the hashes of both."""
-    words = ("copy", "--create-empty-src-dirs", "--links", "--exclude", f"/{LOST}/**", SOURCE, DATA)
-    return rclone(name, *words, claim=claim)._replace(source=source, write=True)
+    words = (
+        "copy",
+        "--create-empty-src-dirs",
+        "--links",
+        "--exclude",
+        f"/{LOST_AND_FOUND_DIR}/**",
+        SOURCE_MOUNT,
+        DATA_MOUNT,
+    )
+    return build_rclone_task(name, *words, pvc=claim)._replace(source_pvc=source, is_writable=True)
 
 
-SYNCED = "synced"
+SYNC_READY_LINE = "synced"
 # The first process of a container ends by no signal that it does not ask for.
-SYNCING = f"trap exit TERM; while sync -f {DATA}; do echo {SYNCED}; sleep 0.1; done; exit 1"
+SYNC_LOOP_SCRIPT = (
+    f"trap exit TERM; while sync -f {DATA_MOUNT}; do echo {SYNC_READY_LINE}; sleep 0.1; done; exit 1"
+)
 
 
-def syncing(name: str, claim: str, node: str, seconds: int) -> Task:
+def build_disk_sync_task(name: str, claim: str, node: str, seconds: int) -> MoverTask:
     """Bring what a member has written to its disk, again and again; by the shell of rclone's image."""
-    return Task(name, "rclone", (SYNCING,), claim, node=node, command=("/bin/sh", "-c"), seconds=seconds)
+    return MoverTask(
+        name,
+        "rclone",
+        (SYNC_LOOP_SCRIPT,),
+        claim,
+        node=node,
+        command=("/bin/sh", "-c"),
+        deadline_seconds=seconds,
+    )
 
 
-def restic(
-    name: str, *words: str, claim: str = "", write: bool = False, papers: str = "", node: str = ""
-) -> Task:
+def build_restic_task(
+    name: str, *words: str, pvc: str = "", is_writable: bool = False, configmap: str = "", node: str = ""
+) -> MoverTask:
     """One command of restic."""
-    return Task(name, "restic", ("--json", *words), claim, write, papers, node, repository=True)
+    return MoverTask(
+        name, "restic", ("--json", *words), pvc, is_writable, configmap, node, needs_repository=True
+    )
 
 
-def storing(name: str, claim: str, host: str, tags: t.Sequence[str], node: str = "") -> Task:
+def build_backup_task(name: str, claim: str, host: str, tags: t.Sequence[str], node: str = "") -> MoverTask:
     """Back a volume up. The parent is named by nobody: restic finds the last one of this host and path, or
     reads everything.
     """
-    return restic(
+    return build_restic_task(
         name,
         "backup",
         "--host",
@@ -317,15 +352,17 @@ def storing(name: str, claim: str, host: str, tags: t.Sequence[str], node: str =
         "--tag",
         ",".join(tags),
         "--exclude",
-        f"{DATA}/{LOST}",
-        DATA,
-        claim=claim,
+        f"{DATA_MOUNT}/{LOST_AND_FOUND_DIR}",
+        DATA_MOUNT,
+        pvc=claim,
         node=node,
     )
 
 
-def filling(name: str, snapshot: str, claim: str) -> Task:
+def build_restore_task(name: str, snapshot: str, claim: str) -> MoverTask:
     """Write one exact snapshot into an empty volume. Whoever asks for it has every file hashed afterwards, so
     restic need not read it too.
     """
-    return restic(name, "restore", f"{snapshot}:{DATA}", "--target", DATA, claim=claim, write=True)
+    return build_restic_task(
+        name, "restore", f"{snapshot}:{DATA_MOUNT}", "--target", DATA_MOUNT, pvc=claim, is_writable=True
+    )

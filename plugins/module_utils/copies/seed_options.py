@@ -13,7 +13,7 @@ from ..context import ModuleContext
 from ..errors import BadInput
 from ..operation.run_context import WAIT_SPEC, RunContext
 from ..untrusted import parse_non_negative_int
-from .options import RCLONE_SPEC, rclone_mover
+from .mover_options import RCLONE_SPEC, build_rclone_config
 from .snapshot_clone import VolumeCopier
 
 SEED_SPEC: dict[str, t.Any] = {
@@ -41,11 +41,13 @@ def parse_discard_messages(job: ModuleContext) -> frozenset[int]:
     return frozenset(ordinals)
 
 
-def copier_of(run: RunContext, live: Object | None) -> VolumeCopier:
+def build_volume_copier(run: RunContext, live: Object | None) -> VolumeCopier:
     """Return the volume copier that these options describe.
 
     :param live: the StatefulSet.
     """
     job = run.ctx
-    mover = rclone_mover(job, {names.SEED_LABEL: job.name}, live["spec"]["template"]["spec"] if live else {})
+    mover = build_rclone_config(
+        job, {names.SEED_LABEL: job.name}, live["spec"]["template"]["spec"] if live else {}
+    )
     return VolumeCopier(run.kube, run.observer, job.params["snapshot_class"], run.log, run.waiter, mover)

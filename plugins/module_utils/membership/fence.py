@@ -13,7 +13,7 @@ from ..aliases import Object
 from ..cluster import content, members, names, views
 from ..cluster.model import Member, Reason
 from ..copies import jobs
-from ..copies.isolation import beside_members
+from ..copies.isolation import build_helper_pod
 from ..operation import pod_specs, state_annotations, steps
 from ..operation.model import Hold
 from ..operation.state_annotations import StoppedMemberRecord
@@ -63,7 +63,7 @@ def _needed(look: StepState, m: Member) -> t.Iterator[Reason]:
 def how_to_look(look: StepState, ordinal: int) -> str:
     """What is said of a member that is fenced."""
     shell = f"``kubectl exec -it {names.fence_pod_name(look.sts.name)} -n {look.namespace} -- sh``"
-    return f"{look.get_pod_name(ordinal)} is fenced; its files are in {jobs.SOURCE}: {shell}"
+    return f"{look.get_pod_name(ordinal)} is fenced; its files are in {jobs.SOURCE_MOUNT}: {shell}"
 
 
 def plan(look: StepState, ordinal: int, fenced: bool) -> list[str]:
@@ -81,7 +81,7 @@ def plan(look: StepState, ordinal: int, fenced: bool) -> list[str]:
     return lines
 
 
-def fence(look: StepState, ordinal: int, mover: jobs.Mover) -> Action:
+def fence(look: StepState, ordinal: int, mover: jobs.MoverConfig) -> Action:
     """The next action."""
     name, reader = look.get_pod_name(ordinal), _reader(look)
     if against := tuple(refusals(look, ordinal, True)):
@@ -118,19 +118,19 @@ def _start_others(look: StepState, ordinal: int) -> Action | None:
     )
 
 
-def _reading(look: StepState, m: Member, mover: jobs.Mover) -> Object:
-    task = jobs.Task(
+def _reading(look: StepState, m: Member, mover: jobs.MoverConfig) -> Object:
+    task = jobs.MoverTask(
         names.fence_pod_name(look.sts.name),
         "rclone",
         (IDLE,),
         node=m.pod.node if m.pod else "",
         affinity=pod_specs.build_blocking_anti_affinity(look.statefulset, [m.ordinal]),
-        source=look.sts.pvc_name(m.ordinal),
+        source_pvc=look.sts.pvc_name(m.ordinal),
         command=("/bin/sh", "-c"),
     )
-    made = jobs.job(mover, task)["spec"]["template"]
+    made = jobs.build_job(mover, task)["spec"]["template"]
     meta = {**made["metadata"], "name": task.name}
-    return beside_members(look.statefulset, meta, {**made["spec"], "restartPolicy": "Always"})
+    return build_helper_pod(look.statefulset, meta, {**made["spec"], "restartPolicy": "Always"})
 
 
 def needs_seed(look: StepState, ordinal: int) -> bool:

@@ -12,8 +12,8 @@ from ..cluster.members import find_member
 from ..cluster.model import Reason
 from ..cluster.shard_loss import MessageLoss
 from ..context import ModuleContext
-from ..copies.jobs import Mover
-from ..copies.options import rclone_mover
+from ..copies.jobs import MoverConfig
+from ..copies.mover_options import build_rclone_config
 from ..copies.seed_options import parse_discard_messages
 from ..operation.steps import Action, StepState
 from ..operation.stepwise import StepwiseOperation
@@ -34,7 +34,7 @@ class Fence(StepwiseOperation):
     operation_name = "fence"
     ignored_reason_codes = ("member_fenced",)
     required_permissions = (("patch", "StatefulSet"), ("create", "Pod"), ("delete", "Pod"))
-    mover: Mover
+    mover: MoverConfig
 
     def __init__(self, job: ModuleContext) -> None:
         self.ordinal: int = job.params["ordinal"]
@@ -51,7 +51,7 @@ class Fence(StepwiseOperation):
         if self.fenced:
             if fence.note_of(look) is None and (m := find_member(look.observation, ordinal)):
                 self.loss = find_message_loss(self.observer, look.observation, m)
-            self.mover = rclone_mover(job, {}, look.statefulset["spec"]["template"]["spec"])
+            self.mover = build_rclone_config(job, {}, look.statefulset["spec"]["template"]["spec"])
             return self.run(look, fence.how_to_look(look, ordinal))
 
         begun = names.read_unfinished_replacement(look.sts.annotations)

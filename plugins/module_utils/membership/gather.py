@@ -16,7 +16,7 @@ from ..aliases import Object
 from ..cluster import content, members, names, views
 from ..cluster.members import find_restart_obstacle
 from ..cluster.model import Member, Pod, Reason
-from ..copies.isolation import beside_members
+from ..copies.isolation import build_helper_pod
 from ..operation import pod_specs, state_annotations, steps
 from ..operation.downtime_estimates import RestartCosts
 from ..operation.model import Hold
@@ -231,7 +231,7 @@ def _begin(look: StepState, goal: Goal, m: Member) -> Create:
         "annotations": {HELD: state_annotations.serialize_record(held_note(m))},
     }
     return Create(
-        f"round {_round(look, goal)}: {_cost(look, goal, m)}", beside_members(look.statefulset, meta, spec)
+        f"round {_round(look, goal)}: {_cost(look, goal, m)}", build_helper_pod(look.statefulset, meta, spec)
     )
 
 

@@ -15,7 +15,7 @@ from ..aliases import Object
 from ..cluster import content, members, names
 from ..cluster.model import Member, Reason
 from ..cluster.raft import get_leader_views
-from ..copies.commit_index import voter
+from ..copies.commit_index import choose_voter_to_copy
 from ..k8s.volume_specs import build_reclaim_policy_patch
 from ..operation import pod_specs, raft_membership, state_annotations, steps
 from ..operation.downtime_estimates import MAX_SEEDS_PER_RUN
@@ -156,7 +156,7 @@ def _copy(look: StepState, note: ScalingRecord) -> Action:
         text = f"{made} copies were too old for the log before member {note.joining} could join on one"
         return Hold.from_reasons(Reason("log_window", text, note.joining))
 
-    source = voter(look.observation, look.health, look.options.health_limits)
+    source = choose_voter_to_copy(look.observation, look.health, look.options.health_limits)
     if isinstance(source, Reason):
         return steps.wait_or_stop(look, source)
     line = f"{look.get_pod_name(note.joining)}  gets copy {made + 1} of the volume of member {source.ordinal}"

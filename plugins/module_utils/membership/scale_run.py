@@ -14,7 +14,7 @@ from ..cluster.observe import CONTAINER_NOT_STARTED
 from ..cluster.shard_loss import MessageLoss
 from ..cluster.shard_survey import read_placement, survey_shards
 from ..context import ModuleContext
-from ..copies.seed_options import copier_of, parse_discard_messages
+from ..copies.seed_options import build_volume_copier, parse_discard_messages
 from ..copies.snapshot_clone import VolumeCopier
 from ..deploy import fresh
 from ..deploy.settings import odd
@@ -118,13 +118,13 @@ class Scale(StepwiseOperation):
             None,
             CONTAINER_NOT_STARTED,
         )
-        against = self._copier(look).rehearse(look, nobody)
+        against = self._copier(look).dry_run(look, nobody)
         if new and hollow and purged:
             raise_first(against)
         return not against or (hollow and purged)
 
     def _copier(self, look: StepState) -> VolumeCopier:
-        return copier_of(self.run_context, look.statefulset)
+        return build_volume_copier(self.run_context, look.statefulset)
 
     def read_extra_objects(self, look: StepState) -> t.Iterator[Object | None]:
         """The configuration, and the volumes of whoever is on its way."""
@@ -174,10 +174,14 @@ class Scale(StepwiseOperation):
     def apply_write(self, action: WriteAction, look: StepState) -> None:
         """Its own actions too."""
         if isinstance(action, MakeSeed):
-            made = self._copier(look).make(action.source, look, ReplacementRecord(action.note.joining))
+            made = self._copier(look).clone_running_member(
+                action.source, look, ReplacementRecord(action.note.joining)
+            )
             retry_on_conflict(lambda: self._note_seed(action.note, made.volume))
         elif isinstance(action, HandOver):
-            self._copier(look).hand_over(action.note.seed, look.sts.pvc_name(action.note.joining))
+            self._copier(look).reserve_volume_for_pvc(
+                action.note.seed, look.sts.pvc_name(action.note.joining)
+            )
         elif isinstance(action, Configure):
             for each in action.config_maps:
                 self.ctx.kube.apply(each)

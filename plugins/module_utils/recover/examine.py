@@ -17,8 +17,8 @@ from ..backup.manifest import SURVIVOR, Content
 from ..cluster import members, views
 from ..cluster.model import Member, Pvc
 from ..cluster.observe import CONTAINER_NOT_STARTED
-from ..copies import commit_index, copy
-from ..copies.copy import Opener
+from ..copies import commit_index, verification
+from ..copies.verification import CopyVerifier
 from ..errors import Refused, raise_first
 from ..k8s.volume_specs import ReadySnapshot
 from ..operation.steps import StepState
@@ -70,7 +70,7 @@ class Examiner:
             if members.is_ordinal_running(look.observation, ordinal)
             else 0
         )
-        with copy.on_disk(maker.runner, maker.ref.named(f"sync{ordinal}"), m, settling):
+        with verification.keep_disk_synced(maker.runner, maker.ref.named(f"sync{ordinal}"), m, settling):
             name = maker.ref.named(f"s{ordinal}")
             taken = maker.snapshots.create_and_wait_until_ready(
                 name, claim.name, self.rehearse(ordinal), maker.ref.labels
@@ -104,9 +104,9 @@ class Examiner:
         def ask(pod: str) -> None:
             listed.append(read_member_records(maker.kube, observer.namespace, pod, observer.profile))
 
-        opener = Opener(observer, maker.ref.labels, maker.waiter)
+        opener = CopyVerifier(observer, maker.ref.labels, maker.waiter)
         known = {"": {"nodes": self.peers}}
-        said = opener.open(
+        said = opener.run_server_on_copy(
             self.look.statefulset, ordinal, claim, maker.ref.named(f"open{ordinal}"), known, ask
         )
         maker.drop(claim)
@@ -145,12 +145,12 @@ class Examiner:
         view, groups = survivor.groups[group], survivors.group_facts(survivor)
         held = {
             "group": group,
-            "unapplied": commit_index.unapplied(view, view.last_log or 0),
+            "unapplied": commit_index.count_unapplied_entries(view, view.last_log or 0),
             "records": survivor.records,
         }
         return {
             SURVIVOR: survivor.ordinal,
-            "opened": commit_index.copy_facts(survivor.groups),
+            "opened": commit_index.describe_copy_raft_state(survivor.groups),
             "groups": groups,
             "after": groups,
             "canary": None,

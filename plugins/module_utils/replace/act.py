@@ -25,10 +25,10 @@ from ..cluster.names import (
 from ..cluster.observe import Observer
 from ..cluster.shard_loss import MessageLoss
 from ..cluster.shard_survey import survey_shards
-from ..copies.copy import UNWRITTEN
-from ..copies.file_clone import FileCopier, bytes_to_copy
-from ..copies.pod_blocker import Holder
-from ..copies.snapshot_clone import Seed, VolumeCopier
+from ..copies.file_clone import FileCopier, estimate_bytes_to_copy
+from ..copies.pod_blocker import PodBlocker
+from ..copies.snapshot_clone import SeedVolume, VolumeCopier
+from ..copies.verification import UNSYNCED_DISK_CODES
 from ..deploy.in_use import has_shard_failover
 from ..errors import Conflict, PcError, Refused, Unreachable, call_or_describe_error, raise_first
 from ..k8s.client import Kube, require_statefulset
@@ -85,9 +85,9 @@ class Replacement(Operation[State]):
     poll_interval_seconds = LOOK_SECONDS
 
     @property
-    def holder(self) -> Holder:
+    def holder(self) -> PodBlocker:
         """Who stops the source of a copy."""
-        return Holder(self.kube, self.observer, self.options.ordinal, self.options.step_timeout)
+        return PodBlocker(self.kube, self.observer, self.options.ordinal, self.options.step_timeout)
 
     def observe(self, before: Iteration[State] | None) -> State:
         """One look, judged and remembered."""
@@ -109,7 +109,7 @@ class Replacement(Operation[State]):
             self._volume(m.pvc.volume if m and m.pvc else ""),
             memory,
             self._volume(note.seed if note else ""),
-            self.holder.hold() if note and note.source is not None else None,
+            self.holder.find_blocker_pod() if note and note.source is not None else None,
         )
 
         stopped = m is not None and m.pod is None and messages.can_stay_stopped(m)
@@ -126,7 +126,7 @@ class Replacement(Operation[State]):
             memory.roll.observed_at is None and note is not None and note.by_copy and note.phase != PHASE_DONE
         )
         if (by_copy and not self.options.by_copy) or goes_on:
-            sizes = [bytes_to_copy(self.copier, source) for source in self._sources(look)]
+            sizes = [estimate_bytes_to_copy(self.copier, source) for source in self._sources(look)]
             self.options = replace(self.options, file_bytes=max(filter(None, sizes), default=None))
         self.options = replace(self.options, by_copy=by_copy)
         return replace(look, memory=decide.remember(memory, look, self.options, wrote, refused))
@@ -148,7 +148,7 @@ class Replacement(Operation[State]):
         if seed.by_size(m, look.seen, look.verdict) and self._small(look, m):
             return False
 
-        against = {refused.reason for refused in self.copier.rehearse(look, m)}
+        against = {refused.reason for refused in self.copier.dry_run(look, m)}
         return not against or (against == {"no_snapshot_class"} and self.options.pause_seconds > 0)
 
     def _sources(self, look: State) -> list[Member]:
@@ -216,9 +216,9 @@ class Replacement(Operation[State]):
         if isinstance(action, CopyVolume):
             self._copy(action, look)
         elif isinstance(action, HandOver):
-            self.copier.hand_over(action.volume, action.claim)
+            self.copier.reserve_volume_for_pvc(action.volume, action.claim)
         else:
-            self.copier.discard(action.volume, action.claim)
+            self.copier.discard_seed(action.volume, action.claim)
             self._note(decide.note_of(look), action.note)
 
     def _copy(self, action: CopyVolume, look: State) -> None:
@@ -229,48 +229,56 @@ class Replacement(Operation[State]):
         else:
             made = self._copy_serving(action.source, look, note)
 
-        seeded = note._replace(phase=PHASE_SEEDED, seed=made.volume, marks=made.marks, seeds=note.seeds + 1)
+        seeded = note._replace(
+            phase=PHASE_SEEDED, seed=made.volume, marks=made.log_ends, seeds=note.seeds + 1
+        )
         self._note(note, seeded)
 
-    def _copy_serving(self, source: Member, look: State, note: ReplacementRecord) -> Seed:
+    def _copy_serving(self, source: Member, look: State, note: ReplacementRecord) -> SeedVolume:
         try:
-            return self.copier.make(source, look, note)
+            return self.copier.clone_running_member(source, look, note)
         except Refused as failed:
             why = pause.wanted(look, self.options)
-            if failed.reason in UNWRITTEN and why and (way_out := pause.refused(look, self.options, why)):
+            if (
+                failed.reason in UNSYNCED_DISK_CODES
+                and why
+                and (way_out := pause.refused(look, self.options, why))
+            ):
                 failed.hint = way_out.message
             raise
 
-    def _copy_stopped(self, action: CopyVolume, look: State, note: ReplacementRecord) -> Seed:
+    def _copy_stopped(self, action: CopyVolume, look: State, note: ReplacementRecord) -> SeedVolume:
         """The source is still held when this is back."""
         source = action.source
         by_files = self.options.file_bytes is not None
-        self.copier.prepare(source, look, note)
+        self.copier.prepare_source(source, look, note)
         if by_files:
-            FileCopier(self.copier).rehearse(source, self._member(look), look)
-            FileCopier(self.copier).warm_up(source)
+            FileCopier(self.copier).dry_run(source, self._member(look), look)
+            FileCopier(self.copier).pre_pull_image(source)
 
         self._note(note, note._replace(source=source.ordinal))
         self.held = source.ordinal
-        hold = self.holder.begin(source, action.hold_seconds)
+        hold = self.holder.start_blocking(source, action.hold_seconds)
         pod = pause.pod_to_stop(source, replace(look, seen=self.observer.observe()))
         self.copier.waiter.check()
         self.options = replace(self.options, pause_seconds=0)  # it was allowed once
-        self.holder.renew(source.ordinal, pod)
+        self.holder.recreate_pod(source.ordinal, pod)
 
-        copier = replace(self.copier, waiter=self.copier.waiter.with_check(self.holder.build_check(source)))
+        copier = replace(
+            self.copier, waiter=self.copier.waiter.with_check(self.holder.build_still_blocked_check(source))
+        )
         if by_files:
-            made = FileCopier(copier).make(source, look, note, hold)
+            made = FileCopier(copier).create_seed(source, look, note, hold)
         else:
-            made = copier.of_stopped(source, look, note)
-        self.holder.demand(source)
+            made = copier.clone_stopped_member(source, look, note)
+        self.holder.require_still_blocked(source)
         return made
 
     def end_pause(self) -> None:
         """However this run ends, nobody waits for the hold's own deadline."""
         if self.held is not None:
             with contextlib.suppress(PcError):
-                self.holder.end(self.held)
+                self.holder.stop_blocking(self.held)
 
     def _member(self, look: State) -> Member:
         """The one that an action was decided on."""
@@ -316,13 +324,13 @@ class Replacement(Operation[State]):
             pod = _object("Pod", namespace, action.pod.name, action.pod.uid)
             kube.delete(pod, dry_run)
         elif isinstance(action, EndHold):
-            self.holder.end(action.source)
+            self.holder.stop_blocking(action.source)
         elif isinstance(action, LiftFence):
-            self.holder.lift_fence()
+            self.holder.remove_fence()
         elif isinstance(action, MakePod):
-            self.holder.make_pod(action.ordinal)
+            self.holder.create_member_pod(action.ordinal)
         elif isinstance(action, MakeClaim):
-            self.holder.make_claim()
+            self.holder.create_member_pvc()
 
     def _call(self, action: Leave | Join, look: State) -> bool:
         """Asks the leader; False where it refuses."""
@@ -379,12 +387,12 @@ class Replacement(Operation[State]):
     def _rehearse_copy(self, look: State, m: Member) -> t.Iterator[Refused | None]:
         sources = [source for source in self._sources(look) if source.pod]
         if self.options.file_bytes is None:
-            yield from self.copier.rehearse(look, m)
+            yield from self.copier.dry_run(look, m)
         else:
-            yield from (_tried(FileCopier(self.copier).rehearse, source, m, look) for source in sources)
+            yield from (_tried(FileCopier(self.copier).dry_run, source, m, look) for source in sources)
 
         if sources and pause.planned(look, self.options):
-            yield _tried(self.holder.rehearse, sources[0])
+            yield _tried(self.holder.dry_run, sources[0])
 
 
 def find_message_loss(observer: Observer, seen: Observation, m: Member) -> MessageLoss:

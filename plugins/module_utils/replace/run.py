@@ -16,7 +16,7 @@ from ..cluster.model import Observation
 from ..cluster.observe import Observer
 from ..cluster.shard_loss import MessageLoss
 from ..context import ModuleContext
-from ..copies.seed_options import copier_of, parse_discard_messages
+from ..copies.seed_options import build_volume_copier, parse_discard_messages
 from ..deploy import destroy
 from ..errors import Refused, raise_first, report_changed_on_error
 from ..operation import raft_membership
@@ -72,7 +72,9 @@ class _Replace(Procedure[State]):
         self._job = job
         self._member = f"{job.name}-{goal.ordinal}"
         self._statefulset = job.kube.get("StatefulSet", job.name, job.namespace)
-        self._replacement = Replacement(job.kube, run.observer, copier_of(run, self._statefulset), goal, fill)
+        self._replacement = Replacement(
+            job.kube, run.observer, build_volume_copier(run, self._statefulset), goal, fill
+        )
         self._loss_refusals: list[Refused] = []
         self._earlier_volumes: list[str] = []
 

@@ -17,7 +17,7 @@ from dataclasses import replace
 from ..cluster import content, members, names
 from ..cluster.model import Health, Member, Observation, Pvc, Reason
 from ..cluster.names import PHASE_HELD, PHASE_RELEASED, ReplacementRecord
-from ..copies.commit_index import incomplete_members, voter
+from ..copies.commit_index import choose_voter_to_copy, find_incomplete_members
 from ..operation import raft_membership
 from ..operation.downtime_estimates import MAX_SEEDS_PER_RUN
 from ..operation.model import Hold, Wait
@@ -98,7 +98,7 @@ def source_blockers(look: State, goal: Goal) -> t.Iterator[Reason]:
         text = f"there is no other member {goal.source} to copy; there are {', '.join(map(str, known))}"
         yield Reason("ordinal_unknown", text, goal.source)
 
-    incomplete = incomplete_members(others, goal.source)
+    incomplete = find_incomplete_members(others, goal.source)
     if goal.source in incomplete:
         yield incomplete[goal.source]
 
@@ -109,7 +109,7 @@ def _nobody_whole(look: State, goal: Goal) -> t.Iterator[Reason]:
     if disputed:
         yield disputed
 
-    incomplete = incomplete_members(others)
+    incomplete = find_incomplete_members(others)
     stay = [m for m in others.members if not (m.pvc and m.pvc.terminating)]
     whole = [m for m in stay if m.raft and m.ordinal not in incomplete]
     if not whole:
@@ -165,7 +165,7 @@ def _source(look: State, goal: Goal) -> Member | Reason:
         if not group.writes_possible:
             text = f"no majority follows a leader of {group.name} yet"
             return Reason("no_leader", text, group=group.name)
-    return voter(_without(look.seen, goal.ordinal), look.verdict, goal.limits, goal.source)
+    return choose_voter_to_copy(_without(look.seen, goal.ordinal), look.verdict, goal.limits, goal.source)
 
 
 def hand_over(look: State, goal: Goal, m: Member, note: ReplacementRecord) -> Action:

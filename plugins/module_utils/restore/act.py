@@ -159,7 +159,7 @@ class Executor:
     def _tidy(self, look: State, action: model.RemoveLeftover) -> None:
         kind, name = action.what.split("/", 1)
         if kind == "Job":
-            self.filler.runner.end(name)
+            self.filler.runner.delete_job_and_wait(name)
             return
         live = self.kube.get(kind, name, _journal(look).namespace)
         if live is not None:

@@ -19,8 +19,8 @@ from ..cluster.names import find_data_pvc_template
 from ..cluster.observe import Observer
 from ..cluster.raft import HealthLimits
 from ..context import ModuleContext
-from ..copies.copy import asking
-from ..copies.runner import Runner
+from ..copies.job_runner import JobRunner
+from ..copies.verification import read_api_server_peers
 from ..deploy import admin_secret
 from ..deploy.settings import Cluster
 from ..errors import BadInput, Forbidden, PcError, Refused, retry_on_conflict
@@ -81,7 +81,7 @@ class Driller:
         if not journal.prepared:
             members = self.kube.get("Namespace", journal.namespace)
             self.kube.create(objects.namespace(self.scratch, self.own, members))
-        servers = asking(self.kube, journal.namespace, journal.name)
+        servers = read_api_server_peers(self.kube, journal.namespace, journal.name)
         self._make(objects.policy(self.scratch, self.own, servers))
         first = manifest.read_layout(self.paper).start_first or journal.ordinals
         later = sorted(self.volumes.keys() - set(first))
@@ -293,7 +293,7 @@ def drilled(run: RunContext, drills: Drills, profile: Profile, stored: Stored) -
         prepared=drills.prepared,
     )
     mover = source.mover_for(job, objects.labels(job.namespace, job.name), paper)
-    filler = Filler(job.kube, Runner(job.kube, mover, run.log, run.waiter), paper, profile, run.log)
+    filler = Filler(job.kube, JobRunner(job.kube, mover, run.log, run.waiter), paper, profile, run.log)
     limits = job.health_limits(profile)
     driller = Driller(
         job.kube, profile, paper, journal, filler, limits, run.log, run.waiter, want["stable_seconds"]

@@ -142,7 +142,7 @@ def hosts(paper: t.Mapping[str, t.Any], profile: Profile) -> dict[int, str]:
     found = {}
     for number, who in verify.members(paper).items():
         host, _colon, port = who.address.rpartition(":")
-        if not host or port != str(profile.grpc_port) or isolation.fixed(host):
+        if not host or port != str(profile.grpc_port) or isolation.parse_ip_address(host):
             text = f"raft knows member {number} as {who.address}, which cannot be made to mean a copy"
             raise Refused("drill_impossible", text)
         found[number + profile.first_ordinal - 1] = host
@@ -189,7 +189,7 @@ def policy(scratch: str, own: t.Mapping[str, str], asking: t.Sequence[Object] = 
         "apiVersion": "networking.k8s.io/v1",
         "kind": "NetworkPolicy",
         "metadata": {"name": "no-way-out", "namespace": scratch, "labels": dict(own)},
-        "spec": isolation.spec(own, [copies], asking),
+        "spec": isolation.build_network_policy_spec(own, [copies], asking),
     }
 
 
@@ -243,11 +243,11 @@ def stateful_set(sts: Object, scratch: str, replicas: int, addresses: t.Mapping[
     found = copy.deepcopy(sts)
     found["metadata"]["namespace"] = scratch
     spec = found["spec"]
-    pod = isolation.server_alone(spec["template"]["spec"])
-    meta = isolation.outside_meshes(spec["template"].get("metadata") or {})
+    pod = isolation.strip_sidecars(spec["template"]["spec"])
+    meta = isolation.disable_mesh_injection(spec["template"].get("metadata") or {})
     spec["template"] = {"metadata": meta, "spec": pod}
     data = find_data_pvc_template(sts)
-    pod["volumes"] += isolation.in_place_of_claims(sts, data)
+    pod["volumes"] += isolation.build_placeholder_volumes(sts, data)
     claims = spec.get("volumeClaimTemplates") or ()
     spec["volumeClaimTemplates"] = [each for each in claims if each["metadata"]["name"] == data]
     # All at once: each has its data, and a name that has an address is waited for.

@@ -7,8 +7,8 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..copies import copy, jobs
-from ..copies.jobs import Mover
+from ..copies import jobs, verification
+from ..copies.jobs import MoverConfig
 from ..deploy import admin_secret
 from ..deploy.settings import Cluster
 from ..errors import Conflict, Forbidden, InvalidObject, Refused
@@ -25,7 +25,7 @@ OCCUPIED = (
 
 
 def rehearse(
-    kube: Kube, paper: Object, profile: Profile, journal: Scratch, mover: Mover, sts: Object
+    kube: Kube, paper: Object, profile: Profile, journal: Scratch, mover: MoverConfig, sts: Object
 ) -> None:
     """Nothing of it is stored.
 
@@ -89,11 +89,11 @@ def wanted(paper: Object, profile: Profile, journal: Scratch, sts: Object) -> li
     ]
 
 
-def pods(journal: Scratch, mover: Mover, sts: Object) -> t.Iterator[Object]:
+def pods(journal: Scratch, mover: MoverConfig, sts: Object) -> t.Iterator[Object]:
     """The pods that controllers will make of it: a program's, and a copy's."""
     name = journal.ref.named("try")
-    hashing = jobs.hashing(name, journal.copy(journal.first))
-    job = jobs.job(mover, hashing)
+    hashing = jobs.build_hash_task(name, journal.copy(journal.first))
+    job = jobs.build_job(mover, hashing)
     yield job
     template = job["spec"]["template"]
     yield {"apiVersion": "v1", "kind": "Pod", "metadata": template["metadata"], "spec": template["spec"]}
@@ -101,4 +101,4 @@ def pods(journal: Scratch, mover: Mover, sts: Object) -> t.Iterator[Object]:
     copies = objects.stateful_set(sts, journal.space, journal.replicas, {})
     labels = sts["spec"]["template"].get("metadata", {}).get("labels", {})
     claim = journal.claim(journal.first)
-    yield copy.pod(copies, journal.first, claim, name, labels)
+    yield verification.build_verification_pod(copies, journal.first, claim, name, labels)

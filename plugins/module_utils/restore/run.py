@@ -13,7 +13,7 @@ from ..backup import manifest
 from ..backup.store import Store
 from ..cluster.model import Reason
 from ..context import ModuleContext
-from ..copies.runner import Runner
+from ..copies.job_runner import JobRunner
 from ..errors import Conflict, PcError, Refused
 from ..k8s.lookups import list_api_server_cidrs_if_allowed
 from ..operation.reconcile import LoopResult
@@ -138,7 +138,7 @@ def _build_restoration(run: RunContext, plan: RestorePlan) -> Restoration:
     job, kube, params = run.ctx, run.kube, run.ctx.params
     paper, journal = plan.paper, plan.journal
     mover = source.mover_for(job, restore_journal.labels(job.name, journal.backup), paper)
-    runner = Runner(kube, mover, run.log, run.waiter, adopt=True)
+    runner = JobRunner(kube, mover, run.log, run.waiter, adopt_existing_job=True)
     servers = list_api_server_cidrs_if_allowed(kube)
     eye = build_observer(job, paper, plan.seal)
     filler = Filler(kube, runner, paper, eye.observer.profile, run.log)

@@ -21,11 +21,11 @@ from ..backup.manifest import Keys, Stored
 from ..backup.store import Store
 from ..cluster.names import find_data_pvc_template
 from ..context import ModuleContext
-from ..copies import jobs, output
-from ..copies.jobs import Mover, Task
-from ..copies.options import mover_of
-from ..copies.output import File
-from ..copies.runner import Runner
+from ..copies import jobs, mover_output
+from ..copies.job_runner import JobRunner
+from ..copies.jobs import MoverConfig, MoverTask
+from ..copies.mover_options import build_mover_config
+from ..copies.mover_output import HashedFile
 from ..errors import Conflict, Refused
 from ..k8s.client import Kube
 from ..k8s.volume_specs import build_reclaim_policy_patch
@@ -101,13 +101,13 @@ def _unbelieved(backup: Stored, keys: Keys | None) -> bool:
     return get_rule(catalog.reason(backup, keys)).manifest_untrusted
 
 
-def _reader(job: ModuleContext, progress: Progress, paper: Object | None = None) -> Runner:
+def _reader(job: ModuleContext, progress: Progress, paper: Object | None = None) -> JobRunner:
     """Runs the Jobs that only read; the next backup removes what a killed one leaves."""
     mover = mover_for(job, manifest.labels(job.name, "info"), paper)
-    return Runner(job.kube, mover, progress.log, Waiter(job.params["step_timeout"]))
+    return JobRunner(job.kube, mover, progress.log, Waiter(job.params["step_timeout"]))
 
 
-def mover_for(job: ModuleContext, labels: t.Mapping[str, str], paper: Object | None) -> Mover:
+def mover_for(job: ModuleContext, labels: t.Mapping[str, str], paper: Object | None) -> MoverConfig:
     """Movers as the manifest would have them, if there is one: its user, and its repository unless another
     was named.
     """
@@ -117,7 +117,7 @@ def mover_for(job: ModuleContext, labels: t.Mapping[str, str], paper: Object | N
         live = job.kube.get("StatefulSet", job.name, job.namespace)
         job.object_defaults.inherit_from(live or sts)
 
-    mover = mover_of(job, labels, template.get("spec", {}))
+    mover = build_mover_config(job, labels, template.get("spec", {}))
     if mover.repository:
         return mover
     _method, where = manifest.location(paper or {})
@@ -136,7 +136,7 @@ def gather(job: ModuleContext, paper: Object, progress: Progress, going_on: bool
     class_name = (
         objects.like(paper, described, find_data_pvc_template(described))["class"] if described else ""
     )
-    secret = not method.SECRET or kube.exists("Secret", reader.mover.secret, job.namespace)
+    secret = not method.SECRET or kube.exists("Secret", reader.mover.secret_name, job.namespace)
 
     namespace = kube.get("Namespace", job.namespace) or {}
     system = kube.get("Namespace", "kube-system") or {}
@@ -160,7 +160,7 @@ def gather(job: ModuleContext, paper: Object, progress: Progress, going_on: bool
     )
 
 
-def _explain_unusable_copy(reader: Runner, name: str, paper: Object, clone: bool) -> str:
+def _explain_unusable_copy(reader: JobRunner, name: str, paper: Object, clone: bool) -> str:
     """Return why one of the backup's volumes cannot be read, or an empty string if all can."""
     ref = manifest.BackupRef(reader.mover.namespace, name, paper["id"])
 
@@ -182,7 +182,7 @@ class Filler:
     """
 
     kube: Kube
-    runner: Runner
+    runner: JobRunner
     paper: Object
     profile: Profile
     say: t.Callable[[str], None]
@@ -235,7 +235,7 @@ class Filler:
 
         method, where = methods.of(self.paper)
         method.fill(self.runner, journal.ref, where, f"fill{ordinal}", claim, place)
-        hashing = jobs.hashing(journal.ref.named(f"hash{ordinal}"), claim)
+        hashing = jobs.build_hash_task(journal.ref.named(f"hash{ordinal}"), claim)
         files = self._listed(hashing._replace(affinity=place))
         self._identified(journal, ordinal, claim, files)
 
@@ -258,9 +258,9 @@ class Filler:
         patch_owned_pv(self.kube, volume, build_reclaim_policy_patch("Retain"), own.__eq__)
         return volume
 
-    def _listed(self, task: Task) -> tuple[File, ...]:
-        ended = self.runner.good(task)
-        files = output.files(ended.log)
+    def _listed(self, task: MoverTask) -> tuple[HashedFile, ...]:
+        ended = self.runner.run_checked(task)
+        files = mover_output.parse_file_list(ended.log)
         if files is None:
             raise Refused(
                 "listing_incomplete",
@@ -270,7 +270,7 @@ class Filler:
 
     # Whose copy it is
 
-    def _identified(self, journal: Journal, ordinal: int, claim: str, files: tuple[File, ...]) -> None:
+    def _identified(self, journal: Journal, ordinal: int, claim: str, files: tuple[HashedFile, ...]) -> None:
         """Compare with the manifest; where the server would not take another's data, name this member in it
         and compare again.
         """
@@ -288,16 +288,20 @@ class Filler:
             return
 
         # A folder's time can only be set by its owner, whom a server that runs as root does not tell.
-        words = ("copy", jobs.PAPERS, jobs.DATA, "--ignore-times", "--no-update-dir-modtime")
-        naming = jobs.rclone(journal.ref.named(f"name{ordinal}"), *words, claim=claim)
-        self.runner.good(naming._replace(write=True, papers=name, paths=paths))
+        words = ("copy", jobs.CONFIGMAP_MOUNT, jobs.DATA_MOUNT, "--ignore-times", "--no-update-dir-modtime")
+        naming = jobs.build_rclone_task(journal.ref.named(f"name{ordinal}"), *words, pvc=claim)
+        self.runner.run_checked(naming._replace(is_writable=True, configmap=name, configmap_paths=paths))
 
-        hashing = jobs.hashing(journal.ref.named(f"again{ordinal}"), claim)
+        hashing = jobs.build_hash_task(journal.ref.named(f"again{ordinal}"), claim)
         again = self._listed(hashing)
         self._agree(expected, again, claim)
 
     def _agree(
-        self, wanted: t.Mapping[str, t.Any], files: t.Sequence[File], claim: str, but: t.Collection[str] = ()
+        self,
+        wanted: t.Mapping[str, t.Any],
+        files: t.Sequence[HashedFile],
+        claim: str,
+        but: t.Collection[str] = (),
     ) -> None:
         rows = [row for row in wanted["files"] if row["path"] not in but]
         found = [file for file in files if file.path not in but]
@@ -315,7 +319,7 @@ class Filler:
         name: str,
         claim: str,
         paths: tuple[str, ...],
-        files: tuple[File, ...],
+        files: tuple[HashedFile, ...],
     ) -> dict[str, str]:
         """The files that name a member, as this one's. They are kept, with those of the backup, where a run
         after this one finds them, since the volume's own will be gone. It believes the backup's alone, by
@@ -363,12 +367,12 @@ class Filler:
             if self._texts:
                 return dict(self._texts)
 
-            words = ["cat", jobs.DATA]
+            words = ["cat", jobs.DATA_MOUNT]
             for path in paths:
                 words += ["--include", f"/{path}"]
             words += ["--separator", SEPARATOR]
-            reading = jobs.rclone(journal.ref.named(f"read{ordinal}"), *words, claim=claim)
-            ended = self.runner.good(reading)
+            reading = jobs.build_rclone_task(journal.ref.named(f"read{ordinal}"), *words, pvc=claim)
+            ended = self.runner.run_checked(reading)
 
             texts = verify.separate(ended.log, SEPARATOR, self.paper, paths)
             if texts is None:

@@ -16,7 +16,7 @@ from ..aliases import Object
 from ..backup.manifest import recorded
 from ..cluster.model import Health, Observation, Reason
 from ..cluster.raft import get_leader_views
-from ..copies.jobs import map_key
+from ..copies.jobs import to_configmap_key
 from ..server.content import (
     RecordLists,
     build_record_digest,
@@ -102,8 +102,8 @@ def expected(paper: t.Mapping[str, t.Any], texts: t.Mapping[str, str]) -> Object
 
 def data(texts: t.Mapping[str, str], originals: t.Mapping[str, str]) -> dict[str, str]:
     """They as a ConfigMap's, with those that they were made of."""
-    written = {map_key(path): text for path, text in texts.items()}
-    kept = {f"{ORIGINAL}{map_key(path)}": text for path, text in originals.items()}
+    written = {to_configmap_key(path): text for path, text in texts.items()}
+    kept = {f"{ORIGINAL}{to_configmap_key(path)}": text for path, text in originals.items()}
     return written | kept
 
 
@@ -114,7 +114,7 @@ def originals(
     hashes = {row["path"]: row["sha256"] for row in paper["files"]}
     found = {}
     for path in wanted:
-        text = str(said.get(f"{ORIGINAL}{map_key(path)}", ""))
+        text = str(said.get(f"{ORIGINAL}{to_configmap_key(path)}", ""))
         if _digest(text) != hashes[path]:
             return None
         found[path] = text

@@ -18,7 +18,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, gaps, manifest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifest import Signature
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import output
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import mover_output
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.expand import plan
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import credential_expiry, rest
@@ -258,12 +258,12 @@ READERS = {
     "a certificate": Reader(credential_expiry.read_certificate_expiry, "who"),
     "TOML": Reader(text(toml.parse), "status", (ValueError,)),
     "settings to show": Reader(text(lambda said: Redactor().redact_config(said)), "refusal"),
-    "last words": Reader(text(output.last_words), "status"),
-    "pace": Reader(text(output.pace), "status"),
-    "files": Reader(text(output.files), "snapshots"),
-    "snapshots": Reader(text(output.snapshots), "snapshots"),
-    "complaint": Reader(text(output.complaint), "status"),
-    "progress": Reader(text(output.moving), "status"),
+    "last words": Reader(text(mover_output.find_last_message), "status"),
+    "pace": Reader(text(mover_output.parse_progress), "status"),
+    "files": Reader(text(mover_output.parse_file_list), "snapshots"),
+    "snapshots": Reader(text(mover_output.parse_snapshot_list), "snapshots"),
+    "complaint": Reader(text(mover_output.find_retried_error), "status"),
+    "progress": Reader(text(mover_output.build_progress_fingerprint), "status"),
 }
 
 

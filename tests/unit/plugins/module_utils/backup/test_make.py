@@ -65,7 +65,7 @@ def test_the_disk_gets_everything_before_the_cut(monkeypatch: pytest.MonkeyPatch
         done.append("no longer")
 
     waiter = SimpleNamespace(timeout_seconds=1, check=lambda: None, sleep=done.append)
-    runner = SimpleNamespace(beside=beside, say=print, waiter=waiter)
+    runner = SimpleNamespace(run_in_background=beside, log=print, waiter=waiter)
     snapshots = SimpleNamespace(create_and_wait_until_taken=lambda name, *_claim: done.append(name))
     backup = run(settling=75, runner=runner, snapshots=snapshots, raft=None)
     VolumeCopy(backup, three().members[2], "snapshot", None).capture(attempt=1)

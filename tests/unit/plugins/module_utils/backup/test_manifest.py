@@ -16,7 +16,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifest import Signature
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import KEY_PREFIX
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.output import File
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_output import HashedFile
 from hypothesis import assume, given
 from hypothesis import strategies as st
 
@@ -188,7 +188,7 @@ def test_a_thousand_files_fit_beside_a_snapshot() -> None:
         **PAPER,
         "files": manifest.rows(
             [
-                File(f"storage/kv/{n:06}.sst", 1 << 26, "0644", f"{n * 2**240 // 7:064x}"[-64:])
+                HashedFile(f"storage/kv/{n:06}.sst", 1 << 26, "0644", f"{n * 2**240 // 7:064x}"[-64:])
                 for n in range(1000)
             ]
         ),
@@ -204,37 +204,41 @@ def test_a_thousand_files_fit_beside_a_snapshot() -> None:
 
 HASHES = st.sampled_from(["a" * 64, "b" * 64, "c" * 64])
 FILES = st.lists(
-    st.builds(File, st.text(min_size=1, max_size=6), st.integers(0, 9), st.just("0644"), HASHES),
+    st.builds(HashedFile, st.text(min_size=1, max_size=6), st.integers(0, 9), st.just("0644"), HASHES),
     max_size=6,
     unique_by=lambda f: f.path,
 )
-A, B = File("a", 1, "0644", "a" * 64), File("b", 2, "0600", "b" * 64)
+A, B = HashedFile("a", 1, "0644", "a" * 64), HashedFile("b", 2, "0600", "b" * 64)
 DIFFERENCES = [
     ("nothing", [A, B], []),
     ("another order", [B, A], []),
-    ("the mode alone, which a restore may not be allowed to set", [A, File("b", 2, "0644", "b" * 64)], []),
+    (
+        "the mode alone, which a restore may not be allowed to set",
+        [A, HashedFile("b", 2, "0644", "b" * 64)],
+        [],
+    ),
     ("one is missing", [A], ["b"]),
-    ("one more", [A, B, File("c", 0, "", "c" * 64)], ["c"]),
-    ("another content", [A, File("b", 2, "0600", "c" * 64)], ["b"]),
-    ("another size", [A, File("b", 3, "0600", "b" * 64)], ["b"]),
-    ("another name", [A, File("B", 2, "0600", "b" * 64)], ["b", "B"]),
+    ("one more", [A, B, HashedFile("c", 0, "", "c" * 64)], ["c"]),
+    ("another content", [A, HashedFile("b", 2, "0600", "c" * 64)], ["b"]),
+    ("another size", [A, HashedFile("b", 3, "0600", "b" * 64)], ["b"]),
+    ("another name", [A, HashedFile("B", 2, "0600", "b" * 64)], ["b", "B"]),
     ("none at all", [], ["a", "b"]),
 ]
 
 
 @pytest.mark.parametrize("found, wanted", [c[1:] for c in DIFFERENCES], ids=[c[0] for c in DIFFERENCES])
-def test_what_differs(found: list[File], wanted: list[str]) -> None:
+def test_what_differs(found: list[HashedFile], wanted: list[str]) -> None:
     differences = manifest.differences({"files": manifest.rows([A, B])}, found)
     assert all(mentions(line, name) for line, name in zip(differences, wanted, strict=True))
 
 
 def test_a_missing_an_extra_and_a_changed_file_are_reported_differently() -> None:
-    cases = [([A, B], [A]), ([A], [A, B]), ([A, B], [A, File("b", 3, "0600", "b" * 64)])]
+    cases = [([A, B], [A]), ([A], [A, B]), ([A, B], [A, HashedFile("b", 3, "0600", "b" * 64)])]
     assert are_distinct(*(manifest.differences({"files": manifest.rows(kept)}, now) for kept, now in cases))
 
 
 @given(FILES, FILES)
-def test_trees_agree_where_nothing_differs(one: list[File], two: list[File]) -> None:
+def test_trees_agree_where_nothing_differs(one: list[HashedFile], two: list[HashedFile]) -> None:
     assert (manifest.tree(one) == manifest.tree(two)) == (
         manifest.differences({"files": manifest.rows(one)}, two) == []
     )

@@ -22,7 +22,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     PROFILE_ANNOTATION,
     STAGED_ANNOTATION,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.output import File
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_output import HashedFile
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import DEFAULT_HINT, RULES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import (
@@ -249,11 +249,11 @@ def test_every_refusal_of_a_broken_cluster_names_a_way_out() -> None:
 # Whether the copy looks like one
 
 
-def files(*sizes: int) -> list[File]:
-    return [File(f"f{n}", size, "0644", "a" * 64) for n, size in enumerate(sizes)]
+def files(*sizes: int) -> list[HashedFile]:
+    return [HashedFile(f"f{n}", size, "0644", "a" * 64) for n, size in enumerate(sizes)]
 
 
-SIZES: list[tuple[str, list[File], int | None, bool, str]] = [
+SIZES: list[tuple[str, list[HashedFile], int | None, bool, str]] = [
     ("the first backup", files(10), None, False, ""),
     ("no files", files(), None, False, "source_empty"),
     ("empty files", files(0, 0), None, False, "source_empty"),
@@ -267,7 +267,7 @@ SIZES: list[tuple[str, list[File], int | None, bool, str]] = [
 
 @pytest.mark.parametrize("found, before, allow, code", [c[1:] for c in SIZES], ids=[c[0] for c in SIZES])
 def test_an_empty_or_shrunken_source_is_a_mistake(
-    found: list[File], before: int | None, allow: bool, code: str
+    found: list[HashedFile], before: int | None, allow: bool, code: str
 ) -> None:
     refused = plan.suspicious(found, before, asked(allow_small=allow))
     assert (refused.reason if refused else "") == code

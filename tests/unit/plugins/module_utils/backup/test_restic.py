@@ -13,8 +13,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.m
     BackupRef,
     Content,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import Mover, Task
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.runner import Ended, Runner
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.job_runner import (
+    JobResult,
+    JobRunner,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import (
+    MoverConfig,
+    MoverTask,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 
 REF = BackupRef("ns", "pc", "20261125-070501-4f3a")
@@ -25,17 +31,17 @@ NO_IDS = ["", "--repo=/elsewhere", "latest", WHOLE.upper(), f"{WHOLE}\n", f"{SHO
 class Says:
     """Runs every task with the same log."""
 
-    mover = Mover("ns", {}, {}, {}, repository="s3:x")
+    mover = MoverConfig("ns", {}, {}, {}, repository="s3:x")
 
     def __init__(self, log: object) -> None:
-        self.log = json.dumps(log)
+        self.output = json.dumps(log)
         self.args: list[str] = []
 
-    def good(self, task: Task, _told: t.Callable[[str], str] | None = None) -> Ended:
+    def run_checked(self, task: MoverTask, _told: t.Callable[[str], str] | None = None) -> JobResult:
         self.args += task.args
-        return Ended(0, self.log, 0.0)
+        return JobResult(0, self.output, 0.0)
 
-    def say(self, _line: str) -> None:
+    def log(self, _line: str) -> None:
         pass
 
 
@@ -43,20 +49,20 @@ class Says:
 def test_what_is_no_id_is_not_forgotten_dumped_or_restored(said: object) -> None:
     tags = ["pc-data", "pc-manifest", f"pc-id={REF.id}"]
     runner = Says([{"id": said, "tags": tags, "time": "2026-11-25T07:05:01Z"}])
-    assert list(restic.forget(t.cast(Runner, runner), REF, "2026-11-26T00:00:00Z", [{"id": REF.id}]))
-    assert restic.manifests(t.cast(t.Any, None), REF, t.cast(Runner, runner)) == []
+    assert list(restic.forget(t.cast(JobRunner, runner), REF, "2026-11-26T00:00:00Z", [{"id": REF.id}]))
+    assert restic.manifests(t.cast(t.Any, None), REF, t.cast(JobRunner, runner)) == []
     assert "forget" not in runner.args and "dump" not in runner.args
 
     with pytest.raises(Refused):
-        restic.fill(t.cast(Runner, runner), REF, {"snapshot": said}, "fill", "claim", None)
+        restic.fill(t.cast(JobRunner, runner), REF, {"snapshot": said}, "fill", "claim", None)
     summary = Says({"message_type": "summary", "total_files_processed": 0, "snapshot_id": said})
     with pytest.raises(Refused):
-        restic.store(t.cast(Runner, summary), REF, Content("claim", (), "host"))
+        restic.store(t.cast(JobRunner, summary), REF, Content("claim", (), "host"))
 
 
 @pytest.mark.parametrize("said", [WHOLE, SHORT], ids=["whole", "short"])
 def test_an_id_is_taken(said: str) -> None:
     summary = Says({"message_type": "summary", "total_files_processed": 0, "snapshot_id": said})
-    where = restic.store(t.cast(Runner, summary), REF, Content("claim", (), "host"))
-    restic.fill(t.cast(Runner, summary), REF, where, "fill", "claim", None)
+    where = restic.store(t.cast(JobRunner, summary), REF, Content("claim", (), "host"))
+    restic.fill(t.cast(JobRunner, summary), REF, where, "fill", "claim", None)
     assert f"{said}:/data" in summary.args

@@ -180,14 +180,17 @@ def test_who_is_asked_is_another_whole_member(found: dict[int, RecordComparison]
     seen = replace(
         seen, snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), content_comparisons=found
     )
-    unknown = commit_index.voter(*look(m1=None), LIMITS)
-    asked = [commit_index.witness(seen, verdict, LIMITS, source) for source in (*seen.members, unknown)]
+    unknown = commit_index.choose_voter_to_copy(*look(m1=None), LIMITS)
+    asked = [
+        commit_index.choose_member_for_comparison(seen, verdict, LIMITS, source)
+        for source in (*seen.members, unknown)
+    ]
     assert [m.ordinal if m else None for m in asked] == wanted
 
 
 def test_what_a_manifest_tells_of_records_is_short_and_signed() -> None:
     many: RecordLists = {initial: array("Q", [2**64 - 1] * 9) for initial in ASCII_KEY_PREFIXES}
-    content = commit_index.content_facts("metadata_0", view(3), many)
+    content = commit_index.describe_copy_records("metadata_0", view(3), many)
     text = manifest.canonical({"content": content})
     assert len(text) + len(ASCII_KEY_PREFIXES) * len("00000000") <= 8192, "a billion records of each kind"
     paper = {"schema": manifest.SCHEMA_ONE_VOLUME, "id": "b", "content": content}

@@ -15,7 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.scheduling import (
     OUT_OF_SERVICE_TAINT,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import Mover
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import MoverConfig
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.snapshot_clone import (
     VolumeCopier,
 )
@@ -136,7 +136,7 @@ def copying() -> tuple[Recorded, VolumeCopier, State]:
         profile=PROFILES["v0_4"],
         read_raft_status=lambda _pod: (seen.members[2].raft, ProbeResult(True)),
     )
-    mover = Mover("n", {}, {}, {})
+    mover = MoverConfig("n", {}, {}, {})
     copier = VolumeCopier(t.cast(t.Any, kube), t.cast(t.Any, observer), "", print, Waiter(1.0), mover)
     return kube, copier, look
 
@@ -146,11 +146,11 @@ def test_a_copy_uses_what_its_roles_grant_and_all_of_it() -> None:
     members = look.seen.members
     note = names.ReplacementRecord(1, "c", (), PHASE_HELD, by_copy=True)
 
-    assert copier.rehearse(look, members[1]) == []
-    seed = copier.make(members[2], look, note)
-    copier.hand_over(seed.volume, "data-pc-1")
+    assert copier.dry_run(look, members[1]) == []
+    seed = copier.clone_running_member(members[2], look, note)
+    copier.reserve_volume_for_pvc(seed.volume, "data-pc-1")
     assert kube.live["PersistentVolume", seed.volume]["spec"]["claimRef"]["name"] == "data-pc-1"
-    copier.discard(seed.volume, "data-pc-1")
+    copier.discard_seed(seed.volume, "data-pc-1")
 
     copy = granted("replace_member", "placement-center-replace-member-copy")
     before = granted("observe") | granted("replace_member", "placement-center-replace-member")
@@ -178,4 +178,4 @@ def test_nobody_is_stopped_whose_end_nobody_would_see(node: Object, reasons: lis
     m = look.seen.members[1]
     assert m.pod is not None
     kube.live["Node", m.pod.node] = node
-    assert [refused.reason for refused in copier.rehearse(look, m)] == reasons
+    assert [refused.reason for refused in copier.dry_run(look, m)] == reasons

@@ -59,7 +59,7 @@ def chosen(found: Member | Reason) -> int | str:
 
 @pytest.mark.parametrize("name", WHOLE)
 def test_nothing_speaks_against_a_copy_of_a_whole_cluster(name: str) -> None:
-    assert commit_index.blockers(cluster_verdict.evaluate_health(recorded(name), LIMITS)) == ()
+    assert commit_index.list_backup_blockers(cluster_verdict.evaluate_health(recorded(name), LIMITS)) == ()
 
 
 BARS = {
@@ -78,13 +78,18 @@ BARS = {
 
 @pytest.mark.parametrize("name", [c[0] for c in BROKEN])
 def test_what_bars_a_copy_of_a_broken_cluster(name: str) -> None:
-    found = {r.code for r in commit_index.blockers(cluster_verdict.evaluate_health(recorded(name), LIMITS))}
+    found = {
+        r.code
+        for r in commit_index.list_backup_blockers(cluster_verdict.evaluate_health(recorded(name), LIMITS))
+    }
     barring = {code for code, rule in RULES.items() if rule.blocks_backup}
     assert BARS[name] <= found <= barring and bool(found) == bool(BARS[name]), found
 
 
 def test_a_cluster_that_nobody_could_ask_bars() -> None:
-    assert [r.code for r in commit_index.blockers(look(m1=None, m2=None, m3=None)[1])] == ["no_leader"]
+    assert [r.code for r in commit_index.list_backup_blockers(look(m1=None, m2=None, m3=None)[1])] == [
+        "no_leader"
+    ]
 
 
 # Whom to copy
@@ -116,8 +121,10 @@ def test_no_copy_is_made_of_a_member_that_may_lack_records(
         three(), snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000), content_comparisons=found
     )
     verdict = cluster_verdict.evaluate_health(seen, LIMITS)
-    assert chosen(commit_index.voter(seen, verdict, LIMITS)) == wanted
-    assert [chosen(commit_index.voter(seen, verdict, LIMITS, ordinal)) for ordinal in (1, 2, 3)] == asked
+    assert chosen(commit_index.choose_voter_to_copy(seen, verdict, LIMITS)) == wanted
+    assert [
+        chosen(commit_index.choose_voter_to_copy(seen, verdict, LIMITS, ordinal)) for ordinal in (1, 2, 3)
+    ] == asked
 
 
 CHOICE: list[tuple[str, dict[str, t.Any], int | str]] = [
@@ -144,7 +151,7 @@ CHOICE: list[tuple[str, dict[str, t.Any], int | str]] = [
 @pytest.mark.parametrize("changed, wanted", [c[1:] for c in CHOICE], ids=[c[0] for c in CHOICE])
 def test_whom_to_copy(changed: dict[str, t.Any], wanted: int | str) -> None:
     seen, verdict = look(**changed)
-    assert chosen(commit_index.voter(seen, verdict, LIMITS)) == wanted
+    assert chosen(commit_index.choose_voter_to_copy(seen, verdict, LIMITS)) == wanted
 
 
 @pytest.mark.parametrize(
@@ -161,14 +168,16 @@ def test_nothing_is_copied_of_a_claim_that_somebody_has_deleted(
         members.append(replace(m, pvc=claim))
     seen = replace(whole, members=tuple(members))
     verdict = cluster_verdict.evaluate_health(seen, LIMITS)
-    assert chosen(commit_index.voter(seen, verdict, LIMITS)) == wanted
-    assert chosen(commit_index.voter(seen, verdict, LIMITS, 3)) == "voter_not_fit"
-    assert chosen(commit_index.voter(seen, verdict, LIMITS, 1)) == asked
+    assert chosen(commit_index.choose_voter_to_copy(seen, verdict, LIMITS)) == wanted
+    assert chosen(commit_index.choose_voter_to_copy(seen, verdict, LIMITS, 3)) == "voter_not_fit"
+    assert chosen(commit_index.choose_voter_to_copy(seen, verdict, LIMITS, 1)) == asked
 
 
 def test_one_that_is_asked_for_is_taken_only_if_it_is_fit() -> None:
     seen, verdict = look(m3={"state": "Learner"})
-    assert [chosen(commit_index.voter(seen, verdict, LIMITS, wanted)) for wanted in (1, 2, 3, 7)] == [
+    assert [
+        chosen(commit_index.choose_voter_to_copy(seen, verdict, LIMITS, wanted)) for wanted in (1, 2, 3, 7)
+    ] == [
         1,
         2,
         "voter_not_fit",
@@ -181,7 +190,7 @@ def test_one_that_is_asked_for_is_taken_only_if_it_is_fit() -> None:
 )
 def test_one_that_leads_nothing_is_rather_taken(leaders: tuple[int, ...], wanted: int) -> None:
     seen, verdict = groups(*leaders)
-    assert chosen(commit_index.voter(seen, verdict, LIMITS)) == wanted
+    assert chosen(commit_index.choose_voter_to_copy(seen, verdict, LIMITS)) == wanted
 
 
 CLAIMS: list[tuple[str, dict[str, t.Any]]] = [
@@ -195,7 +204,10 @@ CLAIMS: list[tuple[str, dict[str, t.Any]]] = [
 def test_a_member_without_a_volume_of_its_own_cannot_be_copied(changed: dict[str, t.Any]) -> None:
     seen = three()
     seen = replace(seen, members=(*seen.members[:2], replace(seen.members[2], **changed)))
-    assert chosen(commit_index.voter(seen, cluster_verdict.evaluate_health(seen, LIMITS), LIMITS)) == 2
+    assert (
+        chosen(commit_index.choose_voter_to_copy(seen, cluster_verdict.evaluate_health(seen, LIMITS), LIMITS))
+        == 2
+    )
 
 
 def test_a_member_that_stops_is_not_copied() -> None:
@@ -205,7 +217,10 @@ def test_a_member_that_stops_is_not_copied() -> None:
     seen = replace(
         seen, members=(*seen.members[:2], replace(going, pod=replace(going.pod, terminating=True)))
     )
-    assert chosen(commit_index.voter(seen, cluster_verdict.evaluate_health(seen, LIMITS), LIMITS)) == 2
+    assert (
+        chosen(commit_index.choose_voter_to_copy(seen, cluster_verdict.evaluate_health(seen, LIMITS), LIMITS))
+        == 2
+    )
 
 
 VIEWS = st.fixed_dictionaries(
@@ -231,7 +246,7 @@ def test_no_learner_and_no_lagging_voter_is_ever_chosen(
     changed: dict[str, t.Any], wanted: int | None
 ) -> None:
     seen, verdict = look(**changed)
-    found = commit_index.voter(seen, verdict, LIMITS, wanted)
+    found = commit_index.choose_voter_to_copy(seen, verdict, LIMITS, wanted)
     if isinstance(found, Reason):
         return
     assert wanted in (None, found.ordinal)
@@ -245,7 +260,9 @@ def test_no_learner_and_no_lagging_voter_is_ever_chosen(
         and lead.last_log - mine.applied <= LIMITS.max_lag
     )
     spare = [
-        m for m in seen.members if isinstance(commit_index.voter(seen, verdict, LIMITS, m.ordinal), Member)
+        m
+        for m in seen.members
+        if isinstance(commit_index.choose_voter_to_copy(seen, verdict, LIMITS, m.ordinal), Member)
     ]
     if wanted is None and any(m.id != lead.id for m in spare):
         assert found.id != lead.id and found.ordinal == max(m.ordinal for m in spare if m.id != lead.id)
@@ -255,8 +272,10 @@ def test_no_learner_and_no_lagging_voter_is_ever_chosen(
 
 
 def test_the_fence_is_what_the_leaders_have_applied() -> None:
-    assert commit_index.index(*look(m1={"applied": 90, "last_log": 95}, m2={"applied": 80})) == {"g": 90}
-    assert commit_index.index(*groups(1, 2)) == {"g0": 100, "g1": 100}
+    assert commit_index.read_commit_indexes(
+        *look(m1={"applied": 90, "last_log": 95}, m2={"applied": 80})
+    ) == {"g": 90}
+    assert commit_index.read_commit_indexes(*groups(1, 2)) == {"g0": 100, "g1": 100}
 
 
 @pytest.mark.parametrize("applied, short", [(100, []), (99, ["g"]), (101, []), (None, ["g"])])
@@ -264,12 +283,14 @@ def test_a_member_is_short_of_the_fence_until_it_has_applied_it(
     applied: int | None, short: list[str]
 ) -> None:
     seen, _verdict_of_it = look(m2={"applied": applied})
-    assert [r.group for r in commit_index.short(seen.members[1], {"g": 100})] == short
+    assert [r.group for r in commit_index.list_lagging_groups(seen.members[1], {"g": 100})] == short
 
 
 def test_a_member_that_says_nothing_is_short_of_every_fence() -> None:
     seen, _verdict_of_it = look(m2=None)
-    assert [(r.code, r.group) for r in commit_index.short(seen.members[1], {"g": 0, "h": 0})] == [
+    assert [
+        (r.code, r.group) for r in commit_index.list_lagging_groups(seen.members[1], {"g": 0, "h": 0})
+    ] == [
         ("fence_not_reached", "g"),
         ("fence_not_reached", "h"),
     ]
@@ -311,7 +332,7 @@ BRACKET: list[tuple[str, Views, tuple[object, ...]]] = [
 
 @pytest.mark.parametrize("changed, facts", [c[1:] for c in BRACKET], ids=[c[0] for c in BRACKET])
 def test_what_breaks_the_bracket(changed: Views, facts: tuple[object, ...]) -> None:
-    found = commit_index.moved(look(), look(**changed))
+    found = commit_index.list_raft_changes(look(), look(**changed))
     assert [reason.code for reason in found[:1]] == (["bracket_broken"] if facts else [])
     assert not facts or mentions(found[0].message, *facts)
 
@@ -323,14 +344,14 @@ def test_two_looks_make_a_bracket_only_if_leader_term_and_voters_agree(one: View
     def told(views: t.Mapping[str, RaftGroupView]) -> dict[str, t.Any]:
         return {name: (v.id, v.term, v.voters) for name, v in views.items()}
 
-    if not commit_index.moved(before, after):
+    if not commit_index.list_raft_changes(before, after):
         a, b = told(cluster_verdict.get_leader_views(*before)), told(cluster_verdict.get_leader_views(*after))
         assert all(b.get(name) == facts for name, facts in a.items())
-        assert not commit_index.blockers(after[1])
+        assert not commit_index.list_backup_blockers(after[1])
 
 
 def test_every_group_is_bracketed() -> None:
-    found = commit_index.moved(groups(1, 2, 3), groups(1, 2, 1))
+    found = commit_index.list_raft_changes(groups(1, 2, 3), groups(1, 2, 1))
     assert [r.group for r in found] == ["g2"]
 
 
@@ -338,7 +359,7 @@ def test_every_group_is_bracketed() -> None:
 
 
 def test_the_facts_of_every_group_can_be_written_down() -> None:
-    told = commit_index.group_facts(*look(m2={"applied": 90}, m3=None))
+    told = commit_index.describe_raft_groups(*look(m2={"applied": 90}, m3=None))
     assert json.loads(json.dumps(told)) == told
     group = told["g"]
     assert (group["leader"], group["term"], group["committed"], group["last_log"], group["voters"]) == (

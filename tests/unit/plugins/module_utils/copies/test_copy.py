@@ -20,7 +20,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import (
     commit_index as backup_fence,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.copy import pod
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.verification import (
+    build_verification_pod,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.objects import (
     DISABLED_DNS_SETTINGS,
 )
@@ -45,7 +47,7 @@ def live(**more: t.Any) -> Object:
 
 
 def opened(sts: Object) -> Object:
-    return pod(sts, 2, "pc-b-proof", "pc-b-open", LABELS)
+    return build_verification_pod(sts, 2, "pc-b-proof", "pc-b-open", LABELS)
 
 
 DRESSED = live(
@@ -162,7 +164,7 @@ def test_the_template_that_holds_the_data(names: list[str], wanted: str) -> None
 
 # What the server finds
 
-GROUPS = backup_fence.group_facts(*look())
+GROUPS = backup_fence.describe_raft_groups(*look())
 ALONE = view(3, leader=None, state="Candidate", term=6, applied=95)
 DOUBTS: list[tuple[str, RaftGroupView | None, tuple[object, ...]]] = [
     ("all that was committed", ALONE, ()),
@@ -180,19 +182,21 @@ DOUBTS: list[tuple[str, RaftGroupView | None, tuple[object, ...]]] = [
 
 @pytest.mark.parametrize("found, facts", [c[1:] for c in DOUBTS], ids=[c[0] for c in DOUBTS])
 def test_what_an_opened_copy_must_have(found: RaftGroupView | None, facts: tuple[object, ...]) -> None:
-    doubts = backup_fence.doubts({"g": found} if found else {}, {"g": 100}, GROUPS)
+    doubts = backup_fence.list_copy_problems({"g": found} if found else {}, {"g": 100}, GROUPS)
     assert [(r.code, r.group) for r in doubts] == ([("copy_short", "g")] if facts else [])
     assert not facts or mentions(doubts[0].message, *facts)
 
 
 @given(st.integers(0, 200), st.integers(0, 9), st.integers(0, 200))
 def test_a_copy_that_lacks_anything_is_never_without_doubt(last_log: int, term: int, fence: int) -> None:
-    doubts = backup_fence.doubts({"g": replace(ALONE, last_log=last_log, term=term)}, {"g": fence}, GROUPS)
+    doubts = backup_fence.list_copy_problems(
+        {"g": replace(ALONE, last_log=last_log, term=term)}, {"g": fence}, GROUPS
+    )
     assert bool(doubts) == (last_log < fence or term < 5)
 
 
 def test_the_facts_of_a_copy_can_be_written_down() -> None:
-    told = backup_fence.copy_facts({"g": ALONE})
+    told = backup_fence.describe_copy_raft_state({"g": ALONE})
     assert (
         told == {"g": {"last_log": 100, "applied": 95, "applied_term": None, "voters": [[1, 2, 3]]}}
         and json.loads(json.dumps(told)) == told

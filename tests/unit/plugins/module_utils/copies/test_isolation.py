@@ -11,7 +11,9 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import isolation
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.copy import Opener
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.verification import (
+    CopyVerifier,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.selectors import matches_selector
@@ -74,8 +76,8 @@ def opened(api: Api, groups: Object) -> t.Any:
         profile=PROFILES["contract"],
         read_raft_status=lambda _pod: (said, ProbeResult(True)),
     )
-    opener = Opener(t.cast(t.Any, observer), {}, Waiter(1.0))
-    return opener.open(CONTRACT_SET, 0, "claim", "open", groups)
+    opener = CopyVerifier(t.cast(t.Any, observer), {}, Waiter(1.0))
+    return opener.run_server_on_copy(CONTRACT_SET, 0, "claim", "open", groups)
 
 
 def members_policy(*sources: Object) -> Object:
@@ -115,5 +117,5 @@ def test_one_that_may_not_be_kept_apart_is_not_started() -> None:
 
 def test_copies_of_a_drill_speak_to_one_another() -> None:
     among = {"podSelector": {"matchLabels": {"a": "b"}}}
-    spec = isolation.spec({"a": "b"}, [among], [API])
+    spec = isolation.build_network_policy_spec({"a": "b"}, [among], [API])
     assert (spec["egress"], spec["ingress"]) == ([{"to": [among]}], [{"from": [among, API]}])

@@ -9,8 +9,11 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils import reasons
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import output
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.output import File, Pace
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import mover_output
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_output import (
+    HashedFile,
+    ResticProgress,
+)
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -288,28 +291,30 @@ FAILURES: list[tuple[str, int, str, str, str]] = [
 def test_a_failure_of_restic_has_a_code_and_the_words_that_tell_the_cause(
     exit_code: int, log: str, code: str, words: str
 ) -> None:
-    found = output.failure("restic", exit_code, log)
-    assert found.code == code and words in found.words
-    assert "\x1b" not in found.words and "\n" not in found.words
+    found = mover_output.classify_failure("restic", exit_code, log)
+    assert found.code == code and words in found.message
+    assert "\x1b" not in found.message and "\n" not in found.message
 
 
 def test_a_pod_that_was_taken_has_no_exit_code() -> None:
-    assert output.failure("restic", None, "").code == "mover_killed"
-    assert output.failure("rclone", None, FLIPPED).code == "mover_killed"
+    assert mover_output.classify_failure("restic", None, "").code == "mover_killed"
+    assert mover_output.classify_failure("rclone", None, FLIPPED).code == "mover_killed"
 
 
 @pytest.mark.parametrize("exit_code", [1, 3, 10, 12])
 def test_restics_codes_and_words_mean_nothing_of_rclone(exit_code: int) -> None:
-    found = output.failure(
+    found = mover_output.classify_failure(
         "rclone", exit_code, "[\n2026/11/25 07:21:22 ERROR : error listing: directory not found"
     )
-    assert found.code == "mover_failed" and mentions(found.words, "rclone", exit_code)
-    assert found.words.endswith(" 2026/11/25 07:21:22 ERROR : error listing: directory not found")
+    assert found.code == "mover_failed" and mentions(found.message, "rclone", exit_code)
+    assert found.message.endswith(" 2026/11/25 07:21:22 ERROR : error listing: directory not found")
 
 
 def test_only_what_another_pod_would_find_otherwise_is_repeated() -> None:
     repeated = {
-        name for name, code, log, *_more in FAILURES if not output.final(output.failure("restic", code, log))
+        name
+        for name, code, log, *_more in FAILURES
+        if not mover_output.is_permanent_failure(mover_output.classify_failure("restic", code, log))
     }
     assert repeated == {
         "another program has it",
@@ -323,14 +328,23 @@ def test_only_what_another_pod_would_find_otherwise_is_repeated() -> None:
 
 
 def test_every_code_of_a_failure_has_a_way_out() -> None:
-    codes = {*output.CODES.values(), *(code for code, _mark in output.MEANINGS), "mover_failed"}
+    codes = {
+        *mover_output.REASON_BY_EXIT_CODE.values(),
+        *(code for code, _mark in mover_output.RESTIC_ERROR_PATTERNS),
+        "mover_failed",
+    }
     assert {code for code in codes if not reasons.get_rule(code).next} == set()
 
 
 @given(st.text(max_size=400), st.one_of(st.none(), st.integers(0, 255)))
 def test_any_log_ends_in_a_failure(log: str, code: int | None) -> None:
-    assert output.failure("restic", code, log).words
-    output.files(log), output.pace(log), output.moving(log), output.array(log)
+    assert mover_output.classify_failure("restic", code, log).message
+    (
+        mover_output.parse_file_list(log),
+        mover_output.parse_progress(log),
+        mover_output.build_progress_fingerprint(log),
+        mover_output.parse_json_array(log),
+    )
 
 
 # Progress
@@ -346,12 +360,12 @@ FIRST = '{"message_type":"status","percent_done":0}'
 @pytest.mark.parametrize(
     "log, pace",
     [
-        (BACKUP % (2, 151375872), Pace(151375872, 400000000, 0, 3)),
-        (BACKUP % (1, 5) + "\n" + BACKUP % (2, 7), Pace(7, 400000000, 0, 3)),
-        (RESTORE, Pace(232638882, 400000000, 0, None)),
-        (RESTORED, Pace(232, 400, 4, None)),
-        (FIRST, Pace(0, 0, 0, None)),
-        (RESTORE + "\n" + RESTORE[:40], Pace(232638882, 400000000, 0, None)),
+        (BACKUP % (2, 151375872), ResticProgress(151375872, 400000000, 0, 3)),
+        (BACKUP % (1, 5) + "\n" + BACKUP % (2, 7), ResticProgress(7, 400000000, 0, 3)),
+        (RESTORE, ResticProgress(232638882, 400000000, 0, None)),
+        (RESTORED, ResticProgress(232, 400, 4, None)),
+        (FIRST, ResticProgress(0, 0, 0, None)),
+        (RESTORE + "\n" + RESTORE[:40], ResticProgress(232638882, 400000000, 0, None)),
         ("", None),
         (SUMMARY, None),
     ],
@@ -366,18 +380,22 @@ FIRST = '{"message_type":"status","percent_done":0}'
         "no status",
     ],
 )
-def test_the_pace(log: str, pace: Pace | None) -> None:
-    assert output.pace(log) == pace
+def test_the_pace(log: str, pace: ResticProgress | None) -> None:
+    assert mover_output.parse_progress(log) == pace
 
 
 def test_time_that_passes_and_attempts_that_are_repeated_are_no_progress() -> None:
     still = [
-        output.moving(BACKUP % (second, 7) + "\n" + SEEK.replace("1.17s", f"{second}s"))
+        mover_output.build_progress_fingerprint(
+            BACKUP % (second, 7) + "\n" + SEEK.replace("1.17s", f"{second}s")
+        )
         for second in range(3)
     ]
     assert len(set(still)) == 1
-    assert output.moving(BACKUP % (9, 8)) != still[0]
-    assert output.moving("[0:00] 100.00%  27 / 27 packs processed") != output.moving("collecting packs")
+    assert mover_output.build_progress_fingerprint(BACKUP % (9, 8)) != still[0]
+    assert mover_output.build_progress_fingerprint(
+        "[0:00] 100.00%  27 / 27 packs processed"
+    ) != mover_output.build_progress_fingerprint("collecting packs")
 
 
 def test_the_summary_of_a_backup_is_found() -> None:
@@ -385,13 +403,20 @@ def test_the_summary_of_a_backup_is_found() -> None:
         BACKUP % (1, 5)
         + '\n{"message_type":"summary","files_new":4,"total_files_processed":4,"data_added":30004950,"snapshot_id":"3dd8abc9"}'
     )
-    assert output.lines_of(log, "summary")[-1]["snapshot_id"] == "3dd8abc9"
+    assert mover_output.list_messages_of_type(log, "summary")[-1]["snapshot_id"] == "3dd8abc9"
 
 
 def test_snapshots_are_one_array_beside_whatever_else_is_said() -> None:
-    assert output.array('[{"id":"3dd8","tags":["a","b"]}]') == [{"id": "3dd8", "tags": ["a", "b"]}]
-    assert output.array('created new cache\n[{"id":"3dd8"}]\n') == [{"id": "3dd8"}]
-    assert output.array("[]") == output.array("[half") == output.array("") == []
+    assert mover_output.parse_json_array('[{"id":"3dd8","tags":["a","b"]}]') == [
+        {"id": "3dd8", "tags": ["a", "b"]}
+    ]
+    assert mover_output.parse_json_array('created new cache\n[{"id":"3dd8"}]\n') == [{"id": "3dd8"}]
+    assert (
+        mover_output.parse_json_array("[]")
+        == mover_output.parse_json_array("[half")
+        == mover_output.parse_json_array("")
+        == []
+    )
 
 
 # Files
@@ -407,11 +432,13 @@ LISTED = """[
 
 
 def test_files_are_listed_by_path() -> None:
-    assert output.files(LISTED) == (
-        File("raft/metadata", 0, "0600", EMPTY),
-        File("sp ace.txt", 3, "0644", "599c7c0c70071ddf9568a4b07213a61a06ddb301f494a3477c69aaf04c1ad1cd"),
+    assert mover_output.parse_file_list(LISTED) == (
+        HashedFile("raft/metadata", 0, "0600", EMPTY),
+        HashedFile(
+            "sp ace.txt", 3, "0644", "599c7c0c70071ddf9568a4b07213a61a06ddb301f494a3477c69aaf04c1ad1cd"
+        ),
     )
-    assert output.files("[\n]\n") == ()
+    assert mover_output.parse_file_list("[\n]\n") == ()
 
 
 CUT = {
@@ -428,7 +455,7 @@ CUT = {
 
 @pytest.mark.parametrize("log", CUT.values(), ids=CUT.keys())
 def test_a_list_that_is_not_whole_is_none(log: str) -> None:
-    assert output.files(log) is None
+    assert mover_output.parse_file_list(log) is None
 
 
 @given(st.lists(st.text(min_size=1, max_size=8), min_size=1, max_size=5, unique=True), st.data())
@@ -437,7 +464,7 @@ def test_a_list_that_lost_its_beginning_or_its_end_is_never_taken(
 ) -> None:
     rows: list[dict[str, t.Any]] = [{"Path": name, "Size": 1, "Hashes": {"sha256": EMPTY}} for name in names]
     whole = "[\n" + ",\n".join(json.dumps(row) for row in rows) + "\n]"
-    assert [f.path for f in output.files(whole) or ()] == sorted(names)
+    assert [f.path for f in mover_output.parse_file_list(whole) or ()] == sorted(names)
     start, end = sorted(data.draw(st.tuples(st.integers(0, len(whole)), st.integers(0, len(whole)))))
     if (start, end) != (0, len(whole)):
-        assert output.files(whole[start:end]) is None
+        assert mover_output.parse_file_list(whole[start:end]) is None

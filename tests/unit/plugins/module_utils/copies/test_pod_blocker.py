@@ -16,7 +16,7 @@ from tests.messages import mentions
 from .test_clone_rights import Recorded, copying
 
 
-def held() -> tuple[Recorded, pod_blocker.Holder]:
+def held() -> tuple[Recorded, pod_blocker.PodBlocker]:
     """Member 2 is held for member 1; no scheduler places anything."""
     kube, copier, _look = copying()
     kube.live["StatefulSet", "pc"]["status"] = {"observedGeneration": 1, "updateRevision": "r"}
@@ -24,7 +24,7 @@ def held() -> tuple[Recorded, pod_blocker.Holder]:
     kube.create(
         {"kind": "Pod", "metadata": {"name": "pc-seed-hold", "labels": {SEED_LABEL: "pc"}}, "spec": spec}
     )
-    return kube, pod_blocker.Holder(t.cast(t.Any, kube), copier.observer, 1, 1.0)
+    return kube, pod_blocker.PodBlocker(t.cast(t.Any, kube), copier.observer, 1, 1.0)
 
 
 @pytest.mark.parametrize(
@@ -33,20 +33,20 @@ def held() -> tuple[Recorded, pod_blocker.Holder]:
 def test_a_pod_is_made_anew_where_the_scheduler_misses_the_end_of_the_hold(
     monkeypatch: pytest.MonkeyPatch, node: str, anew: bool
 ) -> None:
-    monkeypatch.setattr(pod_blocker, "PLACED_SECONDS", 0)
+    monkeypatch.setattr(pod_blocker, "SCHEDULING_WAIT_SECONDS", 0)
     kube, holder = held()
-    holder.make_pod(2)
+    holder.create_member_pod(2)
     waiting = kube.live["Pod", "pc-2"]
     waiting["spec"]["nodeName"] = node
 
-    holder.end(2)
-    assert holder.hold() is None and (kube.live["Pod", "pc-2"] is not waiting) is anew
+    holder.stop_blocking(2)
+    assert holder.find_blocker_pod() is None and (kube.live["Pod", "pc-2"] is not waiting) is anew
 
 
 def test_no_hold_ends_with_its_source_left_without_a_pod(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(pod_blocker, "PLACED_SECONDS", 0)
+    monkeypatch.setattr(pod_blocker, "SCHEDULING_WAIT_SECONDS", 0)
     kube, holder = held()
-    holder.end(2)
+    holder.stop_blocking(2)
     assert ("Pod", "pc-2") in kube.live and ("Pod", "pc-1") not in kube.live
 
 
@@ -65,7 +65,7 @@ def test_below_a_partition_a_pod_is_made_of_the_older_revision(whole: bool) -> N
         with pytest.raises(
             Refused, check=lambda error: error.reason == "pause_impossible" and mentions(error, "old")
         ):
-            holder.make_pod(2)
+            holder.create_member_pod(2)
         return
-    holder.make_pod(2)
+    holder.create_member_pod(2)
     assert kube.live["Pod", "pc-2"]["spec"]["containers"] == [{"image": "pc:0"}]

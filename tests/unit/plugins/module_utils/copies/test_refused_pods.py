@@ -9,7 +9,7 @@ import math
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs, runner
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import job_runner, jobs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import get_hint
@@ -35,7 +35,7 @@ WORTH = [
 
 @pytest.mark.parametrize("said, seconds", WORTH)
 def test_how_long_a_pod_that_is_refused_is_waited_for(said: str, seconds: float) -> None:
-    assert runner.patience_with(f"FailedCreate: {said}") == seconds
+    assert job_runner.choose_pending_timeout(f"FailedCreate: {said}") == seconds
 
 
 @pytest.mark.parametrize(
@@ -48,11 +48,11 @@ def test_how_long_a_pod_that_is_refused_is_waited_for(said: str, seconds: float)
     ],
 )
 def test_what_the_kubelet_repeats_is_not_waited_for_to_the_end(stuck: str, seconds: float) -> None:
-    assert runner.patience_with(stuck) == seconds
+    assert job_runner.choose_pending_timeout(stuck) == seconds
 
 
 def test_what_kubernetes_may_still_mend_has_the_whole_patience() -> None:
-    assert runner.patience_with("pod_unschedulable: 0/3 nodes are available") == math.inf
+    assert job_runner.choose_pending_timeout("pod_unschedulable: 0/3 nodes are available") == math.inf
 
 
 class Cluster:
@@ -85,9 +85,9 @@ class Cluster:
 
 def test_a_pod_that_is_refused_is_told_at_once_with_the_way_out() -> None:
     cluster = Cluster([{"reason": "FailedCreate", "message": COMPUTE, "involvedObject": {"uid": "u"}}])
-    runs = runner.Runner(t.cast(Kube, cluster), MOVER, lambda _line: None, Waiter(900))
+    runs = job_runner.JobRunner(t.cast(Kube, cluster), MOVER, lambda _line: None, Waiter(900))
     with pytest.raises(Refused) as caught:
-        runs.run(jobs.hashing("h", "data-pc-2"))
+        runs.run(jobs.build_hash_task("h", "data-pc-2"))
     assert caught.value.reason == "mover_stuck" and "must specify limits.cpu" in str(caught.value)
     assert "pc_mover_resources" in caught.value.hint and cluster.job is None
 
@@ -121,9 +121,9 @@ class Repeating(Cluster):
 
 def test_a_certificate_that_is_not_trusted_is_told_at_once() -> None:
     cluster = Repeating(UNTRUSTED)
-    runs = runner.Runner(t.cast(Kube, cluster), MOVER, lambda _line: None, Waiter(900))
+    runs = job_runner.JobRunner(t.cast(Kube, cluster), MOVER, lambda _line: None, Waiter(900))
     with pytest.raises(Refused) as caught:
-        runs.run(jobs.restic("r", "cat", "config"))
+        runs.run(jobs.build_restic_task("r", "cat", "config"))
     assert caught.value.reason == "repository_untrusted" and "pc_backup_ca" in caught.value.hint
 
 
@@ -157,7 +157,7 @@ SECRETS = [
 def test_a_line_end_in_the_secret_is_told_where_the_storage_refuses_it(
     cluster: Cluster, code: str, words: str
 ) -> None:
-    runs = runner.Runner(t.cast(Kube, cluster), MOVER, lambda _line: None, Waiter(900))
-    refused = runs.refusal("repository_forbidden", "Access Denied.")
+    runs = job_runner.JobRunner(t.cast(Kube, cluster), MOVER, lambda _line: None, Waiter(900))
+    refused = runs.build_error("repository_forbidden", "Access Denied.")
     assert refused.reason == code and words in refused.full_message and "Access Denied." in str(refused)
-    assert runs.refusal("repository_full", "no space left").reason == "repository_full"
+    assert runs.build_error("repository_full", "no space left").reason == "repository_full"

@@ -9,18 +9,18 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import Mover
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.options import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.job_runner import JobRunner
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import MoverConfig
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_options import (
     MOVER_SPEC,
-    mover_of,
+    build_mover_config,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.runner import Runner
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
 Object = dict[str, t.Any]
-TASK = jobs.restic("list", "snapshots")
+TASK = jobs.build_restic_task("list", "snapshots")
 
 
 def pod(name: str, created: str, **owner: t.Any) -> Object:
@@ -55,9 +55,9 @@ class Pods:
         self.job = None
 
 
-def runner(kube: Pods) -> Runner:
-    mover = Mover("ns", {}, {}, {"restic": "r"}, repository="s3:x", secret="s")
-    return Runner(t.cast(Kube, kube), mover, lambda line: None, Waiter(1.0))
+def runner(kube: Pods) -> JobRunner:
+    mover = MoverConfig("ns", {}, {}, {"restic": "r"}, repository="s3:x", secret_name="s")
+    return JobRunner(t.cast(Kube, kube), mover, lambda line: None, Waiter(1.0))
 
 
 OTHERS = {
@@ -72,7 +72,7 @@ OTHERS = {
 def test_a_newer_pod_with_the_jobs_label_is_not_believed(owner: Object) -> None:
     others = pod("planted", "2026-12-01T00:00:01Z", **owner)
     kube = Pods(pod("own", "2026-12-01T00:00:00Z", uid="j1"), others)
-    assert runner(kube).good(TASK).log == "said by own"
+    assert runner(kube).run_checked(TASK).log == "said by own"
 
 
 def test_an_image_without_the_program_is_told_in_the_kubelets_words_and_tried_once() -> None:
@@ -87,15 +87,15 @@ def test_an_image_without_the_program_is_told_in_the_kubelets_words_and_tried_on
 
 
 def test_a_planted_pod_keeps_nobody_waiting_for_a_job_to_go() -> None:
-    runner(Pods(pod("planted", "2026-12-01T00:00:01Z"))).end("list")
+    runner(Pods(pod("planted", "2026-12-01T00:00:01Z"))).delete_job_and_wait("list")
 
 
-def mover(template: Object, notes: Object | None = None, **options: t.Any) -> Mover:
+def mover(template: Object, notes: Object | None = None, **options: t.Any) -> MoverConfig:
     """The movers of a module with these options. :param notes: annotations of the namespace."""
     params = {name: option.get("default") for name, option in MOVER_SPEC.items()} | options
     kube = SimpleNamespace(get=lambda *_what: {"metadata": {"annotations": notes or {}}})
     job = SimpleNamespace(params=params, namespace="ns", name="pc", kube=kube)
-    return mover_of(t.cast(t.Any, job), {}, template)
+    return build_mover_config(t.cast(t.Any, job), {}, template)
 
 
 def members(pod: Object, **container: t.Any) -> Object:
@@ -124,7 +124,7 @@ USERS: list[tuple[str, Object, Object, Object]] = [
 
 @pytest.mark.parametrize("template, notes, wanted", [c[1:] for c in USERS], ids=[c[0] for c in USERS])
 def test_movers_run_as_the_members_do(template: Object, notes: Object, wanted: Object) -> None:
-    security = mover(template, notes).security
+    security = mover(template, notes).security_context
     assert {key: security[key] for key in wanted} == wanted
     assert security["seccompProfile"] == {"type": "RuntimeDefault"}
 

@@ -8,7 +8,10 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.runner import Ended, Runner
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.job_runner import (
+    JobResult,
+    JobRunner,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
@@ -16,7 +19,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.wait imp
 from .test_jobs import MOVER
 
 Object = dict[str, t.Any]
-TASK = jobs.hashing("h", "data-pc-2")
+TASK = jobs.build_hash_task("h", "data-pc-2")
 OWNER = {"kind": "Job", "name": "h", "uid": "job", "controller": True}
 SIDECAR = {"name": "mesh-proxy", "state": {"running": {}}}
 
@@ -69,8 +72,8 @@ class Api:
             del self.ends[0]
 
 
-def run(api: Api) -> Ended:
-    return Runner(t.cast(t.Any, api), MOVER, lambda line: None, Waiter(5.0)).run(TASK)
+def run(api: Api) -> JobResult:
+    return JobRunner(t.cast(t.Any, api), MOVER, lambda line: None, Waiter(5.0)).run(TASK)
 
 
 @pytest.mark.parametrize("sidecar", [False, True], ids=["alone", "beside a sidecar that runs on"])
@@ -78,25 +81,25 @@ def run(api: Api) -> Ended:
 def test_a_mover_ends_with_its_program(code: int, sidecar: bool) -> None:
     api = Api(None, code, sidecar=sidecar)
     ended = run(api)
-    assert (ended.code, ended.log) == (code, "[]")
+    assert (ended.exit_code, ended.log) == (code, "[]")
     assert api.deleted == ["Job"] and api.asked == {"rclone"}
 
 
 def test_a_program_that_was_killed_is_repeated_although_a_sidecar_keeps_its_pod() -> None:
     api = Api(None, 137, None, 0, sidecar=True)
-    assert run(api).code == 0
+    assert run(api).exit_code == 0
     assert api.deleted == ["Pod", "Job"]
 
 
 def test_who_may_not_delete_that_pod_is_told_how_the_program_ended() -> None:
     api = Api(137, sidecar=True)
     api.allowed = False
-    assert run(api).code == 137
+    assert run(api).exit_code == 137
 
 
 def test_a_job_is_the_same_whatever_was_put_into_its_template() -> None:
-    wanted, live = jobs.job(MOVER, TASK), jobs.job(MOVER, TASK)
+    wanted, live = jobs.build_job(MOVER, TASK), jobs.build_job(MOVER, TASK)
     live["spec"]["template"]["spec"]["containers"].insert(0, {"name": "mesh-proxy", "image": "proxy:1"})
-    assert jobs.same(live, wanted)
+    assert jobs.is_equivalent_job(live, wanted)
     live["spec"]["template"]["spec"]["containers"][1]["args"] = ["version"]
-    assert not jobs.same(live, wanted)
+    assert not jobs.is_equivalent_job(live, wanted)

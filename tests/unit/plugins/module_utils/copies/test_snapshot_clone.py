@@ -12,13 +12,13 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import snapshot_clone
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.snapshot_clone import (
-    Seed,
+    SeedVolume,
     VolumeCopier,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
 
-MADE = Seed("volume", {})
+MADE = SeedVolume("volume", {})
 
 
 class Copier(VolumeCopier):
@@ -26,17 +26,17 @@ class Copier(VolumeCopier):
 
     ends: t.ClassVar[list[t.Any]] = []
 
-    def prepare(self, source: t.Any, look: t.Any, note: t.Any) -> None:
+    def prepare_source(self, source: t.Any, look: t.Any, note: t.Any) -> None:
         """The member has stopped, and the source has everything."""
 
-    def clean(self, keep: str = "") -> None:
+    def delete_temporary_objects(self, keep: str = "") -> None:
         """Nothing is left."""
 
-    def _made(self, name: str, source: t.Any, look: t.Any, node: str) -> Seed:
+    def _clone_and_verify(self, name: str, source: t.Any, look: t.Any, node: str) -> SeedVolume:
         ended = self.ends.pop(0)
         if isinstance(ended, str):
             raise Refused(ended, "it is none")
-        return t.cast(Seed, ended)
+        return t.cast(SeedVolume, ended)
 
 
 CASES: list[tuple[str, int, list[t.Any], str, int]] = [
@@ -54,7 +54,9 @@ def test_a_short_copy_is_made_once_more(
     monkeypatch: pytest.MonkeyPatch, unwritten: int, ends: list[t.Any], reason: str, waits: int
 ) -> None:
     waited: list[float] = []
-    monkeypatch.setattr(snapshot_clone.copy, "on_disk", lambda *asked: nullcontext(waited.append(asked[-1])))
+    monkeypatch.setattr(
+        snapshot_clone.verification, "keep_disk_synced", lambda *asked: nullcontext(waited.append(asked[-1]))
+    )
     monkeypatch.setattr(Copier, "ends", list(ends))
     observer = SimpleNamespace(name="pc", profile=SimpleNamespace(unwritten_seconds=unwritten))
     nothing = t.cast(t.Any, None)
@@ -62,9 +64,9 @@ def test_a_short_copy_is_made_once_more(
     note = names.ReplacementRecord(1)
     if reason:
         with pytest.raises(Refused) as told:
-            copier.make(nothing, nothing, note)
+            copier.clone_running_member(nothing, nothing, note)
         assert told.value.reason == reason
     else:
-        assert copier.make(nothing, nothing, note) == MADE
+        assert copier.clone_running_member(nothing, nothing, note) == MADE
     waited = [seconds for seconds in waited if seconds > 0]
     assert len(waited) == waits and all(unwritten - 5 < seconds <= unwritten for seconds in waited)

@@ -7,7 +7,11 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs, runner, waiting
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import (
+    job_runner,
+    jobs,
+    pending_pods,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import PcError
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.pod_diagnosis import (
@@ -64,7 +68,7 @@ KEPT: list[tuple[str, Object, str]] = [
 
 @pytest.mark.parametrize("found, words", [c[1:] for c in KEPT], ids=[c[0] for c in KEPT])
 def test_what_keeps_it(found: Object, words: str) -> None:
-    assert waiting.kept(found, "restic", found["events"]) == words
+    assert pending_pods.explain_pending_pod(found, "restic", found["events"]) == words
 
 
 EVICTED = "The node was low on resource: ephemeral-storage."
@@ -119,10 +123,10 @@ class Cluster:
 def ended(look: t.Callable[[int], Object], monkeypatch: pytest.MonkeyPatch) -> tuple[PcError, int, list[str]]:
     """How a run ends, after how many seconds, and what was said meanwhile."""
     cluster, said = Cluster(look), list[str]()
-    monkeypatch.setattr(runner.time, "monotonic", lambda: float(cluster.seconds))
-    runs = runner.Runner(t.cast(Kube, cluster), MOVER, said.append, Waiter(900))
+    monkeypatch.setattr(job_runner.time, "monotonic", lambda: float(cluster.seconds))
+    runs = job_runner.JobRunner(t.cast(Kube, cluster), MOVER, said.append, Waiter(900))
     with pytest.raises(PcError) as caught:
-        runs.good(jobs.restic("r", "snapshots"))
+        runs.run_checked(jobs.build_restic_task("r", "snapshots"))
     return caught.value, cluster.seconds, said
 
 

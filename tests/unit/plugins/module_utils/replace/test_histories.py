@@ -150,7 +150,7 @@ class Raft(Hollow):
             if self.cut_off:
                 kube, copier, _look = copying()
                 kube.live["Node", "far"] = {"status": {"conditions": AWAY}, "spec": {}}
-                copier.stopped_for_good("far")
+                copier.require_node_ready_or_off("far")
             self.copied = deepcopy(self.disks[action.source.id])
         super().act(action)
 
@@ -207,7 +207,7 @@ def test_this_world_shows_what_a_copy_beside_a_process_that_runs_on_would_do(
         def interlocked(self) -> bool:
             return True
 
-    monkeypatch.setattr(VolumeCopier, "stopped_for_good", lambda *_node: None)
+    monkeypatch.setattr(VolumeCopier, "require_node_ready_or_off", lambda *_node: None)
     monkeypatch.setattr(seed.raft_membership, "find_replacement_blockers", lambda *_all, **_how: ())
     with pytest.raises(AssertionError, match="no majority has it"):
         history(Unlucky([Group(1)], cut_off=True), ["nothing"] * 60)

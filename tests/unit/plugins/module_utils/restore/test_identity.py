@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.output import File
+from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_output import HashedFile
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import verify
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.source import Filler
@@ -22,8 +22,8 @@ PATH = CONTRACT.identity_files[1]
 TEXT, OWN = "node_id = 2\n", "node_id = 1\n"  # the source is member 2, and ordinal 0 is member 1
 
 
-def file(text: str) -> File:
-    return File(PATH, len(text), "600", verify._digest(text))
+def file(text: str) -> HashedFile:
+    return HashedFile(PATH, len(text), "600", verify._digest(text))
 
 
 WHOLE: Object = {**PAPER, "files": [{"path": PATH, "size": len(TEXT), "sha256": verify._digest(TEXT)}]}
@@ -59,7 +59,7 @@ class Runner:
 
     mover = Mover()
 
-    def good(self, _task: object) -> t.Any:
+    def run_checked(self, _task: object) -> t.Any:
         return Ended(TEXT)
 
 

@@ -13,11 +13,11 @@ from ..errors import Refused
 from ..reasons import get_rule
 from ..redact import format_safe_excerpt
 from ..untrusted import has_typed_keys, parse_json, parse_non_negative_int
-from .jobs import DATA, RETRIES
+from .jobs import BACKOFF_LIMIT, DATA_MOUNT
 
 
 @dataclass(frozen=True)
-class File:
+class HashedFile:
     """One file of a volume, as its hash was read from it."""
 
     path: str
@@ -26,17 +26,22 @@ class File:
     sha256: str
 
 
-class Failure(t.NamedTuple):
+class MoverFailure(t.NamedTuple):
     """Why a program failed: a stable code, and its own words."""
 
     code: str
-    words: str
+    message: str
 
 
 # What restic's exit codes mean, and where that is 1, its words: the first that fits.
-CODES = {3: "backup_incomplete", 10: "repository_missing", 11: "repository_locked", 12: "repository_password"}
-_ABSENT = r"(no such file|does not exist|not found)"
-_WORDS = (
+REASON_BY_EXIT_CODE = {
+    3: "backup_incomplete",
+    10: "repository_missing",
+    11: "repository_locked",
+    12: "repository_password",
+}
+_NOT_FOUND_REGEX = r"(no such file|does not exist|not found)"
+_RESTIC_ERROR_REGEXES = (
     ("mover_killed", r"signal \w+ received|context canceled"),
     ("repository_untrusted", r"x509: |certificate signed by unknown|failed to verify certificate"),
     (
@@ -56,11 +61,11 @@ _WORDS = (
     (
         "repository_full",
         (
-            rf"^(?!.* {DATA}/).*no space left|quota exceeded|storage ?full|insufficient storage|\(507\)"
+            rf"^(?!.* {DATA_MOUNT}/).*no space left|quota exceeded|storage ?full|insufficient storage|\(507\)"
             r"|minimum free (drive|disk)"
         ),
     ),
-    ("snapshot_gone", rf"failed to find snapshot.*{_ABSENT}|no matching id found"),
+    ("snapshot_gone", rf"failed to find snapshot.*{_NOT_FOUND_REGEX}|no matching id found"),
     (
         "data_damaged",
         (
@@ -72,51 +77,53 @@ _WORDS = (
         "data_damaged",
         (
             r"unexpected content in|invalid file size|pack size does not"
-            rf" match|(ReadFull|LoadRaw|StreamPack)\(.*{_ABSENT}"
+            rf" match|(ReadFull|LoadRaw|StreamPack)\(.*{_NOT_FOUND_REGEX}"
         ),
     ),
     ("repository_unreachable", r"returned error, retrying after"),
 )
-MEANINGS = tuple((code, re.compile(words, re.IGNORECASE)) for code, words in _WORDS)
+RESTIC_ERROR_PATTERNS = tuple(
+    (code, re.compile(words, re.IGNORECASE)) for code, words in _RESTIC_ERROR_REGEXES
+)
 # Lines that tell of an attempt which is repeated: nothing has moved.
-REPEATED = re.compile(r"returned error, retrying after|^Load\(.*\) failed:|^Save\(.*\) failed:")
-_UNREAD = re.compile(r"^\S+ \S+ ERROR\s*: ")  # after the date
-_TELLS_NOTHING = re.compile(
+RETRY_LINE_PATTERN = re.compile(r"returned error, retrying after|^Load\(.*\) failed:|^Save\(.*\) failed:")
+_RCLONE_ERROR_PATTERN = re.compile(r"^\S+ \S+ ERROR\s*: ")  # after the date
+_ERROR_SUMMARY_PATTERN = re.compile(
     r"There were \d+ errors?|at least one source file could not be read|^Fatal: unable to save snapshot: no"
     r" result"
 )
 
 
-def failure(program: str, exit_code: int | None, log: str) -> Failure:
+def classify_failure(program: str, exit_code: int | None, log: str) -> MoverFailure:
     """What a failed run means. Only restic's codes and words have a meaning of their own; no code at all is a
     pod that was taken.
     """
-    words = last_words(log) or "it said nothing"
+    words = find_last_message(log) or "it said nothing"
     if exit_code is None:
-        return Failure("mover_killed", f"its pods were taken away {RETRIES} times; last: {words}")
+        return MoverFailure("mover_killed", f"its pods were taken away {BACKOFF_LIMIT} times; last: {words}")
     text = f"{program} ended with {exit_code}: {words}"
-    code = CODES.get(exit_code, _meaning(words)) if program == "restic" else ""
-    return Failure(code, text) if code else Failure("mover_failed", text)
+    code = REASON_BY_EXIT_CODE.get(exit_code, _match_reason_code(words)) if program == "restic" else ""
+    return MoverFailure(code, text) if code else MoverFailure("mover_failed", text)
 
 
-def _meaning(words: str) -> str:
-    return next((code for code, mark in MEANINGS if mark.search(words)), "")
+def _match_reason_code(words: str) -> str:
+    return next((code for code, mark in RESTIC_ERROR_PATTERNS if mark.search(words)), "")
 
 
-def last_words(log: str) -> str:
+def find_last_message(log: str) -> str:
     """The last thing that was said in words, of a JSON line its message; what only counts errors is passed
     over for the errors.
     """
     found = ""
     for line in reversed(log.strip().splitlines()):
-        text = _text(line)
-        if text and not _TELLS_NOTHING.search(text):
+        text = _parse_line_message(line)
+        if text and not _ERROR_SUMMARY_PATTERN.search(text):
             return text
         found = found or text
     return found
 
 
-def _text(line: str) -> str:
+def _parse_line_message(line: str) -> str:
     try:
         said = parse_json(line)
     except ValueError:
@@ -129,40 +136,40 @@ def _text(line: str) -> str:
     return format_safe_excerpt(said.get("message") or inner or "")
 
 
-def moving(log: str) -> str:
+def build_progress_fingerprint(log: str) -> str:
     """What shows that something moves: bytes and files, and lines in words, but for attempts that are
     repeated.
     """
     lines = [
         line
         for line in log.splitlines()
-        if '"message_type":"status"' not in line and not REPEATED.search(line)
+        if '"message_type":"status"' not in line and not RETRY_LINE_PATTERN.search(line)
     ]
-    done = pace(log)
+    done = parse_progress(log)
     if done:
         lines.append(f"{done.bytes_done} {done.files_done}")
     return "\n".join(lines)
 
 
-def complaint(log: str) -> Failure | None:
+def find_retried_error(log: str) -> MoverFailure | None:
     """Why restic repeats requests, if that was the last it said."""
-    words = last_words(log)
-    if not REPEATED.search(words):
+    words = find_last_message(log)
+    if not RETRY_LINE_PATTERN.search(words):
         return None
-    return Failure(_meaning(words), words)
+    return MoverFailure(_match_reason_code(words), words)
 
 
-def final(failed: Failure) -> bool:
+def is_permanent_failure(failed: MoverFailure) -> bool:
     """Would another pod only fail in the same way?"""
     return not get_rule(failed.code).retry_in_new_pod
 
 
-def lines_of(log: str, kind: str) -> list[Object]:
+def list_messages_of_type(log: str, kind: str) -> list[Object]:
     """The JSON lines of one ``message_type``."""
-    return [said for said in objects(log) if said.get("message_type") == kind]
+    return [said for said in parse_json_lines(log) if said.get("message_type") == kind]
 
 
-def objects(log: str) -> list[Object]:
+def parse_json_lines(log: str) -> list[Object]:
     """Every line that is a JSON object."""
     found = []
     for line in log.splitlines():
@@ -174,7 +181,7 @@ def objects(log: str) -> list[Object]:
     return found
 
 
-def array(log: str) -> list[Object]:
+def parse_json_array(log: str) -> list[Object]:
     """The objects of an answer that is one JSON array."""
     for line in log.splitlines():
         if line.startswith("["):
@@ -186,7 +193,7 @@ def array(log: str) -> list[Object]:
     return []
 
 
-def files(log: str) -> tuple[File, ...] | None:
+def parse_file_list(log: str) -> tuple[HashedFile, ...] | None:
     """The files that rclone has listed; None where the list is not whole."""
     lines = log.strip().split("\n")
     if "[" not in lines:
@@ -194,7 +201,7 @@ def files(log: str) -> tuple[File, ...] | None:
 
     listed = "\n".join(lines[lines.index("[") :])
     try:
-        found = [_file(each) for each in parse_json(listed)]
+        found = [_parse_file_entry(each) for each in parse_json(listed)]
     except (ValueError, KeyError, TypeError, AttributeError):  # cut somewhere, or a file could not be read
         return None
     if not all(file.sha256 for file in found):
@@ -202,23 +209,23 @@ def files(log: str) -> tuple[File, ...] | None:
     return tuple(sorted(found, key=lambda file: file.path))
 
 
-def _file(said: Object) -> File:
+def _parse_file_entry(said: Object) -> HashedFile:
     path = str(said["Path"])
     size = int(said["Size"])
     metadata = said.get("Metadata") or {}
     mode = str(metadata.get("mode", ""))
-    return File(path, size, mode[-4:], said["Hashes"]["sha256"])
+    return HashedFile(path, size, mode[-4:], said["Hashes"]["sha256"])
 
 
-def unread(log: str) -> str:
+def find_read_error(log: str) -> str:
     """What rclone says of a file that it could not read; empty where it says nothing."""
     for line in log.splitlines():
-        if _UNREAD.search(line):
-            return format_safe_excerpt(_UNREAD.sub("", line, count=1))
+        if _RCLONE_ERROR_PATTERN.search(line):
+            return format_safe_excerpt(_RCLONE_ERROR_PATTERN.sub("", line, count=1))
     return ""
 
 
-class Pace(t.NamedTuple):
+class ResticProgress(t.NamedTuple):
     """How far restic is."""
 
     bytes_done: int
@@ -227,45 +234,49 @@ class Pace(t.NamedTuple):
     seconds_left: int | None
 
 
-def pace(log: str) -> Pace | None:
+def parse_progress(log: str) -> ResticProgress | None:
     """The newest status line, of a backup or of a restore."""
-    said = lines_of(log, "status")
+    said = list_messages_of_type(log, "status")
     if not said:
         return None
 
     last = said[-1]
-    return Pace(
-        bytes_done=count(last, "bytes_done") or count(last, "bytes_restored") or 0,
-        bytes_total=count(last, "total_bytes") or 0,
-        files_done=count(last, "files_done") or count(last, "files_restored") or 0,
-        seconds_left=count(last, "seconds_remaining"),
+    return ResticProgress(
+        bytes_done=read_count(last, "bytes_done") or read_count(last, "bytes_restored") or 0,
+        bytes_total=read_count(last, "total_bytes") or 0,
+        files_done=read_count(last, "files_done") or read_count(last, "files_restored") or 0,
+        seconds_left=read_count(last, "seconds_remaining"),
     )
 
 
-def count(said: Object, key: str) -> int | None:
+def read_count(said: Object, key: str) -> int | None:
     """A whole number that restic tells; None where it tells none."""
     return parse_non_negative_int(said.get(key))
 
 
-_SNAPSHOT: t.Mapping[str, type] = {"id": str, "time": str}
-_ID = re.compile(r"[0-9a-f]{64}|[0-9a-f]{8}")  # whole, or as restic shortens it
+_SNAPSHOT_SCHEMA: t.Mapping[str, type] = {"id": str, "time": str}
+_SNAPSHOT_ID_PATTERN = re.compile(r"[0-9a-f]{64}|[0-9a-f]{8}")  # whole, or as restic shortens it
 
 
-def snapshot_id(said: object) -> str:
+def validate_snapshot_id(said: object) -> str:
     """restic's id of a snapshot, which becomes an argument of the next command.
 
     :raises Refused: it is none.
     """
-    if not _ID.fullmatch(str(said)):
+    if not _SNAPSHOT_ID_PATTERN.fullmatch(str(said)):
         raise Refused("data_damaged", "what names restic's snapshot is no id of one")
     return str(said)
 
 
-def snapshots(log: str) -> list[Object]:
+def parse_snapshot_list(log: str) -> list[Object]:
     """Those that restic lists: id, time and tags of each."""
     found = []
-    for said in array(log):
+    for said in parse_json_array(log):
         tags = said.get("tags") or []
-        if has_typed_keys(said, _SNAPSHOT) and _ID.fullmatch(said["id"]) and isinstance(tags, list):
+        if (
+            has_typed_keys(said, _SNAPSHOT_SCHEMA)
+            and _SNAPSHOT_ID_PATTERN.fullmatch(said["id"])
+            and isinstance(tags, list)
+        ):
             found.append({**said, "tags": [str(tag) for tag in tags]})
     return found

@@ -27,17 +27,17 @@ from ..nodes import spread
 from ..redact import MAX_EXCERPT_LENGTH, MAX_LINE_LENGTH, format_safe_excerpt
 from ..server.metrics import RaftGroupView
 from ..wait import Waiter
-from . import isolation, jobs, output
-from .output import File
-from .runner import Runner
-from .waiting import kept, patience_with
+from . import isolation, jobs, mover_output
+from .job_runner import JobRunner
+from .mover_output import HashedFile
+from .pending_pods import choose_pending_timeout, explain_pending_pod
 
 T = t.TypeVar("T")
 # What becomes of a copy of blocks that lacks what was not synced: its log ends early, or a file is empty.
-UNWRITTEN = ("copy_short", "copy_does_not_open")
+UNSYNCED_DISK_CODES = ("copy_short", "copy_does_not_open")
 
 
-def when_written(make: t.Callable[[int], T], unwritten: int, say: Log) -> T:
+def retry_after_disk_sync(make: t.Callable[[int], T], unwritten: int, say: Log) -> T:
     """What ``make`` makes of a snapshot; of one that lacks what was committed, once more, when the disk has
     what the server had acknowledged and not synced.
 
@@ -47,14 +47,14 @@ def when_written(make: t.Callable[[int], T], unwritten: int, say: Log) -> T:
     try:
         return make(0)
     except Refused as short:
-        if short.reason not in UNWRITTEN or not unwritten:
+        if short.reason not in UNSYNCED_DISK_CODES or not unwritten:
             raise
         say(f"{short}; once more: the disk lacks what the server has not synced")
     return make(unwritten)
 
 
 @contextlib.contextmanager
-def on_disk(runner: Runner, name: str, source: Member, settling: float) -> t.Iterator[None]:
+def keep_disk_synced(runner: JobRunner, name: str, source: Member, settling: float) -> t.Iterator[None]:
     """While this lasts, the disk of a member that serves has what it has written.
 
     To wait is only the second best: RobustMQ 0.4 makes a file each 100 entries without which it does not
@@ -66,47 +66,51 @@ def on_disk(runner: Runner, name: str, source: Member, settling: float) -> t.Ite
     with contextlib.ExitStack() as stack:
         try:
             if settling and source.pvc and source.pod:
-                task = jobs.syncing(
+                task = jobs.build_disk_sync_task(
                     name, source.pvc.name, source.pod.node, round(settling + runner.waiter.timeout_seconds)
                 )
-                stack.enter_context(runner.beside(task, jobs.SYNCED, settling))
+                stack.enter_context(runner.run_in_background(task, jobs.SYNC_READY_LINE, settling))
         except PcError as exc:
             runner.waiter.check()
-            runner.say(f"waits up to {settling:.0f} s for the disk, which cannot be synced: {exc}")
+            runner.log(f"waits up to {settling:.0f} s for the disk, which cannot be synced: {exc}")
             runner.waiter.sleep(written - time.monotonic())
         yield
 
 
-def listed(runner: Runner, name: str, claim_name: str, node: str = "") -> tuple[File, ...]:
+def list_files_with_hashes(
+    runner: JobRunner, name: str, claim_name: str, node: str = ""
+) -> tuple[HashedFile, ...]:
     """Every file of a volume with its hash.
 
     :raises Refused: the list is not whole.
     """
-    ended = runner.good(jobs.hashing(name, claim_name, node))
-    files = output.files(ended.log)
+    ended = runner.run_checked(jobs.build_hash_task(name, claim_name, node))
+    files = mover_output.parse_file_list(ended.log)
     if files is not None:
         return files
 
-    unread = output.unread(ended.log)
+    unread = mover_output.find_read_error(ended.log)
     if unread:
         raise Refused("backup_incomplete", f"{name}: a file could not be read: {unread}")
     raise Refused("listing_incomplete", f"{name}: the list of files was cut off")
 
 
-PROBES = ("livenessProbe", "readinessProbe", "startupProbe", "lifecycle")
+PROBE_AND_LIFECYCLE_KEYS = ("livenessProbe", "readinessProbe", "startupProbe", "lifecycle")
 
 
-def pod(sts: Object, ordinal: int, claim: str, name: str, labels: t.Mapping[str, str]) -> Object:
+def build_verification_pod(
+    sts: Object, ordinal: int, pvc_name: str, name: str, labels: t.Mapping[str, str]
+) -> Object:
     """A pod like member ``ordinal`` of the set, on another claim, out of everybody's reach.
 
     It has a member's name and a member's data. Were it to reach the members, it would be one more of them: so
     it knows no DNS, and it carries none of the labels that services and the StatefulSet select by.
     """
-    spec = isolation.server_alone(sts["spec"]["template"]["spec"])
+    spec = isolation.strip_sidecars(sts["spec"]["template"]["spec"])
     template = find_data_pvc_template(sts)
     volumes = [v for v in spec["volumes"] if v["name"] != template]
-    volumes += isolation.in_place_of_claims(sts, template)
-    spec["volumes"] = [*volumes, {"name": template, "persistentVolumeClaim": {"claimName": claim}}]
+    volumes += isolation.build_placeholder_volumes(sts, template)
+    spec["volumes"] = [*volumes, {"name": template, "persistentVolumeClaim": {"claimName": pvc_name}}]
     spec |= {
         "hostname": f"{sts['metadata']['name']}-{ordinal}",
         "restartPolicy": "Never",
@@ -115,7 +119,7 @@ def pod(sts: Object, ordinal: int, claim: str, name: str, labels: t.Mapping[str,
     }
 
     for each in spec["containers"]:
-        for probe in PROBES:
+        for probe in PROBE_AND_LIFECYCLE_KEYS:
             each.pop(probe, None)
     for gone in (spread.SPREAD_CONSTRAINTS_KEY, "hostNetwork", "hostAliases", "subdomain"):
         spec.pop(gone, None)
@@ -130,13 +134,13 @@ def pod(sts: Object, ordinal: int, claim: str, name: str, labels: t.Mapping[str,
     return {
         "apiVersion": "v1",
         "kind": "Pod",
-        "metadata": isolation.outside_meshes(meta),
+        "metadata": isolation.disable_mesh_injection(meta),
         "spec": spec,
     }
 
 
-LOOK_SECONDS = 0.5
-ROOM_SECONDS = 120.0  # for one more member: a copy that nobody can open is a concern, and no failure
+POLL_SECONDS = 0.5
+MAX_PENDING_SECONDS = 120.0  # for one more member: a copy that nobody can open is a concern, and no failure
 
 
 def create_within_quota(kube: Kube, obj: Object, seconds: float, waiter: Waiter) -> Object:
@@ -149,26 +153,26 @@ def create_within_quota(kube: Kube, obj: Object, seconds: float, waiter: Waiter)
         except PcError as error:
             if not is_quota_error(error) or time.monotonic() >= deadline:
                 raise
-        time.sleep(LOOK_SECONDS)
+        time.sleep(POLL_SECONDS)
 
 
-def asking(kube: Kube, namespace: str, name: str) -> list[Object]:
+def read_api_server_peers(kube: Kube, namespace: str, name: str) -> list[Object]:
     """Where the API server comes from when it asks the members, as their network policy says."""
     own = kube.get("NetworkPolicy", name, namespace)
     return find_api_server_peers(own, list_api_server_cidrs_if_allowed(kube) or ()) if own else []
 
 
 @dataclass(frozen=True)
-class Opener:
+class CopyVerifier:
     """Opens copies of one cluster's members."""
 
     observer: Observer
     labels: t.Mapping[str, str]
     waiter: Waiter
-    frees_claim: bool = True  # wait until the pod is gone: somebody else needs its claim
-    quota_seconds: float = 0.0  # how long to wait for a ResourceQuota to allow the pod
+    waits_for_pod_deletion: bool = True  # wait until the pod is gone: somebody else needs its claim
+    quota_wait_seconds: float = 0.0  # how long to wait for a ResourceQuota to allow the pod
 
-    def open(
+    def run_server_on_copy(
         self,
         sts: Object,
         ordinal: int,
@@ -184,38 +188,38 @@ class Opener:
         :raises Refused: the server ended on it, or said nothing.
         """
         kube = self.observer.kube
-        wanted = pod(sts, ordinal, claim, name, self.labels)
+        wanted = build_verification_pod(sts, ordinal, claim, name, self.labels)
         waited = check_references_exist(kube, self.observer.namespace, find_config_references(wanted))
         if waited:
             return str(waited[0])
-        doubt = isolation.reachable(groups)
+        doubt = isolation.explain_isolation_risk(groups)
         if doubt:
             return doubt
         try:
-            self.isolate()
+            self.apply_network_policy()
         except (Forbidden, InvalidObject) as exc:  # an account's rights, or a policy of the cluster
             return f"it may not be kept apart from others: {exc}"
-        made = create_within_quota(kube, wanted, self.quota_seconds, self.waiter)
+        made = create_within_quota(kube, wanted, self.quota_wait_seconds, self.waiter)
         try:
-            said = self._asked(name)
+            said = self._wait_for_raft_status(name)
             if not isinstance(said, str):
                 while_open(name)
             return said
         finally:
             kube.delete({**made, "kind": "Pod"})
-            if self.frees_claim:
-                self._gone(name)
+            if self.waits_for_pod_deletion:
+                self._wait_for_pod_deletion(name)
 
-    def isolate(self, dry_run: bool = False) -> None:
+    def apply_network_policy(self, dry_run: bool = False) -> None:
         """Have the policy that keeps copies to themselves, before there is one.
 
         :raises Forbidden: it may not be made.
         """
         kube, namespace, name = self.observer.kube, self.observer.namespace, self.observer.name
-        policy = isolation.policy(namespace, name, asking(kube, namespace, name))
+        policy = isolation.build_network_policy(namespace, name, read_api_server_peers(kube, namespace, name))
         kube.apply(policy, dry_run, force=True)
 
-    def _asked(self, name: str) -> dict[str, RaftGroupView] | str:
+    def _wait_for_raft_status(self, name: str) -> dict[str, RaftGroupView] | str:
         kube = self.observer.kube
         namespace = self.observer.namespace
         start = time.monotonic()
@@ -243,25 +247,25 @@ class Opener:
                 text = f"the server ended on the copy: {words[-MAX_EXCERPT_LENGTH:]}"
                 raise Refused("copy_does_not_open", text)
 
-            stuck = "" if view.container_running else kept(found, member, [])
+            stuck = "" if view.container_running else explain_pending_pod(found, member, [])
             waited = time.monotonic() - start
-            if stuck and waited > min(patience_with(stuck), ROOM_SECONDS):
-                return self._words(found, member)
+            if stuck and waited > min(choose_pending_timeout(stuck), MAX_PENDING_SECONDS):
+                return self._explain_pod_not_started(found, member)
             if waited > self.waiter.timeout_seconds:
                 if not view.container_running:
-                    return self._words(found, member)
+                    return self._explain_pod_not_started(found, member)
                 text = f"the server runs on the copy and does not answer: {why}"
                 raise Refused("copy_does_not_open", text)
-            kube.wait_for_change("Pod", namespace, found["metadata"]["resourceVersion"], LOOK_SECONDS, name)
+            kube.wait_for_change("Pod", namespace, found["metadata"]["resourceVersion"], POLL_SECONDS, name)
 
-    def _words(self, pod: Object, member: str) -> str:
+    def _explain_pod_not_started(self, pod: Object, member: str) -> str:
         """Why it does not start."""
         events = list_object_events(self.observer.kube, self.observer.namespace, pod["metadata"]["uid"])
-        return kept(pod, member, events) or "it has not started"
+        return explain_pending_pod(pod, member, events) or "it has not started"
 
-    def _gone(self, name: str) -> None:
+    def _wait_for_pod_deletion(self, name: str) -> None:
         """Its volume is free once it is."""
         kube = self.observer.kube
-        for _attempt in self.waiter.without_check().poll(LOOK_SECONDS):
+        for _attempt in self.waiter.without_check().poll(POLL_SECONDS):
             if kube.get("Pod", name, self.observer.namespace) is None:
                 return
