@@ -189,8 +189,8 @@ SPEC: dict[str, t.Any] = {
     "stage": {"type": "bool", "default": False},
     "adopt": {"type": "bool", "default": False},
     "record_claims": {"type": "bool", "default": False},
-    **bootstrap_run.SPEC,
-    **settings.PARTS_SPEC,
+    **bootstrap_run.BOOTSTRAP_SPEC,
+    **settings.COMPONENTS_SPEC,
     **object_defaults.LABELS_SPEC,
 }
 

@@ -19,7 +19,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
     views,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import Cluster
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import ClusterSpec
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.expand import plan
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import (
@@ -153,7 +153,7 @@ def test_an_interrupted_rollback_names_its_target(release):
 @each_release
 def test_upgrade_changes_the_probes_only_if_the_variable_changed(release):
     deployed = load(release, "pause", "StatefulSet")[-1]["spec"]["template"]
-    cluster = Cluster(f"stored-{release}", NAME, 3, "cluster.local", PROFILES["contract"])
+    cluster = ClusterSpec(f"stored-{release}", NAME, 3, "cluster.local", PROFILES["contract"])
     probes = {"preset": "basic", "readiness": {"initialDelaySeconds": 1, "periodSeconds": 1}}
 
     def container_with(option):

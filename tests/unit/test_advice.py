@@ -16,8 +16,8 @@ import typing as t
 import pytest
 import yaml
 from ansible.module_utils.common.arg_spec import ArgumentSpecValidator
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import admin
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.manifests import PRESETS
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import admin_credentials
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.render import PROBE_PRESETS
 from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import (
     KUBECTL_COMMAND_PATTERN,
 )
@@ -115,7 +115,7 @@ KNOWN = {
     *VARIABLES,
     *reference.BY_HAND,
     *CHOICES,
-    *PRESETS,
+    *PROBE_PRESETS,
     *MODULES,
     *PLAYBOOKS,
     *RULES,
@@ -205,5 +205,7 @@ def test_the_command_takes_windows_line_ends_out_of_a_file(tmp_path: pathlib.Pat
 @pytest.mark.parametrize("code", ["jwt_secret_weak", "admin_published"])
 def test_what_the_command_makes_is_accepted(code: str) -> None:
     value = base64.b64encode(in_a_shell(typed(code, "openssl")).encode()).decode()
-    login = admin.read({"metadata": {"name": "admin"}, "data": dict.fromkeys(admin.KEYS, value)})
+    login = admin_credentials.parse_credentials(
+        {"metadata": {"name": "admin"}, "data": dict.fromkeys(admin_credentials.SECRET_KEYS, value)}
+    )
     assert len(login.jwt_secret) == 64

@@ -13,12 +13,12 @@ from ..aliases import Object
 from ..cluster import names
 from ..errors import Refused
 from ..k8s.client import Kube
-from . import admin
-from .admin import Source
-from .settings import Cluster
+from . import admin_credentials
+from .admin_credentials import AdminSecret
+from .settings import ClusterSpec
 
 
-def source(kube: Kube, where: Cluster, given: str) -> Source | None:
+def read_or_generate_secret(kube: Kube, where: ClusterSpec, given: str) -> AdminSecret | None:
     """The administrator's Secret; None where this server has no administrator. One that somebody has deleted
     is made again as members have it: another login would shut everybody out.
 
@@ -29,24 +29,31 @@ def source(kube: Kube, where: Cluster, given: str) -> Source | None:
     name = names.admin_secret_name(where.name, given)
     live = kube.get("Secret", name, where.namespace)
     if live is not None:
-        return Source(live)
+        return AdminSecret(live)
     if given:
-        raise admin.missing(where, name)
-    before = _worn(kube, where)
+        raise admin_credentials.build_missing_secret_error(where, name)
+    before = _recover_deleted_secret(kube, where)
     if before is not None:
-        return Source(before, new=True, known=True)
-    return Source(admin.made(where, secrets.token_urlsafe(24), secrets.token_urlsafe(48)), new=True)
+        return AdminSecret(before, needs_creation=True, is_recovered=True)
+    return AdminSecret(
+        admin_credentials.build_admin_secret(where, secrets.token_urlsafe(24), secrets.token_urlsafe(48)),
+        needs_creation=True,
+    )
 
 
-def _worn(kube: Kube, where: Cluster) -> Object | None:
+def _recover_deleted_secret(kube: Kube, where: ClusterSpec) -> Object | None:
     """The Secret of the login that the members have; None where that is known nowhere else."""
     live = kube.get("StatefulSet", where.name, where.namespace)
-    name = admin.named(where.profile, live["spec"]["template"]) if live else ""
+    name = (
+        admin_credentials.get_referenced_secret_name(where.profile, live["spec"]["template"]) if live else ""
+    )
     copy = kube.get("Secret", name, where.namespace) if name else None
-    return admin.original(where, copy) if copy else None
+    return admin_credentials.recover_secret_from_copy(where, copy) if copy else None
 
 
-def completed(kube: Kube, where: Cluster, paper: Object, live: Object | None, given: str) -> Object:
+def add_missing_secrets_to_manifest(
+    kube: Kube, where: ClusterSpec, paper: Object, live: Object | None, given: str
+) -> Object:
     """A manifest's paper with the Secrets that its members need and the namespace lacks; the paper itself
     where there are none.
 
@@ -57,17 +64,21 @@ def completed(kube: Kube, where: Cluster, paper: Object, live: Object | None, gi
     :raises Refused: it cannot be made, and members would wait for it. :raises Forbidden: nobody may know.
     """
     described = live or next((o for o in paper["objects"] if o["kind"] == "StatefulSet"), None)
-    wanted = admin.named(where.profile, described["spec"]["template"]) if described else ""
+    wanted = (
+        admin_credentials.get_referenced_secret_name(where.profile, described["spec"]["template"])
+        if described
+        else ""
+    )
     if not wanted or kube.exists("Secret", wanted, where.namespace, strict=True):
         return paper
 
-    there = source(kube, where, given)
+    there = read_or_generate_secret(kube, where, given)
     if there is None:
         return paper
-    made = admin.copy_of(where, admin.read(there.secret))
+    made = admin_credentials.build_secret_copy(where, admin_credentials.parse_credentials(there.secret))
     name = made["metadata"]["name"]
     if name != wanted and live is not None:
-        why = "does not exist" if there.new else "holds other values"
+        why = "does not exist" if there.needs_creation else "holds other values"
         text = (
             f"the members need Secret {wanted}, which does not exist, and Secret {there.name}, of which it"
             f" was made, {why}"
@@ -77,18 +88,20 @@ def completed(kube: Kube, where: Cluster, paper: Object, live: Object | None, gi
     found = {**paper, "objects": copy.deepcopy(paper["objects"])}
     for obj in found["objects"]:
         if obj["kind"] == "StatefulSet":
-            admin.rename(where.profile, obj["spec"]["template"], name)
-    found["objects"] += [there.secret, made] if there.new else [made]
+            admin_credentials.set_referenced_secret_name(where.profile, obj["spec"]["template"], name)
+    found["objects"] += [there.secret, made] if there.needs_creation else [made]
     return found
 
 
-def stand_in(where: Cluster, sts: Object) -> list[Object]:
+def build_throwaway_secrets(where: ClusterSpec, sts: Object) -> list[Object]:
     """For a cluster that lives for a proof alone: a login under the name that its template has, which nobody
     is told.
     """
-    name = admin.named(where.profile, sts["spec"]["template"])
+    name = admin_credentials.get_referenced_secret_name(where.profile, sts["spec"]["template"])
     if not name:
         return []
-    made = admin.copy_of(where, admin.Login("admin", secrets.token_urlsafe(24), secrets.token_urlsafe(48)))
+    made = admin_credentials.build_secret_copy(
+        where, admin_credentials.Credentials("admin", secrets.token_urlsafe(24), secrets.token_urlsafe(48))
+    )
     made["metadata"]["name"] = name
     return [made]

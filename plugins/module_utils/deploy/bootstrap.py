@@ -27,10 +27,12 @@ from ..cluster.raft import has_quorum
 from ..server import toml, versions
 from ..server.profiles import Profile
 from . import config
-from .kept_settings import Files, parse_config
+from .preserved_settings import ConfigFiles, parse_config
 
-GUARD_ID = "999"  # the server tries its peers in the text order of their ids, so this one comes last
-UNFINISHED_JOIN = ("voter_missing", "not_voter", "membership_changing")
+JOIN_GUARD_PEER_ID = (
+    "999"  # the server tries its peers in the text order of their ids, so this one comes last
+)
+UNFINISHED_JOIN_CODES = ("voter_missing", "not_voter", "membership_changing")
 
 
 class Scale(t.NamedTuple):
@@ -48,7 +50,7 @@ class FinishJoin(t.NamedTuple):
     reason: Reason
 
 
-class Finish(t.NamedTuple):
+class FinishBootstrap(t.NamedTuple):
     """Remove the join guard and the annotation."""
 
 
@@ -59,7 +61,7 @@ class Wait(t.NamedTuple):
     blocked: bool = False
 
 
-Action: t.TypeAlias = Scale | FinishJoin | Finish | Wait
+Action: t.TypeAlias = Scale | FinishJoin | FinishBootstrap | Wait
 
 
 def decide(observation: Observation, verdict: Health, target: int) -> Action:
@@ -81,10 +83,10 @@ def decide(observation: Observation, verdict: Health, target: int) -> Action:
         )
         return Wait(Reason("join_blocked", text, newest.ordinal), blocked=True)
 
-    if against := _first_problem(observation, verdict):
-        return _unfinished_join(observation, verdict, against) or Wait(against)
+    if against := _find_first_problem(observation, verdict):
+        return _find_unfinished_join(observation, verdict, against) or Wait(against)
     if len(started) >= target:
-        return Finish()
+        return FinishBootstrap()
 
     leaders = {group.leader for group in verdict.groups}
     if len(leaders) > 1 and any(newest.id + 1 not in group.voters for group in verdict.groups):
@@ -106,7 +108,7 @@ def _cannot_repeat_join(earlier: t.Sequence[Member], newest: Member) -> bool:
     return any(len(view.voters) > 1 and not has_quorum(view.voters, ids) for view in views)
 
 
-def _first_problem(observation: Observation, verdict: Health) -> Reason | None:
+def _find_first_problem(observation: Observation, verdict: Health) -> Reason | None:
     """Return why the started members are not all working voters; None if they are."""
     outdated = members.list_outdated_members(observation, observation.sts) if observation.sts else []
     for member in observation.members:
@@ -138,12 +140,12 @@ def _needs_more_voters(started: t.Sequence[Member], group: GroupHealth) -> bool:
     return ids <= frozenset().union(*voters) and not has_quorum(voters, ids)
 
 
-def _unfinished_join(observation: Observation, verdict: Health, against: Reason) -> FinishJoin | None:
+def _find_unfinished_join(observation: Observation, verdict: Health, against: Reason) -> FinishJoin | None:
     """Detect a member that only some groups count as a voter: with data, it does not ask to join again."""
     newest = observation.members[-1]
     leaders = {group.leader for group in verdict.groups}
     leader = next((member for member in observation.members if {member.id} == leaders), None)
-    incomplete = any(each.code in UNFINISHED_JOIN for group in verdict.groups for each in group.reasons)
+    incomplete = any(each.code in UNFINISHED_JOIN_CODES for group in verdict.groups for each in group.reasons)
     if leader is None or leader.pod is None or not incomplete or not _has_raft_data(newest):
         return None
     if any(each.code == "split_brain" for each in verdict.reasons):
@@ -152,20 +154,20 @@ def _unfinished_join(observation: Observation, verdict: Health, against: Reason)
     return FinishJoin(leader.pod.name, newest.id, addresses[0], against) if addresses else None
 
 
-def starting(desired: Object, live: Object | None) -> Object:
+def build_bootstrapping_statefulset(desired: Object, live: Object | None) -> Object:
     """Return the StatefulSet as it is written during the bootstrap: with the members started so far."""
     found = copy.deepcopy(desired)
     found["metadata"]["annotations"][BOOTSTRAP_ANNOTATION] = str(desired["spec"]["replicas"])
-    found["spec"]["replicas"] = started_members(live)
+    found["spec"]["replicas"] = count_started_members(live)
     return found
 
 
-def started_members(live: Object | None) -> int:
+def count_started_members(live: Object | None) -> int:
     """Return the number of replicas with which a bootstrap begins or continues."""
     return max(1, live["spec"].get("replicas", 1)) if live and get_bootstrap_replicas(live) else 1
 
 
-def finished(obj: Object) -> Object:
+def preview_after_bootstrap(obj: Object) -> Object:
     """Return a StatefulSet as it will be after its bootstrap; any other object is returned unchanged."""
     target = get_bootstrap_replicas(obj) if obj.get("kind") == "StatefulSet" else 0
     if not target:
@@ -176,25 +178,29 @@ def finished(obj: Object) -> Object:
     return found
 
 
-def supports_guard(profile: Profile, image: str) -> bool:
+def supports_join_guard(profile: Profile, image: str) -> bool:
     """Check whether the server exits, rather than bootstraps, if the only peer it reaches has no data."""
     since, version = profile.join_guard_min_version, versions.parse_image_version(image)
     return since is not None and (version is None or version >= since)
 
 
-def with_guard(profile: Profile, files: Files, on: bool) -> Files:
+def set_join_guard(profile: Profile, files: ConfigFiles, enabled: bool) -> ConfigFiles:
     """Return the files with or without the join guard. Files that an administrator wrote are not changed."""
-    peers = {key: value for key, value in config.peers(profile, {"data": files}).items() if key != GUARD_ID}
+    peers = {
+        key: value
+        for key, value in config.parse_peer_addresses(profile, {"data": files}).items()
+        if key != JOIN_GUARD_PEER_ID
+    }
     if not peers or toml.render(parse_config(profile, files)) != files[profile.config_file]:
         return files
-    guard = {GUARD_ID: f"127.0.0.1:{profile.grpc_port}"} if on else {}
-    return config.with_peers(profile, files, peers | guard)
+    guard = {JOIN_GUARD_PEER_ID: f"127.0.0.1:{profile.grpc_port}"} if enabled else {}
+    return config.replace_peer_addresses(profile, files, peers | guard)
 
 
-def is_unlocked(profile: Profile, live: Object, desired: Object) -> bool:
+def differs_only_by_join_guard(profile: Profile, live: Object, desired: Object) -> bool:
     """Check whether a ConfigMap differs from the desired one only because of the join guard."""
     files = live.get("data") or {}
     if desired["kind"] != "ConfigMap" or live.get("immutable"):
         return False
     differs = desired.get("immutable") or files != desired["data"]
-    return bool(differs) and with_guard(profile, files, False) == desired["data"]
+    return bool(differs) and set_join_guard(profile, files, False) == desired["data"]

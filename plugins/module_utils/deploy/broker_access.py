@@ -10,40 +10,42 @@ from ..aliases import Object
 from ..k8s.api_server_peers import find_api_server_peers
 from ..server.defaults import ENGINE_PORT_KEY
 from ..server.profiles import Profile
-from . import bootstrap, kept_settings
-from .kept_settings import MemberConfig
+from . import bootstrap, preserved_settings
+from .preserved_settings import MemberConfig
 
 FIRST_BROKER_ID = 101  # lower ids are left to members, including those that ``scale`` adds later
 LAST_BROKER_ID = 2**31 - 1  # the largest node id of the Kafka protocol
 
 
-def describe(profile: Profile, member: MemberConfig, policy: Object | None, policy_known: bool) -> Object:
+def build_connection_info(
+    profile: Profile, member: MemberConfig, policy: Object | None, policy_known: bool
+) -> Object:
     """Return the value of the result key ``broker``.
 
     :param policy: the members' NetworkPolicy; None if there is none, or if ``policy_known`` is False.
     """
-    config = kept_settings.parse_config(profile, member.files)
+    config = preserved_settings.parse_config(profile, member.files)
     listed: t.Any = config
     for key in profile.peers_config_key:
         listed = listed.get(key) if isinstance(listed, dict) else None
     peers = listed.items() if isinstance(listed, dict) else ()
-    addresses = {key: str(address) for key, address in peers if key != bootstrap.GUARD_ID}
+    addresses = {key: str(address) for key, address in peers if key != bootstrap.JOIN_GUARD_PEER_ID}
 
     found = {
         "cluster_name": str(config.get("cluster_name", "")) or None,
         "meta_addrs": addresses,
         "ids": {"first": max(FIRST_BROKER_ID, len(addresses) + 1), "last": LAST_BROKER_ID},
-        "client_labels": _client_labels(policy, profile) if policy_known else None,
+        "client_labels": _find_client_labels(policy, profile) if policy_known else None,
         "ports": {
             "grpc": profile.grpc_port,
             "http": profile.http_port,
-            "engine": kept_settings.settings_of(profile, member).get(ENGINE_PORT_KEY),
+            "engine": preserved_settings.get_effective_settings(profile, member).get(ENGINE_PORT_KEY),
         },
     }
     return {**found, "summary": _format_summary(found)}
 
 
-def _client_labels(policy: Object | None, profile: Profile) -> dict[str, str] | None:
+def _find_client_labels(policy: Object | None, profile: Profile) -> dict[str, str] | None:
     """Return pod labels that get a broker through the policy; None if labels alone do not."""
     if policy is None:
         return {}

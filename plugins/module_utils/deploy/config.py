@@ -16,27 +16,27 @@ from ..server import defaults, toml
 from ..server.config_keys import FREE_FORM_TABLE, KEYS_BY_PROFILE, STRING_LIST
 from ..server.defaults import Settings
 from ..server.profiles import LOG_LEVELS, Profile, Version
-from . import admin, node_address
-from .settings import Cluster
+from . import admin_credentials, node_address
+from .settings import ClusterSpec
 
-MQTT_PUBLISHED = "robustmq"  # the password of the first user, in the server's template and by default
+DEFAULT_MQTT_PASSWORD = "robustmq"  # the password of the first user, in the server's template and by default
 
 
 # Generations of what this collection renders. A cluster keeps the generation that it has until a change of it
 # is asked for.
-FIRST, NEWEST = 1, 2
+FIRST_GENERATION, LATEST_GENERATION = 1, 2
 
-COPIED = ("ConfigMap", "Secret")  # kinds of the immutable copies that a pod template names
+IMMUTABLE_COPY_KINDS = ("ConfigMap", "Secret")  # kinds of the immutable copies that a pod template names
 
 
-def config_data(
-    where: Cluster,
+def render_config_files(
+    where: ClusterSpec,
     own: Options,
     level: str,
     version: Version | None,
-    generation: int = NEWEST,
+    generation: int = LATEST_GENERATION,
     settings: Settings | None = None,
-    uses_names: bool | None = None,
+    uses_dns_names: bool | None = None,
 ) -> dict[str, str]:
     """The files of the configuration by name: the server's TOML, and where it needs one its logger's.
 
@@ -48,38 +48,38 @@ def config_data(
     :raises BadInput: a key is unknown to the profile or the version, or is the collection's own.
     """
     profile = where.profile
-    base = profile.build_base_config(where.name, where.peers())
-    if generation > FIRST:
+    base = profile.build_base_config(where.name, where.build_peer_addresses())
+    if generation > FIRST_GENERATION:
         base |= {**profile.build_log_config(), **profile.build_admin_config()}
         settings = defaults.build_new_cluster_settings(profile, own) if settings is None else settings
-        base = with_settings(base, settings)
-        if uses_names is None:
-            uses_names = bool(settings) and node_address.is_name_safe(
+        base = merge_settings(base, settings)
+        if uses_dns_names is None:
+            uses_dns_names = bool(settings) and node_address.is_dns_name_safe(
                 settings | defaults.read_explicit_settings(profile, own)
             )
-        if uses_names:
-            base[profile.advertised_address_key] = node_address.PLACEHOLDER
+        if uses_dns_names:
+            base[profile.advertised_address_key] = node_address.ADDRESS_PLACEHOLDER
     if level and "level" in KEYS_BY_PROFILE[profile.name]["log"]:
-        base = _over(base, {"log": {"level": level}})
+        base = _deep_merge(base, {"log": {"level": level}})
 
-    files = {profile.config_file: config_over(where, base, own, version)}
-    if generation > FIRST:
-        files |= logger_data(profile, level)
+    files = {profile.config_file: render_config_with_overrides(where, base, own, version)}
+    if generation > FIRST_GENERATION:
+        files |= render_logger_config(profile, level)
     return files
 
 
-def with_settings(config: dict[str, t.Any], settings: Settings) -> dict[str, t.Any]:
+def merge_settings(config: dict[str, t.Any], settings: Settings) -> dict[str, t.Any]:
     """Return the configuration with these settings written explicitly."""
-    return _over(config, defaults.to_toml_tables(settings))
+    return _deep_merge(config, defaults.to_toml_tables(settings))
 
 
-def logger_data(profile: Profile, level: str) -> dict[str, str]:
+def render_logger_config(profile: Profile, level: str) -> dict[str, str]:
     """The logger's file by its name; nothing where the server needs none."""
-    tables = profile.build_logger_file_config(log_level(level) or "info")
+    tables = profile.build_logger_file_config(validate_log_level(level) or "info")
     return {profile.logger_config_file: toml.render(tables)} if tables else {}
 
 
-def log_level(level: str) -> str:
+def validate_log_level(level: str) -> str:
     """A level of the server's log.
 
     :raises BadInput: it is none.
@@ -95,18 +95,20 @@ def log_level(level: str) -> str:
     return level
 
 
-def config_over(where: Cluster, base: dict[str, t.Any], own: Options, version: Version | None) -> str:
+def render_config_with_overrides(
+    where: ClusterSpec, base: dict[str, t.Any], own: Options, version: Version | None
+) -> str:
     """The text of ``base`` with the operator's keys over it, known to the profile, and read back.
 
     An unknown key would be ignored by the server without a word, so it is refused here.
     """
-    _no_login("config.values", own, where.profile)
-    _known("config.values", own, KEYS_BY_PROFILE[where.profile.name], version)
-    _not_ours(own, base)
+    _reject_admin_credentials("config.values", own, where.profile)
+    _validate_keys_and_types("config.values", own, KEYS_BY_PROFILE[where.profile.name], version)
+    _reject_managed_key_overrides(own, base)
     _check_settings(where.profile, own)
 
-    merged = _over(base, own)
-    _no_open_broker(merged, where.profile)
+    merged = _deep_merge(base, own)
+    _reject_default_mqtt_password(merged, where.profile)
     _check_node_timeout(merged, where.profile)
 
     text = toml.render(merged)
@@ -138,7 +140,7 @@ def _check_settings(profile: Profile, own: Options) -> None:
 def _check_node_timeout(merged: Options, profile: Profile) -> None:
     """:raises BadInput: members would keep their DNS names with settings under which they reset shards."""
     settings = defaults.read_explicit_settings(profile, merged)
-    if node_address.has_placeholder(profile, merged) and not node_address.is_name_safe(settings):
+    if node_address.has_address_placeholder(profile, merged) and not node_address.is_dns_name_safe(settings):
         raise BadInput(
             f"config.values.{defaults.NODE_TIMEOUT_KEY}",
             settings.get(defaults.NODE_TIMEOUT_KEY),
@@ -148,7 +150,7 @@ def _check_node_timeout(merged: Options, profile: Profile) -> None:
         )
 
 
-def _no_login(path: str, own: Options, profile: Profile) -> None:
+def _reject_admin_credentials(path: str, own: Options, profile: Profile) -> None:
     """The administrator's login comes from a Secret: whoever may read ConfigMaps would have it from here. Its
     value is not told.
     """
@@ -168,7 +170,7 @@ def _no_login(path: str, own: Options, profile: Profile) -> None:
             )
 
 
-def _no_open_broker(merged: Options, profile: Profile) -> None:
+def _reject_default_mqtt_password(merged: Options, profile: Profile) -> None:
     """A broker makes its first MQTT user of this table, and everybody knows what the server's own template
     has there.
     """
@@ -176,7 +178,7 @@ def _no_open_broker(merged: Options, profile: Profile) -> None:
         return
     runtime = merged.get("mqtt_runtime") or {}
     login = runtime.get("auth") or runtime  # before v0.4.10 it stood in the table itself
-    if login.get("default_password", MQTT_PUBLISHED) == MQTT_PUBLISHED:
+    if login.get("default_password", DEFAULT_MQTT_PASSWORD) == DEFAULT_MQTT_PASSWORD:
         raise BadInput(
             "config.values.mqtt_runtime.auth.default_password",
             "...",
@@ -186,7 +188,7 @@ def _no_open_broker(merged: Options, profile: Profile) -> None:
         )
 
 
-def logs_on_volume(profile: Profile, data: t.Mapping[str, str]) -> bool:
+def has_logs_on_data_volume(profile: Profile, data: t.Mapping[str, str]) -> bool:
     """Does the configuration name our logger's file, and a folder of logs on the volume? Then the server
     writes nowhere else.
     """
@@ -202,7 +204,7 @@ def logs_on_volume(profile: Profile, data: t.Mapping[str, str]) -> bool:
     )
 
 
-def of_another_version(profile: Profile, config: Options, version: Version | None) -> str:
+def find_unsupported_key(profile: Profile, config: Options, version: Version | None) -> str:
     """The first key of a configuration that this version does not have and another one has; empty where there
     is none. A setting is ignored if the version uses the same value without the key.
     """
@@ -210,11 +212,14 @@ def of_another_version(profile: Profile, config: Options, version: Version | Non
     implied = defaults.resolve_effective_settings(profile, defaults.omit_settings(config, explicit), version)
     redundant = [path for path, value in explicit.items() if implied[path] == value]
     return next(
-        _strangers("", defaults.omit_settings(config, redundant), KEYS_BY_PROFILE[profile.name], version), ""
+        _iter_unsupported_keys(
+            "", defaults.omit_settings(config, redundant), KEYS_BY_PROFILE[profile.name], version
+        ),
+        "",
     )
 
 
-def unread(profile: Profile, config: Options) -> list[str]:
+def list_ignored_tables(profile: Profile, config: Options) -> list[str]:
     """The tables of a configuration that no release of the server looks at."""
     keys = KEYS_BY_PROFILE[profile.name]
     return sorted(
@@ -224,7 +229,7 @@ def unread(profile: Profile, config: Options) -> list[str]:
     )
 
 
-def _strangers(
+def _iter_unsupported_keys(
     path: str, config: Options, keys: t.Mapping[str, t.Any], version: Version | None
 ) -> t.Iterator[str]:
     for name, value in config.items():
@@ -234,12 +239,12 @@ def _strangers(
         if not key.is_supported_by(version):
             yield f"{path}{name} ({key.describe_supported_versions()})"
         elif isinstance(key.value_type, t.Mapping) and isinstance(value, t.Mapping):
-            yield from _strangers(f"{path}{name}.", value, key.value_type, version)
+            yield from _iter_unsupported_keys(f"{path}{name}.", value, key.value_type, version)
 
 
 # Where members listen, meet and keep their data is the collection's: another value would be lost from the
 # volume, the probes or the peers.
-_OURS = (
+_MANAGED_KEYS = (
     "data_path",
     "grpc_port",
     "http_port",
@@ -250,39 +255,39 @@ _OURS = (
 )
 
 
-LEAVE_AWAY = "leave it away: the collection derives it from the cluster's name, size and profile"
+MANAGED_KEY_HINT = "leave it away: the collection derives it from the cluster's name, size and profile"
 # A member's own: one value for all of them would make them one.
-_EACH = ("broker_id", "node.node_id")
+_PER_MEMBER_KEYS = ("broker_id", "node.node_id")
 
 
-def own_env(profile: Profile, given: t.Iterable[str]) -> None:
+def validate_user_env(profile: Profile, given: t.Iterable[str]) -> None:
     """:raises BadInput: a variable of the operator would show a login, take the place of what members need,
     or give all of them one id.
     """
-    admin.own_env(profile, given)
+    admin_credentials.reject_credentials_in_env(profile, given)
     if profile.node_id_env_var is None:
         return
     owned = {profile.node_id_env_var: ""}
-    for path in _OURS:
+    for path in _MANAGED_KEYS:
         owned[profile.build_env_var_name(path)] = path
     for name in given:
         if name in owned:
             text = "is the member's own, and stands in its pod" if not owned[name] else "would override it"
-            raise BadInput(f"env.{name}", "...", text, LEAVE_AWAY, "config_owned")
+            raise BadInput(f"env.{name}", "...", text, MANAGED_KEY_HINT, "config_owned")
 
 
-def _not_ours(own: Options, base: Options) -> None:
-    for path in (*_OURS, *_EACH):
-        wanted, given = _at(base, path), _at(own, path)
+def _reject_managed_key_overrides(own: Options, base: Options) -> None:
+    for path in (*_MANAGED_KEYS, *_PER_MEMBER_KEYS):
+        wanted, given = _get_by_dotted_path(base, path), _get_by_dotted_path(own, path)
         if isinstance(given, t.Mapping):  # YAML's raft ids are numbers, TOML's keys are words
             given = {str(key): value for key, value in given.items()}
-        known = wanted is not None or path in _EACH
+        known = wanted is not None or path in _PER_MEMBER_KEYS
         if known and given is not None and given != wanted:
             raise BadInput(
                 f"config.values.{path}",
                 given,
                 f"differs from {wanted!r}, which the members need" if wanted else "is each member's own",
-                LEAVE_AWAY,
+                MANAGED_KEY_HINT,
                 "config_owned",
             )
     if "meta" in base.get("roles", ()) and "meta" not in own.get("roles", ["meta"]):
@@ -295,14 +300,16 @@ def _not_ours(own: Options, base: Options) -> None:
         )
 
 
-def _at(config: Options, path: str) -> t.Any:
+def _get_by_dotted_path(config: Options, path: str) -> t.Any:
     found: t.Any = config
     for name in path.split("."):
         found = found.get(name) if isinstance(found, t.Mapping) else None
     return found
 
 
-def _known(path: str, given: Options, keys: t.Mapping[str, t.Any], version: Version | None) -> None:
+def _validate_keys_and_types(
+    path: str, given: Options, keys: t.Mapping[str, t.Any], version: Version | None
+) -> None:
     for name, value in given.items():
         at = f"{path}.{name}"
         if name not in keys:
@@ -310,7 +317,7 @@ def _known(path: str, given: Options, keys: t.Mapping[str, t.Any], version: Vers
                 at,
                 value,
                 "is no key of this server's configuration",
-                near(str(name), keys),
+                suggest_closest_name(str(name), keys),
                 "config_unknown_key",
             )
         key = server_keys.to_config_key(keys[name])
@@ -332,14 +339,14 @@ def _known(path: str, given: Options, keys: t.Mapping[str, t.Any], version: Vers
                     f"give it keys: {', '.join(sorted(key.value_type))}",
                     "config_invalid",
                 )
-            _known(at, value, key.value_type, version)
-        elif wanted := _not_of_kind(value, key.value_type):
+            _validate_keys_and_types(at, value, key.value_type, version)
+        elif wanted := _describe_type_mismatch(value, key.value_type):
             raise BadInput(
                 at, value, f"must be {wanted}", "write the value without quotes, or with", "config_invalid"
             )
 
 
-def _not_of_kind(value: object, kind: t.Any) -> str:
+def _describe_type_mismatch(value: object, kind: t.Any) -> str:
     """What a value must be and is not; empty where it is."""
     if kind is FREE_FORM_TABLE:
         return "" if isinstance(value, t.Mapping) else "a table"
@@ -356,24 +363,24 @@ def _not_of_kind(value: object, kind: t.Any) -> str:
     return "" if fits else f"of type {kind.__name__}"
 
 
-def _over(base: dict[str, t.Any], own: Options) -> dict[str, t.Any]:
+def _deep_merge(base: dict[str, t.Any], own: Options) -> dict[str, t.Any]:
     merged = dict(base)
     for name, value in own.items():
         key = str(name)
         under = merged.get(key)
         merged[key] = (
-            _over(under, value) if isinstance(under, dict) and isinstance(value, t.Mapping) else value
+            _deep_merge(under, value) if isinstance(under, dict) and isinstance(value, t.Mapping) else value
         )
     return merged
 
 
-def near(word: str, known: t.Iterable[str]) -> str:
+def suggest_closest_name(word: str, known: t.Iterable[str]) -> str:
     """The word that was perhaps meant, else all that there are."""
     close = difflib.get_close_matches(word, list(known), n=1)
     return f"did you mean {close[0]}?" if close else f"known: {', '.join(sorted(known))}"
 
 
-def unnamed_copies(
+def list_unreferenced_copies(
     there: t.Iterable[Object], cluster: str, templates: t.Iterable[Object], current: t.Container[KindAndName]
 ) -> list[Object]:
     """The immutable copies of configuration and login that go: no template names them, and they are not of
@@ -391,20 +398,22 @@ def unnamed_copies(
     ]
 
 
-def peers(profile: Profile, config_map: Object | None) -> dict[str, str]:
+def parse_peer_addresses(profile: Profile, config_map: Object | None) -> dict[str, str]:
     """Raft id -> address of the members that a configuration lists; none where it cannot be read."""
     text = ((config_map or {}).get("data") or {}).get(profile.config_file, "")
     try:
-        found = _at(toml.parse(text), ".".join(profile.peers_config_key))
+        found = _get_by_dotted_path(toml.parse(text), ".".join(profile.peers_config_key))
     except ValueError:
         return {}
     return {key: str(address) for key, address in found.items()} if isinstance(found, dict) else {}
 
 
-def with_peers(profile: Profile, data: t.Mapping[str, str], listed: t.Mapping[str, str]) -> dict[str, str]:
+def replace_peer_addresses(
+    profile: Profile, data: t.Mapping[str, str], listed: t.Mapping[str, str]
+) -> dict[str, str]:
     """The files of a configuration that lists members, with these in their place."""
     config = toml.parse(data[profile.config_file])
-    table = _at(config, ".".join(profile.peers_config_key))
+    table = _get_by_dotted_path(config, ".".join(profile.peers_config_key))
     table.clear()
     table.update(listed)
     return {**data, profile.config_file: toml.render(config)}

@@ -29,12 +29,14 @@ def destroy_cluster(job: ModuleContext) -> dict[str, t.Any]:
         )
     with RunContext(job, "destroy") as run:
         run.reject_unfinished_restore()
-        found = destroy.find(job.kube, job.namespace, job.name)
+        found = destroy.find_cluster_resources(job.kube, job.namespace, job.name)
         warnings = []
-        if not job.check_mode and (found.objects or found.copies):
+        if not job.check_mode and (found.objects or found.temporary_copies):
             try:
                 run.take_lease()
             except Forbidden:  # an earlier release's Role has no right on Leases
                 warnings.append(NO_LEASE_WARNING)
-            found = destroy.find(job.kube, job.namespace, job.name)  # who had it may have changed much
-        return {**destroy.taken_down(job, found), "warnings": warnings}
+            found = destroy.find_cluster_resources(
+                job.kube, job.namespace, job.name
+            )  # who had it may have changed much
+        return {**destroy.delete_cluster_resources(job, found), "warnings": warnings}

@@ -12,12 +12,12 @@ from ..k8s.api_server_peers import API_SERVERS_ANNOTATION, build_api_server_peer
 from ..k8s.rest import FIELD_MANAGER
 from ..k8s.selectors import matches_selector
 from ..server.profiles import Profile
-from .settings import Cluster
+from .settings import ClusterSpec
 
-DNS = (53, 5353)  # on which its pods listen; the second is OpenShift's
+DNS_PORTS = (53, 5353)  # on which its pods listen; the second is OpenShift's
 
 
-def ports_of(profile: Profile) -> list[Object]:
+def build_container_ports(profile: Profile) -> list[Object]:
     """The container's ports; 1227 is declared even where the server leaves it unused, as it is configured."""
     return [
         {"name": "grpc", "containerPort": profile.grpc_port, "protocol": "TCP"},
@@ -25,25 +25,25 @@ def ports_of(profile: Profile) -> list[Object]:
     ]
 
 
-def services(where: Cluster) -> list[Object]:
+def build_services(where: ClusterSpec) -> list[Object]:
     """One name for each member, ready or not (peers must find a member that starts), and one for clients,
     ready only. That one's type is left to whoever wants another, as a LoadBalancer.
     """
     ports = [
         {"name": p["name"], "port": p["containerPort"], "targetPort": p["name"], "protocol": "TCP"}
-        for p in ports_of(where.profile)
+        for p in build_container_ports(where.profile)
     ]
     shared = {"selector": where.labels, "ports": ports}
     headless = {"clusterIP": "None", "publishNotReadyAddresses": True, **shared}
     found = []
-    for name, spec in ((where.headless, headless), (where.name, shared)):
+    for name, spec in ((where.headless_service_name, headless), (where.name, shared)):
         meta = {"name": name, "namespace": where.namespace, "labels": where.labels}
         service = {"apiVersion": "v1", "kind": "Service", "metadata": meta, "spec": spec}
         found.append(copy.deepcopy(service))
     return found
 
 
-def shut_in(policies: t.Iterable[Object], where: Cluster) -> bool:
+def is_egress_restricted(policies: t.Iterable[Object], where: ClusterSpec) -> bool:
     """Does somebody else's policy let the members out to those alone whom some policy names?
 
     :param policies: of the namespace.
@@ -57,12 +57,12 @@ def shut_in(policies: t.Iterable[Object], where: Cluster) -> bool:
     return False
 
 
-def policy(
-    where: Cluster,
+def build_network_policy(
+    where: ClusterSpec,
     clients: list[Object],
     http_clients: list[Object],
     api_servers: t.Sequence[str],
-    shut_in: bool = False,
+    egress_restricted: bool = False,
     engine_ports: t.Sequence[int] = (),
 ) -> Object:
     """Raft and what else speaks gRPC have no authentication at any version: peers and declared clients alone
@@ -81,12 +81,12 @@ def policy(
     sources = {"grpc": [*peers, *clients, *asking], "http": [*http_clients, *asking]}
 
     rules = [
-        _rule(sources[port["name"]], port["containerPort"])
-        for port in ports_of(where.profile)
+        _build_ingress_rule(sources[port["name"]], port["containerPort"])
+        for port in build_container_ports(where.profile)
         if sources[port["name"]]
     ]
     if engine_ports:
-        rules.append(_rule([*peers, *clients], *engine_ports))
+        rules.append(_build_ingress_rule([*peers, *clients], *engine_ports))
 
     meta: Object = {"name": where.name, "namespace": where.namespace, "labels": where.labels}
     if api_servers:
@@ -97,8 +97,8 @@ def policy(
         "policyTypes": ["Ingress"],
         "ingress": rules,
     }
-    if shut_in:
-        names = [{"port": port, "protocol": protocol} for port in DNS for protocol in ("UDP", "TCP")]
+    if egress_restricted:
+        names = [{"port": port, "protocol": protocol} for port in DNS_PORTS for protocol in ("UDP", "TCP")]
         spec |= {
             "policyTypes": ["Ingress", "Egress"],
             "egress": [{"to": [*peers, *clients]}, {"ports": names}],
@@ -111,25 +111,27 @@ def policy(
     }
 
 
-def open_engine_ports(live: Object | None, profile: Profile) -> list[int]:
+def list_open_engine_ports(live: Object | None, profile: Profile) -> list[int]:
     """Return the engine ports that a policy of this collection opens; empty for any other policy."""
-    rule = _engine_rule(live, profile) if live else None
+    rule = _find_engine_rule(live, profile) if live else None
     return [each["port"] for each in rule["ports"]] if rule else []
 
 
-def engine_ports_patch(live: Object, profile: Profile, ports: t.Iterable[int]) -> Object:
+def build_engine_ports_patch(live: Object, profile: Profile, ports: t.Iterable[int]) -> Object:
     """Return the merge patch that replaces the engine ports of a policy and leaves everything else."""
-    old = _engine_rule(live, profile) or {}
-    rules = [_rule(old["from"], *ports) if rule is old else rule for rule in live["spec"]["ingress"]]
+    old = _find_engine_rule(live, profile) or {}
+    rules = [
+        _build_ingress_rule(old["from"], *ports) if rule is old else rule for rule in live["spec"]["ingress"]
+    ]
     return {"metadata": {"resourceVersion": live["metadata"]["resourceVersion"]}, "spec": {"ingress": rules}}
 
 
-def _engine_rule(live: Object, profile: Profile) -> Object | None:
+def _find_engine_rule(live: Object, profile: Profile) -> Object | None:
     """Find the rule that admits the members to ports other than gRPC and HTTP."""
     if all(each.get("manager") != FIELD_MANAGER for each in live["metadata"].get("managedFields") or ()):
         return None
     peers = {"podSelector": live["spec"].get("podSelector")}
-    others = {each["containerPort"] for each in ports_of(profile)}
+    others = {each["containerPort"] for each in build_container_ports(profile)}
     rules: list[Object] = live["spec"].get("ingress") or []
     for rule in rules:
         ports = [each.get("port") for each in rule.get("ports") or ()]
@@ -139,6 +141,6 @@ def _engine_rule(live: Object, profile: Profile) -> Object | None:
     return None
 
 
-def _rule(sources: list[Object], *ports: int) -> Object:
+def _build_ingress_rule(sources: list[Object], *ports: int) -> Object:
     """Admit the sources to the ports; a rule without a source would admit everything."""
     return {"from": sources, "ports": [{"port": port, "protocol": "TCP"} for port in ports]}

@@ -16,22 +16,25 @@ from ..cluster.model import Reason
 from ..server import defaults
 from ..server.defaults import NODE_TIMEOUT_KEY, TOPIC_REPLICAS_KEY, Settings
 from ..server.profiles import Profile
-from . import kept_settings
-from .kept_settings import Files, MemberConfig
-from .settings import Cluster
+from . import preserved_settings
+from .preserved_settings import ConfigFiles, MemberConfig
+from .settings import ClusterSpec
 
 # The server lets a variable override only a key that is in its file. Without the variable it does not start.
-PLACEHOLDER = False
+ADDRESS_PLACEHOLDER = False
 
-Config = t.Mapping[str, t.Any]
+ServerConfig = t.Mapping[str, t.Any]
 
 
-def has_placeholder(profile: Profile, config: Config) -> bool:
+def has_address_placeholder(profile: Profile, config: ServerConfig) -> bool:
     """Return whether this configuration makes each member register its DNS name."""
-    return bool(profile.advertised_address_key) and config.get(profile.advertised_address_key) is PLACEHOLDER
+    return (
+        bool(profile.advertised_address_key)
+        and config.get(profile.advertised_address_key) is ADDRESS_PLACEHOLDER
+    )
 
 
-def is_name_safe(settings: Settings, is_replicated: bool = True) -> bool:
+def is_dns_name_safe(settings: Settings, is_replicated: bool = True) -> bool:
     """Return whether members with these settings can register names without resetting shards.
 
     :param is_replicated: False if existing topics may have fewer replicas than the settings say.
@@ -39,22 +42,22 @@ def is_name_safe(settings: Settings, is_replicated: bool = True) -> bool:
     return not defaults.has_failover(settings) or (is_replicated and settings.get(TOPIC_REPLICAS_KEY, 1) > 1)
 
 
-def build_env(where: Cluster, files: Files) -> dict[str, str]:
+def build_env(where: ClusterSpec, files: ConfigFiles) -> dict[str, str]:
     """Return the variable with each member's DNS name; empty if the files do not need it."""
     profile = where.profile
-    if not has_placeholder(profile, kept_settings.parse_config(profile, files)):
+    if not has_address_placeholder(profile, preserved_settings.parse_config(profile, files)):
         return {}
     # Kubernetes expands the id, which is the pod's ordinal. The server needs a TOML string.
-    host = f"{where.name}-$({profile.node_id_env_var}).{where.headless}.{where.namespace}.svc.{where.domain}"
+    host = f"{where.name}-$({profile.node_id_env_var}).{where.headless_service_name}.{where.namespace}.svc.{where.domain}"
     return {profile.advertised_address_env_var: f'"{host}"'}
 
 
 def list_warnings(profile: Profile, member: MemberConfig, has_single_copies: bool) -> list[Reason]:
     """Return the warning if a restart of a member can break delivery or reset shards."""
-    settings = kept_settings.settings_of(profile, member)
+    settings = preserved_settings.get_effective_settings(profile, member)
     if not settings:
         return []
-    if profile.advertised_address_key not in kept_settings.parse_config(profile, member.files):
+    if profile.advertised_address_key not in preserved_settings.parse_config(profile, member.files):
         text = (
             "members register their pod's IP address, so brokers may stop delivering messages after a"
             " member's pod is replaced"

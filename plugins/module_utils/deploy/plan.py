@@ -28,84 +28,99 @@ from ..server.profiles import find_server_container
 from ..volumes import data_annotations
 from ..volumes.data_annotations import DataAnnotation
 from ..volumes.model import EBS_PROVISIONERS
-from . import existing, remains, storage_class
-from .admin import Source
-from .kept_settings import InUse
-from .remains import Left
-from .settings import Cluster
+from . import existing_objects, leftover_volumes, storage_class
+from .admin_credentials import AdminSecret
+from .leftover_volumes import LeftoverVolume
+from .preserved_settings import ActiveConfigs
+from .settings import ClusterSpec
 
-_NOT_OURS = ("managedFields", "resourceVersion", "generation", "uid", "creationTimestamp", "selfLink")
-NO_CONFIGS = InUse()
+_SERVER_MANAGED_METADATA = (
+    "managedFields",
+    "resourceVersion",
+    "generation",
+    "uid",
+    "creationTimestamp",
+    "selfLink",
+)
+NO_ACTIVE_CONFIGS = ActiveConfigs()
 
 
 @dataclass(frozen=True)
-class Facts:
+class DeployFacts:
     """What was read before anything is decided; None is absent, except where it says otherwise."""
 
     namespace: Object | None
-    stateful_set: Object | None
+    statefulset: Object | None
     storage_class: Object | None
     config_map: Object | None
-    drivers: frozenset[str] = frozenset()
-    claims: t.Mapping[str, Object] = field(default_factory=dict)
-    left: t.Mapping[str, Left] = field(default_factory=dict)  # claim that is gone -> its volume
+    csi_drivers: frozenset[str] = frozenset()
+    pvcs: t.Mapping[str, Object] = field(default_factory=dict)
+    leftover_volumes: t.Mapping[str, LeftoverVolume] = field(
+        default_factory=dict
+    )  # claim that is gone -> its volume
     quotas: tuple[Object, ...] = ()
     nodes: tuple[Object, ...] | None = None  # None: not allowed to know
-    api_servers: tuple[str, ...] = ()
-    denied: tuple[str, ...] = ()  # "verb resource" that this user may not
-    recreating: bool = False  # a set that was deleted to be made again, and is not yet
-    founding: bool = False  # the StatefulSet exists and has not finished its first start
-    never_ran: bool = False  # in addition, it is known that no server has run on its volumes
-    bootstrap: bool = False  # the members are to be started one by one, as raft confirms them
+    api_server_cidrs: tuple[str, ...] = ()
+    missing_permissions: tuple[str, ...] = ()  # "verb resource" that this user may not
+    is_recreate_pending: bool = False  # a set that was deleted to be made again, and is not yet
+    is_first_start_unfinished: bool = False  # the StatefulSet exists and has not finished its first start
+    server_never_ran: bool = False  # in addition, it is known that no server has run on its volumes
+    needs_bootstrap: bool = False  # the members are to be started one by one, as raft confirms them
     storage_classes: tuple[Object, ...] | None = (
         None  # read if the class or its driver is missing; None: unknown
     )
     # ordinal -> pod that a deleted set has left
-    orphans: t.Mapping[int, Object] = field(default_factory=dict)
-    scaled_in: bool = False  # members are away whose volumes are all there
-    revisions: tuple[Object, ...] = ()  # ControllerRevisions; read where there are orphans
-    restoring: str = ""  # the backup of a restore that is under way
-    domain: str = ""  # that the cluster's pods look names up in; empty: not known, or of no interest
-    image_named: bool = True  # else it is the default
-    policies: tuple[Object, ...] = ()  # NetworkPolicies of the namespace
-    admin: Source | None = None  # the administrator's Secret, where the server has one
-    in_use: InUse = NO_CONFIGS  # of the StatefulSet and its pods, or of the orphans
+    orphaned_pods: t.Mapping[int, Object] = field(default_factory=dict)
+    is_scaled_in: bool = False  # members are away whose volumes are all there
+    controller_revisions: tuple[Object, ...] = ()  # ControllerRevisions; read where there are orphans
+    restoring_backup_id: str = ""  # the backup of a restore that is under way
+    cluster_domain: str = ""  # that the cluster's pods look names up in; empty: not known, or of no interest
+    is_image_specified: bool = True  # else it is the default
+    network_policies: tuple[Object, ...] = ()  # NetworkPolicies of the namespace
+    admin_secret: AdminSecret | None = None  # the administrator's Secret, where the server has one
+    active_configs: ActiveConfigs = NO_ACTIVE_CONFIGS  # of the StatefulSet and its pods, or of the orphans
 
-    def own_claims(self, where: Cluster) -> list[Object]:
+    def list_member_pvcs(self, where: ClusterSpec) -> list[Object]:
         """The members' claims that are there."""
-        return [self.claims[name] for name in where.claims if name in self.claims]
+        return [self.pvcs[name] for name in where.pvcs if name in self.pvcs]
 
-    def met(self, where: Cluster) -> list[Object]:
+    def list_reusable_pvcs(self, where: ClusterSpec) -> list[Object]:
         """The members' claims, as far as there is anything for them."""
-        return remains.met(where, self.claims, self.left)
+        return leftover_volumes.list_reusable_pvcs(where, self.pvcs, self.leftover_volumes)
 
 
 @dataclass(frozen=True)
-class Step:
+class ObjectChange:
     """One object: what is there, what is wanted, what would be there."""
 
     desired: Object
-    live: Object | None
-    would_be: Object
+    current: Object | None
+    dry_run_result: Object
 
     @property
     def action(self) -> str:
         """``create``, ``change`` or ``unchanged``."""
-        if self.live is None:
+        if self.current is None:
             return "create"
-        return "unchanged" if normalized(self.live) == normalized(self.would_be) else "change"
+        return (
+            "unchanged"
+            if strip_server_fields(self.current) == strip_server_fields(self.dry_run_result)
+            else "change"
+        )
 
 
-def normalized(obj: Object | None) -> Object:
+def strip_server_fields(obj: Object | None) -> Object:
     """An object without what the API server keeps in it for itself."""
     if obj is None:
         return {}
-    meta = {key: value for key, value in obj.get("metadata", {}).items() if key not in _NOT_OURS}
+    meta = {
+        key: value for key, value in obj.get("metadata", {}).items() if key not in _SERVER_MANAGED_METADATA
+    }
     others = {key: value for key, value in obj.items() if key not in ("status", "metadata")}
     return {**others, "metadata": meta}
 
 
-def provisioner(given: str, facts: Facts) -> str:
+def choose_provisioner(given: str, facts: DeployFacts) -> str:
     """The class's provisioner: the one asked for, the class's own, else the EBS driver that exists."""
     if given:
         return given
@@ -114,33 +129,35 @@ def provisioner(given: str, facts: Facts) -> str:
     return EBS_PROVISIONERS[0]
 
 
-def refusals(where: Cluster, facts: Facts, wanted: t.Sequence[Object], require_driver: bool) -> list[Refused]:
+def check_preconditions(
+    where: ClusterSpec, facts: DeployFacts, wanted: t.Sequence[Object], require_driver: bool
+) -> list[Refused]:
     """Every reason against it that can be seen before the API server is asked; none is a go."""
-    found = [denied(d) for d in facts.denied]
+    found = [build_permission_error(d) for d in facts.missing_permissions]
     if any("namespace" in o["metadata"] for o in wanted):
-        found += _namespace(facts)
+        found += _check_namespace_terminating(facts)
 
-    if facts.stateful_set:
-        noted = check_unfinished_operations(facts.stateful_set.get("metadata", {}).get("annotations") or {})
+    if facts.statefulset:
+        noted = check_unfinished_operations(facts.statefulset.get("metadata", {}).get("annotations") or {})
         found += [Refused(each.code, each.message) for each in noted if each.code != "bootstrap_unfinished"]
 
     by_kind = {o["kind"]: o for o in wanted}
-    if facts.stateful_set and not facts.never_ran:
-        found += _profile(where, facts.stateful_set, facts.founding)
+    if facts.statefulset and not facts.server_never_ran:
+        found += _check_profile(where, facts.statefulset, facts.is_first_start_unfinished)
     if "StorageClass" in by_kind:
-        drivers = facts.drivers if require_driver else None
-        found += storage_class.refusals(
+        drivers = facts.csi_drivers if require_driver else None
+        found += storage_class.check_storage_class(
             by_kind["StorageClass"], facts.storage_class, drivers, facts.storage_classes
         )
     if "StatefulSet" in by_kind:
-        found += _domain(where, facts)
-        found += _set(where, by_kind["StatefulSet"], facts, "StorageClass" in by_kind)
+        found += _check_cluster_domain(where, facts)
+        found += _check_statefulset(where, by_kind["StatefulSet"], facts, "StorageClass" in by_kind)
     return found
 
 
-def crowded(steps: t.Iterable[Step], quotas: t.Iterable[Object]) -> list[Refused]:
+def check_object_count_quotas(steps: t.Iterable[ObjectChange], quotas: t.Iterable[Object]) -> list[Refused]:
     """Quotas on numbers of objects that have room for each new one, and not for all."""
-    made = Counter(rest.get_group_and_plural(step.desired["kind"]) for step in steps if step.live is None)
+    made = Counter(rest.get_group_and_plural(step.desired["kind"]) for step in steps if step.current is None)
     need = {".".join(filter(None, (plural, group))): Fraction(n) for (group, plural), n in made.items()}
     return [
         Refused("quota_exceeded", f"{short}, a deployment makes more", "raise the quota")
@@ -148,22 +165,26 @@ def crowded(steps: t.Iterable[Step], quotas: t.Iterable[Object]) -> list[Refused
     ]
 
 
-def template_change(steps: t.Iterable[Step]) -> Step | None:
+def find_template_change(steps: t.Iterable[ObjectChange]) -> ObjectChange | None:
     """The step that would give a set that exists another pod template, which restarts its members."""
     for step in steps:
         if (
             step.desired["kind"] == "StatefulSet"
-            and step.live is not None
-            and step.live["spec"]["template"] != step.would_be["spec"]["template"]
+            and step.current is not None
+            and step.current["spec"]["template"] != step.dry_run_result["spec"]["template"]
         ):
             return step
     return None
 
 
-def template_refusal(step: Step) -> Refused:
+def build_template_changed_error(step: ObjectChange) -> Refused:
     """Why a deployment that was not told to stage it does not change a template."""
     fields = ", ".join(
-        sorted(changed_paths("", (step.live or {})["spec"]["template"], step.would_be["spec"]["template"]))
+        sorted(
+            iter_changed_paths(
+                "", (step.current or {})["spec"]["template"], step.dry_run_result["spec"]["template"]
+            )
+        )
     )
     hint = (
         "a change of the template restarts members: set stage and move them with pc_partition_step, as the"
@@ -172,7 +193,7 @@ def template_refusal(step: Step) -> Refused:
     return Refused("template_changed", f"the running StatefulSet has another pod template: {fields}", hint)
 
 
-def founding(where: Cluster, live: Object | None, claims: t.Container[str]) -> bool:
+def is_first_start_unfinished(where: ClusterSpec, live: Object | None, claims: t.Container[str]) -> bool:
     """Check whether a StatefulSet exists that has not finished its first start.
 
     Without the annotation of a bootstrap, that means: no member is Ready, only the first has a PVC, and no
@@ -190,39 +211,44 @@ def founding(where: Cluster, live: Object | None, claims: t.Container[str]) -> b
     return not served and not any(name in claims for name in later)
 
 
-def needs_bootstrap(where: Cluster, facts: Facts, deploys_members: bool) -> bool:
+def needs_bootstrap(where: ClusterSpec, facts: DeployFacts, deploys_members: bool) -> bool:
     """Check whether the members are to be started one by one: only a cluster that was never complete is."""
-    live = facts.stateful_set
+    live = facts.statefulset
     if live is not None and get_bootstrap_replicas(live):
         return True
     was_complete = any(
-        note and note.members for note in map(data_annotations.read_data_annotation, facts.met(where))
+        note and note.members
+        for note in map(data_annotations.read_data_annotation, facts.list_reusable_pvcs(where))
     )
-    if not deploys_members or facts.orphans or was_complete:
+    if not deploys_members or facts.orphaned_pods or was_complete:
         return False
     if live is None:
         return True
-    return facts.founding and not foreign(live) and (where.replicas > 1 or facts.never_ran)
+    return (
+        facts.is_first_start_unfinished
+        and not is_externally_created(live)
+        and (where.replicas > 1 or facts.server_never_ran)
+    )
 
 
-def leftover_warnings(where: Cluster, facts: Facts) -> list[str]:
+def list_unused_pvc_warnings(where: ClusterSpec, facts: DeployFacts) -> list[str]:
     """Name the PVCs that a corrected first deployment no longer uses, because its first ordinal changes."""
-    before = get_desired_ordinals(facts.stateful_set) if facts.stateful_set and facts.never_ran else ()
+    before = get_desired_ordinals(facts.statefulset) if facts.statefulset and facts.server_never_ran else ()
     unused = [format_pvc_name(where.name, ordinal) for ordinal in before if ordinal not in where.ordinals]
     return [
         f"PVC {name} is no longer used, because the members of profile {where.profile.name} start at ordinal"
         f" {where.ordinals[0]}. No server has run on it, so you can delete it."
         for name in unused
-        if name in facts.claims
+        if name in facts.pvcs
     ]
 
 
-def denied(what: str) -> Refused:
+def build_permission_error(what: str) -> Refused:
     """A permission that is missing: ``what`` names verb and resource."""
     return Refused("forbidden", f"this user may not {what}", "grant it to the user of these credentials")
 
 
-def _namespace(facts: Facts) -> t.Iterator[Refused]:
+def _check_namespace_terminating(facts: DeployFacts) -> t.Iterator[Refused]:
     if facts.namespace and facts.namespace.get("status", {}).get("phase") == "Terminating":
         name = facts.namespace["metadata"]["name"]
         yield Refused(
@@ -232,71 +258,83 @@ def _namespace(facts: Facts) -> t.Iterator[Refused]:
         )
 
 
-def _profile(where: Cluster, live: Object, unfinished: bool) -> t.Iterator[Refused]:
+def _check_profile(where: ClusterSpec, live: Object, unfinished: bool) -> t.Iterator[Refused]:
     """Reject another profile than the StatefulSet's, because its volumes can hold that server's data."""
     for each in check_profile_matches(live, where.profile.name):
         if each.reason == "profile_differs" and unfinished:
             text = f"{each}; a member has run on its volumes, or that cannot be ruled out"
             yield Refused(
-                each.reason, text, f"keep the profile and its image, or discard the volumes: {remains.ANEW}"
+                each.reason,
+                text,
+                f"keep the profile and its image, or discard the volumes: {leftover_volumes.START_OVER_HINT}",
             )
         else:
             yield each
 
 
-def _domain(where: Cluster, facts: Facts) -> t.Iterator[Refused]:
+def _check_cluster_domain(where: ClusterSpec, facts: DeployFacts) -> t.Iterator[Refused]:
     """Members that do not find each other would each found a cluster of its own."""
-    if facts.domain and facts.domain != where.domain.strip(".").lower():
-        text = f"pods here look names up under {facts.domain}, and the members' would end in {where.domain}"
-        hint = f"give ``cluster_domain: {facts.domain}`` (``pc_cluster_domain={facts.domain}``)"
+    if facts.cluster_domain and facts.cluster_domain != where.domain.strip(".").lower():
+        text = f"pods here look names up under {facts.cluster_domain}, and the members' would end in {where.domain}"
+        hint = (
+            f"give ``cluster_domain: {facts.cluster_domain}`` (``pc_cluster_domain={facts.cluster_domain}``)"
+        )
         yield Refused("domain_differs", text, hint)
 
 
-def _set(where: Cluster, wanted: Object, facts: Facts, makes_class: bool) -> t.Iterator[Refused]:
-    live = facts.stateful_set
+def _check_statefulset(
+    where: ClusterSpec, wanted: Object, facts: DeployFacts, makes_class: bool
+) -> t.Iterator[Refused]:
+    live = facts.statefulset
     spec = wanted["spec"]
     claim = spec["volumeClaimTemplates"][0]["spec"]
-    if facts.restoring:  # members would start on empty volumes, or let clients in to some that are not proven
-        text = f"a restore from backup {facts.restoring} is under way: {where.name}-restore has how far it is"
+    if (
+        facts.restoring_backup_id
+    ):  # members would start on empty volumes, or let clients in to some that are not proven
+        text = f"a restore from backup {facts.restoring_backup_id} is under way: {where.name}-restore has how far it is"
         yield Refused("restore_unfinished", text)
-    all_claimed = len(facts.own_claims(where)) == where.replicas
+    all_claimed = len(facts.list_member_pvcs(where)) == where.replicas
     if facts.storage_class is None and not makes_class and not all_claimed:
         text = f"StorageClass {claim['storageClassName']} does not exist"
         yield Refused(
             "class_missing",
             text,
-            f"{storage_class.alternatives(facts.storage_classes)}; or create it with the role storage",
+            f"{storage_class.format_alternatives_hint(facts.storage_classes)}; or create it with the role storage",
         )
 
-    if live is None and not facts.orphans:
-        yield from remains.refusals(where, facts.claims, facts.left)
-    if (live is None or facts.founding) and not facts.orphans:
-        yield from _data(where, spec["template"], facts)
+    if live is None and not facts.orphaned_pods:
+        yield from leftover_volumes.check_leftover_storage(where, facts.pvcs, facts.leftover_volumes)
+    if (live is None or facts.is_first_start_unfinished) and not facts.orphaned_pods:
+        yield from _check_data_compatibility(where, spec["template"], facts)
     if live is None:
-        yield from _recreating(where, facts)
-        yield from remains.differing(where, claim, facts.claims)
-        if not facts.orphans:  # which it counts already
-            yield from _quota(where, wanted, facts)
+        yield from _check_pending_recreate(where, facts)
+        yield from leftover_volumes.check_pvcs_match_template(where, claim, facts.pvcs)
+        if not facts.orphaned_pods:  # which it counts already
+            yield from _check_resource_quotas(where, wanted, facts)
         resources = spec["template"]["spec"]["containers"][0]["resources"]
-        yield from too_large(resources.get("requests", {}), facts.nodes or ())
+        yield from check_requests_fit_a_node(resources.get("requests", {}), facts.nodes or ())
         return
 
     replicas = get_bootstrap_replicas(live) or live["spec"].get("replicas")
-    if replicas != where.replicas and not facts.scaled_in:
-        yield from remains.scaled(where, replicas, facts.claims, facts.left)
-    yield from existing.refusals(live, wanted, facts.own_claims(where))
-    if not facts.never_ran:
-        yield from existing.ordinal_refusals(live, wanted)
+    if replicas != where.replicas and not facts.is_scaled_in:
+        yield from leftover_volumes.list_replica_change_refusals(
+            where, replicas, facts.pvcs, facts.leftover_volumes
+        )
+    yield from existing_objects.check_immutable_fields(live, wanted, facts.list_member_pvcs(where))
+    if not facts.server_never_ran:
+        yield from existing_objects.check_start_ordinal(live, wanted)
 
 
-def _data(where: Cluster, template: Object, facts: Facts) -> t.Iterator[Refused]:
+def _check_data_compatibility(
+    where: ClusterSpec, template: Object, facts: DeployFacts
+) -> t.Iterator[Refused]:
     """A server that may not follow the one that has written to the claims. A first deployment that never got
     on its feet has written nothing that counts.
     """
     wanted = DataAnnotation(
         find_server_container(template["spec"], where.profile.container_name)["image"], where.replicas
     )
-    notes = filter(None, map(data_annotations.read_data_annotation, facts.met(where)))
+    notes = filter(None, map(data_annotations.read_data_annotation, facts.list_reusable_pvcs(where)))
     accepted = ("", where.profile.name, versions.detect_profile_from_image(wanted.image))
     other = next(
         (each.image for each in notes if versions.detect_profile_from_image(each.image) not in accepted), ""
@@ -305,24 +343,27 @@ def _data(where: Cluster, template: Object, facts: Facts) -> t.Iterator[Refused]
         text = (
             f"Cannot start {wanted.image} on the existing PVCs: another server, {other}, has written to them"
         )
-        hint = f"name the image that they had, pc_image={other}; or discard them: {remains.ANEW}"
+        hint = f"name the image that they had, pc_image={other}; or discard them: {leftover_volumes.START_OVER_HINT}"
         yield Refused("profile_differs", text, hint)
         return
     yield from data_annotations.check_existing_pvcs(
-        where.profile, facts.met(where), wanted, facts.image_named or facts.founding
+        where.profile,
+        facts.list_reusable_pvcs(where),
+        wanted,
+        facts.is_image_specified or facts.is_first_start_unfinished,
     )
 
 
-def _recreating(where: Cluster, facts: Facts) -> t.Iterator[Refused]:
-    if facts.recreating:
+def _check_pending_recreate(where: ClusterSpec, facts: DeployFacts) -> t.Iterator[Refused]:
+    if facts.is_recreate_pending:
         text = f"the set was deleted to be made again with larger claims: {where.name}-recreate has it"
         yield Refused("recreate_pending", text, "run the playbook expand again, which makes it as it was")
 
 
-def _quota(where: Cluster, wanted: Object, facts: Facts) -> t.Iterator[Refused]:
+def _check_resource_quotas(where: ClusterSpec, wanted: Object, facts: DeployFacts) -> t.Iterator[Refused]:
     claim = wanted["spec"]["volumeClaimTemplates"][0]["spec"]
     size = claim["resources"]["requests"]["storage"]
-    missing = sum(name not in facts.claims for name in where.claims)
+    missing = sum(name not in facts.pvcs for name in where.pvcs)
     need = {"pods": parse_quantity(where.replicas)}
     need |= compute_pvc_quota_demand(claim["storageClassName"], size, missing)
 
@@ -340,23 +381,29 @@ def _quota(where: Cluster, wanted: Object, facts: Facts) -> t.Iterator[Refused]:
         yield Refused("quota_exceeded", text, "raise the quota, or ask for less")
 
 
-def spread_of(where: Cluster, wanted: Object, storage: Options | None, facts: Facts) -> list[Object]:
+def choose_spread_constraints(
+    where: ClusterSpec, wanted: Object, storage: Options | None, facts: DeployFacts
+) -> list[Object]:
     """The rules that keep members apart: a node that comes or goes changes no template."""
-    there = [facts.stateful_set["spec"]["template"]] if facts.stateful_set else list(facts.orphans.values())
-    if there and not facts.founding:
+    there = (
+        [facts.statefulset["spec"]["template"]] if facts.statefulset else list(facts.orphaned_pods.values())
+    )
+    if there and not facts.is_first_start_unfinished:
         return spread.extract_existing_constraints(there[0]["spec"], where.labels)
 
     kind = facts.storage_class or {"volumeBindingMode": storage and storage["binding_mode"]}
     follows = kind.get("volumeBindingMode") == "WaitForFirstConsumer" and not kind.get("allowedTopologies")
     notes = (facts.namespace or {}).get("metadata", {}).get("annotations") or {}
     pinned = any(value and key.endswith("/node-selector") for key, value in notes.items())
-    new = facts.founding or not facts.met(where)
+    new = facts.is_first_start_unfinished or not facts.list_reusable_pvcs(where)
     return spread.build_initial_constraints(
         wanted, facts.nodes or (), is_placement_unrestricted=follows and new and not pinned
     )
 
 
-def too_large(requests: t.Mapping[str, t.Any], every: t.Iterable[Object]) -> t.Iterator[Refused]:
+def check_requests_fit_a_node(
+    requests: t.Mapping[str, t.Any], every: t.Iterable[Object]
+) -> t.Iterator[Refused]:
     """A member that fits on no node, however empty, would wait for ever."""
     nodes = [node for node in every if not node["spec"].get("unschedulable")]
     if not nodes:
@@ -371,27 +418,27 @@ def too_large(requests: t.Mapping[str, t.Any], every: t.Iterable[Object]) -> t.I
             yield Refused("node_too_small", text, "ask for less, or add a larger node")
 
 
-def changed_paths(path: str, old: object, new: object) -> t.Iterator[str]:
+def iter_changed_paths(path: str, old: object, new: object) -> t.Iterator[str]:
     """The places where two trees differ, as short paths."""
     if isinstance(old, dict) and isinstance(new, dict):
         for key in sorted(old.keys() | new.keys()):
             place = f"{path}.{key}" if path else key
-            yield from changed_paths(place, old.get(key), new.get(key))
+            yield from iter_changed_paths(place, old.get(key), new.get(key))
         return
 
     if isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
         for index, (before, after) in enumerate(zip(old, new)):
-            yield from changed_paths(f"{path}[{index}]", before, after)
+            yield from iter_changed_paths(f"{path}[{index}]", before, after)
         return
 
     if old != new:
         yield path
 
 
-SHOWN = 6  # fields of one object
+MAX_FIELDS_SHOWN = 6  # fields of one object
 
 
-def foreign(live: Object | None) -> bool:
+def is_externally_created(live: Object | None) -> bool:
     """Is there a set that we have neither applied nor, as a restore does, made? An update patches others'
     sets too, but only a maker has set the selector.
     """
@@ -406,12 +453,12 @@ def foreign(live: Object | None) -> bool:
     return True
 
 
-def is_adopted(where: Cluster, facts: Facts) -> bool:
+def is_adopted(where: ClusterSpec, facts: DeployFacts) -> bool:
     """Check whether the StatefulSet keeps its pod template and its configuration in this deployment."""
-    return foreign(facts.stateful_set) or existing.keeps_own_template(where.profile)
+    return is_externally_created(facts.statefulset) or existing_objects.must_keep_pod_template(where.profile)
 
 
-def adopted_objects(objects: t.Sequence[Object], live: Object) -> list[Object]:
+def build_objects_for_adoption(objects: t.Sequence[Object], live: Object) -> list[Object]:
     """What is applied to take it over: its members' template and update strategy as they are, and its
     configuration left alone.
     """
@@ -427,7 +474,7 @@ def adopted_objects(objects: t.Sequence[Object], live: Object) -> list[Object]:
     return found
 
 
-def refusal(live: Object, steps: t.Sequence[Step], wanted: Object) -> Refused:
+def build_adoption_required_error(live: Object, steps: t.Sequence[ObjectChange], wanted: Object) -> Refused:
     """Why it is not taken over unasked; tells what that would add and change, and what of the template would
     stay as it is.
 
@@ -440,25 +487,29 @@ def refusal(live: Object, steps: t.Sequence[Step], wanted: Object) -> Refused:
     for step in steps:
         if step.action != "unchanged":
             obj = step.desired
-            told.append(f"{step.action} {obj['kind']} {obj['metadata']['name']}{_fields(step)}")
+            told.append(
+                f"{step.action} {obj['kind']} {obj['metadata']['name']}{_format_changed_fields(step)}"
+            )
 
     text = (
         f"StatefulSet {live['metadata']['name']} was made by {', '.join(makers) or 'somebody'}; to take it"
         f" over would {'; '.join(told) or 'change nothing'}"
     )
-    stays = list(changed_paths("", live["spec"]["template"], wanted))
+    stays = list(iter_changed_paths("", live["spec"]["template"], wanted))
     if stays:
-        text += f"; its pod template stays as it is, which differs in {_few(stays)}"
+        text += f"; its pod template stays as it is, which differs in {_format_field_list(stays)}"
     return Refused("set_foreign", text)
 
 
-def _fields(step: Step) -> str:
-    if step.live is None:
+def _format_changed_fields(step: ObjectChange) -> str:
+    if step.current is None:
         return ""
-    changed = changed_paths("", normalized(step.live), normalized(step.would_be))
-    return f" ({_few(list(changed))})"
+    changed = iter_changed_paths(
+        "", strip_server_fields(step.current), strip_server_fields(step.dry_run_result)
+    )
+    return f" ({_format_field_list(list(changed))})"
 
 
-def _few(fields: list[str]) -> str:
-    more = len(fields) - SHOWN
-    return ", ".join(fields[:SHOWN]) + (f" and {more} more" if more > 0 else "")
+def _format_field_list(fields: list[str]) -> str:
+    more = len(fields) - MAX_FIELDS_SHOWN
+    return ", ".join(fields[:MAX_FIELDS_SHOWN]) + (f" and {more} more" if more > 0 else "")

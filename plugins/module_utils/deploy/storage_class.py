@@ -11,13 +11,13 @@ from ..errors import BadInput, Refused
 from ..k8s.option_validation import stringify_values
 from ..untrusted import parse_non_negative_int
 from ..volumes.model import EBS_PROVISIONERS
-from .config import near
+from .config import suggest_closest_name
 
-DEFAULT = "storageclass.kubernetes.io/is-default-class"
-EBS_PARAMETERS = {"type": "gp3", "iops": "3000", "throughput": "125"}
-EBS_TYPES = {"gp2", "gp3", "io1", "io2", "st1", "sc1", "standard"}
-SWITCHES = {"allowAutoIOPSPerGBIncrease", "encrypted", "blockExpress"}
-EBS_KEYS = {
+DEFAULT_CLASS_ANNOTATION = "storageclass.kubernetes.io/is-default-class"
+DEFAULT_EBS_PARAMETERS = {"type": "gp3", "iops": "3000", "throughput": "125"}
+EBS_VOLUME_TYPES = {"gp2", "gp3", "io1", "io2", "st1", "sc1", "standard"}
+EBS_BOOLEAN_PARAMETERS = {"allowAutoIOPSPerGBIncrease", "encrypted", "blockExpress"}
+EBS_PARAMETER_NAMES = {
     "type",
     "iops",
     "throughput",
@@ -35,33 +35,37 @@ EBS_KEYS = {
 }
 
 
-def parameters(provisioner: str, given: Options | None) -> dict[str, str]:
+def parse_parameters(provisioner: str, given: Options | None) -> dict[str, str]:
     """A StorageClass's parameters, checked where the driver's own are known; all are strings to
     Kubernetes.
     """
     ebs = provisioner in EBS_PROVISIONERS
-    found = stringify_values("storage.parameters", EBS_PARAMETERS if given is None and ebs else given or {})
+    found = stringify_values(
+        "storage.parameters", DEFAULT_EBS_PARAMETERS if given is None and ebs else given or {}
+    )
     if not ebs:
         return found
     for key in found:
-        if key not in EBS_KEYS and not key.startswith("tagSpecification_"):
+        if key not in EBS_PARAMETER_NAMES and not key.startswith("tagSpecification_"):
             raise BadInput(
                 "storage.parameters",
                 key,
                 f"is no parameter of {provisioner}",
-                near(key, EBS_KEYS),
+                suggest_closest_name(key, EBS_PARAMETER_NAMES),
                 "class_parameter",
             )
     kind = found.get("type", "gp3")
-    if kind not in EBS_TYPES:
+    if kind not in EBS_VOLUME_TYPES:
         raise BadInput(
             "storage.parameters.type",
             kind,
             "is no EBS volume type",
-            near(kind, EBS_TYPES),
+            suggest_closest_name(kind, EBS_VOLUME_TYPES),
             "class_parameter",
         )
-    for key in sorted(SWITCHES & found.keys()):  # the driver takes any other word for false, and says nothing
+    for key in sorted(
+        EBS_BOOLEAN_PARAMETERS & found.keys()
+    ):  # the driver takes any other word for false, and says nothing
         if found[key] not in ("true", "false"):
             raise BadInput(
                 f"storage.parameters.{key}",
@@ -80,7 +84,7 @@ def parameters(provisioner: str, given: Options | None) -> dict[str, str]:
     return found
 
 
-def alternatives(classes: t.Sequence[Object] | None) -> str:
+def format_alternatives_hint(classes: t.Sequence[Object] | None) -> str:
     """Return the cluster's StorageClasses and the variables that select one; None means they are unknown."""
     ordered = sorted(classes or (), key=lambda each: (not _is_default(each), each["metadata"]["name"]))
     name = ordered[0]["metadata"]["name"] if ordered else "NAME"
@@ -97,10 +101,10 @@ def alternatives(classes: t.Sequence[Object] | None) -> str:
 
 
 def _is_default(storage_class: Object) -> bool:
-    return (storage_class["metadata"].get("annotations") or {}).get(DEFAULT) == "true"
+    return (storage_class["metadata"].get("annotations") or {}).get(DEFAULT_CLASS_ANNOTATION) == "true"
 
 
-def refusals(
+def check_storage_class(
     wanted: Object,
     live: Object | None,
     drivers: t.Collection[str] | None,
@@ -118,7 +122,7 @@ def refusals(
         usable = classes and [each for each in classes if each["provisioner"] != wanted["provisioner"]]
         there = ", ".join(sorted(drivers)) or "none"
         hint = (
-            f"{alternatives(usable)}. Or install the driver, or name another (``pc_storage_provisioner``);"
+            f"{format_alternatives_hint(usable)}. Or install the driver, or name another (``pc_storage_provisioner``);"
             f" the installed drivers are: {there}. For a provisioner that is not a CSI driver, set"
             " ``pc_storage_require_driver=false``"
         )

@@ -18,12 +18,12 @@ from ..volumes import data_annotations
 CREATED_TOGETHER_SECONDS = 3
 
 
-def has_never_run(pvcs: t.Iterable[Object], pods: t.Sequence[Object]) -> bool:
+def has_server_never_run(pvcs: t.Iterable[Object], pods: t.Sequence[Object]) -> bool:
     """Check that no server has ever run on these PVCs; False also if that is unknown."""
-    return all(_is_unused(pvc, pod_of(pvc, pods)) for pvc in pvcs)
+    return all(_is_unused(pvc, find_mounting_pod(pvc, pods)) for pvc in pvcs)
 
 
-def pod_of(pvc: Object, pods: t.Iterable[Object]) -> Object | None:
+def find_mounting_pod(pvc: Object, pods: t.Iterable[Object]) -> Object | None:
     """Return the pod that mounts the PVC, if there is one."""
     for pod in pods:
         mounted = (each.get("persistentVolumeClaim", {}) for each in pod["spec"].get("volumes") or ())
@@ -32,7 +32,7 @@ def pod_of(pvc: Object, pods: t.Iterable[Object]) -> Object | None:
     return None
 
 
-def first_pod_patch(pvc: Object, pod: Object) -> Object:
+def build_first_pod_patch(pvc: Object, pod: Object) -> Object:
     """Return the merge patch which records that no pod before this one has run a server on the PVC."""
     annotations = {names.FIRST_POD_ANNOTATION: pod["metadata"]["uid"]}
     return {"metadata": {"resourceVersion": pvc["metadata"]["resourceVersion"], "annotations": annotations}}
@@ -49,7 +49,7 @@ def _is_unused(pvc: Object, pod: Object | None) -> bool:
     if not spec.get("volumeName"):
         return True
     is_provisioned_for_it = spec["volumeName"].endswith(meta["uid"])  # an existing volume can have any data
-    return is_provisioned_for_it and pod is not None and _is_first_pod(pvc, pod) and never_started(pod)
+    return is_provisioned_for_it and pod is not None and _is_first_pod(pvc, pod) and has_never_started(pod)
 
 
 def _is_first_pod(pvc: Object, pod: Object) -> bool:
@@ -63,7 +63,7 @@ def _is_first_pod(pvc: Object, pod: Object) -> bool:
     return abs(pod_created - pvc_created) <= CREATED_TOGETHER_SECONDS
 
 
-def never_started(pod: Object) -> bool:
+def has_never_started(pod: Object) -> bool:
     """Check that the pod has no node, or that the kubelet reports that it could not start the server."""
     if not pod["spec"].get("nodeName"):
         return True

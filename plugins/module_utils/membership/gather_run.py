@@ -12,7 +12,7 @@ from ..cluster.model import Reason
 from ..cluster.shard_loss import MessageLoss
 from ..context import ModuleContext
 from ..copies.seed_options import parse_discard_messages
-from ..deploy import fresh
+from ..deploy import admission_checks
 from ..errors import Refused, report_changed_on_error
 from ..k8s.client import require_statefulset
 from ..operation.restart_costs import read_restart_costs
@@ -61,7 +61,9 @@ class Gathering(StepwiseOperation):
     def check_preconditions(self, look: StepState) -> t.Iterator[Reason]:
         """See ``gather``; and whether a member that goes would be let in again."""
         yield from gather.refusals(look, self.wanted)
-        if gather.next_held(look, self.wanted) and (words := fresh.shut_out(self.ctx.kube, look.statefulset)):
+        if gather.next_held(look, self.wanted) and (
+            words := admission_checks.find_pod_admission_error(self.ctx.kube, look.statefulset)
+        ):
             yield Reason("pod_cannot_be_created", f"a member that goes would not come back: {words}")
         confirmed_ordinals = parse_discard_messages(self.ctx)
         remark = "At this write rate the member needs a new volume; with fewer writes it keeps its own."

@@ -15,8 +15,8 @@ from dataclasses import dataclass
 from ..aliases import Object
 from ..cluster import members, names, views
 from ..cluster.model import Reason
-from ..deploy import config, manifests
-from ..deploy.settings import Cluster
+from ..deploy import config, render
+from ..deploy.settings import ClusterSpec
 from ..operation import steps
 from ..operation.steps import Action, Patch, StepState
 
@@ -35,7 +35,7 @@ def mounted(look: StepState) -> Object | None:
 
 def listed(look: StepState) -> dict[str, str]:
     """Raft id -> address of the members that it lists."""
-    return config.peers(look.profile, mounted(look))
+    return config.parse_peer_addresses(look.profile, mounted(look))
 
 
 def addresses(look: StepState, replicas: int) -> dict[str, str]:
@@ -72,7 +72,7 @@ def update(look: StepState, replicas: int) -> Action | None:
             look, Reason("named_missing", f"ConfigMap {sts.config_map} lists no members")
         )
     if listed(look) != wanted:
-        return _configure(look, config.with_peers(look.profile, live["data"], wanted), replicas)
+        return _configure(look, config.replace_peer_addresses(look.profile, live["data"], wanted), replicas)
 
     for m in members.list_outdated_members(look.observation, sts) if sts.generation_observed else ():
         if pod := look.find_pod(m.ordinal):
@@ -86,8 +86,8 @@ def update(look: StepState, replicas: int) -> Action | None:
 
 def _configure(look: StepState, data: t.Mapping[str, str], replicas: int) -> Configure:
     sts = look.sts
-    where = Cluster(look.namespace, sts.name, replicas, "", look.profile)
-    made = manifests.config_maps(where, data, versioned=sts.config_map != where.config_map)
+    where = ClusterSpec(look.namespace, sts.name, replicas, "", look.profile)
+    made = render.build_config_maps(where, data, versioned=sts.config_map != where.config_map_name)
 
     template = _mounting(look, made[-1]["metadata"]["name"])
     spec = {"template": template, **guarded(look, max(replicas, sts.replicas))}

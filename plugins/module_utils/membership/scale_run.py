@@ -16,8 +16,8 @@ from ..cluster.shard_survey import read_placement, survey_shards
 from ..context import ModuleContext
 from ..copies.seed_options import build_volume_copier, parse_discard_messages
 from ..copies.snapshot_clone import VolumeCopier
-from ..deploy import fresh
-from ..deploy.settings import odd
+from ..deploy import admission_checks
+from ..deploy.settings import require_odd_replicas
 from ..errors import Conflict, raise_first, retry_on_conflict
 from ..k8s.client import require_statefulset
 from ..k8s.namespace_limits import compute_pvc_quota_demand, find_exceeded_quotas
@@ -150,7 +150,7 @@ class Scale(StepwiseOperation):
 
     def _without_room(self, live: Object, more: int) -> t.Iterator[Reason]:
         kube = self.ctx.kube
-        if words := fresh.shut_out(kube, live):
+        if words := admission_checks.find_pod_admission_error(kube, live):
             yield Reason("pod_cannot_be_created", words)
 
         claim = live["spec"]["volumeClaimTemplates"][0]["spec"]
@@ -210,8 +210,8 @@ def scaled(job: ModuleContext) -> Object:
     """The result of ``pc_scale``. :raises PcError: it is refused, or holds."""
     asked = job.params["replicas"]
     if asked is not None:
-        odd(asked)
+        require_odd_replicas(asked)
 
     there = get_desired_ordinals(require_statefulset(job.kube, job.namespace, job.name))
-    replicas = asked or odd(len(there))
+    replicas = asked or require_odd_replicas(len(there))
     return after_gathering(job, there[replicas:], lambda: Scale(job, replicas).result())

@@ -22,8 +22,8 @@ from ..cluster.model import Reason
 from ..cluster.shard_survey import survey_shards
 from ..context import ModuleContext
 from ..copies.seed_options import parse_discard_messages
-from ..deploy import remains, settings
-from ..deploy.in_use import has_shard_failover
+from ..deploy import leftover_volumes, settings
+from ..deploy.active_config import has_shard_failover
 from ..errors import Refused, raise_first, report_changed_on_error
 from ..expand import decide
 from ..k8s import option_validation
@@ -52,7 +52,7 @@ NOTHING_FOLLOWS: Object = {"then": [], "id": "", "entries": []}
 def recovered(job: ModuleContext) -> Object:
     """The result of ``pc_recover``. :raises PcError: it is refused, or holds."""
     if job.params["replicas"] is not None:
-        settings.odd(job.params["replicas"])
+        settings.require_odd_replicas(job.params["replicas"])
 
     parse_discard_messages(job)  # a wrong name fails before anything is changed
 
@@ -95,23 +95,27 @@ def _without_set(job: ModuleContext) -> Object:
     kube = job.kube
     claims = {each["metadata"]["name"]: each for each in kube.list_objects(PVC_KIND, job.namespace).items}
     count = job.params["replicas"] or data_annotations.infer_member_count(job.name, None, claims.values())
-    where = settings.Cluster(job.namespace, job.name, count or settings.REPLICAS, "", job.profile)
+    where = settings.ClusterSpec(job.namespace, job.name, count or settings.DEFAULT_REPLICAS, "", job.profile)
     volumes = kube.list_objects(PV_KIND).items
-    left = remains.left(where, claims, volumes)
+    left = leftover_volumes.find_leftover_volumes(where, claims, volumes)
     raise_first(list(_ambiguous(where, claims, volumes, counted=bool(count))))
 
-    waiting = {claim: each._replace(waits=True) for claim, each in left.items()}
-    if not any(each["spec"].get("volumeName") for each in remains.met(where, claims, waiting)):
+    waiting = {claim: each._replace(awaits_new_pvc=True) for claim, each in left.items()}
+    if not any(
+        each["spec"].get("volumeName") for each in leftover_volumes.list_reusable_pvcs(where, claims, waiting)
+    ):
         raise Refused("no_survivor", f"{job.namespace}/{job.name} has no StatefulSet, and no volume is left")
-    raise_first(remains.refusals(where, claims, waiting))
+    raise_first(leftover_volumes.check_leftover_storage(where, claims, waiting))
 
-    freed = {claim: each.volume for claim, each in left.items() if not each.waits}
+    freed = {claim: each.pv_name for claim, each in left.items() if not each.awaits_new_pvc}
     plan = ["the StatefulSet is gone: it is deployed on the volumes that are left"]
     plan += [f"{claim} gets its volume {volume} back" for claim, volume in freed.items()]
     bound = {
-        c["metadata"]["name"] for c in remains.met(where, claims, waiting) if c["spec"].get("volumeName")
+        c["metadata"]["name"]
+        for c in leftover_volumes.list_reusable_pvcs(where, claims, waiting)
+        if c["spec"].get("volumeName")
     }
-    lost = [job.profile.first_ordinal + index for index, name in enumerate(where.claims) if name not in bound]
+    lost = [job.profile.first_ordinal + index for index, name in enumerate(where.pvcs) if name not in bound]
     if lost and stores_messages(job.profile):
         plan += shard_loss.format_plan_lines(shard_loss.MessageLoss(tuple(lost), unknown=True), job.name)
     for claim, volume in freed.items():
@@ -123,22 +127,22 @@ def _without_set(job: ModuleContext) -> Object:
 
 
 def _ambiguous(
-    where: settings.Cluster, claims: t.Container[str], volumes: t.Sequence[Object], counted: bool
+    where: settings.ClusterSpec, claims: t.Container[str], volumes: t.Sequence[Object], counted: bool
 ) -> t.Iterator[Refused]:
     """Without a set nothing records which volumes the members had last, or how many members there were."""
-    newest = remains.left(where, claims, volumes)
-    taken = {each.volume for each in newest.values()}
+    newest = leftover_volumes.find_leftover_volumes(where, claims, volumes)
+    taken = {each.pv_name for each in newest.values()}
     others = [each for each in volumes if each["metadata"]["name"] not in taken]
     one_more = replace(where, replicas=where.replicas + (not counted))
 
-    for claim, older in remains.left(one_more, claims, others).items():
+    for claim, older in leftover_volumes.find_leftover_volumes(one_more, claims, others).items():
         if claim not in newest:
             yield Refused(
                 "replicas_changed", f"{claim} has left a volume too", "say how many: ``pc_replicas``"
             )
-        elif not newest[claim].waits:
-            text = f"{claim} has had {older.volume}, and later {newest[claim].volume}"
-            hint = f"choose the one with its data, and run again: ``{format_unbind_pv_command([newest[claim].volume])}``"
+        elif not newest[claim].awaits_new_pvc:
+            text = f"{claim} has had {older.pv_name}, and later {newest[claim].pv_name}"
+            hint = f"choose the one with its data, and run again: ``{format_unbind_pv_command([newest[claim].pv_name])}``"
             yield Refused("volumes_left", text, hint)
 
 

@@ -29,7 +29,7 @@ from ..copies.file_clone import FileCopier, estimate_bytes_to_copy
 from ..copies.pod_blocker import PodBlocker
 from ..copies.snapshot_clone import SeedVolume, VolumeCopier
 from ..copies.verification import UNSYNCED_DISK_CODES
-from ..deploy.in_use import has_shard_failover
+from ..deploy.active_config import has_shard_failover
 from ..errors import Conflict, PcError, Refused, Unreachable, call_or_describe_error, raise_first
 from ..k8s.client import Kube, require_statefulset
 from ..k8s.volume_specs import build_reclaim_policy_patch

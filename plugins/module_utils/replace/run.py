@@ -184,7 +184,7 @@ def _left(job: ModuleContext, look: State, goal: Goal) -> list[str]:
     ours = m.pvc.volume if m and m.pvc else ""
     template = sts.pvc_template if sts else names.DEFAULT_PVC_TEMPLATE
     name = names.format_pvc_name(job.name, goal.ordinal, template)
-    left = destroy.left_behind(job.kube, job.namespace, job.name, (template,))
+    left = destroy.find_retained_volumes(job.kube, job.namespace, job.name, (template,))
     found = [volume for volume, claim in left.items() if claim == name and volume != ours]
     return list(dict.fromkeys([*found, *(note.volumes if note and note.ordinal == goal.ordinal else ())]))
 

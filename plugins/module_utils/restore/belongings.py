@@ -14,7 +14,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster import names
 from ..deploy import network
-from ..deploy.settings import Cluster
+from ..deploy.settings import ClusterSpec
 from ..errors import Refused
 from ..k8s.pod_references import find_config_references
 from ..nodes import spread
@@ -85,7 +85,7 @@ def set_of(paper: t.Mapping[str, t.Any]) -> Object | None:
     return next((o for o in paper["objects"] if o["kind"] == "StatefulSet"), None)
 
 
-def served(paper: Object, where: Cluster) -> Object:
+def served(paper: Object, where: ClusterSpec) -> Object:
     """The paper with the services of this cluster that it lacks: one that somebody had deleted before the
     backup would be missed for ever. Those of a set that was never deployed here are its owner's.
     """
@@ -93,7 +93,7 @@ def served(paper: Object, where: Cluster) -> Object:
     if sts is None or names.PROFILE_ANNOTATION not in (sts["metadata"].get("annotations") or {}):
         return paper
     there = {each["metadata"]["name"] for each in paper["objects"] if each["kind"] == "Service"}
-    lacking = [each for each in network.services(where) if each["metadata"]["name"] not in there]
+    lacking = [each for each in network.build_services(where) if each["metadata"]["name"] not in there]
     return {**paper, "objects": [*paper["objects"], *lacking]} if lacking else paper
 
 

@@ -22,7 +22,7 @@ from ..context import ModuleContext
 from ..copies.job_runner import JobRunner
 from ..copies.verification import read_api_server_peers
 from ..deploy import admin_secret
-from ..deploy.settings import Cluster
+from ..deploy.settings import ClusterSpec
 from ..errors import BadInput, Forbidden, PcError, Refused, retry_on_conflict
 from ..k8s.client import Kube
 from ..k8s.objects import get_desired_ordinals
@@ -90,8 +90,8 @@ class Driller:
 
         for each in objects.maps(self.paper, self.scratch):
             self._make(each)
-        where = Cluster(self.scratch, journal.name, journal.replicas, "cluster.local", self.profile)
-        logins = admin_secret.stand_in(where, sts)
+        where = ClusterSpec(self.scratch, journal.name, journal.replicas, "cluster.local", self.profile)
+        logins = admin_secret.build_throwaway_secrets(where, sts)
         for each in logins:
             self._make(each)
 

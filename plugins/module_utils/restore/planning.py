@@ -122,10 +122,12 @@ def make_plan(job: ModuleContext, keys: Keys | None, progress: Progress) -> Rest
         raise_first(refused)
 
     journal = unfinished or new_journal(job, paper, sts or {})
-    where = settings.Cluster(job.namespace, job.name, journal.replicas, "cluster.local", profile)
+    where = settings.ClusterSpec(job.namespace, job.name, journal.replicas, "cluster.local", profile)
     if not refused:
         own = belongings.served(paper, where)
-        paper = admin_secret.completed(job.kube, where, own, facts.sts, want["admin_secret"])
+        paper = admin_secret.add_missing_secrets_to_manifest(
+            job.kube, where, own, facts.sts, want["admin_secret"]
+        )
     plan = _filled(job, stored, paper, journal, known, seal)
     for line in plan.lines:
         progress.log(line)

@@ -10,7 +10,7 @@ from ..aliases import Object
 from ..copies import jobs, verification
 from ..copies.jobs import MoverConfig
 from ..deploy import admin_secret
-from ..deploy.settings import Cluster
+from ..deploy.settings import ClusterSpec
 from ..errors import Conflict, Forbidden, InvalidObject, Refused
 from ..k8s.client import Kube
 from ..k8s.namespace_limits import is_quota_error
@@ -34,8 +34,8 @@ def rehearse(
     if not journal.prepared:
         kube.create(objects.namespace(journal.space, journal.labels), dry_run=True)
 
-    where = Cluster(journal.space, journal.name, journal.replicas, "cluster.local", profile)
-    secrets = admin_secret.stand_in(where, sts)
+    where = ClusterSpec(journal.space, journal.name, journal.replicas, "cluster.local", profile)
+    secrets = admin_secret.build_throwaway_secrets(where, sts)
     _readable(kube, journal, sts, [each["metadata"]["name"] for each in secrets])
     for each in [*wanted(paper, profile, journal, sts), *secrets, *pods(journal, mover, sts)]:
         try:

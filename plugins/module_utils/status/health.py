@@ -18,7 +18,7 @@ from ..cluster.raft import HealthLimits
 from ..cluster.shard_survey import survey_shards
 from ..context import ModuleContext
 from ..deploy import node_address
-from ..deploy.in_use import read_broker_access, read_template_config
+from ..deploy.active_config import read_broker_access, read_template_config
 from ..errors import BadInput, Refused
 from ..redact import sanitize_line
 from ..server.profiles import PROFILES

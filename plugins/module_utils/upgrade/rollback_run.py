@@ -9,7 +9,7 @@ import typing as t
 from ..cluster import history, views
 from ..cluster.model import Observation
 from ..context import ModuleContext
-from ..deploy import in_use, plan, settings
+from ..deploy import active_config, plan, settings
 from ..errors import raise_first
 from ..k8s.client import require_statefulset
 from ..operation.lease import check_for_unfinished_restore
@@ -46,21 +46,21 @@ def roll_back(job: ModuleContext) -> dict[str, t.Any]:
         if r.reason == "storage_format_moved"
     ]
     what = f"revision {target['metadata']['name']}"
-    where = settings.Cluster(
+    where = settings.ClusterSpec(
         job.namespace, job.name, live["spec"].get("replicas", 1), "cluster.local", job.profile
     )
     again = stage.copy_again(kube, where, template)
     raise_first(
         [*moved, *stage.unable(kube, staged, again, what), *stage.other_peers(kube, job.profile, staged)]
     )
-    change = in_use.TemplateChange(kube, job.profile, live, template, again)
+    change = active_config.TemplateChange(kube, job.profile, live, template, again)
     if not history.has_unfinished_rollout(live):  # an unfinished change of the raft groups must be undone
-        raise_first(change.refusals())
+        raise_first(change.list_refusals())
     facts = {
         "warnings": change.open_engine_port(dry_run=True),
         "revision": target["metadata"]["name"],
         "changes": sorted(
-            plan.changed_paths("", live["spec"]["template"], staged.would_be["spec"]["template"])
+            plan.iter_changed_paths("", live["spec"]["template"], staged.would_be["spec"]["template"])
         ),
     }
     if job.check_mode:

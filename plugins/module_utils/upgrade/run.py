@@ -14,7 +14,7 @@ from ..cluster.members import check_no_update_in_progress
 from ..cluster.model import Observation, Reason
 from ..cluster.names import STAGED_ANNOTATION
 from ..context import ModuleContext
-from ..deploy.in_use import close_unused_engine_ports
+from ..deploy.active_config import close_unused_engine_ports
 from ..errors import BadInput, Refused, call_or_describe_error, raise_first
 from ..k8s.client import require_statefulset
 from ..operation import downtime_estimates, model, receipts_and_events

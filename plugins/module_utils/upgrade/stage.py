@@ -14,12 +14,12 @@ from ..cluster.members import check_unfinished_operations
 from ..cluster.model import Health, Observation
 from ..cluster.names import STAGED_ANNOTATION
 from ..context import ModuleContext
-from ..deploy import fresh
-from ..deploy.config import of_another_version, peers
-from ..deploy.kept_settings import MemberConfig
-from ..deploy.manifests import config_maps
-from ..deploy.plan import too_large
-from ..deploy.settings import Cluster
+from ..deploy import admission_checks
+from ..deploy.config import find_unsupported_key, parse_peer_addresses
+from ..deploy.plan import check_requests_fit_a_node
+from ..deploy.preserved_settings import MemberConfig
+from ..deploy.render import build_config_maps
+from ..deploy.settings import ClusterSpec
 from ..errors import Refused
 from ..k8s.client import Kube, check_references_exist
 from ..k8s.lookups import ignore_node_size_if_autoscaled
@@ -101,7 +101,7 @@ def refusals(
         *checks.foreign(seen, namespace),
         *checks.nowhere_to_go(seen, {m.ordinal for m in seen.members}),
         *unable(kube, staged, coming),
-        *too_large(requests, kube.list_objects("Node").items),
+        *check_requests_fit_a_node(requests, kube.list_objects("Node").items),
         *checks.unhealthy(seen, verdict, seen.members[-1:], staged.live),
     ]
     return ignore_node_size_if_autoscaled(kube, found)
@@ -118,7 +118,7 @@ def unable(
         Refused(r.code, r.message)
         for r in check_unfinished_operations(staged.live["metadata"].get("annotations") or {})
     ]
-    if words := fresh.shut_out(kube, wanted):
+    if words := admission_checks.find_pod_admission_error(kube, wanted):
         text = f"a member that goes would not come back: {words}"
         hint = (
             "put right what these words name; where they are meant for this account's own pods alone, use one"
@@ -138,7 +138,7 @@ def other_peers(kube: Kube, profile: Profile, staged: Staged) -> list[Refused]:
         return []
 
     mounted = kube.get("ConfigMap", wanted, staged.live["metadata"]["namespace"])
-    listed, there = len(peers(profile, mounted)), staged.live["spec"].get("replicas", 1)
+    listed, there = len(parse_peer_addresses(profile, mounted)), staged.live["spec"].get("replicas", 1)
     if listed in (0, there):
         return []
     hint = "name what it had to ``upgrade``; the number of members is changed by the playbook scale"
@@ -165,7 +165,7 @@ def look(job: ModuleContext, records_installs: bool) -> tuple[Observation, Healt
     ).last_observation
 
 
-def copy_again(kube: Kube, where: Cluster, template: Object) -> list[Object]:
+def copy_again(kube: Kube, where: ClusterSpec, template: Object) -> list[Object]:
     """The copy of the configuration that this template mounts, where somebody has deleted it and the current
     configuration still has its content.
     """
@@ -173,14 +173,14 @@ def copy_again(kube: Kube, where: Cluster, template: Object) -> list[Object]:
     if not name or kube.exists("ConfigMap", name, where.namespace):
         return []
 
-    current = kube.get("ConfigMap", where.config_map, where.namespace) or {}
-    made = config_maps(where, current.get("data", {}), True)
+    current = kube.get("ConfigMap", where.config_map_name, where.namespace) or {}
+    made = build_config_maps(where, current.get("data", {}), True)
     copies = made[1:]
     return [each for each in copies if each["metadata"]["name"] == name]
 
 
 def changed_configs(
-    kube: Kube, where: Cluster, template: Object, want: Options, again: list[Object]
+    kube: Kube, where: ClusterSpec, template: Object, want: Options, again: list[Object]
 ) -> list[Object]:
     """The ConfigMaps that a changed configuration needs; none where none is asked for.
 
@@ -201,7 +201,7 @@ def changed_configs(
     if mounted is None and name:
         raise Refused("named_missing", f"ConfigMap {name}, which members mount, does not exist")
     now = (mounted or {}).get("data", {})
-    lost = of_another_version(where.profile, upgrade_template.parsed(where, now), version)
+    lost = find_unsupported_key(where.profile, upgrade_template.parsed(where, now), version)
     if lost and not values and not level:
         text = (
             f"the configuration that members have now has {lost}, which {image} would ignore without a word"
@@ -217,14 +217,14 @@ def changed_configs(
     return []
 
 
-def plain_config(kube: Kube, where: Cluster, template: Object) -> list[Object]:
+def plain_config(kube: Kube, where: ClusterSpec, template: Object) -> list[Object]:
     """The current text becomes that of the revision again, where the revision has a copy of its own."""
     name = views.find_config_volume(template)["configMap"]["name"]
     copy = kube.get("ConfigMap", name, where.namespace) if name else None
-    if copy is None or name == where.config_map:
+    if copy is None or name == where.config_map_name:
         return []
     labels = copy["metadata"].get("labels", {})
-    meta = {"name": where.config_map, "namespace": where.namespace, "labels": labels}
+    meta = {"name": where.config_map_name, "namespace": where.namespace, "labels": labels}
     return [{"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": copy.get("data", {})}]
 
 

@@ -11,7 +11,7 @@ from ..aliases import Object
 from ..cluster import members, views
 from ..cluster.model import Observation
 from ..context import ModuleContext
-from ..deploy import config, in_use, manifests, settings
+from ..deploy import active_config, config, render, settings
 from ..deploy import plan as deploy_plan
 from ..errors import Refused, raise_first
 from ..k8s.client import require_statefulset
@@ -29,13 +29,13 @@ def stage_template(job: ModuleContext) -> dict[str, t.Any]:
     """Check, look, rehearse, refuse; then bring the image and write."""
     want = job.params
     if want["image"]:
-        settings.image(want["image"])
-    config.log_level(want["log_level"])
+        settings.validate_image(want["image"])
+    config.validate_log_level(want["log_level"])
     if want["probes"] is not None:
-        manifests.probes(job.profile, want["probes"], None)
+        render.build_probes(job.profile, want["probes"], None)
     kube, progress = job.kube, job.progress
     live = require_statefulset(kube, job.namespace, job.name)
-    where = settings.Cluster(
+    where = settings.ClusterSpec(
         job.namespace, job.name, live["spec"].get("replicas", 1), "cluster.local", job.profile
     )
     config_map = views.find_config_volume(live["spec"]["template"])["configMap"]["name"]
@@ -57,8 +57,10 @@ def stage_template(job: ModuleContext) -> dict[str, t.Any]:
         staged = stage.rehearse(kube, live, template, replace(rules, leader_last=True))
     warnings: list[str] = []
     if staged.changed:
-        change = in_use.TemplateChange(kube, job.profile, live, staged.would_be["spec"]["template"], configs)
-        raise_first(change.refusals())
+        change = active_config.TemplateChange(
+            kube, job.profile, live, staged.would_be["spec"]["template"], configs
+        )
+        raise_first(change.list_refusals())
         made["notes"] += resize_run.notes(job, live, staged.would_be["spec"]["template"])
         raise_first(check_for_unfinished_restore(job.kube, job.namespace, job.name))
         stage.apply(kube, configs, want["force"], dry_run=True)
@@ -81,7 +83,7 @@ def stage_template(job: ModuleContext) -> dict[str, t.Any]:
         "staged": views.hash_pod_template(staged.would_be["spec"]["template"]),
         "previous": upgrade_template.previous(live),
         "changes": sorted(
-            deploy_plan.changed_paths("", live["spec"]["template"], staged.would_be["spec"]["template"])
+            deploy_plan.iter_changed_paths("", live["spec"]["template"], staged.would_be["spec"]["template"])
         ),
         "plan": made,
         "warnings": warnings,
@@ -109,7 +111,7 @@ def _write(
     seen: Observation,
     staged: stage.Staged,
     configs: list[Object],
-    change: in_use.TemplateChange,
+    change: active_config.TemplateChange,
     progress: Progress,
 ) -> None:
     image = views.find_server_container(

@@ -19,9 +19,9 @@ from ..cluster.names import (
     STAGED_ANNOTATION,
     STATE_ANNOTATION,
 )
-from ..deploy import config, manifests, settings
-from ..deploy.kept_settings import MemberConfig
-from ..deploy.settings import Cluster
+from ..deploy import config, render, settings
+from ..deploy.preserved_settings import MemberConfig
+from ..deploy.settings import ClusterSpec
 from ..k8s.option_validation import stringify_values, validate_resources
 from ..server import defaults, toml, versions
 from ..server.config_keys import KEYS_BY_PROFILE
@@ -39,7 +39,7 @@ PROBE_DEFAULTS = {
 }
 
 
-def changed(where: Cluster, template: Object, want: Options, config_map: str) -> Object:
+def changed(where: ClusterSpec, template: Object, want: Options, config_map: str) -> Object:
     """The template with what was asked for, and nothing else: whoever made it, all other fields stay.
 
     :param want: ``image``, ``resources``, ``probes``, ``env``, ``grace_period``, ``pre_stop``; None leaves a
@@ -50,15 +50,17 @@ def changed(where: Cluster, template: Object, want: Options, config_map: str) ->
     new: Object = copy.deepcopy(template)
     container = views.find_server_container(new["spec"], where.profile.container_name)
     if want.get("image"):
-        wanted = settings.image(want["image"])
-        manifests.fit_readiness(where.profile, container, versions.parse_image_version(wanted))
+        wanted = settings.validate_image(want["image"])
+        render.adapt_readiness_probe_to_version(
+            where.profile, container, versions.parse_image_version(wanted)
+        )
         container["image"] = wanted
 
     if want.get("resources") is not None:
         container["resources"] = validate_resources("resources", want["resources"])
 
     if want.get("probes") is not None and not _has_probes_of_first_release(where, template, want["probes"]):
-        made = manifests.probes(
+        made = render.build_probes(
             where.profile, want["probes"], versions.parse_image_version(container["image"])
         )
         for kind in PROBES:
@@ -66,7 +68,7 @@ def changed(where: Cluster, template: Object, want: Options, config_map: str) ->
         container.update(made)
 
     if want.get("env"):
-        config.own_env(where.profile, want["env"])
+        config.validate_user_env(where.profile, want["env"])
         own = stringify_values("env", want["env"])
         env = [variable for variable in container.get("env", []) if variable["name"] not in own]
         env += [{"name": name, "value": value} for name, value in own.items()]
@@ -78,7 +80,7 @@ def changed(where: Cluster, template: Object, want: Options, config_map: str) ->
     if want.get("pre_stop") is not None:
         hooks = container.pop("lifecycle", {})
         hooks.pop("preStop", None)
-        hooks |= manifests.lifecycle(where.profile, want["pre_stop"])
+        hooks |= render.build_lifecycle_hooks(where.profile, want["pre_stop"])
         if hooks:
             container["lifecycle"] = hooks
 
@@ -87,7 +89,7 @@ def changed(where: Cluster, template: Object, want: Options, config_map: str) ->
     return new
 
 
-def _has_probes_of_first_release(where: Cluster, template: Object, option: str | Options) -> bool:
+def _has_probes_of_first_release(where: ClusterSpec, template: Object, option: str | Options) -> bool:
     """Return whether the template has the probes that the collection's first release created for this option.
 
     Those probes are kept: adding the startup probe would restart every member although no variable changed.
@@ -95,8 +97,8 @@ def _has_probes_of_first_release(where: Cluster, template: Object, option: str |
     if not isinstance(option, str) and "startup" in option:
         return False
     container = views.find_server_container(template["spec"], where.profile.container_name)
-    first = manifests.probes(
-        where.profile, option, versions.parse_image_version(container["image"]), config.FIRST
+    first = render.build_probes(
+        where.profile, option, versions.parse_image_version(container["image"]), config.FIRST_GENERATION
     )
     return _probes_with_defaults(container) == _probes_with_defaults(first)
 
@@ -110,7 +112,7 @@ def _probes_with_defaults(container: Object) -> Object:
 
 
 def config_objects(
-    where: Cluster,
+    where: ClusterSpec,
     data: t.Mapping[str, str],
     values: Options,
     level: str,
@@ -134,16 +136,18 @@ def config_objects(
         log["level"] = level
     if log:
         now = {**now, "log": log}
-    text = config.config_over(where, config.with_settings(now, settings or {}), values, version)
+    text = config.render_config_with_overrides(
+        where, config.merge_settings(now, settings or {}), values, version
+    )
 
-    logger = config.logger_data(profile, level)
+    logger = config.render_logger_config(profile, level)
     if not level:  # as it is, where it is there
         logger = {name: data.get(name, made) for name, made in logger.items()}
-    return manifests.config_maps(where, {**data, profile.config_file: text, **logger}, True)
+    return render.build_config_maps(where, {**data, profile.config_file: text, **logger}, True)
 
 
 def settings_at_risk(
-    where: Cluster, current: MemberConfig, values: Options, version: Version | None
+    where: ClusterSpec, current: MemberConfig, values: Options, version: Version | None
 ) -> Settings:
     """Return the current values of the settings that would change although ``values`` does not name them.
 
@@ -159,7 +163,7 @@ def settings_at_risk(
     return {path: value for path, value in before.items() if after[path] != value and path not in named}
 
 
-def parsed(where: Cluster, data: t.Mapping[str, str]) -> dict[str, t.Any]:
+def parsed(where: ClusterSpec, data: t.Mapping[str, str]) -> dict[str, t.Any]:
     """The server's configuration that is in a ConfigMap's data.
 
     :raises BadInput: it is no TOML.
@@ -167,9 +171,9 @@ def parsed(where: Cluster, data: t.Mapping[str, str]) -> dict[str, t.Any]:
     try:
         return toml.parse(data.get(where.profile.config_file, ""))
     except ValueError as exc:
-        hint = f"correct the ConfigMap {where.config_map} first"
+        hint = f"correct the ConfigMap {where.config_map_name} first"
         raise errors.BadInput(
-            "config", where.config_map, f"holds no TOML: {exc}", hint, "config_invalid"
+            "config", where.config_map_name, f"holds no TOML: {exc}", hint, "config_invalid"
         ) from exc
 
 

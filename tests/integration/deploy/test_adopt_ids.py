@@ -10,8 +10,8 @@ import json
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
     config,
-    manifests,
     network,
+    render,
     settings,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import toml
@@ -31,22 +31,22 @@ GITOPS = {"app.kubernetes.io/managed-by": "Helm", "argocd.argoproj.io/instance":
 def apply_by_hand(cluster: Cluster) -> None:
     """Give each pod a file of its own, start the image's entry point, and leave ordinals at their default."""
     profile = dataclasses.replace(PROFILES["v0_4"], first_ordinal=0)
-    where = settings.Cluster(cluster.namespace, NAME, 3, "cluster.local", profile)
-    files = config.config_data(where, {}, "", None, uses_names=False)
+    where = settings.ClusterSpec(cluster.namespace, NAME, 3, "cluster.local", profile)
+    files = config.render_config_files(where, {}, "", None, uses_dns_names=False)
     shared = {key: value for key, value in toml.parse(files.pop("server.toml")).items() if key != "admin"}
     files |= {f"{NAME}-{o}.toml": toml.render({**shared, "broker_id": o + 1}) for o in where.ordinals}
 
-    options = {name: spec.get("default") for name, spec in settings.STATEFULSET.items()}
+    options = {name: spec.get("default") for name, spec in settings.STATEFULSET_SPEC.items()}
     options |= {"image": IMAGE, "resources": QUICK["pc_resources"], "storage_size": "1Gi", "env": ELECTIONS}
     options["probes"] = {"preset": "tcp", "readiness": {"initialDelaySeconds": 8, "periodSeconds": 1}}
-    statefulset = manifests.stateful_set(where, options, where.config_map, {})
+    statefulset = render.build_statefulset(where, options, where.config_map_name, {})
     statefulset["metadata"] |= {"annotations": {}, "labels": {**where.labels, **GITOPS}}
     (server,) = statefulset["spec"]["template"]["spec"]["containers"]
     del server["command"]
     server["args"] = ["--conf=/robustmq/config/$(POD).toml"]
     server["env"][-1] = {"name": "POD", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}}
 
-    items = [*manifests.config_maps(where, files, False), *network.services(where), statefulset]
+    items = [*render.build_config_maps(where, files, False), *network.build_services(where), statefulset]
     assert not cluster.module("pc_apply", storage={}).get("failed")
     kubectl("apply", "-f", "-", text=json.dumps({"apiVersion": "v1", "kind": "List", "items": items}))
 

@@ -9,11 +9,7 @@ import tomllib
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
-    config,
-    manifests,
-    settings,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import config, render, settings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import FIELD_MANAGER
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
@@ -44,8 +40,8 @@ def succeed(cluster: Cluster, playbook: str, **variables: t.Any) -> None:
 
 def deploy_with_implicit_settings(cluster: Cluster) -> None:
     """Create what earlier releases created: no explicit settings, and a policy for port 1778."""
-    where = settings.Cluster(cluster.namespace, NAME, 3, "cluster.local", PROFILES["v0_4"])
-    maps = manifests.config_maps(where, config.config_data(where, {}, "", None, settings={}), True)
+    where = settings.ClusterSpec(cluster.namespace, NAME, 3, "cluster.local", PROFILES["v0_4"])
+    maps = render.build_config_maps(where, config.render_config_files(where, {}, "", None, settings={}), True)
     text = json.dumps({"apiVersion": "v1", "kind": "List", "items": maps})
     kubectl("apply", "--server-side", f"--field-manager={FIELD_MANAGER}", "-f", "-", text=text)
     members = {

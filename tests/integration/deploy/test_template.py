@@ -12,8 +12,8 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
     config,
-    manifests,
     network,
+    render,
     settings,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import FIELD_MANAGER
@@ -22,25 +22,25 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from tests.integration.support.cluster import NAME, QUICK, Cluster, Object, kubectl
 from tests.integration.support.eventually import until
 
-DEFAULTS = {name: spec.get("default") for name, spec in settings.STATEFULSET.items()}
+DEFAULTS = {name: spec.get("default") for name, spec in settings.STATEFULSET_SPEC.items()}
 
 
 def of_the_first_release(cluster: Cluster) -> list[Object]:
     """What release 0.1.0 applied; a unit test holds the renderer's first generation to its fields."""
-    where = settings.Cluster(cluster.namespace, NAME, 3, "cluster.local", PROFILES["contract"])
-    data = config.config_data(where, {}, "", None, config.FIRST)
-    maps = manifests.config_maps(where, data, True)
+    where = settings.ClusterSpec(cluster.namespace, NAME, 3, "cluster.local", PROFILES["contract"])
+    data = config.render_config_files(where, {}, "", None, config.FIRST_GENERATION)
+    maps = render.build_config_maps(where, data, True)
     own = {
         "image": "robustmq/placement-center:0.3.0",
         "probes": QUICK["pc_probes"],
         "resources": QUICK["pc_resources"],
         "storage_size": QUICK["pc_storage_size"],
     }
-    made = manifests.stateful_set(
-        where, {**DEFAULTS, **own}, maps[-1]["metadata"]["name"], data, config.FIRST
+    made = render.build_statefulset(
+        where, {**DEFAULTS, **own}, maps[-1]["metadata"]["name"], data, config.FIRST_GENERATION
     )
     del made["metadata"]["annotations"]  # it did not say its profile
-    return [*maps, *network.services(where), made]
+    return [*maps, *network.build_services(where), made]
 
 
 def startup_probes(cluster: Cluster) -> list[bool]:

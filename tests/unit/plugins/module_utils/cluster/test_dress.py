@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import object_defaults
 from ansible_collections.robustmq.placement_center.plugins.module_utils.connection import AUTH_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.context import ModuleContext
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import fresh
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import admission_checks
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
@@ -122,7 +122,7 @@ def test_a_queue_that_waits_for_ready_pods_is_not_kept_waiting() -> None:
 
 def test_a_member_that_is_rehearsed_stays_one() -> None:
     """A policy may want the label that members are found by, and a LimitRange may refuse them."""
-    made = fresh.first_pod({**SET, "metadata": {**SET["metadata"], "uid": "u"}})
+    made = admission_checks.build_dry_run_pod({**SET, "metadata": {**SET["metadata"], "uid": "u"}})
     ranges = [{"spec": {"limits": [{"type": "Container", "max": {"cpu": "1"}}]}}]
     found = object_defaults.apply_defaults(
         made, object_defaults.inherit_from_statefulset(SET, wish()), "n", ranges

@@ -15,7 +15,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     check_no_controller_owner,
     choose_profile,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import manifests
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import render
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
@@ -88,7 +88,7 @@ def test_a_set_says_its_profile(found: Object | None, asked: str, wanted: str) -
 
 @pytest.mark.parametrize("name", sorted(PROFILES))
 def test_what_is_deployed_says_what_it_is(name: str) -> None:
-    deployed = manifests.stateful_set(cluster(name), DEFAULTS, "c", {})
+    deployed = render.build_statefulset(cluster(name), DEFAULTS, "c", {})
     assert deployed["metadata"]["annotations"] == {PROFILE_ANNOTATION: name}
     assert PROFILE_ANNOTATION not in str(deployed["spec"]), "the template would restart the members"
     assert choose_profile(deployed, AUTO_PROFILE).name == name

@@ -15,12 +15,12 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names as cluster_names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
-    admin,
+    admin_credentials,
     admin_secret,
     apply,
-    manifests,
     plan,
-    shown,
+    redacted_diff,
+    render,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import config as deploy_config
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import (
@@ -45,7 +45,7 @@ V0_4 = PROFILES["v0_4"]
 TEXTS = st.text(st.characters(codec="utf-8", exclude_categories=("Cs",)), min_size=1, max_size=40).filter(
     lambda text: not re.search(r"[\x00-\x1f\x7f]", text) and text != "admin"
 )
-CONFIG = deploy_config.config_data(cluster("v0_4"), {}, "", None)
+CONFIG = deploy_config.render_config_files(cluster("v0_4"), {}, "", None)
 
 
 def secret(name: str = "placement-center-admin", **texts: str | bytes) -> dict[str, t.Any]:
@@ -82,7 +82,7 @@ def overridden(text: str, environment: t.Mapping[str, str]) -> str:
 def variables(copy: dict[str, t.Any]) -> dict[str, str]:
     """What the kubelet makes of the template's variables and the copy."""
     found = {}
-    for each in admin.env(V0_4, copy["metadata"]["name"]):
+    for each in admin_credentials.build_env_vars(V0_4, copy["metadata"]["name"]):
         reference = each["valueFrom"]["secretKeyRef"]
         assert reference["name"] == copy["metadata"]["name"] and "optional" not in reference, (
             "a member without its login does not start"
@@ -95,10 +95,15 @@ def variables(copy: dict[str, t.Any]) -> dict[str, str]:
 def test_the_server_reads_what_the_secret_holds_whatever_is_in_it(
     username: str, password: str, more: str
 ) -> None:
-    login = admin.read(secret(username=username, password=password, jwt_secret=JWT + more))
+    login = admin_credentials.parse_credentials(
+        secret(username=username, password=password, jwt_secret=JWT + more)
+    )
     text = overridden(
         CONFIG["server.toml"],
-        {**variables(admin.copy_of(cluster("v0_4"), login)), "ROBUST_MQ_SERVER_BROKER_ID": "3"},
+        {
+            **variables(admin_credentials.build_secret_copy(cluster("v0_4"), login)),
+            "ROBUST_MQ_SERVER_BROKER_ID": "3",
+        },
     )
     read = tomllib.loads(text)
     assert read["admin"] == {"username": username, "password": password, "jwt_secret": JWT + more}
@@ -131,11 +136,13 @@ HARD = [
 
 @pytest.mark.parametrize("text", HARD)
 def test_quotes_signs_and_far_letters_come_through(text: str) -> None:
-    login = admin.read(secret(**{**GOOD, "password": text}))
+    login = admin_credentials.parse_credentials(secret(**{**GOOD, "password": text}))
     assert (
-        tomllib.loads(overridden(CONFIG["server.toml"], variables(admin.copy_of(cluster("v0_4"), login))))[
-            "admin"
-        ]["password"]
+        tomllib.loads(
+            overridden(
+                CONFIG["server.toml"], variables(admin_credentials.build_secret_copy(cluster("v0_4"), login))
+            )
+        )["admin"]["password"]
         == text
     )
 
@@ -182,7 +189,7 @@ def test_what_cannot_be_a_login_is_refused_by_its_key_and_never_by_its_value(
 ) -> None:
     given = {k: v for k, v in texts.items() if v is not None}
     with pytest.raises(Refused) as told:
-        admin.read(secret(**given))
+        admin_credentials.parse_credentials(secret(**given))
     assert told.value.reason == reason and key in str(told.value) and told.value.hint
     told_values = [v for v in given.values() if isinstance(v, str) and len(v) > 5]
     assert not any(value in told.value.full_message for value in told_values)
@@ -190,17 +197,19 @@ def test_what_cannot_be_a_login_is_refused_by_its_key_and_never_by_its_value(
 
 @given(password=TEXTS)
 def test_the_name_of_a_copy_tells_nothing_without_the_secret_of_the_tokens(password: str) -> None:
-    one, two = (admin.Login("ops", password, JWT + more) for more in ("", "."))
-    names = [admin.copy_name(cluster("v0_4"), login) for login in (one, two)]
+    one, two = (admin_credentials.Credentials("ops", password, JWT + more) for more in ("", "."))
+    names = [admin_credentials.build_secret_copy_name(cluster("v0_4"), login) for login in (one, two)]
     assert names[0] != names[1] and all(
         cluster_names.is_admin_secret_copy(name, "placement-center") for name in names
     )
-    assert admin.copy_name(cluster("v0_4"), one) == names[0]
+    assert admin_credentials.build_secret_copy_name(cluster("v0_4"), one) == names[0]
     assert len(password) < 4 or password not in repr(one)
 
 
-def facts(source: dict[str, t.Any] | None) -> plan.Facts:
-    return plan.Facts(None, None, None, None, admin=admin.Source(source) if source else None)
+def facts(source: dict[str, t.Any] | None) -> plan.DeployFacts:
+    return plan.DeployFacts(
+        None, None, None, None, admin_secret=admin_credentials.AdminSecret(source) if source else None
+    )
 
 
 def params(**statefulset: t.Any) -> dict[str, t.Any]:
@@ -214,40 +223,47 @@ def params(**statefulset: t.Any) -> dict[str, t.Any]:
 
 
 def test_a_new_cluster_gets_the_copy_and_a_template_that_names_it() -> None:
-    made = apply.wanted(cluster("v0_4"), params(), facts(secret(**GOOD)))
+    made = apply.build_desired_objects(cluster("v0_4"), params(), facts(secret(**GOOD)))
     (copy,) = (o for o in made if o["kind"] == "Secret")
     assert copy["immutable"] is True and cluster_names.is_admin_secret_copy(
         copy["metadata"]["name"], "placement-center"
     )
     (members,) = (o for o in made if o["kind"] == "StatefulSet")
-    assert admin.named(V0_4, members["spec"]["template"]) == copy["metadata"]["name"]
+    assert (
+        admin_credentials.get_referenced_secret_name(V0_4, members["spec"]["template"])
+        == copy["metadata"]["name"]
+    )
     assert made.index(copy) < made.index(members)
     assert "correct horse" not in json.dumps([o for o in made if o["kind"] != "Secret"])
 
 
 def test_another_password_is_another_template() -> None:
     sets = [
-        apply.wanted(cluster("v0_4"), params(), facts(secret(**{**GOOD, "password": word})))[-1]
+        apply.build_desired_objects(cluster("v0_4"), params(), facts(secret(**{**GOOD, "password": word})))[
+            -1
+        ]
         for word in ("one", "two")
     ]
     assert sets[0]["spec"]["template"] != sets[1]["spec"]["template"]
 
 
 def test_a_set_whose_configuration_is_of_an_older_release_keeps_its_template() -> None:
-    older = deploy_config.config_data(cluster("v0_4"), {}, "", None, deploy_config.FIRST)
-    there = plan.Facts(
+    older = deploy_config.render_config_files(cluster("v0_4"), {}, "", None, deploy_config.FIRST_GENERATION)
+    there = plan.DeployFacts(
         None,
         {"spec": {"updateStrategy": {}, "template": {"spec": {}}}},
         None,
         {"data": older},
-        admin=admin.Source(secret(**GOOD)),
+        admin_secret=admin_credentials.AdminSecret(secret(**GOOD)),
     )
-    made = apply.wanted(cluster("v0_4"), params(), there)
-    assert not [o for o in made if o["kind"] == "Secret"] and not admin.named(
-        V0_4, made[-1]["spec"]["template"]
+    made = apply.build_desired_objects(cluster("v0_4"), params(), there)
+    assert not [
+        o for o in made if o["kind"] == "Secret"
+    ] and not admin_credentials.get_referenced_secret_name(V0_4, made[-1]["spec"]["template"])
+    assert mentions(
+        apply.list_default_credentials_warnings(cluster("v0_4"), params(), there)[0], "pc_admin_secret"
     )
-    assert mentions(apply.open_to_all(cluster("v0_4"), params(), there)[0], "pc_admin_secret")
-    assert not apply.open_to_all(cluster("v0_4"), params(), facts(secret(**GOOD)))
+    assert not apply.list_default_credentials_warnings(cluster("v0_4"), params(), facts(secret(**GOOD)))
 
 
 @pytest.mark.parametrize(
@@ -256,29 +272,29 @@ def test_a_set_whose_configuration_is_of_an_older_release_keeps_its_template() -
     ids=["another key", "a named Secret"],
 )
 def test_it_gets_the_login_with_the_next_change_that_is_asked_for(change: dict[str, t.Any]) -> None:
-    older = deploy_config.config_data(cluster("v0_4"), {}, "", None, deploy_config.FIRST)
-    there = plan.Facts(
+    older = deploy_config.render_config_files(cluster("v0_4"), {}, "", None, deploy_config.FIRST_GENERATION)
+    there = plan.DeployFacts(
         None,
         {"spec": {"updateStrategy": {}, "template": {"spec": {}}}},
         None,
         {"data": older},
-        admin=admin.Source(secret(**GOOD)),
+        admin_secret=admin_credentials.AdminSecret(secret(**GOOD)),
     )
     wish = params()
     wish["config"] |= change
-    made = apply.wanted(cluster("v0_4"), wish, there)
-    assert admin.named(V0_4, made[-1]["spec"]["template"])
+    made = apply.build_desired_objects(cluster("v0_4"), wish, there)
+    assert admin_credentials.get_referenced_secret_name(V0_4, made[-1]["spec"]["template"])
 
 
 @pytest.mark.parametrize("profile", ["contract", "v0_1"])
 def test_other_servers_have_no_administrator(profile: str) -> None:
-    data = deploy_config.config_data(cluster(profile), {}, "", None)
-    assert not admin.objects(cluster(profile), None, data)
-    assert manifests.stateful_set(cluster(profile), DEFAULTS, "c", data) == manifests.stateful_set(
-        cluster(profile), DEFAULTS, "c", data, admin=""
+    data = deploy_config.render_config_files(cluster(profile), {}, "", None)
+    assert not admin_credentials.build_required_secrets(cluster(profile), None, data)
+    assert render.build_statefulset(cluster(profile), DEFAULTS, "c", data) == render.build_statefulset(
+        cluster(profile), DEFAULTS, "c", data, admin_secret_name=""
     )
     with pytest.raises(BadInput) as told:
-        admin.check(cluster(profile), "mine")
+        admin_credentials.validate_secret_name(cluster(profile), "mine")
     assert told.value.reason == "admin_unknown"
 
 
@@ -288,20 +304,22 @@ def test_other_servers_have_no_administrator(profile: str) -> None:
 )
 def test_a_name_that_cannot_be_the_secrets_is_refused(name: str, reason: str) -> None:
     with pytest.raises(BadInput) as told:
-        admin.check(cluster("v0_4"), name)
+        admin_credentials.validate_secret_name(cluster("v0_4"), name)
     assert told.value.reason == reason
 
 
 @pytest.mark.parametrize("key", ["username", "password", "jwt_secret"])
 def test_no_configuration_and_no_environment_of_the_operator_has_a_login(key: str) -> None:
     for refused in (
-        lambda: deploy_config.config_data(cluster("v0_4"), {"admin": {key: "hunter22"}}, "", None),
-        lambda: admin.own_env(V0_4, {f"ROBUST_MQ_SERVER_ADMIN_{key.upper()}": "hunter22"}),
+        lambda: deploy_config.render_config_files(cluster("v0_4"), {"admin": {key: "hunter22"}}, "", None),
+        lambda: admin_credentials.reject_credentials_in_env(
+            V0_4, {f"ROBUST_MQ_SERVER_ADMIN_{key.upper()}": "hunter22"}
+        ),
     ):
         with pytest.raises(BadInput) as told:
             refused()
         assert told.value.reason == "admin_secret_in_config" and "hunter22" not in told.value.full_message
-    deploy_config.config_data(cluster("v0_4"), {"admin": {"token_ttl_hours": 1}}, "", None)
+    deploy_config.render_config_files(cluster("v0_4"), {"admin": {"token_ttl_hours": 1}}, "", None)
 
 
 OWN_VARIABLES = [
@@ -317,15 +335,15 @@ OWN_VARIABLES = [
 @pytest.mark.parametrize("profile, name", OWN_VARIABLES)
 def test_no_variable_takes_the_place_of_what_members_need(profile: str, name: str) -> None:
     with pytest.raises(BadInput) as told:
-        deploy_config.own_env(cluster(profile).profile, [name])
+        deploy_config.validate_user_env(cluster(profile).profile, [name])
     assert told.value.reason == "config_owned"
-    deploy_config.own_env(cluster(profile).profile, ["TZ", "RUST_BACKTRACE"])
+    deploy_config.validate_user_env(cluster(profile).profile, ["TZ", "RUST_BACKTRACE"])
 
 
 @pytest.mark.parametrize("profile, own", [("contract", {"node": {"node_id": 1}}), ("v0_4", {"broker_id": 2})])
 def test_no_configuration_gives_all_members_one_id(profile: str, own: dict[str, t.Any]) -> None:
     with pytest.raises(BadInput) as told:
-        deploy_config.config_data(cluster(profile), own, "", None)
+        deploy_config.render_config_files(cluster(profile), own, "", None)
     assert told.value.reason == "config_owned"
 
 
@@ -368,7 +386,7 @@ def test_a_broker_whose_first_user_has_everybodys_password_is_refused(
     values: dict[str, t.Any], refused: bool
 ) -> None:
     try:
-        deploy_config.config_data(cluster("v0_4"), values, "", None)
+        deploy_config.render_config_files(cluster("v0_4"), values, "", None)
         reason = ""
     except PcError as exc:
         reason = exc.reason
@@ -376,23 +394,28 @@ def test_a_broker_whose_first_user_has_everybodys_password_is_refused(
 
 
 def test_a_diff_shows_of_a_secret_its_keys_alone() -> None:
-    copy = admin.copy_of(cluster("v0_4"), admin.read(secret(**GOOD)))
+    copy = admin_credentials.build_secret_copy(
+        cluster("v0_4"), admin_credentials.parse_credentials(secret(**GOOD))
+    )
     copy["metadata"]["annotations"] = {
         "kubectl.kubernetes.io/last-applied-configuration": json.dumps(copy["data"])
     }
-    told = json.dumps(shown.pair(None, copy))
+    told = json.dumps(redacted_diff.build_before_and_after(None, copy))
     assert all(key in told for key in GOOD) and not any(value in told for value in copy["data"].values())
 
 
 def test_a_plan_does_not_tell_a_name_that_is_random() -> None:
-    new, known = (admin.Source(secret(**GOOD), is_new) for is_new in (True, False))
-    name = admin.copy_name(cluster("v0_4"), admin.read(secret(**GOOD)))
-    assert (
-        admin.teller(cluster("v0_4"), new, True)(f"Secret {name}") == "Secret placement-center-admin-<hash>"
+    new, known = (admin_credentials.AdminSecret(secret(**GOOD), is_new) for is_new in (True, False))
+    name = admin_credentials.build_secret_copy_name(
+        cluster("v0_4"), admin_credentials.parse_credentials(secret(**GOOD))
     )
     assert (
-        admin.teller(cluster("v0_4"), new, False)(name)
-        == admin.teller(cluster("v0_4"), known, True)(name)
+        admin_credentials.build_secret_name_masker(cluster("v0_4"), new, True)(f"Secret {name}")
+        == "Secret placement-center-admin-<hash>"
+    )
+    assert (
+        admin_credentials.build_secret_name_masker(cluster("v0_4"), new, False)(name)
+        == admin_credentials.build_secret_name_masker(cluster("v0_4"), known, True)(name)
         == name
     )
 
@@ -418,8 +441,10 @@ class Shelf:
         return obj
 
 
-OLD = admin.copy_of(cluster("v0_4"), admin.read(secret(**GOOD)))
-SET = apply.wanted(cluster("v0_4"), params(), facts(secret(**GOOD)))[-1]
+OLD = admin_credentials.build_secret_copy(
+    cluster("v0_4"), admin_credentials.parse_credentials(secret(**GOOD))
+)
+SET = apply.build_desired_objects(cluster("v0_4"), params(), facts(secret(**GOOD)))[-1]
 PAPER = {"objects": [SET]}
 OTHER = secret(**{**GOOD, "password": "another one"})
 # what is there, whether the set is there, the Secrets that are made, whether the set that is made again names
@@ -443,7 +468,7 @@ def test_what_a_restore_makes_of_the_login(
 ) -> None:
     kept = json.dumps(PAPER)
     try:
-        found = admin_secret.completed(
+        found = admin_secret.add_missing_secrets_to_manifest(
             t.cast(t.Any, Shelf(*there)), cluster("v0_4"), PAPER, SET if live else None, ""
         )
     except Refused as exc:
@@ -453,7 +478,7 @@ def test_what_a_restore_makes_of_the_login(
     fresh = [o for o in found["objects"] if o["kind"] == "Secret"]
     assert len(fresh) == made
     again = next(o for o in found["objects"] if o["kind"] == "StatefulSet")
-    name = admin.named(V0_4, again["spec"]["template"])
+    name = admin_credentials.get_referenced_secret_name(V0_4, again["spec"]["template"])
     assert (name != OLD["metadata"]["name"]) == renamed
     assert not fresh or name in {o["metadata"]["name"] for o in fresh}
 
@@ -470,22 +495,25 @@ def test_what_a_restore_makes_of_the_login(
 def test_a_login_whose_secret_is_gone_stays_what_members_have(
     there: tuple[dict[str, t.Any], ...], known: bool
 ) -> None:
-    found = admin_secret.source(t.cast(t.Any, Shelf(*there)), cluster("v0_4"), "")
-    assert found is not None and found.new and found.known is known
-    assert (admin.read(found.secret) == admin.read(secret(**GOOD))) is known
-    assert admin.result(found, {"Secret"})["made"] is not known
+    found = admin_secret.read_or_generate_secret(t.cast(t.Any, Shelf(*there)), cluster("v0_4"), "")
+    assert found is not None and found.needs_creation and found.is_recovered is known
+    assert (
+        admin_credentials.parse_credentials(found.secret)
+        == admin_credentials.parse_credentials(secret(**GOOD))
+    ) is known
+    assert admin_credentials.build_secret_result(found, {"Secret"})["made"] is not known
 
 
 def test_who_may_not_know_whether_the_login_is_there_stops_no_member() -> None:
     shelf = t.cast(t.Any, Shelf(OLD, closed=True))
     with pytest.raises(Forbidden):
-        admin_secret.completed(shelf, cluster("v0_4"), PAPER, SET, "")
-    assert admin_secret.completed(shelf, cluster("contract"), PAPER, None, "") is PAPER
+        admin_secret.add_missing_secrets_to_manifest(shelf, cluster("v0_4"), PAPER, SET, "")
+    assert admin_secret.add_missing_secrets_to_manifest(shelf, cluster("contract"), PAPER, None, "") is PAPER
 
 
 def test_a_drills_copies_get_a_login_that_nobody_is_told() -> None:
-    (one,), (two,) = (admin_secret.stand_in(cluster("v0_4"), SET) for _time in range(2))
+    (one,), (two,) = (admin_secret.build_throwaway_secrets(cluster("v0_4"), SET) for _time in range(2))
     assert one["metadata"]["name"] == two["metadata"]["name"] == OLD["metadata"]["name"]
     assert one["data"]["password"] != two["data"]["password"] and one["data"].keys() == OLD["data"].keys()
-    bare = apply.wanted(cluster("contract"), params(), facts(None))[-1]
-    assert not admin_secret.stand_in(cluster("contract"), bare)
+    bare = apply.build_desired_objects(cluster("contract"), params(), facts(None))[-1]
+    assert not admin_secret.build_throwaway_secrets(cluster("contract"), bare)

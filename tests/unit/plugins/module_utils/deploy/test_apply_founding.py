@@ -10,10 +10,14 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     PVC_RECORD_ANNOTATION,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import founding, plan, settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
+    member_startup,
+    plan,
+    settings,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
-WHERE = settings.Cluster("robustmq", "placement-center", 3, "cluster.local", PROFILES["contract"])
+WHERE = settings.ClusterSpec("robustmq", "placement-center", 3, "cluster.local", PROFILES["contract"])
 CLAIMS_THERE = [f"data-placement-center-{ordinal}" for ordinal in range(3)]
 
 
@@ -33,7 +37,7 @@ CLAIMS_THERE = [f"data-placement-center-{ordinal}" for ordinal in range(3)]
 def test_only_a_set_without_a_ready_member_and_without_a_second_claim_was_never_on_its_feet(
     live: t.Any, claims: list[str], is_so: bool
 ) -> None:
-    assert plan.founding(WHERE, live, claims) is is_so
+    assert plan.is_first_start_unfinished(WHERE, live, claims) is is_so
 
 
 def pod(ready: str = "False", revision: str = "old", **meta: str) -> dict[str, t.Any]:
@@ -55,11 +59,15 @@ def pod(ready: str = "False", revision: str = "old", **meta: str) -> dict[str, t
     ],
 )
 def test_a_pod_goes_that_is_not_ready_and_stands_on_another_revision(found: t.Any, is_so: bool) -> None:
-    assert founding.stale(found, "new") is is_so
+    assert member_startup.is_unready_and_outdated(found, "new") is is_so
 
 
 def test_a_set_that_somebody_has_deleted_is_left_to_whoever_keeps_it() -> None:
     meta: dict[str, t.Any] = {"name": "pc", "deletionTimestamp": "now", "finalizers": ["foregroundDeletion"]}
-    (refused,) = founding.deleted({"metadata": meta})
+    (refused,) = member_startup.check_statefulset_terminating({"metadata": meta})
     assert refused.reason == "set_missing" and "foregroundDeletion" in str(refused)
-    assert founding.deleted({"metadata": {"name": "pc"}}) == founding.deleted(None) == []
+    assert (
+        member_startup.check_statefulset_terminating({"metadata": {"name": "pc"}})
+        == member_startup.check_statefulset_terminating(None)
+        == []
+    )

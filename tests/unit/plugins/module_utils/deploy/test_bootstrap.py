@@ -20,10 +20,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
     bootstrap,
     config,
-    manifests,
+    render,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.bootstrap import (
-    Finish,
+    FinishBootstrap,
     FinishJoin,
     Scale,
     Wait,
@@ -55,7 +55,7 @@ def changed(original: Member, groups: t.Container[str] = (), **fields: t.Any) ->
 def test_members_start_one_at_a_time_as_raft_confirms_them() -> None:
     assert decide(ALONE) == Scale(2)
     assert decide(*TWO) == Scale(3)
-    assert decide(*WHOLE) == decide(ALONE, target=1) == Finish()
+    assert decide(*WHOLE) == decide(ALONE, target=1) == FinishBootstrap()
     assert decide(*WHOLE, target=5) == Scale(4)
 
 
@@ -125,27 +125,33 @@ def test_a_join_that_was_interrupted_before_the_member_had_data_is_blocked() -> 
 
 
 def test_the_final_statefulset_is_the_one_without_a_bootstrap() -> None:
-    final = manifests.stateful_set(cluster("v0_4"), DEFAULTS, "c", {})
-    first = bootstrap.starting(final, None)
+    final = render.build_statefulset(cluster("v0_4"), DEFAULTS, "c", {})
+    first = bootstrap.build_bootstrapping_statefulset(final, None)
     assert (first["spec"]["replicas"], get_bootstrap_replicas(first)) == (1, 3)
-    assert bootstrap.finished(first) == final and BOOTSTRAP_ANNOTATION not in final["metadata"]["annotations"]
+    assert (
+        bootstrap.preview_after_bootstrap(first) == final
+        and BOOTSTRAP_ANNOTATION not in final["metadata"]["annotations"]
+    )
 
-    assert bootstrap.starting(final, final)["spec"]["replicas"] == 1
+    assert bootstrap.build_bootstrapping_statefulset(final, final)["spec"]["replicas"] == 1
     first["spec"]["replicas"] = 2
-    assert bootstrap.starting(final, first)["spec"]["replicas"] == 2
+    assert bootstrap.build_bootstrapping_statefulset(final, first)["spec"]["replicas"] == 2
 
 
 def test_the_join_guard_is_the_last_peer_and_leaves_no_trace() -> None:
     where = cluster("v0_4")
-    files = config.config_data(where, {}, "", None)
-    guarded = bootstrap.with_guard(where.profile, files, True)
-    assert max(config.peers(where.profile, {"data": guarded}).items()) == ("999", "127.0.0.1:1228")
-    assert bootstrap.with_guard(where.profile, guarded, False) == files
+    files = config.render_config_files(where, {}, "", None)
+    guarded = bootstrap.set_join_guard(where.profile, files, True)
+    assert max(config.parse_peer_addresses(where.profile, {"data": guarded}).items()) == (
+        "999",
+        "127.0.0.1:1228",
+    )
+    assert bootstrap.set_join_guard(where.profile, guarded, False) == files
 
-    plain, copy = manifests.config_maps(where, files, True)
-    assert bootstrap.is_unlocked(where.profile, {"data": guarded}, copy)
-    assert not bootstrap.is_unlocked(where.profile, {"data": files}, plain)
-    assert not bootstrap.is_unlocked(where.profile, copy, copy)
+    plain, copy = render.build_config_maps(where, files, True)
+    assert bootstrap.differs_only_by_join_guard(where.profile, {"data": guarded}, copy)
+    assert not bootstrap.differs_only_by_join_guard(where.profile, {"data": files}, plain)
+    assert not bootstrap.differs_only_by_join_guard(where.profile, copy, copy)
 
     commented = {"server.toml": "# ours\n" + files["server.toml"]}
-    assert bootstrap.with_guard(where.profile, commented, True) == commented
+    assert bootstrap.set_join_guard(where.profile, commented, True) == commented

@@ -6,23 +6,23 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import apply, manifests
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import Facts
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import Cluster
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import apply, render
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import DeployFacts
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import ClusterSpec
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import disruption_budget
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.lease import Lease
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from ..operation import test_budget
 
-WHERE = Cluster("ns", "pc", 3, "cluster.local", PROFILES["contract"])
-FACTS = Facts({}, None, None, None)
+WHERE = ClusterSpec("ns", "pc", 3, "cluster.local", PROFILES["contract"])
+FACTS = DeployFacts({}, None, None, None)
 
 
 def test_a_closed_budget_is_none_that_differs_and_the_next_lease_opens_it() -> None:
     kube = t.cast(t.Any, test_budget.Cluster({"maxUnavailable": 1}))
     disruption_budget.block_evictions(kube, "ns", "pc")
-    steps = apply.rehearse(kube, WHERE, [manifests.disruption_budget(WHERE)], FACTS, force=False)
+    steps = apply.dry_run_objects(kube, WHERE, [render.build_pdb(WHERE)], FACTS, force=False)
     assert [step.action for step in steps] == ["unchanged"] and kube.closed
 
     with Lease(kube, "ns", "pc", "deploy"):

@@ -148,6 +148,6 @@ def test_copies_that_a_killed_replacement_has_left_go_or_are_named(forbidden: st
 def test_whose_finalizers_keep_a_set_and_with_it_its_pods() -> None:
     cluster = Cluster()
     kube = t.cast(t.Any, cluster)
-    assert destroy.kept_by_others(kube, "n", "pc", {"p"}) == ""
+    assert destroy.describe_blocking_finalizers(kube, "n", "pc", {"p"}) == ""
     cluster.live["StatefulSet", "pc"]["metadata"]["finalizers"] = ["example.com/hold"]
-    assert mentions(destroy.kept_by_others(kube, "n", "pc", {"p"}), "pc", "example.com/hold")
+    assert mentions(destroy.describe_blocking_finalizers(kube, "n", "pc", {"p"}), "pc", "example.com/hold")

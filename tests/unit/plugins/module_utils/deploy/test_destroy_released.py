@@ -7,9 +7,9 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.destroy import (
-    kept,
-    released,
-    told,
+    filter_retained_volumes,
+    format_kept_summary,
+    list_kept_storage,
 )
 
 from tests.messages import mentions
@@ -37,13 +37,13 @@ def test_volumes_that_stay_are_those_of_our_claims_that_nobody_deletes() -> None
         volume("another", "data-other-3"),
         {"metadata": {"name": "free"}, "spec": {"persistentVolumeReclaimPolicy": "Retain"}},
     ]
-    found = released(volumes, "n", lambda name: name.startswith("data-pc-"))
+    found = filter_retained_volumes(volumes, "n", lambda name: name.startswith("data-pc-"))
     assert list(found.items()) == [("early", "data-pc-3"), ("late", "data-pc-3")]
 
 
 def test_claims_without_a_volume_are_each_named() -> None:
     claims = [claim("data-pc-1", "v1"), claim("data-pc-2"), claim("data-pc-3")]
-    assert kept(claims, {"v1": "data-pc-1", "old": "data-pc-3"}) == [
+    assert list_kept_storage(claims, {"v1": "data-pc-1", "old": "data-pc-3"}) == [
         {"claim": "data-pc-1", "volume": "v1"},
         {"claim": "data-pc-2", "volume": ""},
         {"claim": "data-pc-3", "volume": ""},
@@ -52,6 +52,8 @@ def test_claims_without_a_volume_are_each_named() -> None:
 
 
 def test_what_stays_is_told_and_that_there_is_more_than_claims() -> None:
-    named = told([{"claim": "data-pc-1", "volume": "v1"}, {"claim": "data-pc-2", "volume": ""}], ["pc-admin"])
+    named = format_kept_summary(
+        [{"claim": "data-pc-1", "volume": "v1"}, {"claim": "data-pc-2", "volume": ""}], ["pc-admin"]
+    )
     assert mentions(named, "data-pc-1 v1, data-pc-2, pc-admin", "backups", "receipts")
-    assert mentions(told([], []), "backups", "receipts")
+    assert mentions(format_kept_summary([], []), "backups", "receipts")

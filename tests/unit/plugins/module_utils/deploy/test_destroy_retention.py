@@ -116,8 +116,8 @@ def test_claims_are_endangered_where_they_go_with_the_set(
     live = stateful_set(**policy)
     claim = {"metadata": {"name": NAMES[0], "ownerReferences": [{"uid": uid} for uid in owners]}}
     objects = [{"kind": "Service", "metadata": {}}, live]
-    found = destroy.Found(objects, [claim], frozenset({"pod"}), frozenset())
-    assert destroy.endangered(found) is (live if is_so else None)
+    found = destroy.ClusterResources(objects, [claim], frozenset({"pod"}), frozenset())
+    assert destroy.find_statefulset_owning_pvcs(found) is (live if is_so else None)
 
 
 class Volumes:
@@ -152,7 +152,7 @@ GOING = {"deletionTimestamp": "2026-12-21T10:00:00Z"}
 def test_a_claim_that_somebody_has_deleted_is_not_called_kept(meta: Object, volume: str, lost: bool) -> None:
     claim = {"metadata": {"name": NAMES[0], **meta}, "spec": {"volumeName": volume}}
     kube = t.cast(t.Any, Volumes(goes="Delete", stays="Retain"))
-    found = list(destroy.doomed(kube, [claim]))
+    found = list(destroy.check_terminating_pvcs(kube, [claim]))
     assert [each.reason for each in found] == ["claim_terminating"] * lost
     assert all(f"kubectl patch pv {volume} " in each.hint for each in found)
 
@@ -176,5 +176,5 @@ class Left:
 @pytest.mark.parametrize("before, marked", [("", ["v"]), ("old", ["v"]), ("new", [])])
 def test_a_volume_is_given_up_with_the_claim_that_it_had_last(before: str, marked: list[str]) -> None:
     kube = Left("new", before)
-    assert destroy.give_up(t.cast(t.Any, kube), "n", {"v": NAMES[0]}, False) == marked
+    assert destroy.mark_volumes_retired(t.cast(t.Any, kube), "n", {"v": NAMES[0]}, False) == marked
     assert kube.volume["metadata"]["annotations"] == {names.RETIRED_VOLUME_ANNOTATION: "new"}

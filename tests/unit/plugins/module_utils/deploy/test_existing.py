@@ -8,7 +8,9 @@ import copy
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.existing import fitted
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.existing_objects import (
+    preserve_existing_fields,
+)
 
 from ..contract import CONTRACT_SET, LABELS
 
@@ -27,7 +29,7 @@ OURS = {"kind": "PodDisruptionBudget", "spec": {"maxUnavailable": 1, **SELECTOR}
 )
 def test_a_budget_in_other_words_stays(theirs: dict[str, t.Any] | None, applied: dict[str, t.Any]) -> None:
     """Kubernetes refuses one that says both, and with it every further deployment."""
-    assert fitted(OURS, theirs and {"spec": theirs})["spec"] == applied
+    assert preserve_existing_fields(OURS, theirs and {"spec": theirs})["spec"] == applied
 
 
 def test_a_claim_template_is_for_life() -> None:
@@ -35,7 +37,7 @@ def test_a_claim_template_is_for_life() -> None:
     claim = live["spec"]["volumeClaimTemplates"][0]["spec"]
     claim["accessModes"] = ["ReadWriteOncePod"]
     del claim["storageClassName"]
-    applied = fitted(CONTRACT_SET, live)["spec"]
+    applied = preserve_existing_fields(CONTRACT_SET, live)["spec"]
     assert [each["spec"] for each in applied["volumeClaimTemplates"]] == [claim]
     assert all(applied[key] == value for key, value in CONTRACT_SET["spec"].items() if "Claim" not in key)
-    assert fitted(CONTRACT_SET, None) is CONTRACT_SET
+    assert preserve_existing_fields(CONTRACT_SET, None) is CONTRACT_SET

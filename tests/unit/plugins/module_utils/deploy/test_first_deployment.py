@@ -15,13 +15,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy i
     bootstrap,
     broker_access,
     config,
-    founding,
-    manifests,
+    member_startup,
     network,
+    render,
     storage_class,
     unused_volumes,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.kept_settings import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.preserved_settings import (
     MemberConfig,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
@@ -56,10 +56,10 @@ DIGEST = "@sha256:" + "a" * 64
 )
 def test_the_image_selects_the_profile(image: str, expected: str) -> None:
     try:
-        assert founding.desired_profile(None, AUTO_PROFILE, image).name == expected
+        assert member_startup.choose_desired_profile(None, AUTO_PROFILE, image).name == expected
     except Refused as refused:
         assert refused.reason == expected and "pc_profile" in refused.hint
-    assert founding.desired_profile(None, "v0_1", image).name == "v0_1"
+    assert member_startup.choose_desired_profile(None, "v0_1", image).name == "v0_1"
 
 
 @pytest.mark.parametrize(
@@ -74,8 +74,8 @@ def test_the_image_selects_the_profile(image: str, expected: str) -> None:
 def test_a_statefulset_keeps_its_profile_unless_the_image_is_of_another_server(
     profile: str, current: str, named: str, expected: str
 ) -> None:
-    live = manifests.stateful_set(cluster(profile), {**DEFAULTS, "image": current}, "c", {})
-    assert founding.desired_profile(live, AUTO_PROFILE, named).name == expected
+    live = render.build_statefulset(cluster(profile), {**DEFAULTS, "image": current}, "c", {})
+    assert member_startup.choose_desired_profile(live, AUTO_PROFILE, named).name == expected
 
 
 def pvc(annotations: t.Any = None, **spec: t.Any) -> t.Any:
@@ -124,19 +124,19 @@ VOLUMES = {
 
 @pytest.mark.parametrize("volume, pods, expected", VOLUMES.values(), ids=VOLUMES)
 def test_has_never_run(volume: t.Any, pods: list[t.Any], expected: bool) -> None:
-    assert unused_volumes.has_never_run([volume], pods) is expected
+    assert unused_volumes.has_server_never_run([volume], pods) is expected
 
 
 def test_a_missing_driver_names_the_usable_classes_with_the_default_first() -> None:
     ours = {"metadata": {"name": "ssd"}, "provisioner": "ebs.csi.aws.com"}
-    default = {"name": "standard", "annotations": {storage_class.DEFAULT: "true"}}
+    default = {"name": "standard", "annotations": {storage_class.DEFAULT_CLASS_ANNOTATION: "true"}}
     classes = [
         {"metadata": {"name": "fast"}, "provisioner": "a.example.com"},
         {"metadata": {"name": "gp3"}, "provisioner": "ebs.csi.aws.com"},
         {"metadata": default, "provisioner": "rancher.io/local-path"},
     ]
     for known, name in ((classes, "standard"), ([], "NAME"), (None, "NAME")):
-        (refused,) = storage_class.refusals(ours, None, (), known)
+        (refused,) = storage_class.check_storage_class(ours, None, (), known)
         assert refused.reason == "driver_missing" and "gp3" not in refused.hint
         assert f"-e pc_storage_class={name} -e pc_storage_class_managed=false" in refused.hint
         assert ("fast (a.example.com)" in refused.hint) == bool(known)
@@ -144,18 +144,22 @@ def test_a_missing_driver_names_the_usable_classes_with_the_default_first() -> N
 
 def test_what_a_broker_needs() -> None:
     where = cluster("v0_4")
-    files = config.config_data(where, {"cluster_name": "mq", "storage_runtime": {"tcp_port": 2000}}, "", None)
-    member = MemberConfig("", bootstrap.with_guard(where.profile, files, True), PUBLISHED)
+    files = config.render_config_files(
+        where, {"cluster_name": "mq", "storage_runtime": {"tcp_port": 2000}}, "", None
+    )
+    member = MemberConfig("", bootstrap.set_join_guard(where.profile, files, True), PUBLISHED)
 
     def describe(clients: list[t.Any] | None, known: bool = True) -> t.Any:
-        policy = None if clients is None else network.policy(where, clients, [], ["10.0.0.1/32"])
-        return broker_access.describe(where.profile, member, policy, known)
+        policy = (
+            None if clients is None else network.build_network_policy(where, clients, [], ["10.0.0.1/32"])
+        )
+        return broker_access.build_connection_info(where.profile, member, policy, known)
 
     found = describe([{"podSelector": {"matchLabels": {"app": "broker"}}}])
     assert "app=broker" in found.pop("summary")
     assert found == {
         "cluster_name": "mq",
-        "meta_addrs": {str(key): address for key, address in where.peers().items()},
+        "meta_addrs": {str(key): address for key, address in where.build_peer_addresses().items()},
         "ids": {"first": 101, "last": 2147483647},
         "client_labels": {"app": "broker"},
         "ports": {"grpc": 1228, "http": 58080, "engine": 2000},

@@ -7,8 +7,8 @@ from __future__ import annotations
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import fresh
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import Step
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import admission_checks
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import ObjectChange
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import (
     Conflict,
     Forbidden,
@@ -35,7 +35,7 @@ SET: Object = {
     },
 }
 CLAIM = "create_PersistentVolumeClaim"
-STEPS = [Step(each, None, each) for each in (CLASS, NAMESPACE, SET)]
+STEPS = [ObjectChange(each, None, each) for each in (CLASS, NAMESPACE, SET)]
 
 
 class Api:
@@ -68,11 +68,11 @@ class Api:
         return f"may_{verb}_{resource}" not in self.answers
 
 
-def opened(api: Api) -> list[Step]:
-    def rehearse(objects: list[Object]) -> list[Step]:
-        return [Step(each, None, api.apply(each, dry_run=True)) for each in objects]
+def opened(api: Api) -> list[ObjectChange]:
+    def rehearse(objects: list[Object]) -> list[ObjectChange]:
+        return [ObjectChange(each, None, api.apply(each, dry_run=True)) for each in objects]
 
-    return fresh.opened(t.cast(t.Any, api), STEPS, rehearse)
+    return admission_checks.create_namespace_and_dry_run(t.cast(t.Any, api), STEPS, rehearse)
 
 
 def test_everything_is_rehearsed_once_the_namespace_is_there() -> None:
@@ -112,7 +112,11 @@ def test_who_may_not_remove_it_is_told_so() -> None:
 
 def test_a_namespace_that_is_there_is_left_alone() -> None:
     api = Api()
-    assert fresh.opened(t.cast(t.Any, api), [STEPS[2]], lambda _objects: []) == [STEPS[2]] and not api.done
+    assert (
+        admission_checks.create_namespace_and_dry_run(t.cast(t.Any, api), [STEPS[2]], lambda _objects: [])
+        == [STEPS[2]]
+        and not api.done
+    )
 
 
 @pytest.mark.parametrize(
@@ -132,19 +136,21 @@ def test_what_is_wrong_with_an_object_is_learned_in_another_namespace_and_its_ru
     api = Api(apply_StatefulSet=error)
     if refused:
         with pytest.raises(InvalidObject):
-            fresh.outside(t.cast(t.Any, api), SET)
+            admission_checks.dry_run_without_namespace(t.cast(t.Any, api), SET)
     else:
-        assert fresh.outside(t.cast(t.Any, api), SET).action == "create"
+        assert admission_checks.dry_run_without_namespace(t.cast(t.Any, api), SET).action == "create"
 
 
 def test_a_right_that_is_missing_is_told_by_name() -> None:
     with pytest.raises(Refused, check=lambda error: mentions(error, "patch", "statefulsets", "n")):
-        fresh.outside(t.cast(t.Any, Api(may_patch_statefulsets=Forbidden("no"))), SET)
+        admission_checks.dry_run_without_namespace(
+            t.cast(t.Any, Api(may_patch_statefulsets=Forbidden("no"))), SET
+        )
 
 
 @pytest.mark.parametrize("error", [InvalidObject("the webhook does not support dry run"), Forbidden("no")])
 def test_a_pod_that_cannot_be_rehearsed_is_none_that_is_refused(error: PcError) -> None:
-    fresh.members(t.cast(t.Any, Api(create_Pod=error)), [STEPS[2]])
+    admission_checks.check_member_admission(t.cast(t.Any, Api(create_Pod=error)), [STEPS[2]])
 
 
 @pytest.mark.parametrize(
@@ -158,23 +164,25 @@ def test_a_pod_that_cannot_be_rehearsed_is_none_that_is_refused(error: PcError) 
     ],
 )
 def test_a_member_goes_only_where_it_would_be_let_in_again(error: PcError, told: bool) -> None:
-    assert fresh.shut_out(t.cast(t.Any, Api(create_Pod=error)), SET) == (str(error) if told else "")
-    assert not fresh.shut_out(t.cast(t.Any, Api()), SET)
+    assert admission_checks.find_pod_admission_error(t.cast(t.Any, Api(create_Pod=error)), SET) == (
+        str(error) if told else ""
+    )
+    assert not admission_checks.find_pod_admission_error(t.cast(t.Any, Api()), SET)
 
 
 def test_the_account_of_a_new_namespace_is_waited_for(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(fresh, "ACCOUNT_SECONDS", 0.05)
+    monkeypatch.setattr(admission_checks, "SERVICE_ACCOUNT_TIMEOUT_SECONDS", 0.05)
     api = Api(
         create_Pod=InvalidObject(
             'error looking up service account n/default: serviceaccount "default" not found'
         )
     )
-    fresh.members(t.cast(t.Any, api), [STEPS[2]])
+    admission_checks.check_member_admission(t.cast(t.Any, api), [STEPS[2]])
     assert len(api.done) > 1
 
 
 def test_the_first_pod_is_the_templates_with_every_volume() -> None:
-    pod = fresh.first_pod(SET)
+    pod = admission_checks.build_dry_run_pod(SET)
     assert pod["metadata"] == {"labels": {"a": "b"}, "generateName": "pc-rehearsal-", "namespace": "n"}
     assert [each["name"] for each in pod["spec"]["volumes"]] == ["c", "data"]
 
@@ -182,12 +190,12 @@ def test_the_first_pod_is_the_templates_with_every_volume() -> None:
 def test_a_claim_is_rehearsed_as_the_controller_makes_it() -> None:
     template = {"metadata": {"name": "data", "labels": {"owner": "a"}}, "spec": {"storageClassName": "ssd"}}
     spec = {"selector": {"matchLabels": {"app": "x"}}, "volumeClaimTemplates": [template]}
-    (claim,) = fresh.first_claims({**SET, "spec": spec})
+    (claim,) = admission_checks.build_dry_run_pvcs({**SET, "spec": spec})
     assert claim["metadata"]["labels"] == {"owner": "a", "app": "x"} and claim["spec"] == template["spec"]
 
 
 def test_what_is_met_again_is_not_counted_twice() -> None:
     full = Api(create_Pod=InvalidObject("pods is forbidden: exceeded quota: q, requested: pods=1"))
-    fresh.members(t.cast(t.Any, full), [STEPS[2]], counted=True)
+    admission_checks.check_member_admission(t.cast(t.Any, full), [STEPS[2]], already_in_quota=True)
     with pytest.raises(InvalidObject, match="exceeded"):
-        fresh.members(t.cast(t.Any, full), [STEPS[2]])
+        admission_checks.check_member_admission(t.cast(t.Any, full), [STEPS[2]])

@@ -12,16 +12,16 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy i
     apply,
     config,
     config_plan,
-    kept_settings,
-    manifests,
     node_address,
+    preserved_settings,
+    render,
     settings,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.kept_settings import (
-    InUse,
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import DeployFacts
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.preserved_settings import (
+    ActiveConfigs,
     MemberConfig,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import Facts
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import FIELD_MANAGER
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import defaults, toml
@@ -37,10 +37,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
 )
 
 PROFILE = PROFILES["v0_4"]
-WHERE = settings.Cluster("robustmq", "pc", 3, "cluster.local", PROFILE)
+WHERE = settings.ClusterSpec("robustmq", "pc", 3, "cluster.local", PROFILE)
 GROUPS = "meta_runtime.data_raft_group_num"
 TABLES: t.Any = {"runtime": {}, "storage_runtime": {}}
-NOTHING = Facts({}, None, None, None)
+NOTHING = DeployFacts({}, None, None, None)
 
 
 def image(patch: int) -> str:
@@ -53,30 +53,30 @@ def triple(found: t.Mapping[str, int]) -> tuple[int, int, int]:
 
 def implicit_files(values: t.Any = None) -> dict[str, str]:
     """Render the files of a release of this collection that left the settings to the server."""
-    return config.config_data(WHERE, values or {}, "", None, settings={})
+    return config.render_config_files(WHERE, values or {}, "", None, settings={})
 
 
-def running(files: dict[str, str], patch: int = 11) -> Facts:
+def running(files: dict[str, str], patch: int = 11) -> DeployFacts:
     owner = {"manager": FIELD_MANAGER, "operation": "Apply"}
-    mounted = MemberConfig(manifests.config_copy(WHERE, files), files, image(patch))
+    mounted = MemberConfig(render.build_versioned_config_map_name(WHERE, files), files, image(patch))
     live = {"metadata": {"managedFields": [owner]}}
-    return Facts({}, live, None, {"data": files}, in_use=InUse((mounted,)))
+    return DeployFacts({}, live, None, {"data": files}, active_configs=ActiveConfigs((mounted,)))
 
 
 def options(values: t.Any = None) -> t.Any:
-    members = {name: spec.get("default") for name, spec in settings.STATEFULSET.items()}
-    files = {name: spec.get("default") for name, spec in settings.CONFIG.items()}
+    members = {name: spec.get("default") for name, spec in settings.STATEFULSET_SPEC.items()}
+    files = {name: spec.get("default") for name, spec in settings.CONFIG_SPEC.items()}
     return {"config": {**files, "values": values or {}}, "statefulset": {**members, "image": image(11)}}
 
 
-def deployed(facts: Facts, values: t.Any = None) -> dict[str, str]:
+def deployed(facts: DeployFacts, values: t.Any = None) -> dict[str, str]:
     """Return the files that the role config writes."""
     params = {**options(values), "statefulset": None, "storage": None, "create_namespace": False}
-    return t.cast(dict[str, str], apply.wanted(WHERE, params, facts)[-1]["data"])
+    return t.cast(dict[str, str], apply.build_desired_objects(WHERE, params, facts)[-1]["data"])
 
 
 def uses(files: t.Mapping[str, str], patch: int = 11) -> dict[str, int]:
-    return kept_settings.settings_of(PROFILE, MemberConfig("", files, image(patch)))
+    return preserved_settings.get_effective_settings(PROFILE, MemberConfig("", files, image(patch)))
 
 
 @pytest.mark.parametrize(
@@ -121,8 +121,8 @@ def test_deleted_config_maps_are_created_as_they_were(explicit: bool) -> None:
     files = deployed(NOTHING) if explicit else implicit_files()
     facts = running(files, 6)
     env = node_address.build_env(WHERE, files)
-    missing = InUse((facts.in_use.configs[0]._replace(files={}, env=env),))
-    assert deployed(dataclasses.replace(facts, config_map=None, in_use=missing)) == files
+    missing = ActiveConfigs((facts.active_configs.configs[0]._replace(files={}, env=env),))
+    assert deployed(dataclasses.replace(facts, config_map=None, active_configs=missing)) == files
 
 
 def test_another_change_writes_the_current_values() -> None:
@@ -133,7 +133,7 @@ def test_another_change_writes_the_current_values() -> None:
 
 def address_of(files):
     """Return the address variable of the StatefulSet that mounts these files."""
-    made = manifests.stateful_set(WHERE, options()["statefulset"], "pc-config", files)
+    made = render.build_statefulset(WHERE, options()["statefulset"], "pc-config", files)
     env = {
         each["name"]: each.get("value") for each in made["spec"]["template"]["spec"]["containers"][0]["env"]
     }
@@ -147,7 +147,8 @@ def address_of(files):
 def test_members_register_the_names_by_which_raft_knows_them():
     address = address_of(deployed(NOTHING))
     assert (
-        address.replace(f"$({PROFILE.node_id_env_var})", "2") == f'"{WHERE.peers()[2].removesuffix(":1228")}"'
+        address.replace(f"$({PROFILE.node_id_env_var})", "2")
+        == f'"{WHERE.build_peer_addresses()[2].removesuffix(":1228")}"'
     )
 
 
@@ -160,7 +161,9 @@ OTHER = {"runtime": {"pprof_enable": True}}
 
 def with_mounted(files, **changes):
     facts = running(files)
-    return dataclasses.replace(facts, in_use=InUse((facts.in_use.configs[0]._replace(**changes),)))
+    return dataclasses.replace(
+        facts, active_configs=ActiveConfigs((facts.active_configs.configs[0]._replace(**changes),))
+    )
 
 
 def named(values=None):
@@ -178,7 +181,7 @@ def named(values=None):
         (running(implicit_files()), OTHER, False, 30_000),
         (running(implicit_files()), REPLICATED, False, 30_000),
         (running(implicit_files()), NO_TIMEOUT, True, NEVER),
-        (with_mounted(implicit_files(), mutable=True), NO_TIMEOUT, False, NEVER),
+        (with_mounted(implicit_files(), is_mutable=True), NO_TIMEOUT, False, NEVER),
         (named(), OTHER, True, NEVER),
         (named(), REPLICATED, True, NEVER),
         (named(), TIMEOUT, False, 60_000),
@@ -212,17 +215,19 @@ def test_the_warning_about_restarts(files, has_single_copies, is_warned):
     assert [each.code for each in warnings] == ["restart_unsafe"] * is_warned
 
 
-def kept_pvcs(recorded: t.Mapping[str, int]) -> Facts:
+def kept_pvcs(recorded: t.Mapping[str, int]) -> DeployFacts:
     pvcs = {}
-    for name in WHERE.claims:
+    for name in WHERE.pvcs:
         meta = {"name": name, "resourceVersion": "1", "annotations": {}}
-        patch = kept_settings.record_patch({"metadata": meta}, dict(recorded)) or {"metadata": meta}
+        patch = preserved_settings.build_pvc_settings_patch({"metadata": meta}, dict(recorded)) or {
+            "metadata": meta
+        }
         notes = {
             **patch["metadata"]["annotations"],
             DATA_ANNOTATION_KEY: f'{{"image": "{image(6)}", "members": 3}}',
         }
         pvcs[name] = {"metadata": {**meta, "annotations": notes}, "spec": {"volumeName": "pv"}}
-    return dataclasses.replace(NOTHING, claims=pvcs)
+    return dataclasses.replace(NOTHING, pvcs=pvcs)
 
 
 def test_deploy_on_kept_pvcs_uses_the_recorded_values_or_the_defaults_of_their_image() -> None:
@@ -247,9 +252,9 @@ def test_deploy_on_kept_pvcs_uses_the_recorded_values_or_the_defaults_of_their_i
     ],
     ids=["new", "running", "running with that number", "kept PVCs", "kept PVCs without a record"],
 )
-def test_two_raft_groups(facts: Facts, refused: bool) -> None:
+def test_two_raft_groups(facts: DeployFacts, refused: bool) -> None:
     params = options(values={"meta_runtime": {"data_raft_group_num": 2}})
-    found = [each.reason for each in config_plan.settings_refusals(WHERE, params, facts)]
+    found = [each.reason for each in config_plan.list_settings_refusals(WHERE, params, facts)]
     assert found == ["raft_groups_changed"] * refused
 
 
@@ -279,32 +284,32 @@ def test_deploy_accepts_the_files_that_an_upgrade_wrote() -> None:
 def test_a_release_without_the_topic_keys_accepts_their_neutral_values() -> None:
     new = toml.parse(deployed(NOTHING)["server.toml"])
     del new["meta_runtime"]["meta_worker_threads"]
-    assert config.of_another_version(PROFILE, new, (0, 4, 4)) == ""
-    assert TOPIC_REPLICAS_KEY in config.of_another_version(
-        PROFILE, config.with_settings(new, {TOPIC_REPLICAS_KEY: 3}), (0, 4, 4)
+    assert config.find_unsupported_key(PROFILE, new, (0, 4, 4)) == ""
+    assert TOPIC_REPLICAS_KEY in config.find_unsupported_key(
+        PROFILE, config.merge_settings(new, {TOPIC_REPLICAS_KEY: 3}), (0, 4, 4)
     )
 
 
 def member(port: int | None, mutable: bool = False) -> MemberConfig:
     files = {"other-name.toml": f"meta_addrs = {{}}\n[storage_runtime]\ntcp_port = {port}\n"} if port else {}
-    return MemberConfig("", files, image(11), mutable=mutable)
+    return MemberConfig("", files, image(11), is_mutable=mutable)
 
 
 @pytest.mark.parametrize(
     "in_use, open_now, expected",
     [
-        (InUse((member(1779),)), [1778], [1779]),
-        (InUse((member(2000), member(1779))), [1779], [1779, 2000]),
-        (InUse((member(2000),), all_pods_exist=False), [1779, 2000], [1779, 2000]),
-        (InUse((member(2000, mutable=True),)), [1779], [1779, 2000]),
-        (InUse((member(2000), member(None))), [1779], [1779, 2000]),
-        (InUse((member(None),)), [], [1778, 1779]),
+        (ActiveConfigs((member(1779),)), [1778], [1779]),
+        (ActiveConfigs((member(2000), member(1779))), [1779], [1779, 2000]),
+        (ActiveConfigs((member(2000),), all_pods_exist=False), [1779, 2000], [1779, 2000]),
+        (ActiveConfigs((member(2000, mutable=True),)), [1779], [1779, 2000]),
+        (ActiveConfigs((member(2000), member(None))), [1779], [1779, 2000]),
+        (ActiveConfigs((member(None),)), [], [1778, 1779]),
     ],
     ids=["corrected", "rolling", "a pod is missing", "mutable", "a ConfigMap is missing", "unknown"],
 )
-def test_engine_ports(in_use: InUse, open_now: list[int], expected: list[int]) -> None:
-    assert kept_settings.engine_ports(PROFILE, in_use, open_now) == expected
-    assert kept_settings.engine_ports(PROFILES["contract"], in_use, open_now) == []
+def test_engine_ports(in_use: ActiveConfigs, open_now: list[int], expected: list[int]) -> None:
+    assert preserved_settings.list_engine_ports(PROFILE, in_use, open_now) == expected
+    assert preserved_settings.list_engine_ports(PROFILES["contract"], in_use, open_now) == []
 
 
 @pytest.mark.parametrize(
@@ -312,5 +317,5 @@ def test_engine_ports(in_use: InUse, open_now: list[int], expected: list[int]) -
 )
 def test_impossible_values_are_bad_input(wrong: dict[str, int]) -> None:
     with pytest.raises(BadInput) as raised:
-        config.config_data(WHERE, defaults.to_toml_tables(wrong), "", None)
+        config.render_config_files(WHERE, defaults.to_toml_tables(wrong), "", None)
     assert raised.value.reason == "config_invalid"

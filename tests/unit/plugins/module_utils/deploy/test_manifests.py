@@ -15,8 +15,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.p
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import config as deploy_config
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
-    manifests,
     network,
+    render,
     settings,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
@@ -24,36 +24,38 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 
 from ..contract import ADDED, CONTRACT_CLASS, CONTRACT_SET, overlay
 
-DEFAULTS = {name: spec.get("default") for name, spec in settings.STATEFULSET.items()}
-settings.settle_image(DEFAULTS)
-STORAGE = {name: spec.get("default") for name, spec in settings.STORAGE.items()}
+DEFAULTS = {name: spec.get("default") for name, spec in settings.STATEFULSET_SPEC.items()}
+settings.apply_default_image(DEFAULTS)
+STORAGE = {name: spec.get("default") for name, spec in settings.STORAGE_SPEC.items()}
 
 
-def cluster(profile: str = "contract") -> settings.Cluster:
-    return settings.Cluster("robustmq", "placement-center", 3, "cluster.local", PROFILES[profile])
+def cluster(profile: str = "contract") -> settings.ClusterSpec:
+    return settings.ClusterSpec("robustmq", "placement-center", 3, "cluster.local", PROFILES[profile])
 
 
 def test_the_default_stateful_set_is_the_contract_and_the_listed_additions_and_not_one_field_more() -> None:
-    made = manifests.stateful_set(cluster(), DEFAULTS, "placement-center-config", {})
+    made = render.build_statefulset(cluster(), DEFAULTS, "placement-center-config", {})
     assert made == overlay(CONTRACT_SET, ADDED)
 
 
 def test_a_set_of_the_first_generation_is_what_the_first_release_made() -> None:
-    made = manifests.stateful_set(cluster(), DEFAULTS, "placement-center-config", {}, deploy_config.FIRST)
+    made = render.build_statefulset(
+        cluster(), DEFAULTS, "placement-center-config", {}, deploy_config.FIRST_GENERATION
+    )
     first: t.Any = copy.deepcopy(ADDED)
     del first["spec"]["template"]["spec"]["containers"][0]["startupProbe"]
     assert made == overlay(CONTRACT_SET, first)
 
 
 def test_the_default_class_is_the_contract() -> None:
-    made = manifests.storage_class(STORAGE, "ebs.csi.aws.com")
+    made = render.build_storage_class(STORAGE, "ebs.csi.aws.com")
     assert made == {**CONTRACT_CLASS, "volumeBindingMode": "WaitForFirstConsumer"}
 
 
 @pytest.mark.parametrize("user, no_root", [(None, True), (7, True), (0, False)])
 def test_members_start_as_the_user_that_was_named(user: int | None, no_root: bool) -> None:
     """A kubelet starts no container as root of which it is said that it is none."""
-    made = manifests.stateful_set(cluster(), {**DEFAULTS, "user": user}, "placement-center-config", {})
+    made = render.build_statefulset(cluster(), {**DEFAULTS, "user": user}, "placement-center-config", {})
     security = made["spec"]["template"]["spec"]["securityContext"]
     assert (security["runAsUser"], security["runAsNonRoot"]) == (1000 if user is None else user, no_root)
 
@@ -67,12 +69,12 @@ TIMES = [
 
 
 def times(probe: dict[str, t.Any]) -> tuple[int, ...]:
-    return tuple(probe[name] for name in manifests._TIMES)
+    return tuple(probe[name] for name in render._PROBE_TIMING_FIELDS)
 
 
 @pytest.mark.parametrize("preset, readiness, liveness", TIMES, ids=[c[0] for c in TIMES])
 def test_presets(preset: str, readiness: tuple[int, ...], liveness: tuple[int, ...] | None) -> None:
-    made = manifests.probes(PROFILES["contract"], preset, None)
+    made = render.build_probes(PROFILES["contract"], preset, None)
     assert times(made["readinessProbe"]) == readiness
     assert ("livenessProbe" in made) == (liveness is not None)
     assert liveness is None or times(made["livenessProbe"]) == liveness
@@ -82,7 +84,7 @@ def test_presets(preset: str, readiness: tuple[int, ...], liveness: tuple[int, .
 
 
 def test_fields_go_over_a_preset() -> None:
-    made = manifests.probes(
+    made = render.build_probes(
         PROFILES["contract"], {"preset": "basic", "readiness": {"periodSeconds": 1}}, None
     )
     assert times(made["readinessProbe"]) == (30, 1, 5, 1, 3)
@@ -90,21 +92,21 @@ def test_fields_go_over_a_preset() -> None:
 
 @pytest.mark.parametrize("profile", ["v0_1", "v0_4"])
 def test_a_server_without_true_endpoints_is_probed_by_its_port_and_never_killed_for_it(profile: str) -> None:
-    made = manifests.probes(PROFILES[profile], "tuned", (0, 4, 11))
+    made = render.build_probes(PROFILES[profile], "tuned", (0, 4, 11))
     assert made["readinessProbe"]["tcpSocket"] == {"port": 1228} and "livenessProbe" not in made
 
 
 @pytest.mark.parametrize("wish", ["fast", {"preset": "fast"}, {"readyness": {}}])
 def test_an_unknown_preset_is_refused(wish: t.Any) -> None:
     with pytest.raises(BadInput) as told:
-        manifests.probes(PROFILES["contract"], wish, None)
+        render.build_probes(PROFILES["contract"], wish, None)
     assert told.value.reason == "probes_invalid"
 
 
 @pytest.mark.parametrize("profile", sorted(PROFILES))
-@pytest.mark.parametrize("preset", sorted(manifests.PRESETS))
+@pytest.mark.parametrize("preset", sorted(render.PROBE_PRESETS))
 def test_no_other_probe_judges_a_member_that_does_not_listen_yet(profile: str, preset: str) -> None:
-    startup = manifests.probes(PROFILES[profile], preset, None)["startupProbe"]
+    startup = render.build_probes(PROFILES[profile], preset, None)["startupProbe"]
     assert (
         startup["tcpSocket"] == {"port": 1228}
         and startup["periodSeconds"] * startup["failureThreshold"] >= 3600
@@ -138,7 +140,7 @@ READY: list[tuple[str, str, tuple[int, int, int] | None, str, dict[str, t.Any]]]
 def test_readiness_asks_what_the_release_answers(
     profile: str, version: tuple[int, int, int] | None, preset: str, asked: dict[str, t.Any]
 ) -> None:
-    probe = manifests.probes(PROFILES[profile], preset, version)["readinessProbe"]
+    probe = render.build_probes(PROFILES[profile], preset, version)["readinessProbe"]
     assert {how: what for how, what in probe.items() if how in ("httpGet", "tcpSocket")} == asked
 
 
@@ -165,7 +167,7 @@ def test_a_new_image_has_the_probe_that_it_answers(
     image: str, how: dict[str, t.Any], version: tuple[int, int, int] | None, then: dict[str, t.Any]
 ) -> None:
     container = {"image": image, "readinessProbe": {**how, "periodSeconds": 7}}
-    manifests.fit_readiness(PROFILES["v0_4"], container, version)
+    render.adapt_readiness_probe_to_version(PROFILES["v0_4"], container, version)
     assert container["readinessProbe"] == {**then, "periodSeconds": 7}
 
 
@@ -189,7 +191,7 @@ def test_what_is_perhaps_not_meant_is_said(
     profile: str, config: dict[str, t.Any], members: dict[str, t.Any], says: str
 ) -> None:
     params = {"config": {"values": {}, "log_level": "", **config}, "statefulset": {**DEFAULTS, **members}}
-    told = "; ".join(manifests.notes(cluster(profile), params))
+    told = "; ".join(render.list_option_warnings(cluster(profile), params))
     assert says in told and bool(says) == bool(told)
 
 
@@ -205,37 +207,37 @@ ROOTS = [
 def test_the_root_is_closed_where_the_configuration_keeps_all_writing_on_the_volume(
     profile: str, own: dict[str, t.Any], closed: bool
 ) -> None:
-    data = deploy_config.config_data(cluster(profile), own, "", None)
-    made = manifests.container_security(PROFILES[profile], data, deploy_config.NEWEST)
+    data = deploy_config.render_config_files(cluster(profile), own, "", None)
+    made = render.build_container_security_context(PROFILES[profile], data, deploy_config.LATEST_GENERATION)
     assert made.get("readOnlyRootFilesystem", False) is closed
-    assert "readOnlyRootFilesystem" not in manifests.container_security(
-        PROFILES[profile], data, deploy_config.FIRST
+    assert "readOnlyRootFilesystem" not in render.build_container_security_context(
+        PROFILES[profile], data, deploy_config.FIRST_GENERATION
     )
 
 
 @pytest.mark.parametrize("profile", ["v0_1", "v0_4"])
 def test_robustmq_gets_its_id_from_the_pods_index(profile: str) -> None:
-    made = manifests.stateful_set(cluster(profile), DEFAULTS, "c", {})
+    made = render.build_statefulset(cluster(profile), DEFAULTS, "c", {})
     env = made["spec"]["template"]["spec"]["containers"][0]["env"]
     assert made["spec"]["ordinals"] == {"start": 1}
     assert env[0]["valueFrom"]["fieldRef"]["fieldPath"] == "metadata.labels['apps.kubernetes.io/pod-index']"
 
 
 def test_the_copy_of_a_configuration_is_named_by_its_content() -> None:
-    plain, fixed = manifests.config_maps(cluster(), {"f": "a = 1\n"}, True)
+    plain, fixed = render.build_config_maps(cluster(), {"f": "a = 1\n"}, True)
     assert plain["data"] == fixed["data"] and fixed["immutable"] is True and "immutable" not in plain
-    assert fixed["metadata"]["name"] == manifests.config_copy(cluster(), plain["data"])
+    assert fixed["metadata"]["name"] == render.build_versioned_config_map_name(cluster(), plain["data"])
     assert (
-        manifests.config_maps(cluster(), {"f": "a = 2\n"}, True)[1]["metadata"]["name"]
+        render.build_config_maps(cluster(), {"f": "a = 2\n"}, True)[1]["metadata"]["name"]
         != fixed["metadata"]["name"]
     )
-    assert [m["metadata"]["name"] for m in manifests.config_maps(cluster(), {"f": "a = 1\n"}, False)] == [
+    assert [m["metadata"]["name"] for m in render.build_config_maps(cluster(), {"f": "a = 1\n"}, False)] == [
         "placement-center-config"
     ]
 
 
 def test_peers_find_a_member_that_is_not_ready_and_clients_do_not() -> None:
-    headless, client = network.services(cluster())
+    headless, client = network.build_services(cluster())
     assert headless["spec"]["clusterIP"] == "None" and headless["spec"]["publishNotReadyAddresses"] is True
     assert client["spec"].get("publishNotReadyAddresses") is None
 
@@ -259,7 +261,9 @@ STOPS = [
 def test_how_a_member_stops(
     profile: str, own: dict[str, t.Any], grace: int, handler: dict[str, t.Any] | None
 ) -> None:
-    spec = manifests.stateful_set(cluster(profile), {**DEFAULTS, **own}, "c", {})["spec"]["template"]["spec"]
+    spec = render.build_statefulset(cluster(profile), {**DEFAULTS, **own}, "c", {})["spec"]["template"][
+        "spec"
+    ]
     assert spec["terminationGracePeriodSeconds"] == grace
     assert spec["containers"][0].get("lifecycle") == (None if handler is None else {"preStop": handler})
 
@@ -270,7 +274,7 @@ STRINGS = [("env", "A"), ("annotations", "a"), ("node_selector", "a")]
 @pytest.mark.parametrize("option, key", STRINGS)
 def test_a_truth_value_is_written_as_kubernetes_readers_compare_it(option: str, key: str) -> None:
     wish = {**DEFAULTS, option: {key: True}}
-    template = manifests.stateful_set(cluster(), wish, "c", {})["spec"]["template"]
+    template = render.build_statefulset(cluster(), wish, "c", {})["spec"]["template"]
     places = {
         "env": template["spec"]["containers"][0].get("env"),
         "annotations": template["metadata"].get("annotations"),
@@ -281,7 +285,7 @@ def test_a_truth_value_is_written_as_kubernetes_readers_compare_it(option: str, 
 
 def test_a_set_of_the_first_generation_keeps_the_text_that_it_has() -> None:
     wish = {**DEFAULTS, "env": {"A": True}}
-    made = manifests.stateful_set(cluster(), wish, "c", {}, deploy_config.FIRST)
+    made = render.build_statefulset(cluster(), wish, "c", {}, deploy_config.FIRST_GENERATION)
     assert made["spec"]["template"]["spec"]["containers"][0]["env"] == [{"name": "A", "value": "True"}]
 
 
@@ -292,7 +296,7 @@ def test_a_server_has_the_threads_without_which_it_hangs_unless_told_otherwise(
     own: dict[str, t.Any], threads: str
 ) -> None:
     """RobustMQ v0.1.28 in a container of one processor."""
-    made = manifests.stateful_set(cluster("v0_1"), {**DEFAULTS, "env": own}, "c", {})
+    made = render.build_statefulset(cluster("v0_1"), {**DEFAULTS, "env": own}, "c", {})
     env = [
         (each["name"], each.get("value")) for each in made["spec"]["template"]["spec"]["containers"][0]["env"]
     ]
@@ -307,10 +311,10 @@ def test_a_backup_keeps_what_a_deployment_makes_as_it_is() -> None:
     """So that a deployment after a restore changes nothing."""
     where, data = cluster(), {"a": "b"}
     made = [
-        manifests.stateful_set(where, DEFAULTS, "c", data),
-        *manifests.config_maps(where, data, versioned=True),
-        *network.services(where),
-        manifests.disruption_budget(where),
-        network.policy(where, [], [], ["10.0.0.1/32"]),
+        render.build_statefulset(where, DEFAULTS, "c", data),
+        *render.build_config_maps(where, data, versioned=True),
+        *network.build_services(where),
+        render.build_pdb(where),
+        network.build_network_policy(where, [], [], ["10.0.0.1/32"]),
     ]
     assert [without_server_fields(each, each["kind"], each["apiVersion"]) for each in made] == made

@@ -29,7 +29,7 @@ ASKS = [API, *KONNECTIVITY_PEERS]
 
 def rules(profile: str, clients: list[t.Any], http: list[t.Any], api: list[str]) -> dict[int, list[t.Any]]:
     engine = [1779] if profile == "v0_4" else []
-    made = network.policy(cluster(profile), clients, http, api, engine_ports=engine)
+    made = network.build_network_policy(cluster(profile), clients, http, api, engine_ports=engine)
     assert made["spec"]["policyTypes"] == ["Ingress"] and made["spec"]["podSelector"] == PEERS["podSelector"]
     assert all(rule["from"] for rule in made["spec"]["ingress"]), "a rule without a source lets everybody in"
     return {port["port"]: rule["from"] for rule in made["spec"]["ingress"] for port in rule["ports"]}
@@ -55,18 +55,18 @@ def test_only_the_engine_rule_of_our_own_policy_is_changed() -> None:
     where = cluster("v0_4")
 
     def policy(manager: str, *ports: int) -> t.Any:
-        made = network.policy(where, [CLIENT], [SCRAPER], ["10.0.0.1/32"], engine_ports=ports)
+        made = network.build_network_policy(where, [CLIENT], [SCRAPER], ["10.0.0.1/32"], engine_ports=ports)
         made["metadata"] |= {"resourceVersion": "7", "managedFields": [{"manager": manager}]}
         return made
 
     live = policy(FIELD_MANAGER, 1778)
-    assert network.open_engine_ports(live, where.profile) == [1778]
-    assert network.engine_ports_patch(live, where.profile, [1779, 2000]) == {
+    assert network.list_open_engine_ports(live, where.profile) == [1778]
+    assert network.build_engine_ports_patch(live, where.profile, [1779, 2000]) == {
         "metadata": {"resourceVersion": "7"},
         "spec": {"ingress": policy(FIELD_MANAGER, 1779, 2000)["spec"]["ingress"]},
     }
-    assert network.open_engine_ports(policy("helm", 1778), where.profile) == []
-    assert network.open_engine_ports(None, where.profile) == []
+    assert network.list_open_engine_ports(policy("helm", 1778), where.profile) == []
+    assert network.list_open_engine_ports(None, where.profile) == []
 
 
 def test_with_nobody_named_http_is_for_nobody() -> None:
@@ -75,7 +75,7 @@ def test_with_nobody_named_http_is_for_nobody() -> None:
 
 @pytest.mark.parametrize("client", [CLIENT, BY_ADDRESS], ids=["by label", "by address"])
 def test_while_a_cluster_is_restored_only_peers_and_the_api_server_get_in(client: t.Any) -> None:
-    policy = network.policy(
+    policy = network.build_network_policy(
         cluster("v0_4"), [client], [SCRAPER, client], ["10.0.0.1/32"], engine_ports=[1779]
     )
     narrow = client_access.build_block_clients_patch(policy, "b", ["10.0.0.1/32"])["spec"]["ingress"]
@@ -84,7 +84,7 @@ def test_while_a_cluster_is_restored_only_peers_and_the_api_server_get_in(client
 
 
 def test_where_nobody_knows_the_api_server_its_way_stays_open_and_that_is_told() -> None:
-    policy = network.policy(cluster("contract"), [BY_ADDRESS], [], ["10.0.0.1/32"])
+    policy = network.build_network_policy(cluster("contract"), [BY_ADDRESS], [], ["10.0.0.1/32"])
     del policy["metadata"]["annotations"]  # an earlier version did not write whose addresses are whose
     narrow = client_access.build_block_clients_patch(policy, "b")["spec"]["ingress"]
     assert [rule["from"] for rule in narrow] == [[PEERS, BY_ADDRESS, *ASKS], [*ASKS]]
@@ -103,7 +103,7 @@ def test_a_policy_that_lets_everybody_in_lets_the_api_server_in_when_narrowed() 
 
 
 def test_an_api_server_at_an_address_that_is_new_gets_in_too() -> None:
-    policy = network.policy(cluster("contract"), [], [], ["10.0.0.1/32"])
+    policy = network.build_network_policy(cluster("contract"), [], [], ["10.0.0.1/32"])
     narrow = client_access.build_block_clients_patch(policy, "b", ["10.0.0.1/32", "10.0.0.2/32"])["spec"][
         "ingress"
     ]
@@ -127,7 +127,7 @@ def test_other_policies_that_let_somebody_in_are_named() -> None:
 def test_another_way_of_the_api_server_that_was_named_stays_open_and_no_client_does() -> None:
     """A tunnel's address is none of the endpoints."""
     servers = ["10.0.0.1/32", "10.9.0.0/16"]
-    policy = network.policy(cluster("contract"), [BY_ADDRESS], [BY_ADDRESS], servers)
+    policy = network.build_network_policy(cluster("contract"), [BY_ADDRESS], [BY_ADDRESS], servers)
     narrow = client_access.build_block_clients_patch(policy, "b", ["10.0.0.1/32"])["spec"]["ingress"]
     cidrs = {each["ipBlock"]["cidr"] for rule in narrow for each in rule["from"] if "ipBlock" in each}
     assert cidrs == set(servers)
@@ -145,11 +145,11 @@ OURS = {**DENY, "metadata": {"name": "placement-center"}}
     ids=["nobody", "others or inward", "everybody in the namespace"],
 )
 def test_who_is_shut_in(policies: list[t.Any], is_so: bool) -> None:
-    assert network.shut_in(policies, cluster("contract")) is is_so
+    assert network.is_egress_restricted(policies, cluster("contract")) is is_so
 
 
 def test_members_that_are_shut_in_get_out_to_each_other_and_to_names() -> None:
-    spec = network.policy(cluster("contract"), [CLIENT], [], [], shut_in=True)["spec"]
+    spec = network.build_network_policy(cluster("contract"), [CLIENT], [], [], egress_restricted=True)["spec"]
     to_peers, to_names = spec["egress"]
     assert spec["policyTypes"] == ["Ingress", "Egress"] and to_peers == {"to": [PEERS, CLIENT]}
     assert {"port": 53, "protocol": "UDP"} in to_names["ports"] and "to" not in to_names

@@ -12,8 +12,11 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.members import (
     find_orphaned_pods,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import founding, settings
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import Facts, Step
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import member_startup, settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import (
+    DeployFacts,
+    ObjectChange,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
@@ -23,7 +26,7 @@ from ..contract import CONTRACT_SET
 
 Object = dict[str, t.Any]
 NAME = "placement-center"
-WHERE = settings.Cluster("robustmq", NAME, 3, "cluster.local", PROFILES["contract"])
+WHERE = settings.ClusterSpec("robustmq", NAME, 3, "cluster.local", PROFILES["contract"])
 
 
 def pod(name: str, claim: str = "", revision: str = "r1", **meta: t.Any) -> Object:
@@ -62,30 +65,30 @@ def revision(name: str, of: Object) -> Object:
     return {"metadata": {"name": name}, "data": {"spec": {"template": {**template, "$patch": "replace"}}}}
 
 
-def step(made: Object) -> Step:
-    return Step(made, None, made)
+def step(made: Object) -> ObjectChange:
+    return ObjectChange(made, None, made)
 
 
 NEW, OLD, OTHER = with_env("new"), with_env("old"), with_env("other")
-FACTS = Facts(
+FACTS = DeployFacts(
     namespace=None,
-    stateful_set=None,
+    statefulset=None,
     storage_class=None,
     config_map=None,
-    orphans={o: pod(f"{NAME}-{o}") for o in range(3)},
+    orphaned_pods={o: pod(f"{NAME}-{o}") for o in range(3)},
 )
 
 
-def take(running: Object, facts: Facts = FACTS) -> list[Step]:
-    known = dataclasses.replace(facts, revisions=(revision("r1", running), revision("r2", OTHER)))
+def take(running: Object, facts: DeployFacts = FACTS) -> list[ObjectChange]:
+    known = dataclasses.replace(facts, controller_revisions=(revision("r1", running), revision("r2", OTHER)))
     service = step({"kind": "Service"})
-    return founding.taken_over(WHERE, known, [service, step(NEW)], lambda: step(OLD))
+    return member_startup.adopt_orphaned_pods(WHERE, known, [service, step(NEW)], lambda: step(OLD))
 
 
 @pytest.mark.parametrize("running", [NEW, OLD])
 def test_the_set_gets_the_template_that_its_orphans_run(running: Object) -> None:
     service, made = take(running)
-    assert service.desired == {"kind": "Service"} and made.would_be == running
+    assert service.desired == {"kind": "Service"} and made.dry_run_result == running
 
 
 def test_another_template_is_refused_with_what_runs_and_what_differs() -> None:
@@ -97,9 +100,9 @@ def test_another_template_is_refused_with_what_runs_and_what_differs() -> None:
 
 @pytest.mark.parametrize("of_the_last", ["r2", "gone"])
 def test_members_on_different_revisions_are_not_taken_over(of_the_last: str) -> None:
-    mixed = {**FACTS.orphans, 2: pod(f"{NAME}-2", revision=of_the_last)}
+    mixed = {**FACTS.orphaned_pods, 2: pod(f"{NAME}-2", revision=of_the_last)}
     with pytest.raises(Refused) as refused:
-        take(NEW, dataclasses.replace(FACTS, orphans=mixed))
+        take(NEW, dataclasses.replace(FACTS, orphaned_pods=mixed))
     assert refused.value.reason == "members_orphaned" and mentions(
         refused.value.hint, "pc_image=r/pc:0.4.0", "destroy"
     )
@@ -113,8 +116,8 @@ def test_another_number_of_members_is_refused(
 ) -> None:
     facts = dataclasses.replace(
         FACTS,
-        orphans={o: pod(f"{NAME}-{o}") for o in running},
-        claims={f"data-{NAME}-{o}": {} for o in claims},
+        orphaned_pods={o: pod(f"{NAME}-{o}") for o in running},
+        pvcs={f"data-{NAME}-{o}": {} for o in claims},
     )
     with pytest.raises(Refused) as refused:
         take(NEW, facts)
@@ -124,4 +127,4 @@ def test_another_number_of_members_is_refused(
 def test_a_member_whose_pod_is_gone_comes_back() -> None:
     two = {o: pod(f"{NAME}-{o}") for o in range(2)}
     claims: dict[str, Object] = {f"data-{NAME}-{o}": {} for o in range(3)}
-    assert take(NEW, dataclasses.replace(FACTS, orphans=two, claims=claims))
+    assert take(NEW, dataclasses.replace(FACTS, orphaned_pods=two, pvcs=claims))

@@ -13,21 +13,24 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     PROFILE_ANNOTATION,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import plan, settings
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import Facts, Step
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import (
+    DeployFacts,
+    ObjectChange,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from tests.messages import mentions
 
 from ..contract import CONTRACT_CLASS, CONTRACT_SET
 
-WHERE = settings.Cluster("robustmq", "placement-center", 3, "cluster.local", PROFILES["contract"])
+WHERE = settings.ClusterSpec("robustmq", "placement-center", 3, "cluster.local", PROFILES["contract"])
 CLASS = {**CONTRACT_CLASS, "volumeBindingMode": "WaitForFirstConsumer"}
-FACTS = Facts(
+FACTS = DeployFacts(
     namespace={"metadata": {"name": "robustmq"}},
-    stateful_set=None,
+    statefulset=None,
     storage_class=None,
     config_map=None,
-    drivers=frozenset({"ebs.csi.aws.com"}),
+    csi_drivers=frozenset({"ebs.csi.aws.com"}),
 )
 
 
@@ -185,7 +188,7 @@ CASES: list[tuple[str, dict[str, t.Any], list[str]]] = [
 
 @pytest.mark.parametrize("change, reasons", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
 def test_refusals(change: dict[str, t.Any], reasons: list[str]) -> None:
-    found = plan.refusals(
+    found = plan.check_preconditions(
         WHERE, dataclasses.replace(FACTS, **change), [CLASS, CONTRACT_SET], require_driver=True
     )
     assert [r.reason for r in found] == reasons
@@ -194,15 +197,20 @@ def test_refusals(change: dict[str, t.Any], reasons: list[str]) -> None:
 
 def test_a_single_member_may_have_served_and_keeps_its_profile() -> None:
     alone = {**of_profile("v0_4"), "spec": {**CONTRACT_SET["spec"], "replicas": 1}}
-    facts = dataclasses.replace(FACTS, stateful_set=alone, founding=True)
-    found = plan.refusals(dataclasses.replace(WHERE, replicas=1), facts, [CLASS, alone], require_driver=True)
+    facts = dataclasses.replace(FACTS, statefulset=alone, is_first_start_unfinished=True)
+    found = plan.check_preconditions(
+        dataclasses.replace(WHERE, replicas=1), facts, [CLASS, alone], require_driver=True
+    )
     assert [r.reason for r in found] == ["profile_differs"]
 
 
 def test_a_class_alone_does_not_care_about_a_namespace_that_goes() -> None:
     going = {"metadata": {"name": "n"}, "status": {"phase": "Terminating"}}
     assert (
-        plan.refusals(WHERE, dataclasses.replace(FACTS, namespace=going), [CLASS], require_driver=True) == []
+        plan.check_preconditions(
+            WHERE, dataclasses.replace(FACTS, namespace=going), [CLASS], require_driver=True
+        )
+        == []
     )
 
 
@@ -210,8 +218,10 @@ def test_a_class_is_missed_where_a_claim_is_yet_to_be_made() -> None:
     """Administrators remove a class that they have replaced; its volumes stay."""
 
     def missed(*sizes: str) -> list[str]:
-        facts = dataclasses.replace(FACTS, stateful_set=CONTRACT_SET, claims=grown(*sizes))
-        return [r.reason for r in plan.refusals(WHERE, facts, [CONTRACT_SET], require_driver=False)]
+        facts = dataclasses.replace(FACTS, statefulset=CONTRACT_SET, pvcs=grown(*sizes))
+        return [
+            r.reason for r in plan.check_preconditions(WHERE, facts, [CONTRACT_SET], require_driver=False)
+        ]
 
     assert missed() == missed("20Gi", "20Gi") == ["class_missing"]
     assert missed("20Gi", "20Gi", "20Gi") == []
@@ -225,9 +235,9 @@ def test_a_quota_with_room_for_one_and_not_for_all(hard: dict[str, str], room: b
     """Each is let in by a rehearsal; the second would be refused when the first is written."""
     quotas = [{"metadata": {"name": "q"}, "status": {"hard": hard}}]
     service = {"kind": "Service", "metadata": {"name": "s"}}
-    there = Step(service, service, service)
-    assert plan.crowded([there, there], quotas) == []
-    found = plan.crowded([there, *[Step(service, None, service)] * 2], quotas)
+    there = ObjectChange(service, service, service)
+    assert plan.check_object_count_quotas([there, there], quotas) == []
+    found = plan.check_object_count_quotas([there, *[ObjectChange(service, None, service)] * 2], quotas)
     assert (found == []) is room
     assert all(each.reason == "quota_exceeded" and mentions(each, "q", 1) for each in found)
 
@@ -235,9 +245,9 @@ def test_a_quota_with_room_for_one_and_not_for_all(hard: dict[str, str], room: b
 def test_another_template_is_refused_with_the_field_and_the_way() -> None:
     other = copy.deepcopy(CONTRACT_SET)
     other["spec"]["template"]["spec"]["containers"][0]["image"] = "robustmq/placement-center:0.4.0"
-    step = Step(other, CONTRACT_SET, other)
-    assert plan.template_change([Step(CONTRACT_SET, CONTRACT_SET, CONTRACT_SET), step]) is step
-    refusal = plan.template_refusal(step)
+    step = ObjectChange(other, CONTRACT_SET, other)
+    assert plan.find_template_change([ObjectChange(CONTRACT_SET, CONTRACT_SET, CONTRACT_SET), step]) is step
+    refusal = plan.build_template_changed_error(step)
     assert (
         refusal.reason == "template_changed"
         and "spec.containers[0].image" in str(refusal)
@@ -251,9 +261,9 @@ def test_what_the_server_keeps_for_itself_is_no_change() -> None:
         "metadata": {"name": "ssd", "uid": "1", "resourceVersion": "7", "managedFields": []},
     }
     would_be = {**CONTRACT_CLASS, "metadata": {"name": "ssd", "uid": "1", "resourceVersion": "8"}}
-    assert Step(CONTRACT_CLASS, live, would_be).action == "unchanged"
-    assert Step(CONTRACT_CLASS, live, {**would_be, "allowVolumeExpansion": False}).action == "change"
-    assert Step(CONTRACT_CLASS, None, would_be).action == "create"
+    assert ObjectChange(CONTRACT_CLASS, live, would_be).action == "unchanged"
+    assert ObjectChange(CONTRACT_CLASS, live, {**would_be, "allowVolumeExpansion": False}).action == "change"
+    assert ObjectChange(CONTRACT_CLASS, None, would_be).action == "create"
 
 
 PROVISIONERS = [
@@ -267,4 +277,4 @@ PROVISIONERS = [
     "given, live, result", [c[1:] for c in PROVISIONERS], ids=[c[0] for c in PROVISIONERS]
 )
 def test_provisioner(given: str, live: dict[str, t.Any] | None, result: str) -> None:
-    assert plan.provisioner(given, dataclasses.replace(FACTS, storage_class=live)) == result
+    assert plan.choose_provisioner(given, dataclasses.replace(FACTS, storage_class=live)) == result

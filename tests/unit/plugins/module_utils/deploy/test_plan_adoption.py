@@ -9,7 +9,7 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import plan
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import Step
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import ObjectChange
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import rest
 
 from tests.messages import mentions
@@ -48,11 +48,11 @@ OURS = {"manager": rest.FIELD_MANAGER, "operation": "Apply"}
 def test_a_set_is_foreign_until_we_have_applied_it_unless_we_made_it(
     managers: tuple[dict[str, t.Any], ...], is_so: bool
 ) -> None:
-    assert plan.foreign(made_by(*managers)) is is_so
+    assert plan.is_externally_created(made_by(*managers)) is is_so
 
 
 def test_no_set_is_nobodys() -> None:
-    assert not plan.foreign(None)
+    assert not plan.is_externally_created(None)
 
 
 def test_its_template_and_configuration_stay() -> None:
@@ -63,7 +63,7 @@ def test_its_template_and_configuration_stay() -> None:
         {"kind": "ConfigMap", "metadata": {"name": "c"}},
         {"kind": "Service", "metadata": {"name": "s"}},
     ]
-    service, found = plan.adopted_objects([*others, copy.deepcopy(CONTRACT_SET)], live)
+    service, found = plan.build_objects_for_adoption([*others, copy.deepcopy(CONTRACT_SET)], live)
     assert service == others[1]
     assert found["spec"]["template"] == live["spec"]["template"] and found["spec"]["updateStrategy"] == {
         "type": "OnDelete"
@@ -77,11 +77,11 @@ def test_the_refusal_tells_who_made_it_what_would_be_done_and_what_stays() -> No
     budget = {"kind": "PodDisruptionBudget", "metadata": {"name": "b"}}
     changed = {"kind": "Service", "metadata": {"name": "s"}, "spec": {"a": 1}}
     steps = [
-        Step(budget, None, budget),
-        Step(changed, {**changed, "spec": {"a": 2}}, changed),
-        Step(changed, changed, changed),
+        ObjectChange(budget, None, budget),
+        ObjectChange(changed, {**changed, "spec": {"a": 2}}, changed),
+        ObjectChange(changed, changed, changed),
     ]
-    told = plan.refusal(live, steps, CONTRACT_SET["spec"]["template"])
+    told = plan.build_adoption_required_error(live, steps, CONTRACT_SET["spec"]["template"])
     assert told.reason == "set_foreign"
     assert mentions(told, "placement-center", "kubectl-client-side-apply", "spec.containers[0].image")
     assert mentions(told, "PodDisruptionBudget b", "Service s (spec.a)") and str(told).count("Service s") == 1

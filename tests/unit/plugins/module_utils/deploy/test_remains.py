@@ -9,8 +9,13 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import remains, settings
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.remains import Left
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
+    leftover_volumes,
+    settings,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.leftover_volumes import (
+    LeftoverVolume,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.data_annotations import (
     DATA_ANNOTATION_KEY,
@@ -19,7 +24,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
 from tests.messages import mentions
 
 Object = dict[str, t.Any]
-WHERE = settings.Cluster("n", "pc", 3, "cluster.local", PROFILES["contract"])
+WHERE = settings.ClusterSpec("n", "pc", 3, "cluster.local", PROFILES["contract"])
 RETAIN = {"persistentVolumeReclaimPolicy": "Retain"}
 
 
@@ -36,14 +41,20 @@ WAITS = {"uid": None}
 @pytest.mark.parametrize(
     "volumes, found",
     [
-        ([volume("a", 0), volume("b", 1)], {"data-pc-0": Left("a"), "data-pc-1": Left("b")}),
-        ([volume("new", 0, at=2), volume("old", 0, at=1)], {"data-pc-0": Left("new")}),
-        ([volume("a", 0, ref=WAITS), volume("b", 0, at=1)], {"data-pc-0": Left("a", waits=True)}),
+        (
+            [volume("a", 0), volume("b", 1)],
+            {"data-pc-0": LeftoverVolume("a"), "data-pc-1": LeftoverVolume("b")},
+        ),
+        ([volume("new", 0, at=2), volume("old", 0, at=1)], {"data-pc-0": LeftoverVolume("new")}),
+        (
+            [volume("a", 0, ref=WAITS), volume("b", 0, at=1)],
+            {"data-pc-0": LeftoverVolume("a", awaits_new_pvc=True)},
+        ),
         ([volume("made by hand", 0, ref=WAITS, meta={"annotations": None})], {}),
         ([volume("given up", 0, meta={"annotations": {names.RETIRED_VOLUME_ANNOTATION: "old"}})], {}),
         (
             [volume("used since", 0, meta={"annotations": {names.RETIRED_VOLUME_ANNOTATION: "older"}})],
-            {"data-pc-0": Left("used since")},
+            {"data-pc-0": LeftoverVolume("used since")},
         ),
         ([volume("goes with its claim", 0, persistentVolumeReclaimPolicy="Delete")], {}),
         ([volume("goes now", 0, meta={"deletionTimestamp": "now"})], {}),
@@ -52,8 +63,8 @@ WAITS = {"uid": None}
         ([{"metadata": {"name": "free"}, "spec": RETAIN}], {}),
     ],
 )
-def test_volumes_that_members_would_miss(volumes: list[Object], found: dict[str, Left]) -> None:
-    assert remains.left(WHERE, {"data-pc-2"}, volumes) == found
+def test_volumes_that_members_would_miss(volumes: list[Object], found: dict[str, LeftoverVolume]) -> None:
+    assert leftover_volumes.find_leftover_volumes(WHERE, {"data-pc-2"}, volumes) == found
 
 
 def claim(ordinal: int, members: int = 0, phase: str = "Bound", **meta: t.Any) -> Object:
@@ -65,7 +76,7 @@ def claim(ordinal: int, members: int = 0, phase: str = "Bound", **meta: t.Any) -
 
 GOING = {"deletionTimestamp": "now"}
 # What is there, the volumes of claims that are not, and the reason against starting on it.
-CASES: dict[str, tuple[list[Object], dict[int, Left], str]] = {
+CASES: dict[str, tuple[list[Object], dict[int, LeftoverVolume], str]] = {
     "nothing": ([], {}, ""),
     "all claims": ([claim(o, 3) for o in range(3)], {}, ""),
     "the first claim is gone": ([claim(1), claim(2)], {}, "claim_missing"),
@@ -76,40 +87,56 @@ CASES: dict[str, tuple[list[Object], dict[int, Left], str]] = {
     "claims that never had a volume": ([claim(1, phase="Pending")], {}, ""),
     "a claim goes": ([claim(0, 3, **GOING), claim(1, 3), claim(2, 3)], {}, "claim_terminating"),
     "a claim has lost its volume": ([claim(0), claim(1, phase="Lost"), claim(2)], {}, "claim_lost"),
-    "all claims are gone, their volumes are not": ([], {o: Left(f"v{o}") for o in range(3)}, "volumes_left"),
-    "one claim is gone, its volume is not": ([claim(0), claim(1)], {2: Left("v2")}, "volumes_left"),
-    "a first deployment has left a volume": ([], {0: Left("v0")}, ""),
-    "volumes wait for new claims": ([], {o: Left(f"v{o}", waits=True) for o in range(3)}, ""),
-    "one waits, and completes them": ([claim(0, 3), claim(2, 3)], {1: Left("v1", waits=True)}, ""),
+    "all claims are gone, their volumes are not": (
+        [],
+        {o: LeftoverVolume(f"v{o}") for o in range(3)},
+        "volumes_left",
+    ),
+    "one claim is gone, its volume is not": ([claim(0), claim(1)], {2: LeftoverVolume("v2")}, "volumes_left"),
+    "a first deployment has left a volume": ([], {0: LeftoverVolume("v0")}, ""),
+    "volumes wait for new claims": (
+        [],
+        {o: LeftoverVolume(f"v{o}", awaits_new_pvc=True) for o in range(3)},
+        "",
+    ),
+    "one waits, and completes them": (
+        [claim(0, 3), claim(2, 3)],
+        {1: LeftoverVolume("v1", awaits_new_pvc=True)},
+        "",
+    ),
 }
 
 
 @pytest.mark.parametrize("there, gone, reason", CASES.values(), ids=CASES)
 def test_who_would_start_empty_beside_data_is_refused(
-    there: list[Object], gone: dict[int, Left], reason: str
+    there: list[Object], gone: dict[int, LeftoverVolume], reason: str
 ) -> None:
     claims = {each["metadata"]["name"]: each for each in there}
     volumes = {f"data-pc-{ordinal}": each for ordinal, each in gone.items()}
-    found = remains.refusals(WHERE, claims, volumes)
+    found = leftover_volumes.check_leftover_storage(WHERE, claims, volumes)
     assert [each.reason for each in found] == [reason] * bool(reason)
 
 
 @pytest.mark.parametrize("finalizer, ours", [(names.GUARD_FINALIZER, True), ("somebody.example/x", False)])
 def test_what_to_do_about_a_claim_that_goes_depends_on_who_keeps_it(finalizer: str, ours: bool) -> None:
-    (found,) = remains.refusals(WHERE, {"data-pc-0": claim(0, finalizers=[finalizer], **GOING)}, {})
+    (found,) = leftover_volumes.check_leftover_storage(
+        WHERE, {"data-pc-0": claim(0, finalizers=[finalizer], **GOING)}, {}
+    )
     assert finalizer in str(found) and found.hint and mentions(found.hint, "restore") is ours
 
 
 def test_a_single_member_is_a_cluster_too() -> None:
-    alone = settings.Cluster("n", "pc", 1, "cluster.local", PROFILES["contract"])
-    (found,) = remains.refusals(alone, {}, {"data-pc-0": Left("v0")})
+    alone = settings.ClusterSpec("n", "pc", 1, "cluster.local", PROFILES["contract"])
+    (found,) = leftover_volumes.check_leftover_storage(alone, {}, {"data-pc-0": LeftoverVolume("v0")})
     assert found.reason == "volumes_left" and "kubectl patch pv v0 -p" in found.hint
 
 
 def test_a_set_that_was_scaled_away_says_first_what_it_lacks() -> None:
     claims = {f"data-pc-{o}": claim(o, 3) for o in (1, 2)}
-    assert [each.reason for each in remains.scaled(WHERE, 0, claims, {})] == [
+    assert [each.reason for each in leftover_volumes.list_replica_change_refusals(WHERE, 0, claims, {})] == [
         "claim_missing",
         "replicas_changed",
     ]
-    assert [each.reason for each in remains.scaled(WHERE, 5, claims, {})] == ["replicas_changed"]
+    assert [each.reason for each in leftover_volumes.list_replica_change_refusals(WHERE, 5, claims, {})] == [
+        "replicas_changed"
+    ]

@@ -8,15 +8,15 @@ import json
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import founding, settings
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import Step
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import member_startup, settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.plan import ObjectChange
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.data_annotations import (
     DATA_ANNOTATION_KEY,
 )
 
 Object = dict[str, t.Any]
-WHERE = settings.Cluster("n", "pc", 3, "cluster.local", PROFILES["contract"])
+WHERE = settings.ClusterSpec("n", "pc", 3, "cluster.local", PROFILES["contract"])
 
 
 def claims(count: int, *noted: int, **meta: str) -> dict[str, Object]:
@@ -50,15 +50,20 @@ CASES: list[tuple[str, int, dict[str, Object], bool]] = [
 def test_who_is_away_and_has_its_volume_may_come_back(
     replicas: int, there: dict[str, Object], is_so: bool
 ) -> None:
-    assert founding.scaled_in(WHERE, {"spec": {"replicas": replicas}}, there) is is_so
+    assert (
+        member_startup.is_scaled_in_with_volumes_intact(WHERE, {"spec": {"replicas": replicas}}, there)
+        is is_so
+    )
 
 
 def test_without_a_set_nobody_is_scaled_away() -> None:
-    assert not founding.scaled_in(WHERE, None, claims(3))
+    assert not member_startup.is_scaled_in_with_volumes_intact(WHERE, None, claims(3))
 
 
 def test_on_another_template_they_come_back_by_a_command_that_is_named() -> None:
     live = {"spec": {"replicas": 0, "template": {"image": "a"}}}
-    refused = founding.scaled_refusal(WHERE, Step({}, live, {"spec": {"template": {"image": "b"}}}))
+    refused = member_startup.build_scaled_in_template_error(
+        WHERE, ObjectChange({}, live, {"spec": {"template": {"image": "b"}}})
+    )
     assert refused.reason == "template_changed" and "image" in str(refused)
     assert "kubectl scale statefulset pc -n n --replicas=3" in refused.hint

@@ -36,8 +36,8 @@ DEFAULTS = {
 }
 
 
-def cluster(profile: str = "contract", **other: t.Any) -> settings.Cluster:
-    return settings.cluster({**DEFAULTS, **other}, PROFILES[profile])
+def cluster(profile: str = "contract", **other: t.Any) -> settings.ClusterSpec:
+    return settings.parse_cluster_spec({**DEFAULTS, **other}, PROFILES[profile])
 
 
 IMAGES = [
@@ -58,10 +58,10 @@ IMAGES = [
 @pytest.mark.parametrize("value, good", [c[1:] for c in IMAGES], ids=[c[0] for c in IMAGES])
 def test_an_image_is_pinned_or_refused(value: str, good: bool) -> None:
     if good:
-        assert settings.image(value) == value
+        assert settings.validate_image(value) == value
         return
     with pytest.raises(BadInput) as told:
-        settings.image(value)
+        settings.validate_image(value)
     assert told.value.reason == "image_unpinned" and repr(value) in str(told.value) and told.value.hint
 
 
@@ -117,10 +117,10 @@ PARAMETERS: list[tuple[str, str, dict[str, t.Any] | None, dict[str, str] | str]]
 @pytest.mark.parametrize("driver, given, result", [c[1:] for c in PARAMETERS], ids=[c[0] for c in PARAMETERS])
 def test_class_parameters(driver: str, given: dict[str, t.Any] | None, result: dict[str, str] | str) -> None:
     if isinstance(result, dict):
-        assert storage_class.parameters(driver, given) == result
+        assert storage_class.parse_parameters(driver, given) == result
         return
     with pytest.raises(BadInput) as told:
-        storage_class.parameters(driver, given)
+        storage_class.parse_parameters(driver, given)
     assert told.value.reason == "class_parameter" and mentions(told.value.hint, *result.split())
 
 
@@ -151,7 +151,7 @@ def test_configuration_that_the_server_would_ignore_is_refused(
     profile: str, own: dict[str, t.Any], reason: str
 ) -> None:
     with pytest.raises(BadInput) as told:
-        config.config_data(cluster(profile), own, "", None)
+        config.render_config_files(cluster(profile), own, "", None)
     assert told.value.reason == reason
 
 
@@ -180,7 +180,7 @@ def table_of(keys: t.Mapping[str, str]) -> dict[str, t.Any]:
     """A configuration that has each of these keys, but those that are the collection's own."""
     made: dict[str, t.Any] = {}
     for path, kind in keys.items():
-        if path in config._OURS or path in SECRETS:
+        if path in config._MANAGED_KEYS or path in SECRETS:
             continue
         *tables, name = path.split(".")
         under = made
@@ -194,13 +194,15 @@ def table_of(keys: t.Mapping[str, str]) -> dict[str, t.Any]:
 def test_every_key_of_a_release_passes_and_every_key_of_another_is_refused_by_name(release: str) -> None:
     version = (0, 4, int(release.rpartition(".")[2]))
     known = recorded(release)
-    config.config_data(cluster("v0_4"), table_of(known), "", version)
-    config.config_data(cluster("v0_4"), table_of({k: row["type"] for k, row in RECORDED.items()}), "", None)
+    config.render_config_files(cluster("v0_4"), table_of(known), "", version)
+    config.render_config_files(
+        cluster("v0_4"), table_of({k: row["type"] for k, row in RECORDED.items()}), "", None
+    )
     for key in RECORDED.keys() - known.keys() - set(SECRETS):
         with pytest.raises(BadInput) as told:
-            config.config_data(cluster("v0_4"), table_of({key: RECORDED[key]["type"]}), "", version)
+            config.render_config_files(cluster("v0_4"), table_of({key: RECORDED[key]["type"]}), "", version)
         assert told.value.reason == "config_other_version" and f"0.4.{version[2]}" in str(told.value)
-        assert config.of_another_version(PROFILES["v0_4"], table_of({key: RECORDED[key]["type"]}), version)
+        assert config.find_unsupported_key(PROFILES["v0_4"], table_of({key: RECORDED[key]["type"]}), version)
 
 
 def test_the_tables_know_no_key_that_no_release_has() -> None:
@@ -232,7 +234,7 @@ LOGGERS = [
 def test_the_level_of_the_log_stands_where_the_server_looks_for_it(
     profile: str, name: str, line: str
 ) -> None:
-    data = config.config_data(cluster(profile), {}, "warn", None)
+    data = config.render_config_files(cluster(profile), {}, "warn", None)
     assert line in data[name]
     if PROFILES[profile].logger_config_file:
         log = tomllib.loads(data[PROFILES[profile].config_file])["log"]
@@ -244,7 +246,7 @@ def test_the_level_of_the_log_stands_where_the_server_looks_for_it(
 
 def test_a_configuration_of_the_first_generation_is_what_the_first_release_made() -> None:
     for profile, made in PROFILES.items():
-        data = config.config_data(cluster(profile), {}, "", None, config.FIRST)
+        data = config.render_config_files(cluster(profile), {}, "", None, config.FIRST_GENERATION)
         assert list(data) == [made.config_file] and "[log]" not in data[made.config_file]
 
 
@@ -252,20 +254,20 @@ def test_a_configuration_of_the_first_generation_is_what_the_first_release_made(
 def test_every_profile_renders_its_own_keys_and_every_peer(profile: str) -> None:
     where = cluster(profile)
     made = PROFILES[profile]
-    text = config.config_data(where, {}, "", None)[made.config_file]
-    config._known(
+    text = config.render_config_files(where, {}, "", None)[made.config_file]
+    config._validate_keys_and_types(
         "base",
-        {**made.build_base_config("c", where.peers()), **made.build_log_config()},
+        {**made.build_base_config("c", where.build_peer_addresses()), **made.build_log_config()},
         server_keys.KEYS_BY_PROFILE[profile],
         None,
     )
-    for address in where.peers().values():
+    for address in where.build_peer_addresses().values():
         assert address in text
 
 
 def test_own_keys_go_over_the_base_without_losing_its_others() -> None:
     own = {"network": {"local_ip": "::"}, "raft": {"heartbeat_interval_ms": 100}}
-    text = config.config_data(cluster(), own, "", None)["placement-center.toml"]
+    text = config.render_config_files(cluster(), own, "", None)["placement-center.toml"]
     assert 'local_ip = "::"' in text and "grpc_port = 1228" in text and "heartbeat_interval_ms = 100" in text
 
 

@@ -8,7 +8,7 @@ import copy
 import json
 import typing as t
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import shown
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import redacted_diff
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import REDACTED
 
 from ..contract import CONTRACT_SET
@@ -31,14 +31,14 @@ def variables(said: Object) -> dict[str, str]:
 def test_of_a_variable_is_told_whether_its_value_stays() -> None:
     live = with_variables(KEPT="swordfish", CHANGED="swordfish", API_TOKEN="swordfish")
     wanted = with_variables(KEPT="swordfish", CHANGED="marlin", API_TOKEN="marlin", NEW="marlin")
-    live["metadata"].setdefault("annotations", {})[shown.APPLIED] = json.dumps(live)
+    live["metadata"].setdefault("annotations", {})[redacted_diff.LAST_APPLIED_ANNOTATION] = json.dumps(live)
 
-    before, after = shown.pair(live, wanted)
+    before, after = redacted_diff.build_before_and_after(live, wanted)
     assert variables(before) == dict.fromkeys(("KEPT", "CHANGED", "API_TOKEN"), REDACTED)
     assert variables(after) == {
         "KEPT": REDACTED,
-        "CHANGED": shown.ANOTHER,
-        "API_TOKEN": shown.ANOTHER,
+        "CHANGED": redacted_diff.REDACTED_CHANGED_VALUE,
+        "API_TOKEN": redacted_diff.REDACTED_CHANGED_VALUE,
         "NEW": REDACTED,
     }
     assert "swordfish" not in str(before) and "marlin" not in str(after)
@@ -47,6 +47,6 @@ def test_of_a_variable_is_told_whether_its_value_stays() -> None:
 def test_of_settings_the_secrets_are_hidden() -> None:
     text = 'port = 1\npassword = "swordfish"\nurl = "redis://me:swordfish@h"'
     made = {"kind": "ConfigMap", "metadata": {"name": "a"}, "data": {"server.toml": text}}
-    before, after = shown.pair(None, made)
+    before, after = redacted_diff.build_before_and_after(None, made)
     assert before == {}
     assert after["data"]["server.toml"] == f'port = 1\npassword = {REDACTED}\nurl = "redis://me:{REDACTED}@h"'

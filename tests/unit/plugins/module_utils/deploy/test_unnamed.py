@@ -9,7 +9,10 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import KEY_PREFIX
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import existing, settings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import (
+    existing_objects,
+    settings,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.security import (
     OPENSHIFT_UID_RANGE_ANNOTATION,
 )
@@ -33,8 +36,8 @@ def claims(*images: str) -> list[dict[str, t.Any]]:
 @pytest.mark.parametrize(
     "given, stateful_set, expected",
     [
-        (None, None, settings.IMAGE),
-        ("", None, settings.IMAGE),
+        (None, None, settings.DEFAULT_IMAGE),
+        ("", None, settings.DEFAULT_IMAGE),
         (None, live(("server", NEWER)), NEWER),
         (None, live(("proxy", "envoy:1"), ("server", NEWER)), NEWER),
         ("x:1", live(("server", NEWER)), "x:1"),
@@ -45,16 +48,16 @@ def test_a_deployment_changes_no_image_that_nobody_has_named(
     given: str | None, stateful_set: dict[str, t.Any] | None, expected: str
 ) -> None:
     members = {"image": given}
-    if not settings.settle_image(members):
-        existing.keep_image(members, stateful_set, "server")
+    if not settings.apply_default_image(members):
+        existing_objects.keep_current_image(members, stateful_set, "server")
     assert members["image"] == expected
 
 
 @pytest.mark.parametrize(
     "images, notes, refused",
     [
-        ((settings.IMAGE, settings.IMAGE, NEWER), {"staged": "a"}, True),
-        ((settings.IMAGE, settings.IMAGE, NEWER), {"staged": "a", "finished": "a"}, False),
+        ((settings.DEFAULT_IMAGE, settings.DEFAULT_IMAGE, NEWER), {"staged": "a"}, True),
+        ((settings.DEFAULT_IMAGE, settings.DEFAULT_IMAGE, NEWER), {"staged": "a", "finished": "a"}, False),
         ((NEWER, NEWER, NEWER), {"staged": "a"}, False),
         (("", "", ""), {"staged": "a"}, False),
     ],
@@ -63,7 +66,9 @@ def test_a_deployment_changes_no_image_that_nobody_has_named(
 def test_no_deployment_finishes_an_update_of_the_image_that_somebody_has_stopped(
     images: tuple[str, ...], notes: dict[str, str], refused: bool
 ) -> None:
-    against = existing.half_way(live(("server", NEWER), **notes), claims(*images), NEWER)
+    against = existing_objects.check_unfinished_image_update(
+        live(("server", NEWER), **notes), claims(*images), NEWER
+    )
     assert (against.reason if against else "") == ("image_unnamed" if refused else "")
 
 
@@ -90,5 +95,5 @@ def test_members_run_as_a_user_that_their_project_takes(
     named: int | None, namespace: t.Any, live: t.Any, user: int | None
 ) -> None:
     members: dict[str, t.Any] = {"user": named}
-    existing.settle_user(members, namespace, live)
+    existing_objects.set_default_openshift_user(members, namespace, live)
     assert members["user"] == user

@@ -9,7 +9,7 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import Cluster
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import ClusterSpec
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import belongings
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
@@ -129,7 +129,7 @@ def test_a_service_that_was_gone_when_the_backup_was_made_is_made_with_a_set_of_
     notes = {names.PROFILE_ANNOTATION: "contract"} if ours else {}
     deployed = {**STS, "metadata": {**STS["metadata"], "annotations": notes}}
     paper = {"objects": [deployed, obj("Service", "pc-headless")]}
-    where = Cluster("ns", "pc", 3, "cluster.local", PROFILES["contract"])
+    where = ClusterSpec("ns", "pc", 3, "cluster.local", PROFILES["contract"])
     found = belongings.served(paper, where)
     assert [each["metadata"]["name"] for each in found["objects"] if each["kind"] == "Service"] == made
     assert belongings.refusals(found, "pc") == [] and belongings.served(found, where) is found

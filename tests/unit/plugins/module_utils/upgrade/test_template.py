@@ -14,13 +14,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     STAGED_ANNOTATION,
     STATE_ANNOTATION,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import Cluster
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import ClusterSpec
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import (
     template as upgrade_template,
 )
 
-WHERE = Cluster("n", "placement-center", 3, "cluster.local", PROFILES["v0_1"])
+WHERE = ClusterSpec("n", "placement-center", 3, "cluster.local", PROFILES["v0_1"])
 START, STOP, SLEEP = {"exec": {"command": ["a"]}}, {"exec": {"command": ["b"]}}, {"sleep": {"seconds": 3}}
 
 HOOKS: list[tuple[str, dict[str, t.Any], dict[str, t.Any], dict[str, t.Any] | None]] = [

@@ -13,8 +13,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     PROFILE_ANNOTATION,
     PVC_RECORD_ANNOTATION,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import remains
-from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import Cluster
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy import leftover_volumes
+from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import ClusterSpec
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Conflict
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
@@ -244,8 +244,15 @@ def test_the_first_members_of_a_deployment_that_stopped_lack_nobody(
     assert found == {"data-pc-0": again}
 
     there[0] = claim(0, again._asdict())
-    where = Cluster("n", "pc", replicas, "cluster.local", PROFILES["contract"])
-    assert bool(remains.refusals(where, {each["metadata"]["name"]: each for each in there}, {})) is refused
+    where = ClusterSpec("n", "pc", replicas, "cluster.local", PROFILES["contract"])
+    assert (
+        bool(
+            leftover_volumes.check_leftover_storage(
+                where, {each["metadata"]["name"]: each for each in there}, {}
+            )
+        )
+        is refused
+    )
     wanted = again._replace(members=replicas)
     assert not list(
         data_annotations.check_existing_pvcs(PROFILES["contract"], there[:1], wanted, is_image_explicit=False)

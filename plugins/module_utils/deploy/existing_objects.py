@@ -17,23 +17,23 @@ from ..k8s.security import get_openshift_project_uid
 from ..server.profiles import Profile, find_server_container
 from ..volumes import data_annotations
 
-FOR_LIFE = ("serviceName", "selector", "podManagementPolicy")
+IMMUTABLE_STATEFULSET_FIELDS = ("serviceName", "selector", "podManagementPolicy")
 
 
-def refusals(live: Object, wanted: Object, claims: t.Iterable[Object]) -> t.Iterator[Refused]:
+def check_immutable_fields(live: Object, wanted: Object, claims: t.Iterable[Object]) -> t.Iterator[Refused]:
     """Why a set that is there cannot be made what is wanted.
 
     :param claims: its members', as far as they are there.
     """
-    yield from _claim_template(live, wanted["spec"]["volumeClaimTemplates"][0]["spec"], claims)
-    for key in FOR_LIFE:
+    yield from _check_pvc_template(live, wanted["spec"]["volumeClaimTemplates"][0]["spec"], claims)
+    for key in IMMUTABLE_STATEFULSET_FIELDS:
         has = live["spec"].get(key)
         if has != wanted["spec"][key]:
             text = f"the set's {key} is {has!r}, wanted is {wanted['spec'][key]!r}"
             yield Refused("set_immutable", text, "this field cannot be changed while the set exists")
 
 
-def ordinal_refusals(live: Object, wanted: Object) -> t.Iterator[Refused]:
+def check_start_ordinal(live: Object, wanted: Object) -> t.Iterator[Refused]:
     """Reject another first ordinal: Kubernetes would replace members by pods with other raft ids."""
     has, needs = (get_desired_ordinals(each).start for each in (live, wanted))
     if has != needs:
@@ -42,7 +42,7 @@ def ordinal_refusals(live: Object, wanted: Object) -> t.Iterator[Refused]:
         yield Refused("set_immutable", text, hint)
 
 
-def keeps_own_template(profile: Profile) -> bool:
+def must_keep_pod_template(profile: Profile) -> bool:
     """Check whether our pod template, which uses the ordinal as the raft id, would change the ids."""
     return (
         profile.node_id_env_var is not None
@@ -50,7 +50,7 @@ def keeps_own_template(profile: Profile) -> bool:
     )
 
 
-def own_template_refusal(profile: Profile) -> Refused:
+def build_raft_id_mismatch_error(profile: Profile) -> Refused:
     """Explain why a StatefulSet whose raft ids are not its ordinals does not get our pod template."""
     text = (
         f"Cannot replace the pod template: ordinal {profile.first_ordinal} has raft id 1, but this"
@@ -60,7 +60,7 @@ def own_template_refusal(profile: Profile) -> Refused:
     return Refused("set_immutable", text, hint)
 
 
-def _claim_template(live: Object, claim: Object, claims: t.Iterable[Object]) -> t.Iterator[Refused]:
+def _check_pvc_template(live: Object, claim: Object, claims: t.Iterable[Object]) -> t.Iterator[Refused]:
     templates = live["spec"].get("volumeClaimTemplates") or []
     called = [each["metadata"]["name"] for each in templates]
     if called != [DEFAULT_PVC_TEMPLATE]:
@@ -72,7 +72,7 @@ def _claim_template(live: Object, claim: Object, claims: t.Iterable[Object]) -> 
         return
 
     have = templates[0]["spec"]
-    has_class = _class(have, claims)
+    has_class = _get_storage_class_name(have, claims)
     if has_class != claim["storageClassName"]:
         text = f"the claims are of class {has_class}, wanted is {claim['storageClassName']}"
         hint = "a claim keeps its class for life"
@@ -91,7 +91,7 @@ def _claim_template(live: Object, claim: Object, claims: t.Iterable[Object]) -> 
     yield Refused("claim_template_changed", f"the claims are of {old}, wanted is {new}", hint)
 
 
-def _class(template: Object, claims: t.Iterable[Object]) -> str | None:
+def _get_storage_class_name(template: Object, claims: t.Iterable[Object]) -> str | None:
     """The class of a set's claims. A template that names none leaves it to the cluster's default, which the
     claims have been given.
     """
@@ -101,7 +101,7 @@ def _class(template: Object, claims: t.Iterable[Object]) -> str | None:
     return given.pop() if len(given) == 1 else None
 
 
-def fitted(wanted: Object, live: Object | None) -> Object:
+def preserve_existing_fields(wanted: Object, live: Object | None) -> Object:
     """What is applied to an object that is there. A claim template stays as it is, down to what it leaves to
     the cluster. So does a budget that somebody has put in other words: Kubernetes takes one way at a time.
     """
@@ -116,7 +116,7 @@ def fitted(wanted: Object, live: Object | None) -> Object:
     return wanted
 
 
-def keep_image(members: t.MutableMapping[str, t.Any], live: Object | None, name: str) -> None:
+def keep_current_image(members: t.MutableMapping[str, t.Any], live: Object | None, name: str) -> None:
     """Leave the members the image that their set has, since nobody has named another.
 
     :param name: of the members' container.
@@ -125,7 +125,7 @@ def keep_image(members: t.MutableMapping[str, t.Any], live: Object | None, name:
         members["image"] = find_server_container(live["spec"]["template"]["spec"], name)["image"]
 
 
-def settle_user(
+def set_default_openshift_user(
     members: t.MutableMapping[str, t.Any] | None, namespace: Object | None, live: Object | None
 ) -> None:
     """Give the members a user that their OpenShift project takes, where nobody names one.
@@ -139,7 +139,7 @@ def settle_user(
     members["user"] = (pod.get("securityContext") or {}).get("runAsUser", own)
 
 
-def half_way(live: Object, claims: t.Iterable[Object], image: str) -> Refused | None:
+def check_unfinished_image_update(live: Object, claims: t.Iterable[Object], image: str) -> Refused | None:
     """Why no other change goes to members of whom some run another image than their template has, as after a
     canary: nobody has said that all are to have it.
 

@@ -21,27 +21,29 @@ from ..server.defaults import (
 from ..server.profiles import Profile, find_server_container
 from ..untrusted import has_typed_keys, parse_json_object
 
-Files = t.Mapping[str, str]  # the data of a ConfigMap
+ConfigFiles = t.Mapping[str, str]  # the data of a ConfigMap
 
 
 class MemberConfig(t.NamedTuple):
     """What decides the settings of a pod or a pod template."""
 
     config_map: str
-    files: Files  # empty if the ConfigMap is missing
+    files: ConfigFiles  # empty if the ConfigMap is missing
     image: str
     env: t.Mapping[str, str] = {}
-    mutable: bool = False  # the ConfigMap can have changed since the member started
+    is_mutable: bool = False  # the ConfigMap can have changed since the member started
 
 
-class InUse(t.NamedTuple):
+class ActiveConfigs(t.NamedTuple):
     """The configurations of a cluster: that of the pod template first, then those of the pods."""
 
     configs: tuple[MemberConfig, ...] = ()
     all_pods_exist: bool = True  # a missing pod can come back on an older revision
 
 
-def member_config(profile: Profile, pod_spec: Object, name: str, config_map: Object | None) -> MemberConfig:
+def build_member_config(
+    profile: Profile, pod_spec: Object, name: str, config_map: Object | None
+) -> MemberConfig:
     """Describe a pod that mounts the ConfigMap ``name``; ``config_map`` is None if that is missing."""
     server = find_server_container(pod_spec, profile.container_name)
     env = {each["name"]: each["value"] for each in server.get("env") or () if "value" in each}
@@ -49,7 +51,7 @@ def member_config(profile: Profile, pod_spec: Object, name: str, config_map: Obj
     return MemberConfig(name, found.get("data") or {}, server["image"], env, not found.get("immutable"))
 
 
-def parse_config(profile: Profile, files: Files) -> dict[str, t.Any]:
+def parse_config(profile: Profile, files: ConfigFiles) -> dict[str, t.Any]:
     """Return the server's configuration; empty if it is missing or is not TOML.
 
     An adopted cluster can use another file name, so any file that lists the members is accepted.
@@ -64,7 +66,7 @@ def parse_config(profile: Profile, files: Files) -> dict[str, t.Any]:
     return {}
 
 
-def settings_of(profile: Profile, member: MemberConfig) -> Settings:
+def get_effective_settings(profile: Profile, member: MemberConfig) -> Settings:
     """Return the values that a member uses; empty if its configuration is unknown."""
     config = parse_config(profile, member.files)
     return (
@@ -76,7 +78,7 @@ def settings_of(profile: Profile, member: MemberConfig) -> Settings:
     )
 
 
-def settings_on_volumes(profile: Profile, pvcs: t.Iterable[Object], image: str) -> Settings:
+def read_settings_from_pvcs(profile: Profile, pvcs: t.Iterable[Object], image: str) -> Settings:
     """Return the values of a destroyed cluster, which ``destroy`` records on its PVCs.
 
     Earlier releases of this collection recorded nothing. Their configuration had the table ``[runtime]``, so
@@ -102,7 +104,7 @@ def settings_on_volumes(profile: Profile, pvcs: t.Iterable[Object], image: str) 
     return {path: implied[path] for path in (TOPIC_REPLICAS_KEY, NODE_TIMEOUT_KEY) if implied}
 
 
-def record_patch(pvc: Object, settings: Settings) -> Object | None:
+def build_pvc_settings_patch(pvc: Object, settings: Settings) -> Object | None:
     """Return the merge patch that records the settings on a PVC; None if there is nothing to write."""
     text = json.dumps(settings, sort_keys=True)
     meta = pvc["metadata"]
@@ -113,7 +115,7 @@ def record_patch(pvc: Object, settings: Settings) -> Object | None:
     }
 
 
-def has_same_content(profile: Profile, existing: Files, desired: Files) -> bool:
+def has_same_content(profile: Profile, existing: ConfigFiles, desired: ConfigFiles) -> bool:
     """Check whether rendered files are equal apart from the kept settings and the order of their keys."""
     config = parse_config(profile, existing)
     if not config or {**desired, profile.config_file: toml.render(config)} != existing:
@@ -124,12 +126,14 @@ def has_same_content(profile: Profile, existing: Files, desired: Files) -> bool:
     )
 
 
-def has_same_settings(profile: Profile, existing: Files, desired: MemberConfig) -> bool:
+def has_same_settings(profile: Profile, existing: ConfigFiles, desired: MemberConfig) -> bool:
     """Check whether a member would use the desired settings if it started with the existing files."""
-    return settings_of(profile, desired._replace(files=existing)) == settings_of(profile, desired)
+    return get_effective_settings(profile, desired._replace(files=existing)) == get_effective_settings(
+        profile, desired
+    )
 
 
-def raft_group_refusals(current: t.Iterable[Settings], desired: Settings) -> list[Refused]:
+def check_raft_group_counts(current: t.Iterable[Settings], desired: Settings) -> list[Refused]:
     """Reject a number of raft groups that no member has.
 
     A member with data never creates another group, but it routes writes by the new number at once.
@@ -147,15 +151,15 @@ def raft_group_refusals(current: t.Iterable[Settings], desired: Settings) -> lis
     return found
 
 
-def engine_ports(profile: Profile, in_use: InUse, open_now: t.Iterable[int]) -> list[int]:
+def list_engine_ports(profile: Profile, in_use: ActiveConfigs, open_now: t.Iterable[int]) -> list[int]:
     """Return the ports on which a member's storage engine listens, or will listen after a restart.
 
     :param open_now: the engine ports of the NetworkPolicy. They stay open while a member's port is uncertain.
     """
     if profile.engine_port is None:
         return []
-    each_port = [settings_of(profile, config).get(ENGINE_PORT_KEY) for config in in_use.configs]
+    each_port = [get_effective_settings(profile, config).get(ENGINE_PORT_KEY) for config in in_use.configs]
     ports = {port for port in each_port if port}
-    if None in each_port or not in_use.all_pods_exist or any(each.mutable for each in in_use.configs):
+    if None in each_port or not in_use.all_pods_exist or any(each.is_mutable for each in in_use.configs):
         ports |= set(open_now)
     return sorted(ports or {defaults.ENGINE_PORT_WITHOUT_TABLE, profile.engine_port})

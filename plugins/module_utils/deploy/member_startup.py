@@ -35,32 +35,36 @@ from ..server.profiles import PROFILES, Profile, find_server_container
 from ..volumes import data_annotations
 from ..wait import poll_until_timeout
 from . import settings, unused_volumes
-from .plan import SHOWN, Facts, Step, changed_paths
-from .settings import Cluster
+from .plan import MAX_FIELDS_SHOWN, DeployFacts, ObjectChange, iter_changed_paths
+from .settings import ClusterSpec
 
-OBSERVED_SECONDS = 30.0
-NULL = (None,)  # as some API servers write a time that there is none of
+CONTROLLER_TIMEOUT_SECONDS = 30.0
+NULL_VALUES = (None,)  # as some API servers write a time that there is none of
 
 
-def cluster_of(job: ModuleContext) -> Cluster:
+def resolve_cluster_spec(job: ModuleContext) -> ClusterSpec:
     """Return names, size and profile.
 
     The profile can differ from the StatefulSet's; the plan rejects that unless no member has ever run.
     """
     want, asked = job.params, job.params["profile"]
-    where = settings.cluster(want, PROFILES[DEFAULT_PROFILE if asked == AUTO_PROFILE else asked])
+    where = settings.parse_cluster_spec(want, PROFILES[DEFAULT_PROFILE if asked == AUTO_PROFILE else asked])
     if not (want["config"] or want["statefulset"]):  # a StorageClass needs no right to see the set
         return where
 
     image = (want["statefulset"] or {}).get("image") or ""
     if image:
-        settings.image(image)
+        settings.validate_image(image)
     live = job.kube.get("StatefulSet", job.name, job.namespace)
-    where = replace(where, profile=desired_profile(live, asked, image))
-    return where if want["replicas"] else replace(where, replicas=_members(job, live) or where.replicas)
+    where = replace(where, profile=choose_desired_profile(live, asked, image))
+    return (
+        where
+        if want["replicas"]
+        else replace(where, replicas=_infer_member_count(job, live) or where.replicas)
+    )
 
 
-def desired_profile(live: Object | None, asked: str, image: str) -> Profile:
+def choose_desired_profile(live: Object | None, asked: str, image: str) -> Profile:
     """Return the profile that the option or the image selects, else the StatefulSet's.
 
     :param image: empty if none is named. :raises Refused: the image of a new cluster is of unknown origin.
@@ -82,7 +86,7 @@ def desired_profile(live: Object | None, asked: str, image: str) -> Profile:
     return PROFILES[named] if is_another_server else own
 
 
-def _members(job: ModuleContext, live: Object | None) -> int | None:
+def _infer_member_count(job: ModuleContext, live: Object | None) -> int | None:
     if target := names.get_bootstrap_replicas(live or {}):
         return target
     return data_annotations.infer_member_count(
@@ -90,7 +94,7 @@ def _members(job: ModuleContext, live: Object | None) -> int | None:
     )
 
 
-def stale(pod: Object | None, revision: str) -> bool:
+def is_unready_and_outdated(pod: Object | None, revision: str) -> bool:
     """Does a pod that is not ready stand on another revision than this one?"""
     if pod is None or "deletionTimestamp" in pod["metadata"]:
         return False
@@ -98,38 +102,44 @@ def stale(pod: Object | None, revision: str) -> bool:
     return "Ready" not in get_true_conditions(pod) and own != revision
 
 
-def renew(kube: Kube, where: Cluster, facts: Facts, changed: bool, check_mode: bool) -> list[Object]:
+def delete_outdated_unready_pods(
+    kube: Kube, where: ClusterSpec, facts: DeployFacts, changed: bool, check_mode: bool
+) -> list[Object]:
     """Delete the pods that are not Ready and have an older template than the StatefulSet; return the actions.
 
     :param changed: the set has (in check mode: would have) another template than before.
     :raises TimedOut: the controller takes no notice of the set.
     """
-    revision = "" if check_mode and changed else _revision(kube, where, check_mode)
-    pods = views.find_owned_pods(kube.list_objects("Pod", where.namespace).items, facts.stateful_set)
-    old = {ordinal: pod for ordinal, pod in pods.items() if stale(pod, revision)}
+    revision = "" if check_mode and changed else _wait_for_update_revision(kube, where, check_mode)
+    pods = views.find_owned_pods(kube.list_objects("Pod", where.namespace).items, facts.statefulset)
+    old = {ordinal: pod for ordinal, pod in pods.items() if is_unready_and_outdated(pod, revision)}
     for ordinal, pod in () if check_mode else old.items():
         kube.delete({**pod, "kind": "Pod"})
-        if facts.never_ran and ordinal == where.ordinals[0] and unused_volumes.never_started(pod):
+        if facts.server_never_ran and ordinal == where.ordinals[0] and unused_volumes.has_never_started(pod):
             _record_first_pod(kube, where, pod)
     return [{"action": "replace", "kind": "Pod", "name": pod["metadata"]["name"]} for pod in old.values()]
 
 
-def _record_first_pod(kube: Kube, where: Cluster, deleted_pod: Object) -> None:
+def _record_first_pod(kube: Kube, where: ClusterSpec, deleted_pod: Object) -> None:
     """Record on the PVC that no server ran before the next pod; a later correction relies on that."""
-    for _attempt in poll_until_timeout(OBSERVED_SECONDS, 0.2):
+    for _attempt in poll_until_timeout(CONTROLLER_TIMEOUT_SECONDS, 0.2):
         pvcs = kube.list_objects("PersistentVolumeClaim", where.namespace).items
-        pvc = next((each for each in pvcs if each["metadata"]["name"] == where.claims[0]), None)
-        pod = unused_volumes.pod_of(pvc, kube.list_objects("Pod", where.namespace).items) if pvc else None
+        pvc = next((each for each in pvcs if each["metadata"]["name"] == where.pvcs[0]), None)
+        pod = (
+            unused_volumes.find_mounting_pod(pvc, kube.list_objects("Pod", where.namespace).items)
+            if pvc
+            else None
+        )
         if pvc is None:
             return
         if pod and pod["metadata"]["uid"] != deleted_pod["metadata"]["uid"]:
             with contextlib.suppress(Conflict):
-                patch = unused_volumes.first_pod_patch(pvc, pod)
-                kube.merge_patch("PersistentVolumeClaim", where.namespace, where.claims[0], patch)
+                patch = unused_volumes.build_first_pod_patch(pvc, pod)
+                kube.merge_patch("PersistentVolumeClaim", where.namespace, where.pvcs[0], patch)
                 return
 
 
-def deleted(live: Object | None) -> list[Refused]:
+def check_statefulset_terminating(live: Object | None) -> list[Refused]:
     """Why nothing is written on a set that somebody has deleted: it goes with its pods, or waits for whoever
     has a finalizer on it.
     """
@@ -141,22 +151,24 @@ def deleted(live: Object | None) -> list[Refused]:
     return [Refused("set_missing", text, "wait until it is gone, then run again")]
 
 
-def _revision(kube: Kube, where: Cluster, at_once: bool) -> str:
+def _wait_for_update_revision(kube: Kube, where: ClusterSpec, at_once: bool) -> str:
     """The revision that the controller gives to new pods, once it has seen the set as it is."""
     for _attempt in poll_until_timeout(
-        OBSERVED_SECONDS, 0.1
+        CONTROLLER_TIMEOUT_SECONDS, 0.1
     ):  # nobody may watch a StatefulSet who may only get it
         live = kube.get("StatefulSet", where.name, where.namespace) or {"metadata": {}}
         status: Object = live.get("status", {})
         if at_once or status.get("observedGeneration") == live["metadata"].get("generation"):
             return str(status.get("updateRevision", ""))
     raise TimedOut(
-        f"the controller has not looked at StatefulSet {where.name} for {OBSERVED_SECONDS:.0f} s",
+        f"the controller has not looked at StatefulSet {where.name} for {CONTROLLER_TIMEOUT_SECONDS:.0f} s",
         "see whether the controller-manager runs",
     )
 
 
-def taken_over(where: Cluster, facts: Facts, steps: list[Step], older: t.Callable[[], Step]) -> list[Step]:
+def adopt_orphaned_pods(
+    where: ClusterSpec, facts: DeployFacts, steps: list[ObjectChange], older: t.Callable[[], ObjectChange]
+) -> list[ObjectChange]:
     """The steps, with the set on the template that its orphans run: the controller takes them as they are.
     Any other it would bring to all of them, one after the other, behind no gate but their readiness.
 
@@ -164,21 +176,23 @@ def taken_over(where: Cluster, facts: Facts, steps: list[Step], older: t.Callabl
     :raises Refused: it would.
     """
     ours = next(step for step in steps if step.desired["kind"] == "StatefulSet")
-    _same_number(where, facts)
+    _check_orphan_count(where, facts)
 
-    revisions = {each["metadata"]["name"]: get_revision_template(each) for each in facts.revisions}
+    revisions = {each["metadata"]["name"]: get_revision_template(each) for each in facts.controller_revisions}
     running = []
-    for pod in facts.orphans.values():
+    for pod in facts.orphaned_pods.values():
         labels = pod["metadata"].get("labels", {})
         running.append(revisions.get(labels.get("controller-revision-hash", "")))
 
     fields: list[str] = []
     for made in (lambda: ours, older):
         step = made()
-        wanted = drop_fields_with_values(step.would_be["spec"]["template"], NULL)
+        wanted = drop_fields_with_values(step.dry_run_result["spec"]["template"], NULL_VALUES)
         differ: set[str] = set()
         for template in running:
-            differ.update(changed_paths("", drop_fields_with_values(template or {}, NULL), wanted))
+            differ.update(
+                iter_changed_paths("", drop_fields_with_values(template or {}, NULL_VALUES), wanted)
+            )
 
         if not differ:
             return [step if each is ours else each for each in steps]
@@ -186,13 +200,13 @@ def taken_over(where: Cluster, facts: Facts, steps: list[Step], older: t.Callabl
 
     if None in running:
         fields = ["(their revision is gone)"]
-    raise _orphaned(where, facts, fields)
+    raise _build_orphaned_pods_error(where, facts, fields)
 
 
-def _same_number(where: Cluster, facts: Facts) -> None:
+def _check_orphan_count(where: ClusterSpec, facts: DeployFacts) -> None:
     """:raises Refused: the set would make members, or take some away."""
-    there = set(facts.orphans)
-    for name in facts.claims:
+    there = set(facts.orphaned_pods)
+    for name in facts.pvcs:
         ordinal = parse_pvc_ordinal(name, where.name, DEFAULT_PVC_TEMPLATE)
         if ordinal is not None:
             there.add(ordinal)
@@ -204,15 +218,15 @@ def _same_number(where: Cluster, facts: Facts) -> None:
         raise Refused("replicas_changed", text, f"deploy with that number: pc_replicas={had}")
 
 
-def _orphaned(where: Cluster, facts: Facts, fields: list[str]) -> Refused:
+def _build_orphaned_pods_error(where: ClusterSpec, facts: DeployFacts, fields: list[str]) -> Refused:
     pods = {
         pod["metadata"]["name"]: find_server_container(pod["spec"], where.profile.container_name)["image"]
-        for _ordinal, pod in sorted(facts.orphans.items())
+        for _ordinal, pod in sorted(facts.orphaned_pods.items())
     }
     told = ", ".join(f"{name} ({image})" for name, image in pods.items())
     text = (
         f"pods run without a StatefulSet: {told}; one with another template would restart them all, which"
-        f" differs in {', '.join(fields[:SHOWN])}"
+        f" differs in {', '.join(fields[:MAX_FIELDS_SHOWN])}"
     )
     images = sorted(set(pods.values()))
     named = f"pc_image={shlex.quote(images[0])}"
@@ -224,7 +238,9 @@ def _orphaned(where: Cluster, facts: Facts, fields: list[str]) -> Refused:
     )
 
 
-def scaled_in(where: Cluster, live: Object | None, claims: t.Mapping[str, Object]) -> bool:
+def is_scaled_in_with_volumes_intact(
+    where: ClusterSpec, live: Object | None, claims: t.Mapping[str, Object]
+) -> bool:
     """Has somebody scaled members away whose volumes are all there? To bring them back changes no
     membership.
 
@@ -234,9 +250,9 @@ def scaled_in(where: Cluster, live: Object | None, claims: t.Mapping[str, Object
     if replicas >= where.replicas:
         return False
 
-    theirs = [claims[name] for name in where.claims if name in claims]
+    theirs = [claims[name] for name in where.pvcs if name in claims]
     whole = [claim for claim in theirs if claim["spec"].get("volumeName") and not is_pvc_terminating(claim)]
-    if len(whole) < len(where.claims):
+    if len(whole) < len(where.pvcs):
         return False
 
     notes = [data_annotations.read_data_annotation(claim) for claim in whole]
@@ -247,13 +263,13 @@ def scaled_in(where: Cluster, live: Object | None, claims: t.Mapping[str, Object
     return not replicas and one_more not in claims
 
 
-def scaled_refusal(where: Cluster, step: Step) -> Refused:
+def build_scaled_in_template_error(where: ClusterSpec, step: ObjectChange) -> Refused:
     """Why members that were scaled away do not come back on another template: no gate could prove it."""
-    live = (step.live or {})["spec"]
-    fields = sorted(changed_paths("", live["template"], step.would_be["spec"]["template"]))
+    live = (step.current or {})["spec"]
+    fields = sorted(iter_changed_paths("", live["template"], step.dry_run_result["spec"]["template"]))
     text = (
         f"the set is scaled to {live['replicas']} of {where.replicas} members, and has another pod template"
-        f" than wanted: {', '.join(fields[:SHOWN])}"
+        f" than wanted: {', '.join(fields[:MAX_FIELDS_SHOWN])}"
     )
     back = f"kubectl scale statefulset {where.name} -n {where.namespace} --replicas={where.replicas}"
     return Refused(
@@ -261,7 +277,7 @@ def scaled_refusal(where: Cluster, step: Step) -> Refused:
     )
 
 
-def bring_back(job: ModuleContext, where: Cluster) -> list[Object]:
+def restore_replica_count(job: ModuleContext, where: ClusterSpec) -> list[Object]:
     """Scale the set to all of its members; returns that action.
 
     :raises Refused: another operation is at work, which may have scaled it.

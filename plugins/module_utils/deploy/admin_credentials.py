@@ -22,18 +22,20 @@ from ..cluster.names import ADMIN_HASH_LENGTH, admin_secret_name, is_admin_secre
 from ..errors import BadInput, Refused
 from ..server import toml
 from ..server.profiles import Profile
-from .settings import Cluster
+from .settings import ClusterSpec
 
-KEYS = ("username", "password", "jwt_secret")
+SECRET_KEYS = ("username", "password", "jwt_secret")
 # What every copy of the server's own template says, so that everybody knows it.
-PUBLISHED = {"password": "admin", "jwt_secret": "robustmq-change-me-in-production"}
-SHORTEST_JWT = 32  # bytes: it is the key of the tokens' HMAC-SHA256, and of the hash in the copy's name
-FEWEST_JWT = 8  # different characters in it
-LONGEST = 4096  # bytes of one value: the kernel takes no variable of more than 128 KiB
+PUBLIC_DEFAULT_VALUES = {"password": "admin", "jwt_secret": "robustmq-change-me-in-production"}
+MIN_JWT_SECRET_BYTES = (
+    32  # bytes: it is the key of the tokens' HMAC-SHA256, and of the hash in the copy's name
+)
+MIN_JWT_SECRET_DISTINCT_CHARS = 8  # different characters in it
+MAX_VALUE_BYTES = 4096  # bytes of one value: the kernel takes no variable of more than 128 KiB
 
 
 @dataclass(frozen=True)
-class Login:
+class Credentials:
     """What the server asks of an administrator, and the key of its tokens. Its text shows none of it."""
 
     username: str
@@ -42,12 +44,12 @@ class Login:
 
 
 @dataclass(frozen=True)
-class Source:
+class AdminSecret:
     """The administrator's Secret, and whether it is still to be made."""
 
     secret: Object = field(repr=False)
-    new: bool = False
-    known: bool = False  # it is to be made, with the values that members have
+    needs_creation: bool = False
+    is_recovered: bool = False  # it is to be made, with the values that members have
 
     @property
     def name(self) -> str:
@@ -55,7 +57,7 @@ class Source:
         return str(self.secret["metadata"]["name"])
 
 
-def check(where: Cluster, given: str) -> None:
+def validate_secret_name(where: ClusterSpec, given: str) -> None:
     """:raises BadInput: a Secret is named that cannot be the administrator's."""
     if not given:
         return
@@ -80,7 +82,7 @@ def check(where: Cluster, given: str) -> None:
         )
 
 
-def own_env(profile: Profile, given: t.Iterable[str]) -> None:
+def reject_credentials_in_env(profile: Profile, given: t.Iterable[str]) -> None:
     """:raises BadInput: a variable of the operator would put a login into the template, for everybody to
     read, in place of the Secret's.
     """
@@ -96,7 +98,7 @@ def own_env(profile: Profile, given: t.Iterable[str]) -> None:
             )
 
 
-def read(secret: Object) -> Login:
+def parse_credentials(secret: Object) -> Credentials:
     """The login that a Secret holds.
 
     :raises Refused: it lacks a key, or a value could not be the server's or is everybody's; names the key,
@@ -104,53 +106,55 @@ def read(secret: Object) -> Login:
     """
     name = secret["metadata"]["name"]
     data = secret.get("data") or {}
-    missing = [key for key in KEYS if key not in data]
+    missing = [key for key in SECRET_KEYS if key not in data]
     if missing:
         there = ", ".join(sorted(data)) or "none"
         text = f"Secret {name} has no {', '.join(missing)}; its keys: {there}"
         raise Refused("admin_secret_incomplete", text)
 
-    return Login(**{key: _value(name, key, data[key]) for key in KEYS})
+    return Credentials(**{key: _decode_and_validate_value(name, key, data[key]) for key in SECRET_KEYS})
 
 
-def _value(name: str, key: str, encoded: str) -> str:
+def _decode_and_validate_value(name: str, key: str, encoded: str) -> str:
     try:
         raw = base64.b64decode(encoded or "", validate=True)
         value = raw.decode()
     except ValueError:
-        raise _wrong(name, key, "is no UTF-8 text, which the server ignores") from None
+        raise _build_invalid_value_error(name, key, "is no UTF-8 text, which the server ignores") from None
 
     if value[-1:] in ("\n", "\r"):
         raise Refused("secret_line_end", f"Secret {name}: {key} ends with a line end")
     if not value:
-        raise _wrong(name, key, "is empty")
+        raise _build_invalid_value_error(name, key, "is empty")
     if re.search(r"[\x00-\x1f\x7f]", value):
-        raise _wrong(
+        raise _build_invalid_value_error(
             name,
             key,
             "has a line end, NUL or another control character in it, which a line of the server's file cannot"
             " hold",
         )
-    if len(raw) > LONGEST:
-        raise _wrong(name, key, f"is longer than {LONGEST} bytes")
-    if value == PUBLISHED.get(key):
+    if len(raw) > MAX_VALUE_BYTES:
+        raise _build_invalid_value_error(name, key, f"is longer than {MAX_VALUE_BYTES} bytes")
+    if value == PUBLIC_DEFAULT_VALUES.get(key):
         raise Refused(
             "admin_published",
             f"Secret {name}: {key} is the one of the server's own template, which everybody knows",
         )
-    if key == "jwt_secret" and (len(raw) < SHORTEST_JWT or len(set(value)) < FEWEST_JWT):
+    if key == "jwt_secret" and (
+        len(raw) < MIN_JWT_SECRET_BYTES or len(set(value)) < MIN_JWT_SECRET_DISTINCT_CHARS
+    ):
         raise Refused(
             "jwt_secret_weak",
-            f"Secret {name}: jwt_secret is shorter than {SHORTEST_JWT} bytes, or of too few characters",
+            f"Secret {name}: jwt_secret is shorter than {MIN_JWT_SECRET_BYTES} bytes, or of too few characters",
         )
     return value
 
 
-def _wrong(name: str, key: str, what: str) -> Refused:
+def _build_invalid_value_error(name: str, key: str, what: str) -> Refused:
     return Refused("admin_secret_invalid", f"Secret {name}: {key} {what}")
 
 
-def missing(where: Cluster, name: str) -> Refused:
+def build_missing_secret_error(where: ClusterSpec, name: str) -> Refused:
     """A Secret that was named is not there: it is never made under a name that somebody else chose."""
     return Refused(
         "admin_secret_missing",
@@ -158,16 +162,16 @@ def missing(where: Cluster, name: str) -> Refused:
     )
 
 
-def made(where: Cluster, password: str, jwt_secret: str) -> Object:
+def build_admin_secret(where: ClusterSpec, password: str, jwt_secret: str) -> Object:
     """The Secret of a first deployment that named none. :param password: random, as the other."""
-    return _secret(
+    return _build_secret(
         where,
         admin_secret_name(where.name),
         {"username": "admin", "password": password, "jwt_secret": jwt_secret},
     )
 
 
-def copy_name(where: Cluster, login: Login) -> str:
+def build_secret_copy_name(where: ClusterSpec, login: Credentials) -> str:
     """The name of the immutable copy; whoever reads it can try no password, since the hash takes the secret
     of the tokens.
     """
@@ -177,26 +181,26 @@ def copy_name(where: Cluster, login: Login) -> str:
     return f"{where.name}-admin-{digest[:ADMIN_HASH_LENGTH]}"
 
 
-def copy_of(where: Cluster, login: Login) -> Object:
+def build_secret_copy(where: ClusterSpec, login: Credentials) -> Object:
     """The copy that a pod template names: what the server's file is to hold, word for word."""
-    texts = {key: toml.quote_string(getattr(login, key)) for key in KEYS}
-    return {**_secret(where, copy_name(where, login), texts), "immutable": True}
+    texts = {key: toml.quote_string(getattr(login, key)) for key in SECRET_KEYS}
+    return {**_build_secret(where, build_secret_copy_name(where, login), texts), "immutable": True}
 
 
-def original(where: Cluster, copy: Object) -> Object | None:
+def recover_secret_from_copy(where: ClusterSpec, copy: Object) -> Object | None:
     """The Secret of which a copy was made, where somebody has deleted it; None where that cannot be told."""
     texts = {}
     try:
-        for key in KEYS:
+        for key in SECRET_KEYS:
             text = base64.b64decode(copy["data"][key], validate=True).decode()
             texts[key] = toml.parse(f"it = {text}")["it"]
-        made = _secret(where, admin_secret_name(where.name), texts)
+        made = _build_secret(where, admin_secret_name(where.name), texts)
     except (KeyError, TypeError, ValueError, AttributeError):
         return None
-    return made if copy_name(where, Login(**texts)) == copy["metadata"]["name"] else None
+    return made if build_secret_copy_name(where, Credentials(**texts)) == copy["metadata"]["name"] else None
 
 
-def _secret(where: Cluster, name: str, texts: t.Mapping[str, str]) -> Object:
+def _build_secret(where: ClusterSpec, name: str, texts: t.Mapping[str, str]) -> Object:
     data = {}
     for key, value in texts.items():
         data[key] = base64.b64encode(value.encode()).decode()
@@ -210,7 +214,7 @@ def _secret(where: Cluster, name: str, texts: t.Mapping[str, str]) -> Object:
     }
 
 
-def asked(profile: Profile, data: t.Mapping[str, str]) -> bool:
+def uses_env_credentials(profile: Profile, data: t.Mapping[str, str]) -> bool:
     """Does this configuration have the login come from the environment? One of an older generation does not.
 
     :param data: file by file.
@@ -225,7 +229,7 @@ def asked(profile: Profile, data: t.Mapping[str, str]) -> bool:
     )
 
 
-def env(profile: Profile, copy: str) -> list[Object]:
+def build_env_vars(profile: Profile, copy: str) -> list[Object]:
     """The members' variables; none where no copy is named."""
     if not copy:
         return []
@@ -235,18 +239,18 @@ def env(profile: Profile, copy: str) -> list[Object]:
     ]
 
 
-def named(profile: Profile, template: Object) -> str:
+def get_referenced_secret_name(profile: Profile, template: Object) -> str:
     """The copy that a pod template names; empty where none."""
-    return next((str(each.get("name", "")) for each in _references(profile, template)), "")
+    return next((str(each.get("name", "")) for each in _list_secret_key_refs(profile, template)), "")
 
 
-def rename(profile: Profile, template: Object, name: str) -> None:
+def set_referenced_secret_name(profile: Profile, template: Object, name: str) -> None:
     """Let a pod template name another copy."""
-    for each in _references(profile, template):
+    for each in _list_secret_key_refs(profile, template):
         each["name"] = name
 
 
-def _references(profile: Profile, template: Object) -> list[Object]:
+def _list_secret_key_refs(profile: Profile, template: Object) -> list[Object]:
     """Where a pod template names the copy."""
     variables = set(profile.admin_credential_env_vars.values())
     found = []
@@ -260,41 +264,47 @@ def _references(profile: Profile, template: Object) -> list[Object]:
 
 # Of a deployment
 
-PLANNED = "<hash>"  # in place of what only the values tell, which do not exist in a plan
+HASH_PLACEHOLDER = "<hash>"  # in place of what only the values tell, which do not exist in a plan
 
 
-def objects(where: Cluster, source: Source | None, data: t.Mapping[str, str]) -> list[Object]:
+def build_required_secrets(
+    where: ClusterSpec, source: AdminSecret | None, data: t.Mapping[str, str]
+) -> list[Object]:
     """What is made for members of this configuration.
 
     :param data: file by file. :raises Refused: the Secret cannot be used; the message names the key.
     """
-    if source is None or not asked(where.profile, data):
+    if source is None or not uses_env_credentials(where.profile, data):
         return []
-    copy = copy_of(where, read(source.secret))
-    return [source.secret, copy] if source.new else [copy]
+    copy = build_secret_copy(where, parse_credentials(source.secret))
+    return [source.secret, copy] if source.needs_creation else [copy]
 
 
-def mounted(where: Cluster, source: Source | None, data: t.Mapping[str, str]) -> str:
+def get_secret_name_for_template(
+    where: ClusterSpec, source: AdminSecret | None, data: t.Mapping[str, str]
+) -> str:
     """The copy that their template names; empty where there is none."""
-    made = objects(where, source, data)
+    made = build_required_secrets(where, source, data)
     return str(made[-1]["metadata"]["name"]) if made else ""
 
 
-def teller(where: Cluster, source: Source | None, check_mode: bool) -> t.Callable[[str], str]:
+def build_secret_name_masker(
+    where: ClusterSpec, source: AdminSecret | None, check_mode: bool
+) -> t.Callable[[str], str]:
     """Plans of one deployment are alike: where the values would be random, the name that they lead to is not
     told.
     """
-    if source is None or source.known or not (source.new and check_mode):
+    if source is None or source.is_recovered or not (source.needs_creation and check_mode):
         return lambda text: text
-    name = copy_name(where, read(source.secret))
-    return lambda text: text.replace(name, f"{where.name}-admin-{PLANNED}")
+    name = build_secret_copy_name(where, parse_credentials(source.secret))
+    return lambda text: text.replace(name, f"{where.name}-admin-{HASH_PLACEHOLDER}")
 
 
-def result(source: Source | None, kinds: t.Container[str]) -> Object:
+def build_secret_result(source: AdminSecret | None, kinds: t.Container[str]) -> Object:
     """Where the login is, and whether it is new; nothing where this deployment gives the members none.
 
     :param kinds: of the objects that it has.
     """
     if source is None or "Secret" not in kinds:
         return {}
-    return {"name": source.name, "made": source.new and not source.known}
+    return {"name": source.name, "made": source.needs_creation and not source.is_recovered}
