@@ -209,7 +209,7 @@ import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import plan
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.methods import METHODS
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.run import back_up
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.run import run_backup
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.object_defaults import (
     OBJECT_DEFAULTS_SPEC,
 )
@@ -218,7 +218,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.module i
 
 SPEC: dict[str, t.Any] = {
     "method": {"type": "str", "choices": list(METHODS), "default": "snapshot"},
-    "source": {"type": "str", "choices": list(plan.SOURCES), "default": "auto"},
+    "source": {"type": "str", "choices": list(plan.SOURCE_CHOICES), "default": "auto"},
     "grade_c": {"type": "bool", "default": False},
     "ordinal": {"type": "int"},
     "snapshot_class": {"type": "str", "default": ""},
@@ -234,7 +234,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(back_up, SPEC, read_only=lambda options: options["source"] != "cold")
+    run(run_backup, SPEC, read_only=lambda options: options["source"] != "cold")
 
 
 if __name__ == "__main__":

@@ -10,7 +10,7 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, manifest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, manifests
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import (
     history,
     members,
@@ -57,12 +57,14 @@ def annotations_of(obj):
 
 
 def read_keys(release, new_first_line=b""):
-    return manifest.parse_keys(new_first_line + (RELEASES / release / "signing-key.txt").read_bytes())
+    return manifests.parse_signing_keys(
+        new_first_line + (RELEASES / release / "signing-key.txt").read_bytes()
+    )
 
 
 def load_backup(release, step="backup"):
     config_map = load(release, step, "ConfigMap", BACKUP_IDS[release])[-1]
-    return manifest.stored(config_map["data"], BACKUP_IDS[release], "cluster")
+    return manifests.parse_stored_backup(config_map["data"], BACKUP_IDS[release], "cluster")
 
 
 # Backups
@@ -70,7 +72,7 @@ def load_backup(release, step="backup"):
 
 @each_release
 def test_a_backup_counts_with_the_key_file_of_two_lines_that_signed_it(release):
-    row = catalog.row(load_backup(release), read_keys(release), now=0)
+    row = catalog.build_backup_row(load_backup(release), read_keys(release), now=0)
     expected = {"id": BACKUP_IDS[release], "reason": "", "counts": True, "complete": True, "proven": ""}
     expected |= {"level": 2, "grade": "B", "method": "snapshot", "bytes": 148204, "fence": {"metadata_0": 8}}
     assert {key: row[key] for key in expected} == expected
@@ -79,28 +81,32 @@ def test_a_backup_counts_with_the_key_file_of_two_lines_that_signed_it(release):
 @each_release
 def test_a_backup_counts_after_a_new_key_became_the_first_line(release):
     keys = read_keys(release, NEW_KEY + b"\n")
-    assert catalog.reason(load_backup(release), keys) == ""
-    assert catalog.reason(load_backup(release), (NEW_KEY,)) == "signature_bad"
+    assert catalog.find_problem_code(load_backup(release), keys) == ""
+    assert catalog.find_problem_code(load_backup(release), (NEW_KEY,)) == "signature_bad"
 
 
 @each_release
 def test_a_manifest_has_what_a_restore_needs(release):
     stored = load_backup(release).paper
-    assert manifest.complete(stored)
-    method, location = manifest.location(stored)
+    assert manifests.is_well_formed(stored)
+    method, location = manifests.read_storage_location(stored)
     assert (method, location["name"]) == ("snapshot", f"{NAME}-b-{BACKUP_IDS[release]}-s1")
-    assert [manifest.volume_for(stored, ordinal)["source"]["ordinal"] for ordinal in range(3)] == [2, 2, 2]
-    assert manifest.count_files(stored) == 6
+    assert [
+        manifests.find_volume_for_member(stored, ordinal)["source"]["ordinal"] for ordinal in range(3)
+    ] == [2, 2, 2]
+    assert manifests.count_files(stored) == 6
     assert belongings.set_of(stored)["spec"]["template"]["spec"]["containers"][0]["image"] == OLD_IMAGE
 
 
 @each_release
 def test_the_manifest_on_a_volume_snapshot_content_equals_the_one_in_the_config_map(release):
     (content,) = load(release, "backup", "VolumeSnapshotContent")
-    texts = manifest.unpacked(annotations_of(content)[manifest.BESIDE])
-    stored = manifest.stored(texts, content["metadata"]["labels"][manifest.BACKUP], "storage")
-    assert stored.paper == load_backup(release).paper
-    assert catalog.reason(stored, read_keys(release)) == ""
+    texts = manifests.decompress_annotation(annotations_of(content)[manifests.MANIFEST_ANNOTATION])
+    stored = manifests.parse_stored_backup(
+        texts, content["metadata"]["labels"][manifests.BACKUP_LABEL], "storage"
+    )
+    assert stored.manifest == load_backup(release).paper
+    assert catalog.find_problem_code(stored, read_keys(release)) == ""
 
 
 @pytest.mark.parametrize(
@@ -108,16 +114,20 @@ def test_the_manifest_on_a_volume_snapshot_content_equals_the_one_in_the_config_
     [(FIRST, "20261226-014731-f1ff", "700438530dcf"), (SECOND, "20261226-014946-e052", "9aa4408b7b38")],
 )
 def test_a_restic_backup(release, backup_id, snapshot):
-    stored = manifest.stored(load(release, "restic", "ConfigMap")[-1]["data"], backup_id, "cluster")
-    assert catalog.reason(stored, read_keys(release)) == "" and manifest.complete(stored.paper)
-    method, location = manifest.location(stored.paper)
+    stored = manifests.parse_stored_backup(
+        load(release, "restic", "ConfigMap")[-1]["data"], backup_id, "cluster"
+    )
+    assert catalog.find_problem_code(stored, read_keys(release)) == "" and manifests.is_well_formed(
+        stored.manifest
+    )
+    method, location = manifests.read_storage_location(stored.manifest)
     assert (stored.id, method, location["repository"]) == (backup_id, "restic", "pvc:repository/pc")
     assert location["snapshot"].startswith(snapshot)
 
 
 @pytest.mark.parametrize("release, time", [(FIRST, "2026-12-26T01:19:39Z"), (SECOND, "2026-12-26T01:26:16Z")])
 def test_a_restore_test_still_counts(release, time):
-    row = catalog.row(load_backup(release, "drill"), read_keys(release), now=0)
+    row = catalog.build_backup_row(load_backup(release, "drill"), read_keys(release), now=0)
     assert (row["proven"], row["level"]) == (time, 3)
 
 

@@ -8,22 +8,22 @@ from collections import Counter
 
 from ..aliases import Object
 from ..copies import commit_index
-from . import coverage, layout, manifest
-from .capture import Captured
+from . import coverage, layout, manifests
+from .capture import CapturedVolumes
 from .layout import LogEnd
-from .plan import GRADES
+from .plan import GRADE_BY_SOURCE
 from .volume import VolumeCopy
 
 
-def describe_all_volumes(captured: Captured, main_manifest: Object) -> Object:
+def describe_all_volumes(captured: CapturedVolumes, main_manifest: Object) -> Object:
     """Return the manifest of the main copy, extended by the other volumes and the way to restore them."""
-    observation, _verdict = captured.main.before
+    observation, _verdict = captured.main_copy.state_before
     problems = {
-        member.ordinal: _explain_unusable(captured, member.ordinal, main_manifest["groups"])
+        member.ordinal: _explain_unusable_copy(captured, member.ordinal, main_manifest["groups"])
         for member in observation.members
     }
     logs = {o: _find_log_ends(captured, volume) for o, volume in captured.volumes.items() if not problems[o]}
-    copies = captured.copy_set(logs)
+    copies = captured.build_copy_set(logs)
 
     ids = {member.ordinal: member.id for member in observation.members}
     led = Counter(shard.leader for shard in captured.shards or () if not shard.in_memory)
@@ -31,22 +31,32 @@ def describe_all_volumes(captured: Captured, main_manifest: Object) -> Object:
     used = set(chosen.copy_of.values())
 
     reasons = [f"member {ordinal}: {problem}" for ordinal, problem in problems.items() if problem]
-    if chosen.borrowers and (mismatch := layout.explain_mismatch(copies)):
+    if chosen.members_without_own_copy and (mismatch := layout.explain_mismatch(copies)):
         reasons.append(mismatch)
-    own_copy = {node for ordinal, node in ids.items() if ordinal not in chosen.borrowers}
-    shards = None if captured.shards is None else coverage.summarize(captured.shards, ids.values(), own_copy)
+    own_copy = {node for ordinal, node in ids.items() if ordinal not in chosen.members_without_own_copy}
+    shards = (
+        None
+        if captured.shards is None
+        else coverage.summarize_shard_coverage(captured.shards, ids.values(), own_copy)
+    )
 
     ends = {
         group: LogEnd(*(max(logs[o][group][side] for o in used) for side in (0, 1)))
         for group in copies.leaders
     }
-    is_opened = all(captured.volumes[ordinal].opened for ordinal in used)
+    is_opened = all(captured.volumes[ordinal].raft_state for ordinal in used)
     return {
         **main_manifest,
-        "schema": manifest.SCHEMA_ALL_VOLUMES,
+        "schema": manifests.SCHEMA_ALL_VOLUMES,
         "level": main_manifest["level"] if is_opened else min(main_manifest["level"], 1),
-        "content": _widen_content(main_manifest["content"], [logs[o] for o in used | {copies.donors[0]}]),
-        "others": [_describe(v) for v in captured.volumes.values() if v.data and not v.is_main],
+        "content": _add_log_spread_to_digest(
+            main_manifest["content"], [logs[o] for o in used | {copies.caught_up_ordinals[0]}]
+        ),
+        "others": [
+            _describe_other_volume(v)
+            for v in captured.volumes.values()
+            if v.storage_location and not v.is_main
+        ],
         "layout": {
             **chosen.to_manifest(),
             "longest": {group: list(end) for group, end in ends.items()},
@@ -56,49 +66,55 @@ def describe_all_volumes(captured: Captured, main_manifest: Object) -> Object:
     }
 
 
-def _describe(volume: VolumeCopy) -> Object:
-    return {**volume.to_manifest(), **manifest.describe_files(volume.files), "grade": GRADES[volume.source]}
+def _describe_other_volume(volume: VolumeCopy) -> Object:
+    return {
+        **volume.to_manifest(),
+        **manifests.describe_files(volume.files),
+        "grade": GRADE_BY_SOURCE[volume.source],
+    }
 
 
-def _explain_unusable(captured: Captured, ordinal: int, groups: Object) -> str:
+def _explain_unusable_copy(captured: CapturedVolumes, ordinal: int, groups: Object) -> str:
     """Return why a member cannot be restored from its own copy, whatever the other copies contain."""
-    observation, _verdict = captured.main.before
+    observation, _verdict = captured.main_copy.state_before
     volume = captured.volumes.get(ordinal)
     if volume is None:
         return "it has no bound PVC to copy"
-    if volume.is_main or volume.defect:
-        return volume.defect
+    if volume.is_main or volume.unusable_reason:
+        return volume.unusable_reason
     if incomplete := commit_index.find_incomplete_members(observation).get(ordinal):
         return incomplete.message
     if any(group["voters"] != [sorted(m.id for m in observation.members)] for group in groups.values()):
         return "the raft voters are not exactly the members of the StatefulSet"
-    if volume.opened is None:
+    if volume.raft_state is None:
         needs_opening = volume.source == "live" or not volume.is_caught_up
         return "the server did not open its copy" if needs_opening else ""
     for name, group in groups.items():
-        if not volume.is_caught_up and volume.opened[name]["applied_term"] != group["term"]:
+        if not volume.is_caught_up and volume.raft_state[name]["applied_term"] != group["term"]:
             return f"its copy is from an earlier term of {name}"
     return ""
 
 
-def _find_log_ends(captured: Captured, volume: VolumeCopy) -> dict[str, LogEnd]:
+def _find_log_ends(captured: CapturedVolumes, volume: VolumeCopy) -> dict[str, LogEnd]:
     """Return the log ends of a copy: measured if the server opened it, otherwise bounded by observation."""
     ordinal = volume.member.ordinal
-    observed = captured.observed_logs(ordinal)
-    if volume.opened is None:
-        was_on_disk = volume.source == "cold" or (volume.source == "snapshot" and volume.run.settling)
+    observed = captured.estimate_log_ends(ordinal)
+    if volume.raft_state is None:
+        was_on_disk = volume.source == "cold" or (
+            volume.source == "snapshot" and volume.run.disk_sync_seconds
+        )
         return {group: end if was_on_disk else end._replace(at_least=0) for group, end in observed.items()}
 
     ends = {}
     for group, end in observed.items():
-        found = volume.opened[group]
+        found = volume.raft_state[group]
         # An opened leader resumes its term and appends entries that the stored copy does not have.
         at_least = found["applied" if captured.leaders[group] == ordinal else "last_log"] or 0
         ends[group] = LogEnd(at_least, min(end.at_most, found["last_log"]))
     return ends
 
 
-def _widen_content(content: Object | None, logs: list[dict[str, LogEnd]]) -> Object | None:
+def _add_log_spread_to_digest(content: Object | None, logs: list[dict[str, LogEnd]]) -> Object | None:
     """Return the main copy's record digest, allowing for the entries by which the other copies differ."""
     if content is None:
         return None

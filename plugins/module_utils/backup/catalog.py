@@ -13,111 +13,113 @@ from ..cluster.model import Reason
 from ..compat import UTC
 from ..errors import Refused
 from ..reasons import get_rule
-from . import manifest
-from .manifest import Keys, Stored
+from . import manifests
+from .manifests import SigningKeys, StoredBackup
 
 
-class Kept(t.NamedTuple):
+class RetentionCandidate(t.NamedTuple):
     """One backup, as far as it matters here."""
 
     id: str
-    created: str  # RFC 3339
-    verified: bool
-    complete: bool = True  # a restore brings back the data of every member
+    created_at: str  # RFC 3339
+    is_verified: bool
+    restores_every_member: bool = True  # a restore brings back the data of every member
 
 
 @dataclass(frozen=True)
-class Rules:
+class RetentionPolicy:
     """How many to keep; all zero keeps everything."""
 
-    last: int = 0
-    daily: int = 0
-    weekly: int = 0
+    keep_last: int = 0
+    keep_daily: int = 0
+    keep_weekly: int = 0
 
     @property
-    def any(self) -> bool:
+    def is_enabled(self) -> bool:
         """Is anything ever removed?"""
-        return bool(self.last or self.daily or self.weekly)
+        return bool(self.keep_last or self.keep_daily or self.keep_weekly)
 
 
-def surplus(backups: t.Sequence[Kept], rules: Rules) -> list[str]:
+def select_expired_ids(backups: t.Sequence[RetentionCandidate], rules: RetentionPolicy) -> list[str]:
     """Ids that may be removed, the oldest first. Only a verified backup takes a place; an unverified one goes
     once a newer verified one is kept. The newest complete backup always stays.
     """
-    verified = [backup for backup in backups if backup.verified]
-    if not rules.any or not verified:
+    verified = [backup for backup in backups if backup.is_verified]
+    if not rules.is_enabled or not verified:
         return []
 
-    good = sorted(verified, key=lambda backup: backup.created, reverse=True)
-    last = max(rules.last, 1)  # the newest that is verified stays, whatever the rules say
+    good = sorted(verified, key=lambda backup: backup.created_at, reverse=True)
+    last = max(rules.keep_last, 1)  # the newest that is verified stays, whatever the rules say
     keep = {backup.id for backup in good[:last]}
-    keep.update([backup.id for backup in good if backup.complete][:1])
-    keep |= _newest_of_each(good, rules.daily, lambda at: at.strftime("%Y-%m-%d"))
-    keep |= _newest_of_each(good, rules.weekly, lambda at: at.strftime("%G-%V"))
+    keep.update([backup.id for backup in good if backup.restores_every_member][:1])
+    keep |= _select_newest_per_period(good, rules.keep_daily, lambda at: at.strftime("%Y-%m-%d"))
+    keep |= _select_newest_per_period(good, rules.keep_weekly, lambda at: at.strftime("%G-%V"))
 
-    newest = good[0].created
-    old = [backup for backup in backups if backup.id not in keep and backup.created < newest]
-    old.sort(key=lambda backup: backup.created)
+    newest = good[0].created_at
+    old = [backup for backup in backups if backup.id not in keep and backup.created_at < newest]
+    old.sort(key=lambda backup: backup.created_at)
     return [backup.id for backup in old]
 
 
-def _newest_of_each(good: t.Sequence[Kept], number: int, period: t.Callable[[datetime], str]) -> set[str]:
+def _select_newest_per_period(
+    good: t.Sequence[RetentionCandidate], number: int, period: t.Callable[[datetime], str]
+) -> set[str]:
     found: dict[str, str] = {}
     for backup in good:
-        found.setdefault(period(moment(backup.created)), backup.id)
+        found.setdefault(period(parse_timestamp(backup.created_at)), backup.id)
     newest = list(found.values())
     return set(newest[:number])
 
 
-def moment(text: str) -> datetime:
+def parse_timestamp(text: str) -> datetime:
     """A time in UTC."""
     return datetime.fromisoformat(text.replace("Z", "+00:00")).astimezone(UTC)
 
 
-COUNTS = 1  # the level from which a backup does
+MIN_VERIFIED_LEVEL = 1  # the level from which a backup does
 
 
-def reason(backup: Stored, known: Keys | None) -> str:
+def find_problem_code(backup: StoredBackup, known: SigningKeys | None) -> str:
     """The code of what is wrong with it; empty where nothing is."""
-    if backup.trouble:
-        return str(backup.trouble)
-    if not backup.finished:
+    if backup.problem_code:
+        return str(backup.problem_code)
+    if not backup.is_finished:
         return "backup_unfinished"
-    wrong = manifest.verify(backup.paper, backup.seal, known)
+    wrong = manifests.find_signature_problem(backup.manifest, backup.signature, known)
     read_unsigned = wrong and not get_rule(wrong).manifest_untrusted
-    if read_unsigned and not manifest.complete(backup.paper):
+    if read_unsigned and not manifests.is_well_formed(backup.manifest):
         return "manifest_damaged"
-    if not wrong and backup.paper["level"] < COUNTS:
+    if not wrong and backup.manifest["level"] < MIN_VERIFIED_LEVEL:
         return "backup_unverified"
     return wrong
 
 
-def row(backup: Stored, known: Keys | None, now: float) -> Object:
+def build_backup_row(backup: StoredBackup, known: SigningKeys | None, now: float) -> Object:
     """One backup, told."""
-    paper = backup.paper
-    wrong = reason(backup, known) or ("snapshot_gone" if backup.lost else "")
-    proven = manifest.proven(backup.proof, backup.id, known)
+    paper = backup.manifest
+    wrong = find_problem_code(backup, known) or ("snapshot_gone" if backup.is_data_lost else "")
+    proven = manifests.read_restore_test_time(backup.restore_test_record, backup.id, known)
     told: Object = {
         "id": backup.id,
-        "where": backup.where,
+        "where": backup.found_in,
         "reason": wrong,
         "counts": not wrong,
         "proven": proven,
-        "key": backup.seal.key,
+        "key": backup.signature.key,
     }
     if not paper or get_rule(wrong).manifest_untrusted:
         nothing = {"created": "", "age_seconds": 0, "grade": "", "method": "", "level": 0, "bytes": 0}
         return {**told, **nothing, "fence": {}, "complete": False}
 
-    age = now - moment(paper["created"]).timestamp()
+    age = now - parse_timestamp(paper["created"]).timestamp()
     parts = {name: paper[name] for name in ("created", "grade", "method", "fence")}
-    parts |= {"bytes": manifest.total_bytes(paper), "complete": manifest.restores_every_member(paper)}
+    parts |= {"bytes": manifests.total_bytes(paper), "complete": manifests.restores_every_member(paper)}
     return {**told, **parts, "age_seconds": int(age), "level": 3 if proven else paper["level"]}
 
 
-def orphaned(backups: t.Sequence[Stored]) -> list[Reason]:
+def warn_about_lost_signing_key(backups: t.Sequence[StoredBackup]) -> list[Reason]:
     """Told where a key had to be made though there are backups that were signed with another."""
-    signed = [backup.id for backup in backups if backup.seal.hmac]
+    signed = [backup.id for backup in backups if backup.signature.hmac]
     if not signed:
         return []
     text = (
@@ -127,7 +129,7 @@ def orphaned(backups: t.Sequence[Stored]) -> list[Reason]:
     return [Reason("signing_key_new", text)]
 
 
-def stale(rows: t.Sequence[Object], hours: int, days: int, now: float) -> list[Refused]:
+def check_backup_freshness(rows: t.Sequence[Object], hours: int, days: int, now: float) -> list[Refused]:
     """Why what there is does not insure against an update that goes wrong. :param hours: of a backup. :param
     days: of a proof; 0 asks for none.
     """
@@ -140,7 +142,7 @@ def stale(rows: t.Sequence[Object], hours: int, days: int, now: float) -> list[R
         text = f"a backup younger than {hours} h is demanded: {has}"
         found.append(Refused("backup_too_old", text))
 
-    proofs = [now - moment(row["proven"]).timestamp() for row in rows if row["proven"]]
+    proofs = [now - parse_timestamp(row["proven"]).timestamp() for row in rows if row["proven"]]
     if days and not any(age < days * 86400 for age in proofs):
         has = "there was none"
         if proofs:
@@ -150,17 +152,21 @@ def stale(rows: t.Sequence[Object], hours: int, days: int, now: float) -> list[R
     return found
 
 
-def merged(first: t.Sequence[Stored], second: t.Sequence[Stored], known: Keys | None) -> list[Stored]:
+def merge_backup_lists(
+    first: t.Sequence[StoredBackup], second: t.Sequence[StoredBackup], known: SigningKeys | None
+) -> list[StoredBackup]:
     """Both lists as one, the newest first. What is in both is told as the first has it, unless only the
     second has it as it was signed: whoever may edit one place takes no backup away.
     """
 
-    def proven(backup: Stored) -> bool:
+    def proven(backup: StoredBackup) -> bool:
         return (
-            backup.finished and not backup.trouble and not manifest.verify(backup.paper, backup.seal, known)
+            backup.is_finished
+            and not backup.problem_code
+            and not manifests.find_signature_problem(backup.manifest, backup.signature, known)
         )
 
-    found: dict[str, Stored] = {}
+    found: dict[str, StoredBackup] = {}
     for backup in (*second, *first):
         other = found.get(backup.id)
         if other is None or proven(backup) or not proven(other):

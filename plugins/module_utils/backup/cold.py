@@ -27,97 +27,104 @@ from ..operation import downtime_estimates
 from ..server.profiles import RaftSnapshotBehavior
 from ..untrusted import parse_non_negative_int
 from ..wait import Waiter
-from .member import Fencing, Look
-from .plan import COLD
+from .plan import COLD_REPLICAS_ANNOTATION
+from .source_member import ObservationWithHealth, RaftMonitor
 
-COPY_SECONDS = 10.0  # that a volume is read for at the least: two Jobs, one after the other
-CHECK_SECONDS = 1.0
-PAUSE_SECONDS = 0.5  # between two looks, at raft or at a pod that goes
-WAY_OUT = "``pc_backup_source=snapshot`` stops nobody; else slow the writers, or take a quieter hour"
+MIN_COPY_SECONDS = 10.0  # that a volume is read for at the least: two Jobs, one after the other
+CHECK_INTERVAL_SECONDS = 1.0
+POLL_SECONDS = 0.5  # between two looks, at raft or at a pod that goes
+HIGH_WRITE_RATE_HINT = (
+    "``pc_backup_source=snapshot`` stops nobody; else slow the writers, or take a quieter hour"
+)
 
 
 @dataclass
-class Absence:
+class LogWindowMonitor:
     """Watches what is written while a member is away."""
 
-    raft: Fencing
-    pace: WriteRate = field(default_factory=WriteRate)
-    since: LogIndexByGroup = field(default_factory=dict)  # where the logs ended when it went
-    _return_seconds: float = 0.0  # from the end of the copy until it follows again
-    _next: float = 0.0  # when to look again
+    raft_monitor: RaftMonitor
+    write_rate: WriteRate = field(default_factory=WriteRate)
+    log_ends_at_stop: LogIndexByGroup = field(default_factory=dict)  # where the logs ended when it went
+    _restart_seconds: float = 0.0  # from the end of the copy until it follows again
+    _next_check_at: float = 0.0  # when to look again
 
     @property
-    def _snapshots(self) -> RaftSnapshotBehavior:
-        return self.raft.observer.profile.raft_snapshots
+    def _raft_snapshot_settings(self) -> RaftSnapshotBehavior:
+        return self.raft_monitor.observer.profile.raft_snapshots
 
-    def _measured(self, look: Look) -> Look:
-        self.pace = measure_write_rate(self.pace, *look)
+    def _update_write_rate(self, look: ObservationWithHealth) -> ObservationWithHealth:
+        self.write_rate = measure_write_rate(self.write_rate, *look)
         return look
 
-    def refusals(self, ordinal: int) -> list[Refused]:
+    def check_before_stop(self, ordinal: int) -> list[Refused]:
         """Why it may not go now: the shortest copy would take too long.
 
         :raises TimedOut: nobody tells how fast is written.
         """
-        if not has_incomplete_snapshots(self._snapshots):
+        if not has_incomplete_snapshots(self._raft_snapshot_settings):
             return []
 
-        for _attempt in self.raft.waiter.poll(PAUSE_SECONDS):
-            seen, verdict = self._measured(self.raft.calm())
-            if self.pace.entries_per_second:
+        for _attempt in self.raft_monitor.waiter.poll(POLL_SECONDS):
+            seen, verdict = self._update_write_rate(self.raft_monitor.wait_for_stable_raft())
+            if self.write_rate.entries_per_second:
                 break
         else:
             raise TimedOut("how fast is written could not be measured", "see what ``status`` says")
-        self.since = get_leader_log_indexes(seen, verdict)
+        self.log_ends_at_stop = get_leader_log_indexes(seen, verdict)
         expected = downtime_estimates.estimate_restart_downtime_ms(
-            self.raft.observer.profile.restart_downtime_ms, [m.pod for m in seen.members]
+            self.raft_monitor.observer.profile.restart_downtime_ms, [m.pod for m in seen.members]
         )
-        self._return_seconds = downtime_estimates.compute_downtime_limits(expected).max_seconds
-        reason = check_write_rate(self.pace, self._snapshots, ordinal, COPY_SECONDS + self._return_seconds)
-        return [Refused(reason.code, reason.message, WAY_OUT)] if reason else []
+        self._restart_seconds = downtime_estimates.compute_downtime_limits(expected).max_seconds
+        reason = check_write_rate(
+            self.write_rate, self._raft_snapshot_settings, ordinal, MIN_COPY_SECONDS + self._restart_seconds
+        )
+        return [Refused(reason.code, reason.message, HIGH_WRITE_RATE_HINT)] if reason else []
 
-    def check(self) -> None:
+    def check_log_window(self) -> None:
         """Ask it again and again while the member is away.
 
         :raises Refused: it has to come back now.
         """
-        if not has_incomplete_snapshots(self._snapshots) or time.monotonic() < self._next:
+        if (
+            not has_incomplete_snapshots(self._raft_snapshot_settings)
+            or time.monotonic() < self._next_check_at
+        ):
             return
-        seen, verdict = self._measured(self.raft.look())
-        self._next = time.monotonic() + CHECK_SECONDS
+        seen, verdict = self._update_write_rate(self.raft_monitor.observe())
+        self._next_check_at = time.monotonic() + CHECK_INTERVAL_SECONDS
 
-        written = most_written(self.since, get_leader_log_indexes(seen, verdict))
-        coming = max(self.pace.entries_per_second, default=0.0) * self._return_seconds
-        if written + coming >= self._snapshots.lag_threshold_entries:
+        written = max_entries_written(self.log_ends_at_stop, get_leader_log_indexes(seen, verdict))
+        coming = max(self.write_rate.entries_per_second, default=0.0) * self._restart_seconds
+        if written + coming >= self._raft_snapshot_settings.lag_threshold_entries:
             text = (
                 f"the copy was given up, so that its member is back in time: {written} entries were written"
-                f" meanwhile, and the log keeps {self._snapshots.lag_threshold_entries}"
+                f" meanwhile, and the log keeps {self._raft_snapshot_settings.lag_threshold_entries}"
             )
-            raise Refused("log_window", text, WAY_OUT)
+            raise Refused("log_window", text, HIGH_WRITE_RATE_HINT)
 
 
-def most_written(then: LogIndexByGroup, now: LogIndexByGroup) -> int:
+def max_entries_written(then: LogIndexByGroup, now: LogIndexByGroup) -> int:
     """Entries of the group that has got most of them; one without a leader now has got none."""
     grown = [end - then[name] for name, end in now.items() if name in then]
     return max(grown, default=0)
 
 
 @dataclass(frozen=True)
-class Cold:
+class ColdCopyScaler:
     """Sends the highest member away and brings it back: a StatefulSet can do without no other."""
 
     kube: Kube
     namespace: str
     name: str
-    say: t.Callable[[str], None]
+    log: t.Callable[[str], None]
     waiter: Waiter
 
-    def away(self) -> bool:
+    def has_stopped_member(self) -> bool:
         """Has a run before this one sent a member away and not brought it back?"""
         live = self.kube.get("StatefulSet", self.name, self.namespace) or {}
-        return COLD in live.get("metadata", {}).get("annotations", {})
+        return COLD_REPLICAS_ANNOTATION in live.get("metadata", {}).get("annotations", {})
 
-    def send(self, live: Object) -> None:
+    def stop_last_member(self, live: Object) -> None:
         """One member fewer, exactly as the set was looked at; back when its pod is gone and its volume is
         free.
 
@@ -125,27 +132,27 @@ class Cold:
         """
         replicas = live["spec"]["replicas"]
         version = live["metadata"]["resourceVersion"]
-        notes = {"resourceVersion": version, "annotations": {COLD: str(replicas)}}
+        notes = {"resourceVersion": version, "annotations": {COLD_REPLICAS_ANNOTATION: str(replicas)}}
         patch = {"metadata": notes, "spec": {"replicas": replicas - 1}}
         patch_without_restart(self.kube, live, patch)
 
         pod = f"{self.name}-{get_desired_ordinals(live)[-1]}"
-        self.say(f"{pod}: stops for a cold copy; the others keep the quorum")
-        self._gone(pod)
+        self.log(f"{pod}: stops for a cold copy; the others keep the quorum")
+        self._wait_for_pod_deletion(pod)
 
-    def _gone(self, pod: str) -> None:
+    def _wait_for_pod_deletion(self, pod: str) -> None:
         """Wait until it is."""
         for _attempt in self.waiter.poll(0):
             found = self.waiter.retry(lambda: self.kube.get("Pod", pod, self.namespace))
             if found is None:
                 return
             version = found["metadata"]["resourceVersion"]
-            self.kube.wait_for_change("Pod", self.namespace, version, PAUSE_SECONDS, pod)
+            self.kube.wait_for_change("Pod", self.namespace, version, POLL_SECONDS, pod)
 
         text = f"pod {pod} has not stopped within {self.waiter.timeout_seconds:.0f} s"
         raise TimedOut(text, "look after its node; the next run brings the member back")
 
-    def bring(self) -> bool:
+    def restart_stopped_member(self) -> bool:
         """As many members as before, if nobody has chosen another number meanwhile; True if one was away."""
         end = time.monotonic() + self.waiter.timeout_seconds
         while True:
@@ -153,14 +160,17 @@ class Cold:
                 lambda: require_statefulset(self.kube, self.namespace, self.name)
             )
             meta = live["metadata"]
-            note = meta.get("annotations", {}).get(COLD)
+            note = meta.get("annotations", {}).get(COLD_REPLICAS_ANNOTATION)
             if note is None:
                 return False
 
             replicas = parse_non_negative_int(note)  # what nobody can read is no number of ours
             ours = replicas is not None and live["spec"]["replicas"] == replicas - 1
             patch: Object = {
-                "metadata": {"resourceVersion": meta["resourceVersion"], "annotations": {COLD: None}}
+                "metadata": {
+                    "resourceVersion": meta["resourceVersion"],
+                    "annotations": {COLD_REPLICAS_ANNOTATION: None},
+                }
             }
             if ours:
                 patch["spec"] = {"replicas": replicas}
@@ -169,8 +179,8 @@ class Cold:
             except (Conflict, Unreachable):  # no reason to leave a member away
                 if time.monotonic() > end:
                     raise
-                time.sleep(PAUSE_SECONDS)
+                time.sleep(POLL_SECONDS)
                 continue
             if ours:
-                self.say(f"{self.name}: {replicas} members again")
+                self.log(f"{self.name}: {replicas} members again")
             return ours

@@ -21,15 +21,23 @@ MAX_TOPICS_STORED = 600
 
 # Why shards are not covered.
 ON_BROKER, IN_MEMORY, NO_OWN_COPY = "on_broker", "in_memory", "no_own_copy"
-_PLACES = {
+_LOCATION_TEXT_BY_REASON = {
     ON_BROKER: "on the volume of broker {node}",
     IN_MEMORY: "only in the memory of node {node}",
     NO_OWN_COPY: "on the member with id {node}, which is restored from another member's copy",
 }
-_ROW: t.Mapping[str, type] = {"node": int, "shards": int, "topic_count": int, "topics": list, "reason": str}
+_ROW_SCHEMA: t.Mapping[str, type] = {
+    "node": int,
+    "shards": int,
+    "topic_count": int,
+    "topics": list,
+    "reason": str,
+}
 
 
-def summarize(shards: t.Iterable[Shard], member_ids: t.Container[int], own_copy: t.Container[int]) -> Object:
+def summarize_shard_coverage(
+    shards: t.Iterable[Shard], member_ids: t.Container[int], ids_with_own_copy: t.Container[int]
+) -> Object:
     """Return the lists ``covered`` and ``not_covered``, with one row per leading node and reason.
 
     :param own_copy: ids of the members that are restored from their own copy.
@@ -41,7 +49,7 @@ def summarize(shards: t.Iterable[Shard], member_ids: t.Container[int], own_copy:
             reason = IN_MEMORY
         elif shard.leader not in member_ids:
             reason = ON_BROKER
-        elif shard.leader not in own_copy:
+        elif shard.leader not in ids_with_own_copy:
             reason = NO_OWN_COPY
         groups[shard.leader, reason].append(shard)
 
@@ -57,14 +65,15 @@ def summarize(shards: t.Iterable[Shard], member_ids: t.Container[int], own_copy:
     return summary
 
 
-def is_valid(summary: t.Any) -> bool:
+def is_valid_summary(summary: t.Any) -> bool:
     """Return whether a manifest's summary has the form that ``summarize`` returns, or is None (unknown)."""
     if summary is None:
         return True
     if not has_typed_keys(summary, {"covered": list, "not_covered": list}):
         return False
-    return all(has_typed_keys(row, _ROW) for row in summary["covered"]) and all(
-        has_typed_keys(row, _ROW) and row["reason"] in _PLACES for row in summary["not_covered"]
+    return all(has_typed_keys(row, _ROW_SCHEMA) for row in summary["covered"]) and all(
+        has_typed_keys(row, _ROW_SCHEMA) and row["reason"] in _LOCATION_TEXT_BY_REASON
+        for row in summary["not_covered"]
     )
 
 
@@ -73,7 +82,7 @@ def describe_gaps(summary: Object | None) -> list[str]:
     if summary is None:
         return ["which topics are affected is unknown, because no member could list the shards"]
     return [
-        f"{row['shards']} shards {_PLACES[row['reason']].format(node=row['node'])}: {_format_topics(row)}"
+        f"{row['shards']} shards {_LOCATION_TEXT_BY_REASON[row['reason']].format(node=row['node'])}: {_format_topics(row)}"
         for row in summary["not_covered"]
     ]
 

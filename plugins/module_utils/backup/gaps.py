@@ -9,19 +9,19 @@ import typing as t
 from ..aliases import Object
 from ..cluster.model import Reason
 from ..redact import sanitize_line
-from . import coverage, manifest
+from . import coverage, manifests
 
 
-def name_members(ordinals: t.Collection[int]) -> str:
+def format_member_list(ordinals: t.Collection[int]) -> str:
     """Return ``member 2`` or ``members 1, 2, 3``."""
     return f"member{'s' if len(ordinals) > 1 else ''} {', '.join(map(str, sorted(ordinals)))}"
 
 
 def list_warnings(backup: Object) -> list[Reason]:
     """Return a warning for each part of the message data that a restore of this backup would lack."""
-    if manifest.has_all_volumes(backup):
+    if manifests.has_all_volumes(backup):
         return [*_warn_about_layout(backup), *warn_about_shards(backup["shards"])]
-    if manifest.restores_every_member(backup):
+    if manifests.restores_every_member(backup):
         return []
     text = (
         f"Backup {backup['id']} contains only the volume of member {backup['source']['ordinal']}. Messages"
@@ -39,14 +39,14 @@ def warn_about_shards(summary: Object | None) -> list[Reason]:
 
 
 def _warn_about_layout(backup: Object) -> list[Reason]:
-    layout = manifest.read_layout(backup)
-    if not layout.borrowers:
+    layout = manifests.read_layout(backup)
+    if not layout.members_without_own_copy:
         return []
     problems = "; ".join(sanitize_line(problem) for problem in backup["layout"]["problems"])
-    donor = layout.copy_of[layout.borrowers[0]]
+    donor = layout.copy_of[layout.members_without_own_copy[0]]
     text = (
         f"Cannot verify that all copies form one raft cluster ({problems}). A restore is safe, but gives the"
-        f" copy of member {donor} to {name_members(layout.borrowers)}, whose own messages are then missing."
+        f" copy of member {donor} to {format_member_list(layout.members_without_own_copy)}, whose own messages are then missing."
         " For a complete backup, make every member healthy, run the playbook gather if different members lead"
         " the raft groups, and back up again."
     )

@@ -36,7 +36,7 @@ class LogEnd(t.NamedTuple):
     at_most: int
 
 
-Logs: t.TypeAlias = t.Mapping[str, LogEnd]  # by raft group
+LogEndsByGroup: t.TypeAlias = t.Mapping[str, LogEnd]  # by raft group
 
 
 class CopySet(t.NamedTuple):
@@ -44,19 +44,21 @@ class CopySet(t.NamedTuple):
 
     ordinals: tuple[int, ...]  # all members, with or without a copy
     leaders: t.Mapping[str, int]  # by raft group
-    logs: t.Mapping[int, Logs]  # of the usable copies
-    donors: tuple[int, ...]  # copies with every write from before the backup; the main copy comes first
+    log_ends: t.Mapping[int, LogEndsByGroup]  # of the usable copies
+    caught_up_ordinals: tuple[
+        int, ...
+    ]  # copies with every write from before the backup; the main copy comes first
     retained_entries: int  # how many log entries a leader keeps
 
 
-class Layout(t.NamedTuple):
+class RestoreLayout(t.NamedTuple):
     """Which copy each member is restored from, and which members start first."""
 
     copy_of: t.Mapping[int, int]
     start_first: tuple[int, ...] = ()  # consecutive ordinals; empty if any start order is safe
 
     @property
-    def borrowers(self) -> list[int]:
+    def members_without_own_copy(self) -> list[int]:
         """Return the members that get another member's copy, and so lose their own shards."""
         return sorted(ordinal for ordinal, copy in self.copy_of.items() if ordinal != copy)
 
@@ -83,44 +85,44 @@ def plan_copy_order(
     return [stage for stage in (followers, *([ordinal] for ordinal in last)) if stage]
 
 
-def choose_layout(copies: CopySet, shard_counts: t.Mapping[int, int]) -> Layout:
+def choose_layout(copies: CopySet, shard_counts: t.Mapping[int, int]) -> RestoreLayout:
     """Return the safe layout that keeps the most shards. Giving one copy to every member is always safe."""
 
-    def kept(layout: Layout) -> tuple[int, int]:
-        own = set(copies.ordinals) - set(layout.borrowers)
+    def kept(layout: RestoreLayout) -> tuple[int, int]:
+        own = set(copies.ordinals) - set(layout.members_without_own_copy)
         return sum(shard_counts.get(ordinal, 0) for ordinal in own), len(own)
 
-    layouts = (_check(copies, copy_of) for copy_of in _list_assignments(copies))
-    return max((layout for layout in layouts if isinstance(layout, Layout)), key=kept)
+    layouts = (_evaluate_assignment(copies, copy_of) for copy_of in _list_assignments(copies))
+    return max((layout for layout in layouts if isinstance(layout, RestoreLayout)), key=kept)
 
 
 def explain_mismatch(copies: CopySet) -> str:
     """Return why the usable copies cannot each go to their own member, or an empty string if they can."""
-    usable = copies._replace(ordinals=tuple(sorted(copies.logs)))
+    usable = copies._replace(ordinals=tuple(sorted(copies.log_ends)))
     if not set(copies.leaders.values()) <= set(usable.ordinals):
         return "a raft leader has no usable copy"
-    found = _check(usable, {ordinal: ordinal for ordinal in usable.ordinals})
+    found = _evaluate_assignment(usable, {ordinal: ordinal for ordinal in usable.ordinals})
     return found if isinstance(found, str) else ""
 
 
 def _list_assignments(copies: CopySet) -> t.Iterator[dict[int, int]]:
     """Yield the ways in which some members keep their own copy and the rest share one donor's."""
-    usable = sorted(copies.logs)
+    usable = sorted(copies.log_ends)
     sizes = range(len(usable) + 1) if len(usable) <= MAX_MEMBERS_SEARCHED else (0, len(usable))
-    for donor, size in itertools.product(copies.donors, sizes):
+    for donor, size in itertools.product(copies.caught_up_ordinals, sizes):
         for own in itertools.combinations(usable, size):
             yield {ordinal: ordinal if ordinal in own else donor for ordinal in copies.ordinals}
 
 
-def _check(copies: CopySet, copy_of: t.Mapping[int, int]) -> Layout | str:
+def _evaluate_assignment(copies: CopySet, copy_of: t.Mapping[int, int]) -> RestoreLayout | str:
     """Return the layout for this assignment, or the condition that it violates."""
     if len(set(copy_of.values())) == 1:
-        return Layout(copy_of)
+        return RestoreLayout(copy_of)
 
     longest: list[set[int]] = []
     for group, leader in sorted(copies.leaders.items()):
-        ends = {copy: copies.logs[copy][group] for copy in copy_of.values()}
-        holders = {ordinal for ordinal, copy in copy_of.items() if _is_longest(copy, ends)}
+        ends = {copy: copies.log_ends[copy][group] for copy in copy_of.values()}
+        holders = {ordinal for ordinal, copy in copy_of.items() if _has_longest_log(copy, ends)}
         if leader not in holders:
             return f"another copy may have entries of {group} that the copy of leader {leader} lacks"
         gap = ends[copy_of[leader]].at_most - min(end.at_least for end in ends.values())
@@ -130,15 +132,15 @@ def _check(copies: CopySet, copy_of: t.Mapping[int, int]) -> Layout | str:
 
     majority = len(copies.ordinals) // 2 + 1
     if all(len(holders) >= majority for holders in longest):
-        return Layout(copy_of)
+        return RestoreLayout(copy_of)
     for start in range(len(copies.ordinals) - majority + 1):
         first = copies.ordinals[start : start + majority]
         if all(holders.intersection(first) for holders in longest):
-            return Layout(copy_of, first)
+            return RestoreLayout(copy_of, first)
     return "no majority of consecutive members has the longest log of every raft group"
 
 
-def _is_longest(copy: int, ends: t.Mapping[int, LogEnd]) -> bool:
+def _has_longest_log(copy: int, ends: t.Mapping[int, LogEnd]) -> bool:
     return all(other == copy or ends[copy].at_least >= end.at_most for other, end in ends.items())
 
 

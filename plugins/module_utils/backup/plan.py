@@ -22,11 +22,11 @@ from ..volumes import model
 from ..volumes.model import StorageObservation
 
 # on a StatefulSet that is one member short: how many it is to have again
-COLD = f"{KEY_PREFIX}cold-replicas"
-CANARY = "placement-center-backup"
-SOURCES = ("auto", "snapshot", "cold", "live")
-GRADES = {"cold": "A", "snapshot": "B", "live": "C"}  # by source
-SMALL_PERCENT = 50  # of the newest verified backup's bytes; less is suspicious
+COLD_REPLICAS_ANNOTATION = f"{KEY_PREFIX}cold-replicas"
+BACKUP_MARKER_KEY = "placement-center-backup"
+SOURCE_CHOICES = ("auto", "snapshot", "cold", "live")
+GRADE_BY_SOURCE = {"cold": "A", "snapshot": "B", "live": "C"}  # by source
+MIN_SIZE_PERCENT = 50  # of the newest verified backup's bytes; less is suspicious
 
 
 @dataclass(frozen=True)
@@ -35,21 +35,23 @@ class BackupOptions:
 
     method: str
     source: str
-    grade_c: bool
+    allow_grade_c: bool
     ordinal: int | None
     allow_small: bool
 
     @property
     def grade(self) -> str:
         """How much the copy is worth by the way it is made."""
-        return GRADES[self.source]
+        return GRADE_BY_SOURCE[self.source]
 
-    def unwritten_seconds(self, profile: Profile) -> int:
+    def max_unsynced_seconds(self, profile: Profile) -> int:
         """How long what is copied may lack what the server has acknowledged; 0: it has it at once."""
         return profile.disk_flush_delay_seconds if self.source == "snapshot" else 0
 
 
-def member(seen: Observation, verdict: Health, limits: HealthLimits, want: BackupOptions) -> Member | Reason:
+def choose_source_member(
+    seen: Observation, verdict: Health, limits: HealthLimits, want: BackupOptions
+) -> Member | Reason:
     """Whom to copy. A cold copy takes the highest ordinal: a StatefulSet can do without no other."""
     if want.source != "cold":
         return commit_index.choose_voter_to_copy(seen, verdict, limits, want.ordinal)
@@ -69,7 +71,7 @@ def member(seen: Observation, verdict: Health, limits: HealthLimits, want: Backu
     return found
 
 
-def refusals(
+def list_refusals(
     seen: Observation, verdict: Health, claims: StorageObservation, limits: HealthLimits, want: BackupOptions
 ) -> list[Refused]:
     """Every reason against it; none is a go."""
@@ -77,26 +79,26 @@ def refusals(
     if found:
         return found
 
-    chosen = member(seen, verdict, limits, want)
+    chosen = choose_source_member(seen, verdict, limits, want)
     if isinstance(chosen, Reason):
         return [Refused(chosen.code, chosen.message)]
-    claim = claim_of(claims, chosen)
+    claim = find_member_pvc(claims, chosen)
     if claim is None:
         return [Refused("claim_missing", f"member {chosen.ordinal} has no claim")]
     return [
-        *_rolling(seen),
-        *_growing(claim),
-        *_snapshot(claim, claims, want),
-        *_cold(claims, want),
+        *_check_no_rolling_update(seen),
+        *_check_no_pvc_expansion(claim),
+        *_check_snapshot_support(claim, claims, want),
+        *_check_pvc_retention_policy(claims, want),
     ]
 
 
-def claim_of(claims: StorageObservation, chosen: Member) -> Pvc | None:
+def find_member_pvc(claims: StorageObservation, chosen: Member) -> Pvc | None:
     """The claim facts of a member's own claim."""
     return claims.pvcs.get(chosen.pvc.name) if chosen.pvc else None
 
 
-def _rolling(seen: Observation) -> t.Iterator[Refused]:
+def _check_no_rolling_update(seen: Observation) -> t.Iterator[Refused]:
     sts = seen.sts
     if sts is None:
         return
@@ -106,12 +108,14 @@ def _rolling(seen: Observation) -> t.Iterator[Refused]:
         yield Refused("revisions_differ", text)
 
 
-def _growing(claim: Pvc) -> t.Iterator[Refused]:
+def _check_no_pvc_expansion(claim: Pvc) -> t.Iterator[Refused]:
     for finding in check_resize(claim):
         yield Refused(finding.code, finding.message)
 
 
-def _snapshot(claim: Pvc, claims: StorageObservation, want: BackupOptions) -> t.Iterator[Refused]:
+def _check_snapshot_support(
+    claim: Pvc, claims: StorageObservation, want: BackupOptions
+) -> t.Iterator[Refused]:
     if want.source != "snapshot":
         return
     able = model.can_snapshot(claim, claims)
@@ -124,7 +128,7 @@ def _snapshot(claim: Pvc, claims: StorageObservation, want: BackupOptions) -> t.
     yield Refused("no_snapshot_class", text)
 
 
-def _cold(claims: StorageObservation, want: BackupOptions) -> t.Iterator[Refused]:
+def _check_pvc_retention_policy(claims: StorageObservation, want: BackupOptions) -> t.Iterator[Refused]:
     if want.source == "cold" and claims.sts is not None and "scaled in" in claims.sts.deletes_pvcs_when:
         text = "the StatefulSet deletes a claim when it is scaled in, and a cold copy scales it in"
         yield Refused(
@@ -132,33 +136,37 @@ def _cold(claims: StorageObservation, want: BackupOptions) -> t.Iterator[Refused
         )
 
 
-def suspicious(files: t.Sequence[HashedFile], before: int | None, want: BackupOptions) -> Refused | None:
+def check_source_size(
+    files: t.Sequence[HashedFile], before: int | None, want: BackupOptions
+) -> Refused | None:
     """An empty source, or one that has shrunk to less than half, is a mistake until somebody says that it is
     none.
     """
     total = sum(f.size for f in files)
     if not files or not total:
         return Refused("source_empty", f"the volume has {len(files)} files with {total} bytes")
-    if before and not want.allow_small and total * 100 < before * SMALL_PERCENT:
+    if before and not want.allow_small and total * 100 < before * MIN_SIZE_PERCENT:
         text = f"the volume has {total} bytes, the newest verified backup {before}"
         return Refused("source_small", text)
     return None
 
 
-_KEPT = ("name", "namespace", "labels", "annotations")
-_OWN = (KEY_PREFIX, "kubectl.kubernetes.io/")
-_DESCRIBING = (
+_EXPORTED_METADATA_KEYS = ("name", "namespace", "labels", "annotations")
+_DROPPED_ANNOTATION_PREFIXES = (KEY_PREFIX, "kubectl.kubernetes.io/")
+_EXPORTED_ANNOTATIONS = (
     PROFILE_ANNOTATION,
     API_SERVERS_ANNOTATION,
 )  # our own that are no operation's notes: a deployment writes them
 
 
-def without_server_fields(live: Object, kind: str, version: str) -> Object:
+def strip_server_fields(live: Object, kind: str, version: str) -> Object:
     """An object as it could be made again: without what the API server and an operation wrote into it."""
-    meta = {key: copy.deepcopy(value) for key, value in live["metadata"].items() if key in _KEPT}
+    meta = {
+        key: copy.deepcopy(value) for key, value in live["metadata"].items() if key in _EXPORTED_METADATA_KEYS
+    }
     notes = {}
     for key, value in meta.pop("annotations", {}).items():
-        if key in _DESCRIBING or not key.startswith(_OWN):
+        if key in _EXPORTED_ANNOTATIONS or not key.startswith(_DROPPED_ANNOTATION_PREFIXES):
             notes[key] = value
     if notes:
         meta["annotations"] = notes
@@ -177,7 +185,7 @@ def without_server_fields(live: Object, kind: str, version: str) -> Object:
     return found
 
 
-def source(chosen: Member, claim: Pvc, driver: str, handle: str) -> Object:
+def describe_source_pvc(chosen: Member, claim: Pvc, driver: str, handle: str) -> Object:
     """The claim that was copied, as a paper tells it."""
     modes = sorted(claim.modes - {"Filesystem", "Block"})
     return {

@@ -15,12 +15,12 @@ from ..errors import Refused, raise_first
 from ..k8s.client import require_statefulset
 from ..operation import disruption_budget
 from ..volumes.observe import StorageObserver
-from . import manifest, plan
-from .make import BackupRun, Copy
-from .manifest import Content
+from . import manifests, plan
+from .manifests import CopySource
+from .steps import BackupRun, CopyContext
 
 # The server opened the copy, or tried to, and the copy cannot be used.
-DEFECTS = (*verification.UNSYNCED_DISK_CODES, "content_missing")
+UNUSABLE_COPY_CODES = (*verification.UNSYNCED_DISK_CODES, "content_missing")
 
 
 @dataclass
@@ -37,50 +37,54 @@ class VolumeCopy:
     previous_bytes: int | None  # of this member in the newest verified backup
     is_main: bool = True  # a restore can fall back on the main copy, so a defect in it fails the backup
     is_caught_up: bool = True
-    pvc: Object = field(default_factory=dict)
-    data: Object = field(default_factory=dict)  # where the copy is stored; empty until it is
+    source_pvc: Object = field(default_factory=dict)
+    storage_location: Object = field(default_factory=dict)  # where the copy is stored; empty until it is
     files: tuple[HashedFile, ...] = ()
-    opened: Object | None = None  # what the server found in the copy; None if it did not open the copy
-    defect: str = ""  # why a restore must not use the copy
-    _snapshot: str = ""
-    _requested_at: float = 0.0
+    raft_state: Object | None = None  # what the server found in the copy; None if it did not open the copy
+    unusable_reason: str = ""  # why a restore must not use the copy
+    _snapshot_name: str = ""
+    _snapshot_requested_at: float = 0.0
 
     @property
     def is_required(self) -> bool:
         """Return whether the backup fails if this volume cannot be stored."""
-        return self.is_caught_up and self.source == self.run.wish.source
+        return self.is_caught_up and self.source == self.run.options.source
 
     def capture(self, attempt: int) -> None:
         """Take the snapshot, or read the files into the repository."""
         if self.source == "snapshot":
             self._take_snapshot(attempt)
         elif self.source == "cold":
-            self._store_stopped()
+            self._store_cold_copy()
         else:
-            self._store_running()
+            self._store_live_copy()
 
-    def verify(self, main: Copy, statefulset: Object) -> None:
+    def verify(self, main: CopyContext, statefulset: Object) -> None:
         """Store a snapshot if the method needs that, read the copy back, and let the server open it."""
         run = self.run
         try:
             if self.source == "snapshot":
                 self._store_snapshot()
-            if run.method.APART:
-                run.drop(run.ref.named("source"))
-                self._read_back()
-            if run.verify or self.source == "live":
-                self._open(run.ref.named("proof" if run.method.APART else "source"), main, statefulset)
+            if run.method.STORES_SEPARATE_COPY:
+                run.delete_temporary_pvc(run.ref.object_name("source"))
+                self._read_back_and_compare()
+            if run.should_verify or self.source == "live":
+                self._verify_with_server(
+                    run.ref.object_name("proof" if run.method.STORES_SEPARATE_COPY else "source"),
+                    main,
+                    statefulset,
+                )
         finally:
             for part in ("source", "proof"):
-                run.drop(run.ref.named(part))
+                run.delete_temporary_pvc(run.ref.object_name(part))
 
     def to_manifest(self) -> Object:
         """Return the manifest's keys that describe this volume, apart from its files."""
-        return {"data": self.data, "source": self.pvc, "opened": self.opened}
+        return {"data": self.storage_location, "source": self.source_pvc, "opened": self.raft_state}
 
     def _find_pvc(self) -> Pvc:
         store = self.run.store
-        found = plan.claim_of(
+        found = plan.find_member_pvc(
             StorageObserver(self.run.kube, store.namespace, store.name).observe(), self.member
         )
         if found is None:
@@ -89,79 +93,83 @@ class VolumeCopy:
 
     def _take_snapshot(self, attempt: int) -> None:
         run = self.run
-        self._snapshot = run.ref.named(f"s{attempt}")
+        self._snapshot_name = run.ref.object_name(f"s{attempt}")
         pvc = self.member.pvc.name if self.member.pvc else ""
         is_running = bool(self.member.pod and self.member.pod.container_running)
-        settling = run.settling if is_running else 0
+        settling = run.disk_sync_seconds if is_running else 0
         with verification.keep_disk_synced(
-            run.runner, run.ref.named(f"sync{attempt}"), self.member, settling
+            run.runner, run.ref.object_name(f"sync{attempt}"), self.member, settling
         ):
-            self._requested_at = time.monotonic()
-            run.snapshots.create_and_wait_until_taken(self._snapshot, pvc, run.snapshot_class, run.ref.labels)
+            self._snapshot_requested_at = time.monotonic()
+            run.snapshots.create_and_wait_until_taken(
+                self._snapshot_name, pvc, run.snapshot_class, run.ref.labels
+            )
 
     def _store_snapshot(self) -> None:
         run = self.run
-        taken = run.snapshots.wait_until_ready(self._snapshot, run.ref.labels)
-        run.seconds["snapshot"] = round(time.monotonic() - self._requested_at, 2)
-        run.seconds["ready"] = round(time.monotonic() - run.began, 2)
-        run.say(f"snapshot {taken.name}: ready, and no raft term has changed")
+        taken = run.snapshots.wait_until_ready(self._snapshot_name, run.ref.labels)
+        run.step_seconds["snapshot"] = round(time.monotonic() - self._snapshot_requested_at, 2)
+        run.step_seconds["ready"] = round(time.monotonic() - run.started_at, 2)
+        run.log(f"snapshot {taken.name}: ready, and no raft term has changed")
 
         pvc = self._find_pvc()
-        self.pvc = plan.source(self.member, pvc, taken.driver, taken.handle)
-        clone = run.claim("source", self.pvc, taken.name, taken.restore_size_bytes)
-        with run.needing(lambda: run.snapshots.require_snapshot(taken.name)):
-            self.files = run.listed(clone, self.previous_bytes)
-            self.data = run.keep(Content(clone, self.files, pvc.name, taken=taken))
+        self.source_pvc = plan.describe_source_pvc(self.member, pvc, taken.driver, taken.handle)
+        clone = run.create_temporary_pvc("source", self.source_pvc, taken.name, taken.restore_size_bytes)
+        with run.with_abort_check(lambda: run.snapshots.require_snapshot(taken.name)):
+            self.files = run.list_and_check_files(clone, self.previous_bytes)
+            self.storage_location = run.store_copy(
+                CopySource(clone, self.files, pvc.name, volume_snapshot=taken)
+            )
 
-    def _store_stopped(self) -> None:
+    def _store_cold_copy(self) -> None:
         """Stop the member, read its volume, and start the member again."""
         run = self.run
         pvc = self._find_pvc()
-        self.pvc = plan.source(self.member, pvc, "", "")
-        raise_first(run.absence.refusals(self.member.ordinal))
+        self.source_pvc = plan.describe_source_pvc(self.member, pvc, "", "")
+        raise_first(run.log_window_monitor.check_before_stop(self.member.ordinal))
 
         cluster = run.kube, run.store.namespace, run.store.name
         # The PodDisruptionBudget of a scaled-in StatefulSet would allow one more eviction.
-        with disruption_budget.block_evictions_temporarily(*cluster, run.say):
+        with disruption_budget.block_evictions_temporarily(*cluster, run.log):
             try:
-                run.cold.send(require_statefulset(*cluster))
-                with run.needing(run.absence.check):
-                    self.files = run.listed(pvc.name, self.previous_bytes)
-                    self.data = run.keep(Content(pvc.name, self.files, pvc.name))
+                run.scaler.stop_last_member(require_statefulset(*cluster))
+                with run.with_abort_check(run.log_window_monitor.check_log_window):
+                    self.files = run.list_and_check_files(pvc.name, self.previous_bytes)
+                    self.storage_location = run.store_copy(CopySource(pvc.name, self.files, pvc.name))
             finally:
-                run.cold.bring()
+                run.scaler.restart_stopped_member()
 
-    def _store_running(self) -> None:
+    def _store_live_copy(self) -> None:
         """Read the files while the server writes them. Only opening such a copy shows whether it works."""
         pvc = self._find_pvc()
         if self.member.pod is None:
             raise Refused("claim_missing", f"member {self.member.ordinal} has no pod that mounts its PVC")
         node = self.member.pod.node
-        self.pvc = plan.source(self.member, pvc, "", "")
-        self.run.listed(pvc.name, self.previous_bytes, node)
-        self.data = self.run.keep(Content(pvc.name, (), pvc.name, node))
+        self.source_pvc = plan.describe_source_pvc(self.member, pvc, "", "")
+        self.run.list_and_check_files(pvc.name, self.previous_bytes, node)
+        self.storage_location = self.run.store_copy(CopySource(pvc.name, (), pvc.name, node))
 
-    def _read_back(self) -> None:
+    def _read_back_and_compare(self) -> None:
         """Restore the copy from the repository into the PVC ``proof``, and compare every file."""
         if self.source == "live":
-            self.files = self.run.read_back(self.pvc, self.data)
-        elif self.run.verify:
-            found = self.run.read_back(self.pvc, self.data)
-            wrong = manifest.differences({"files": manifest.rows(self.files)}, found)
+            self.files = self.run.read_back_stored_files(self.source_pvc, self.storage_location)
+        elif self.run.should_verify:
+            found = self.run.read_back_stored_files(self.source_pvc, self.storage_location)
+            wrong = manifests.list_file_differences({"files": manifests.build_file_rows(self.files)}, found)
             if wrong:
                 text = f"what the repository gives back is not what was stored: {wrong[0]}"
                 raise Refused("data_damaged", text)
-            self.run.say("the repository gives back every file as it was")
+            self.run.log("the repository gives back every file as it was")
 
-    def _open(self, pvc: str, main: Copy, statefulset: Object) -> None:
+    def _verify_with_server(self, pvc: str, main: CopyContext, statefulset: Object) -> None:
         is_live = self.source == "live"
         copied = replace(main, member=self.member, is_caught_up=self.is_caught_up, was_read_live=is_live)
         try:
-            self.opened = self.run.opened(pvc, copied, statefulset)
+            self.raft_state = self.run.verify_with_server(pvc, copied, statefulset)
         except Refused as refused:
             # The caller repeats the backup with synced disks after such a failure.
-            can_sync = self.is_required and self.source == "snapshot" and not self.run.settling
+            can_sync = self.is_required and self.source == "snapshot" and not self.run.disk_sync_seconds
             is_retried = can_sync and refused.reason in verification.UNSYNCED_DISK_CODES
-            if self.is_main or is_retried or refused.reason not in DEFECTS:
+            if self.is_main or is_retried or refused.reason not in UNUSABLE_COPY_CODES:
                 raise
-            self.defect = str(refused)
+            self.unusable_reason = str(refused)

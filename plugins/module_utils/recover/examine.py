@@ -11,9 +11,9 @@ import typing as t
 from dataclasses import dataclass
 
 from ..aliases import Object
-from ..backup import manifest, plan
-from ..backup.make import BackupRun, Copy, describe
-from ..backup.manifest import SURVIVOR, Content
+from ..backup import manifests, plan
+from ..backup.manifests import SURVIVOR_KEY, CopySource
+from ..backup.steps import BackupRun, CopyContext, build_manifest
 from ..cluster import members, views
 from ..cluster.model import Member, Pvc
 from ..cluster.observe import CONTAINER_NOT_STARTED
@@ -70,15 +70,17 @@ class Examiner:
             if members.is_ordinal_running(look.observation, ordinal)
             else 0
         )
-        with verification.keep_disk_synced(maker.runner, maker.ref.named(f"sync{ordinal}"), m, settling):
-            name = maker.ref.named(f"s{ordinal}")
+        with verification.keep_disk_synced(
+            maker.runner, maker.ref.object_name(f"sync{ordinal}"), m, settling
+        ):
+            name = maker.ref.object_name(f"s{ordinal}")
             taken = maker.snapshots.create_and_wait_until_ready(
                 name, claim.name, self.rehearse(ordinal), maker.ref.labels
             )
 
-        like = plan.source(m, claim, taken.driver, taken.handle)
+        like = plan.describe_source_pvc(m, claim, taken.driver, taken.handle)
         survivor = self._opened(
-            ordinal, maker.claim(f"twin{ordinal}", like, taken.name, taken.restore_size_bytes)
+            ordinal, maker.create_temporary_pvc(f"twin{ordinal}", like, taken.name, taken.restore_size_bytes)
         )
         if why := survivors.foreign(survivor, self.peers):
             raise Refused("survivor_foreign", f"the volume of member {ordinal} is not this cluster's: {why}")
@@ -98,7 +100,7 @@ class Examiner:
         return members.find_member(look.observation, ordinal) or stopped
 
     def _opened(self, ordinal: int, claim: str) -> Survivor:
-        maker, observer = self.maker, self.maker.raft.observer
+        maker, observer = self.maker, self.maker.raft_monitor.observer
         listed: list[RecordLists | str] = []
 
         def ask(pod: str) -> None:
@@ -107,9 +109,9 @@ class Examiner:
         opener = CopyVerifier(observer, maker.ref.labels, maker.waiter)
         known = {"": {"nodes": self.peers}}
         said = opener.run_server_on_copy(
-            self.look.statefulset, ordinal, claim, maker.ref.named(f"open{ordinal}"), known, ask
+            self.look.statefulset, ordinal, claim, maker.ref.object_name(f"open{ordinal}"), known, ask
         )
-        maker.drop(claim)
+        maker.delete_temporary_pvc(claim)
         if isinstance(said, str):
             raise Refused("not_opened", f"the copy of member {ordinal} could not be opened: {said}")
         if missing := sorted(set(observer.profile.raft_groups) - said.keys()):
@@ -121,22 +123,22 @@ class Examiner:
     def keep(self, examined: Examined, every: range) -> str:
         """Make a signed backup of it; returns its id. :param every: the cluster's ordinals."""
         maker, (survivor, m, taken, like) = self.maker, examined
-        untouched = maker.claim("source", like, taken.name, taken.restore_size_bytes)
-        files = maker.listed(untouched, None)
-        data = maker.keep(Content(untouched, files, like["claim"], taken=taken))
+        untouched = maker.create_temporary_pvc("source", like, taken.name, taken.restore_size_bytes)
+        files = maker.list_and_check_files(untouched, None)
+        data = maker.store_copy(CopySource(untouched, files, like["claim"], volume_snapshot=taken))
 
         ends = {name: view.last_log or 0 for name, view in survivor.groups.items()}
         then = self.look.observation, self.look.health
         live = self.look.statefulset
         whole = {**live, "spec": {**live["spec"], "replicas": len(every), "ordinals": {"start": every.start}}}
         facts = {"data": data, "source": like, **self._facts(survivor)}
-        paper = describe(maker, whole, Copy(m, ends, then, then, taken), files, facts)
+        paper = build_manifest(maker, whole, CopyContext(m, ends, then, then, taken), files, facts)
 
-        maker.keys = maker.keys or maker.store.make_key()
-        seal = manifest.sign(paper, maker.keys[0])
+        maker.signing_keys = maker.signing_keys or maker.store.create_signing_key()
+        seal = manifests.sign_manifest(paper, maker.signing_keys[0])
         maker.waiter.check()
-        maker.method.keep_manifest(maker.runner, maker.ref, paper, seal)
-        maker.store.write(paper, seal, finished=True)
+        maker.method.store_manifest(maker.runner, maker.ref, paper, seal)
+        maker.store.write_manifest(paper, seal, finished=True)
         return maker.id
 
     def _facts(self, survivor: Survivor) -> Object:
@@ -149,7 +151,7 @@ class Examiner:
             "records": survivor.records,
         }
         return {
-            SURVIVOR: survivor.ordinal,
+            SURVIVOR_KEY: survivor.ordinal,
             "opened": commit_index.describe_copy_raft_state(survivor.groups),
             "groups": groups,
             "after": groups,

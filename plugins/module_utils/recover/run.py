@@ -13,10 +13,10 @@ from dataclasses import replace
 
 from ..aliases import Object
 from ..backup import catalog
-from ..backup.manifest import SURVIVOR
+from ..backup.manifests import SURVIVOR_KEY
 from ..backup.plan import BackupOptions
-from ..backup.run import maker_of
-from ..backup.store import Store
+from ..backup.run import build_backup_run
+from ..backup.store import BackupStore
 from ..cluster import names, shard_loss
 from ..cluster.model import Reason
 from ..cluster.shard_survey import survey_shards
@@ -45,7 +45,7 @@ from . import states, survivors
 from .examine import Examiner
 from .states import Damage
 
-SNAPSHOT = BackupOptions("snapshot", "snapshot", grade_c=False, ordinal=None, allow_small=True)
+SNAPSHOT = BackupOptions("snapshot", "snapshot", allow_grade_c=False, ordinal=None, allow_small=True)
 NOTHING_FOLLOWS: Object = {"then": [], "id": "", "entries": []}
 
 
@@ -84,8 +84,8 @@ def _being_restored(job: ModuleContext) -> str:
     backup = names.get_unfinished_restore_backup(
         job.kube.get("ConfigMap", names.restore_config_map_name(job.name), job.namespace)
     )
-    papers = Store(job.kube, job.namespace, job.name).here() if backup else []
-    if backup and not any(each.id == backup and SURVIVOR in each.paper for each in papers):
+    papers = BackupStore(job.kube, job.namespace, job.name).list_configmap_backups() if backup else []
+    if backup and not any(each.id == backup and SURVIVOR_KEY in each.manifest for each in papers):
         raise_first(check_for_unfinished_restore(job.kube, job.namespace, job.name))
     return backup
 
@@ -241,9 +241,9 @@ class Recovery(StepwiseOperation):
         """Too few volumes are left to elect."""
         job, found = self.ctx, self.found
         left = self._candidates()
-        store = Store(job.kube, job.namespace, job.name)
-        keys = store.keys(job.params["signing_key_file"])
-        maker = maker_of(self.run_context, SNAPSHOT, store, keys)
+        store = BackupStore(job.kube, job.namespace, job.name)
+        keys = store.read_signing_keys(job.params["signing_key_file"])
+        maker = build_backup_run(self.run_context, SNAPSHOT, store, keys)
         examiner = Examiner(maker, look, peers.listed(look))
         for ordinal in left:
             examiner.rehearse(ordinal)
@@ -257,8 +257,15 @@ class Recovery(StepwiseOperation):
             return _handed_on(job, [*plan, way, "without --check it opens copies, and tells what is lost"])
 
         self.run_context.take_lease()
-        maker.snapshots.delete_with_storage(store.leftovers(keys))
-        backup = next((b.paper for b in store.all(keys) if not catalog.reason(b, keys) and not b.lost), None)
+        maker.snapshots.delete_with_storage(store.list_leftover_objects(keys))
+        backup = next(
+            (
+                b.manifest
+                for b in store.list_backups(keys)
+                if not catalog.find_problem_code(b, keys) and not b.is_data_lost
+            ),
+            None,
+        )
         try:
             examined = {ordinal: examiner.examine(ordinal) for ordinal in left}
             all_of = [each.survivor for each in examined.values()]
@@ -272,7 +279,7 @@ class Recovery(StepwiseOperation):
                 return done
             return {**done, "changed": True, "id": examiner.keep(examined[best.ordinal], found.ordinals)}
         finally:
-            maker.clean()
+            maker.delete_temporary_objects()
 
     def _candidates(self) -> list[int]:
         """Whose volumes are opened. :raises Refused: one is named that has none."""

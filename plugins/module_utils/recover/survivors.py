@@ -11,7 +11,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..backup.manifest import recorded
+from ..backup.manifests import read_record_digest
 from ..cluster.content import has_installed_leader_snapshot
 from ..errors import Refused
 from ..server.content import RecordDigest, count_missing_keys, count_records_in_digest
@@ -93,12 +93,12 @@ def _worse(survivor: Survivor, backup: Object | None, profile: Profile) -> str:
         if backup and (view.last_log or 0) < (fence := backup["fence"].get(name, 0)):
             return f"ends at entry {view.last_log} of {name}, and backup {backup['id']} has {fence}"
 
-    if not backup or survivor.records is None or not recorded(backup):
+    if not backup or survivor.records is None or not read_record_digest(backup):
         return ""
     # Each entry between the two deletes one record at most.
     then = backup["opened"][profile.kv_raft_group]["applied"] or 0
     between = abs((survivor.groups[profile.kv_raft_group].applied or 0) - then)
-    missing = count_missing_keys(recorded(backup), survivor.records, no_writes_since=False)
+    missing = count_missing_keys(read_record_digest(backup), survivor.records, no_writes_since=False)
     return f"lacks {missing} or more records of backup {backup['id']}" if missing > between else ""
 
 

@@ -9,7 +9,7 @@ them.
 
 from __future__ import annotations
 
-from ..backup.gaps import name_members
+from ..backup.gaps import format_member_list
 from ..cluster.model import Reason, StatefulSetView
 from ..operation import model
 from ..operation.model import Hold, Wait
@@ -204,7 +204,9 @@ def _start_first_members(look: State, statefulset: StatefulSetView, goal: Goal) 
         return Scale(len(first), first[0])
     if look.first_caught_up:
         return None
-    text = f"{name_members(first)} must have the longest restored raft log before the other members start"
+    text = (
+        f"{format_member_list(first)} must have the longest restored raft log before the other members start"
+    )
     return patiently(look, goal, Reason("not_caught_up", text))
 
 

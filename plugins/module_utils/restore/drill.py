@@ -10,9 +10,9 @@ import typing as t
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
-from ..backup import manifest
-from ..backup.gaps import name_members
-from ..backup.manifest import Stored
+from ..backup import manifests
+from ..backup.gaps import format_member_list
+from ..backup.manifests import StoredBackup
 from ..cluster import evaluation as cluster_verdict
 from ..cluster.model import Reason
 from ..cluster.names import find_data_pvc_template
@@ -83,7 +83,7 @@ class Driller:
             self.kube.create(objects.namespace(self.scratch, self.own, members))
         servers = read_api_server_peers(self.kube, journal.namespace, journal.name)
         self._make(objects.policy(self.scratch, self.own, servers))
-        first = manifest.read_layout(self.paper).start_first or journal.ordinals
+        first = manifests.read_layout(self.paper).start_first or journal.ordinals
         later = sorted(self.volumes.keys() - set(first))
         for ordinal, volume in sorted(self.volumes.items()):
             self._move_volume(ordinal, volume, hold_back=ordinal in later)
@@ -103,7 +103,7 @@ class Driller:
             f"{self.scratch}: {journal.replicas} members on the copy; the names that they know lead to"
             " each other alone"
         )
-        if not manifest.recorded(self.paper):
+        if not manifests.read_record_digest(self.paper):
             self.say(verify.NOT_RECORDED)
         if later:
             self._wait_for_first_members()
@@ -164,7 +164,7 @@ class Driller:
         for _attempt in self.waiter.poll(LOOK_SECONDS):
             if have_first_members_caught_up(observer, self.paper):
                 return
-        first = name_members(manifest.read_layout(self.paper).start_first)
+        first = format_member_list(manifests.read_layout(self.paper).start_first)
         text = f"backup {self.journal.backup} gave no healthy cluster: {first} did not start or catch up"
         raise Refused("drill_failed", text)
 
@@ -219,7 +219,7 @@ class Driller:
 
     def _lost(self) -> tuple[Reason, ...]:
         """Which copies lack records; asked until none does. Nobody else reaches them: nothing is new."""
-        wanted = manifest.recorded(self.paper)
+        wanted = manifests.read_record_digest(self.paper)
         if self.compared or not wanted:
             return ()
         said = {}
@@ -256,26 +256,26 @@ def check_place(job: ModuleContext, drills: Drills) -> None:
         raise BadInput("scratch", drills.prepared, "is no namespace that there is", hint)
 
 
-def check_volumes(job: ModuleContext, stored: Stored) -> None:
+def check_volumes(job: ModuleContext, stored: StoredBackup) -> None:
     """:raises Refused: one of the backup's VolumeSnapshots is gone."""
-    if stored.lost and manifest.has_all_volumes(stored.paper):
+    if stored.is_data_lost and manifests.has_all_volumes(stored.manifest):
         text = f"Cannot test backup {stored.id} of {job.namespace}/{job.name}: one of its snapshots is gone"
         raise Refused("snapshot_gone", text)
 
 
-def privileged(job: ModuleContext, stored: Stored) -> list[Refused]:
+def privileged(job: ModuleContext, stored: StoredBackup) -> list[Refused]:
     """Why no copies are started: their pods could do what the members cannot."""
-    sts = belongings.set_of(stored.paper)
+    sts = belongings.set_of(stored.manifest)
     if sts is None:
         return []
     copies = objects.stateful_set(sts, objects.scratch_name(job.name, stored.id), 0, {})
     return belongings.privilege_refusals(copies, job.kube.get("StatefulSet", job.name, job.namespace))
 
 
-def drilled(run: RunContext, drills: Drills, profile: Profile, stored: Stored) -> tuple[str, list[str]]:
+def drilled(run: RunContext, drills: Drills, profile: Profile, stored: StoredBackup) -> tuple[str, list[str]]:
     """When it was proven, and what had been left before; what was made is removed, however it ends."""
     job = run.ctx
-    want, paper = job.params, stored.paper
+    want, paper = job.params, stored.manifest
     cleaned = sweep.remove(job.kube, drills, want["step_timeout"])
     sts = belongings.set_of(paper) or {}
     template = find_data_pvc_template(sts)

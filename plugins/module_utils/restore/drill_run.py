@@ -7,8 +7,8 @@ from __future__ import annotations
 import time
 import typing as t
 
-from ..backup import gaps, manifest
-from ..backup.store import Store
+from ..backup import gaps, manifests
+from ..backup.store import BackupStore
 from ..context import ModuleContext
 from ..errors import raise_first
 from ..operation.lease import check_for_unfinished_restore
@@ -21,19 +21,19 @@ def run_drill(job: ModuleContext) -> dict[str, t.Any]:
     """Find the backup, refuse; then restore it elsewhere, prove it, remove it, sign it."""
     drills = Drills(job.namespace, job.name, job.params["scratch"])
     drill.check_place(job, drills)
-    progress, store = job.progress, Store(job.kube, job.namespace, job.name)
-    known = store.keys(job.params["signing_key_file"])
+    progress, store = job.progress, BackupStore(job.kube, job.namespace, job.name)
+    known = store.read_signing_keys(job.params["signing_key_file"])
     stored, wrong = source.find(job, job.params["backup_id"], known, False, progress)
-    profile = plan.profile(stored.paper, job.params["profile"])
+    profile = plan.profile(stored.manifest, job.params["profile"])
     raise_first(plan.manifest_refusals(stored.id, wrong, plan.RestoreOptions(profile)))
-    raise_first(plan.other_profile(stored.paper, profile))
-    raise_first(belongings.refusals(stored.paper, job.name))
-    objects.hosts(stored.paper, profile)
+    raise_first(plan.other_profile(stored.manifest, profile))
+    raise_first(belongings.refusals(stored.manifest, job.name))
+    objects.hosts(stored.manifest, profile)
     raise_first(check_for_unfinished_restore(job.kube, job.namespace, job.name))
     raise_first(drill.privileged(job, stored))
     drill.check_volumes(job, stored)
     facts: dict[str, t.Any] = {
-        "concerns": [warning.to_dict("code", "message") for warning in gaps.list_warnings(stored.paper)],
+        "concerns": [warning.to_dict("code", "message") for warning in gaps.list_warnings(stored.manifest)],
         "id": stored.id,
         "scratch": drills.prepared or objects.scratch_name(job.name, stored.id),
     }
@@ -45,7 +45,7 @@ def run_drill(job: ModuleContext) -> dict[str, t.Any]:
     with run_with_lease(job, "drill", lease_scope=f"{job.name}-drill") as run:
         proven, cleaned = drill.drilled(run, drills, profile, stored)
     if known:  # without one no backup is found
-        store.prove(stored, manifest.proof(stored.id, proven, known[0]))
+        store.record_restore_test(stored, manifests.sign_restore_test_record(stored.id, proven, known[0]))
     facts["summary"] = f"backup {stored.id} is proven: a cluster was restored from it, and is gone again"
     progress.log(facts["summary"])
     return {

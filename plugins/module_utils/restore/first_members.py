@@ -5,14 +5,14 @@
 from __future__ import annotations
 
 from ..aliases import Object
-from ..backup import layout, manifest
+from ..backup import layout, manifests
 from ..cluster.observe import Observer
 
 
 def have_first_members_caught_up(observer: Observer, backup: Object) -> bool:
     """Return whether the remaining members may start."""
     log_ends = []
-    for ordinal in manifest.read_layout(backup).start_first:
+    for ordinal in manifests.read_layout(backup).start_first:
         views, _failure = observer.read_raft_status(f"{observer.name}-{ordinal}")
         log_ends.append({group: view.last_log or 0 for group, view in views.items()} if views else None)
     longest = {group: at_most for group, (_at_least, at_most) in backup["layout"]["longest"].items()}

@@ -18,8 +18,8 @@ import typing as t
 from dataclasses import asdict, dataclass, field
 
 from ..aliases import Object
-from ..backup import manifest
-from ..backup.manifest import BackupRef
+from ..backup import manifests
+from ..backup.manifests import BackupRef
 from ..cluster.names import JOURNAL_KEY, KEY_PREFIX, RESTORE_LABEL, format_pvc_name, restore_config_map_name
 from ..errors import Refused
 from ..untrusted import has_typed_keys, parse_json_object
@@ -94,12 +94,12 @@ class Journal:
 
     def copy(self, ordinal: int) -> str:
         """The claim that the copy is brought to first."""
-        return self.ref.named(f"r{ordinal}")
+        return self.ref.object_name(f"r{ordinal}")
 
 
 def labels(name: str, backup: str) -> dict[str, str]:
     """What all that a restore makes carries; never a backup's own label, by which backups are swept."""
-    return {manifest.SET: name, RESTORE_LABEL: backup}
+    return {manifests.STATEFULSET_LABEL: name, RESTORE_LABEL: backup}
 
 
 def owns(journal: Journal, volume: Object) -> bool:
@@ -171,7 +171,7 @@ class Seal:
             raise Refused("journal_damaged", f"{where}: {exc}") from exc
 
         own = (journal.namespace, journal.name) == (self.namespace, self.name)
-        if not own or not manifest.ID.fullmatch(journal.backup):
+        if not own or not manifests.BACKUP_ID_PATTERN.fullmatch(journal.backup):
             text = f"{where} tells of a restore that is none of {self.namespace}/{self.name}"
             raise Refused("journal_foreign", text, FOREIGN)
         if not journal.ended:
@@ -258,8 +258,8 @@ def _check(said: Object) -> None:
     numbers = [said["first"], said["replicas"]]
     if said.get("before") is not None:
         numbers.append(said["before"])
-    if not all(isinstance(number, int) and 0 <= number <= manifest.MOST for number in numbers):
-        raise ValueError(f"a number of members is not between 0 and {manifest.MOST}")
+    if not all(isinstance(number, int) and 0 <= number <= manifests.MAX_MEMBERS for number in numbers):
+        raise ValueError(f"a number of members is not between 0 and {manifests.MAX_MEMBERS}")
     if not all(isinstance(index, int) for index in said["newest"].values()):
         raise ValueError("newest has more than numbers")
     if not has_typed_keys(said["like"], _LIKE):

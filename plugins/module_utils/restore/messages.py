@@ -7,7 +7,7 @@ from __future__ import annotations
 import typing as t
 
 from ..aliases import Object
-from ..backup import coverage, gaps, manifest
+from ..backup import coverage, gaps, manifests
 from ..cluster.model import Reason
 from ..server.shards import Shard
 from . import verify
@@ -20,22 +20,26 @@ def list_warnings(backup: Object, current_shards: t.Sequence[Shard] | None) -> l
         needs them, because its manifest lists no shards.
     """
     warnings = gaps.list_warnings(backup)
-    if manifest.has_all_volumes(backup) or not warnings:
+    if manifests.has_all_volumes(backup) or not warnings:
         return warnings
     summary = None
     if current_shards is not None:
-        summary = coverage.summarize(current_shards, verify.members(backup), {backup["source"]["id"]})
+        summary = coverage.summarize_shard_coverage(
+            current_shards, verify.members(backup), {backup["source"]["id"]}
+        )
     return warnings + gaps.warn_about_shards(summary)
 
 
 def describe(backup: Object, warnings: t.Iterable[Reason]) -> list[str]:
     """Return the lines of the restore plan about messages and the start order."""
     lines = []
-    if manifest.has_all_volumes(backup):
+    if manifests.has_all_volumes(backup):
         covered = sum(row["shards"] for row in (backup["shards"] or {}).get("covered", ()))
         shards = f"{covered} shards" if backup["shards"] else "the shards"
         lines.append(f"messages: {shards} return to their state at the backup; later messages are lost")
         lines.append("afterwards, restart every broker: brokers load topics and offsets only when they start")
-    if first := manifest.read_layout(backup).start_first:
-        lines.append(f"{gaps.name_members(first)} start first, because the longest raft log is among them")
+    if first := manifests.read_layout(backup).start_first:
+        lines.append(
+            f"{gaps.format_member_list(first)} start first, because the longest raft log is among them"
+        )
     return lines + [f"warning: {warning.code}: {warning.message}" for warning in warnings]

@@ -15,7 +15,7 @@ import typing as t
 from dataclasses import dataclass
 
 from ..aliases import Object
-from ..backup import manifest
+from ..backup import manifests
 from ..cluster.names import KEY_PREFIX, find_data_pvc_template
 from ..copies import isolation
 from ..errors import Refused
@@ -40,8 +40,8 @@ def like(paper: t.Mapping[str, t.Any], sts: Object, template: str) -> Object:
             break
 
     sizes = [found.get("resources", {}).get("requests", {}).get("storage", "0")]
-    for volume in manifest.list_volumes(paper):
-        _method, where = manifest.location(volume)
+    for volume in manifests.list_volumes(paper):
+        _method, where = manifests.read_storage_location(volume)
         pvc = volume["source"]
         sizes += [pvc["size"], pvc.get("capacity") or "0", str(where.get("size") or 0)]
     modes = found.get("accessModes") or [source["mode"] or "ReadWriteOnce"]
@@ -115,12 +115,12 @@ class Scratch(Journal):
 
     def copy(self, ordinal: int) -> str:
         """The claim that the copy is brought to first."""
-        return self.ref.named(f"d{ordinal}")
+        return self.ref.object_name(f"d{ordinal}")
 
 
 def labels(namespace: str, name: str) -> dict[str, str]:
     """What all that it makes carries; never a backup's or a restore's own label."""
-    return {manifest.SET: name, DRILL: namespace}
+    return {manifests.STATEFULSET_LABEL: name, DRILL: namespace}
 
 
 def selector(namespace: str, name: str) -> str:
@@ -130,7 +130,7 @@ def selector(namespace: str, name: str) -> str:
 
 def scratch_name(name: str, backup: str) -> str:
     """The namespace that a drill makes."""
-    return manifest.object_name(name, backup, SCRATCH)
+    return manifests.build_object_name(name, backup, SCRATCH)
 
 
 def hosts(paper: t.Mapping[str, t.Any], profile: Profile) -> dict[int, str]:

@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
-from ..backup import manifest
+from ..backup import manifests
 from ..cluster import evaluation as cluster_verdict
 from ..cluster import names as cluster_names
 from ..cluster import views
@@ -245,7 +245,7 @@ class RestoreObserver:
             return look
         if whole:
             return replace(look, unproven=self._unproven(journal))
-        if look.pods and manifest.read_layout(self.paper).start_first:
+        if look.pods and manifests.read_layout(self.paper).start_first:
             return replace(look, first_caught_up=have_first_members_caught_up(self.observer, self.paper))
         return look
 
@@ -281,7 +281,7 @@ class RestoreObserver:
         """Which members lack records of the backup. More than it had is none: a run before this one may have
         written, and where no network policy is heeded clients have, too.
         """
-        wanted = manifest.recorded(self.paper)
+        wanted = manifests.read_record_digest(self.paper)
         if not wanted:
             return ()
         observer = self.observer

@@ -8,8 +8,8 @@ import typing as t
 from dataclasses import dataclass
 
 from ..aliases import Object
-from ..backup import manifest
-from ..backup.gaps import name_members
+from ..backup import manifests
+from ..backup.gaps import format_member_list
 from ..cluster.names import (
     AUTO_PROFILE,
     DEFAULT_PROFILE,
@@ -128,7 +128,7 @@ def _names(paper: t.Mapping[str, t.Any], facts: Facts, wish: RestoreOptions) -> 
             "other_cluster",
             f"it was made in another Kubernetes cluster ({cluster['uid'] or 'unknown'})",
         )
-    if wish.recovery and manifest.SURVIVOR not in paper:
+    if wish.recovery and manifests.SURVIVOR_KEY not in paper:
         yield Refused("survivor_foreign", f"backup {paper['id']} is no survivor's copy")
     yield from other_profile(paper, wish.profile)
 
@@ -153,7 +153,7 @@ def _set(paper: t.Mapping[str, t.Any], facts: Facts, wish: RestoreOptions) -> t.
 
     spec = sts["spec"]
     replicas = spec.get("replicas", 1)
-    first_members = len(manifest.read_layout(paper).start_first) if facts.resuming else 0
+    first_members = len(manifests.read_layout(paper).start_first) if facts.resuming else 0
     if replicas not in (0, first_members, cluster["replicas"]) and not get_annotation(sts, "scaling"):
         text = f"the StatefulSet has {replicas} members, the backup knows {cluster['replicas']}"
         yield Refused("replicas_differ", text)
@@ -184,7 +184,7 @@ def _storage(paper: t.Mapping[str, t.Any], facts: Facts) -> t.Iterator[Refused]:
         hint = "make it with the role storage, or as it was"
         yield Refused("class_missing", f"StorageClass {name} does not exist", hint)
 
-    _method, where = manifest.location(paper)
+    _method, where = manifests.read_storage_location(paper)
     snapshot_driver = where.get("driver")
     if snapshot_driver and facts.storage_class:
         driver = facts.storage_class.get("provisioner", "")
@@ -221,7 +221,7 @@ def lost_entries(paper: t.Mapping[str, t.Any], newest: t.Mapping[str, int]) -> l
         end = opened.get(group, {}).get("last_log")
         if end is None:
             end = fence
-        if manifest.has_all_volumes(paper):
+        if manifests.has_all_volumes(paper):
             end = max(fence, paper["layout"]["longest"][group][0])
 
         last = newest.get(group)
@@ -256,7 +256,7 @@ def plan(
     """The whole of it, for people. :param made: kind/name of what is made again. :param unfinished: how far a
     run before this one is.
     """
-    copied = name_members([volume["source"]["ordinal"] for volume in manifest.list_volumes(paper)])
+    copied = format_member_list([volume["source"]["ordinal"] for volume in manifests.list_volumes(paper)])
     where = f"{journal.namespace}/{journal.name}"
     worth = LEVELS.get(paper["level"], "unproven")
     head = (
@@ -269,15 +269,15 @@ def plan(
         lines.append(f"  goes on with a restore that was begun at {journal.began}: {unfinished}")
     lines += [f"  lost: {loss_line(row)}" for row in lost]
     lines += [f"  {line}" for line in about_messages]
-    if not manifest.recorded(paper):
+    if not manifests.read_record_digest(paper):
         lines.append(f"  {verify.NOT_RECORDED}")
 
     for ordinal in journal.ordinals:
         old = journal.old.get(ordinal)
         before = f"volume {old.volume} is kept untouched" if old and old.volume else "has no volume now"
         after = f"a new one of {journal.like['size']} takes its place"
-        if manifest.has_all_volumes(paper):
-            after += f", with the copy of member {manifest.volume_for(paper, ordinal)['source']['ordinal']}"
+        if manifests.has_all_volumes(paper):
+            after += f", with the copy of member {manifests.find_volume_for_member(paper, ordinal)['source']['ordinal']}"
         lines.append(f"  {journal.claim(ordinal)}: {before}; {after}")
 
     described = belongings.described(paper)

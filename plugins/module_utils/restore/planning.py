@@ -9,8 +9,8 @@ import time
 from dataclasses import dataclass, replace
 
 from ..aliases import Object
-from ..backup import manifest
-from ..backup.manifest import Keys, Stored
+from ..backup import manifests
+from ..backup.manifests import SigningKeys, StoredBackup
 from ..cluster import names
 from ..cluster.model import Observation, Reason
 from ..cluster.observe import Observer
@@ -43,7 +43,7 @@ class RestorePlan:
     there: frozenset[str] = frozenset()  # volumes of before
     made: tuple[str, ...] = ()
     over: bool = False  # it was done before
-    stored: Stored | None = None
+    stored: StoredBackup | None = None
     concerns: tuple[Reason, ...] = ()
 
 
@@ -81,7 +81,7 @@ def _confirmed(job: ModuleContext, backup: str) -> bool:
     return bool(want["confirm_name"] and want["confirm_id"]) and not job.check_mode
 
 
-def _known(job: ModuleContext, keys: Keys | None) -> tuple[Journal | None, Seal]:
+def _known(job: ModuleContext, keys: SigningKeys | None) -> tuple[Journal | None, Seal]:
     """The journal that is there, and what proves it.
 
     :raises Refused: it is not to be believed.
@@ -96,7 +96,7 @@ def _known(job: ModuleContext, keys: Keys | None) -> tuple[Journal | None, Seal]
     return journal, seal
 
 
-def make_plan(job: ModuleContext, keys: Keys | None, progress: Progress) -> RestorePlan:
+def make_plan(job: ModuleContext, keys: SigningKeys | None, progress: Progress) -> RestorePlan:
     """The plan of a restore, told.
 
     :raises Refused: it may not be.
@@ -110,7 +110,7 @@ def make_plan(job: ModuleContext, keys: Keys | None, progress: Progress) -> Rest
         wanted = unfinished.backup
 
     stored, wrong = source.find(job, wanted, keys, want["accept_unsigned"], progress)
-    paper = stored.paper
+    paper = stored.manifest
     profile = restore_plan.profile(paper, want["profile"])
     wish = restore_plan.RestoreOptions(profile, want["clone"], want["accept_unsigned"], want["recovery"])
     raise_first(restore_plan.manifest_refusals(stored.id, wrong, wish))
@@ -152,7 +152,12 @@ def _same(known: Journal, wanted: str) -> None:
 
 
 def _filled(
-    job: ModuleContext, stored: Stored, paper: Object, journal: Journal, known: Journal | None, seal: Seal
+    job: ModuleContext,
+    stored: StoredBackup,
+    paper: Object,
+    journal: Journal,
+    known: Journal | None,
+    seal: Seal,
 ) -> RestorePlan:
     """What is there beside what would be. :param paper: the backup's, with what it cannot have."""
     eye = build_observer(job, paper, seal)
@@ -190,7 +195,7 @@ def _filled(
 
 def _read_current_shards(observer: Observer, seen: Observation | None, paper: Object) -> list[Shard] | None:
     """Return the shards of the running cluster if the manifest lists none. None if they are unknown."""
-    if seen is None or manifest.has_all_volumes(paper):
+    if seen is None or manifests.has_all_volumes(paper):
         return None
     pods = [member.pod.name for member in seen.members if member.pod and member.raft]
     answers = (read_shards(observer.kube, observer.namespace, pod, observer.profile) for pod in pods)
@@ -210,7 +215,7 @@ def _looked(eye: RestoreObserver, back: bool) -> State:
     return look
 
 
-def make_rollback_plan(job: ModuleContext, keys: Keys | None, progress: Progress) -> RestorePlan:
+def make_rollback_plan(job: ModuleContext, keys: SigningKeys | None, progress: Progress) -> RestorePlan:
     """The plan of the way back, told.
 
     :raises Refused: there is none.

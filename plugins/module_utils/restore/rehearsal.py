@@ -69,7 +69,7 @@ def placed(obj: Object, journal: Scratch) -> Object:
     """
     if journal.prepared and obj["metadata"].get("namespace") == journal.prepared:
         return objects.labelled(obj, journal.labels)
-    meta = {"namespace": journal.namespace, "name": journal.ref.named("try")}
+    meta = {"namespace": journal.namespace, "name": journal.ref.object_name("try")}
     return {**obj, "metadata": {**obj["metadata"], **meta}}
 
 
@@ -91,7 +91,7 @@ def wanted(paper: Object, profile: Profile, journal: Scratch, sts: Object) -> li
 
 def pods(journal: Scratch, mover: MoverConfig, sts: Object) -> t.Iterator[Object]:
     """The pods that controllers will make of it: a program's, and a copy's."""
-    name = journal.ref.named("try")
+    name = journal.ref.object_name("try")
     hashing = jobs.build_hash_task(name, journal.copy(journal.first))
     job = jobs.build_job(mover, hashing)
     yield job

@@ -9,8 +9,8 @@ import typing as t
 from dataclasses import replace
 
 from ..aliases import Object
-from ..backup import manifest
-from ..backup.store import Store
+from ..backup import manifests
+from ..backup.store import BackupStore
 from ..cluster.model import Reason
 from ..context import ModuleContext
 from ..copies.job_runner import JobRunner
@@ -44,7 +44,7 @@ def restore_cluster(job: ModuleContext) -> Object:
     :raises Refused: the restore cannot start, has stopped, or was rolled back after a failure.
     """
     check(job)
-    keys = Store(job.kube, job.namespace, job.name).keys(job.params["signing_key_file"])
+    keys = BackupStore(job.kube, job.namespace, job.name).read_signing_keys(job.params["signing_key_file"])
     make = make_rollback_plan if job.params["rollback"] else make_plan
     return run_procedure(_Restore(job, make(job, keys, job.progress)))
 
@@ -147,7 +147,7 @@ def _build_restoration(run: RunContext, plan: RestorePlan) -> Restoration:
         run=journal.run,
         back=params["rollback"],
         recovery=params["recovery"],
-        start_first=manifest.read_layout(paper).start_first,
+        start_first=manifests.read_layout(paper).start_first,
         guard=servers is not None or bool(journal.policy),
         **read_timing(params),
     )
@@ -182,10 +182,12 @@ def _told(reasons: t.Iterable[Reason]) -> list[Object]:
 def _keep_paper(job: ModuleContext, plan: RestorePlan) -> tuple[Reason, ...]:
     """A backup whose namespace was lost is known there again."""
     stored = plan.stored
-    if stored is None or stored.where == "cluster":
+    if stored is None or stored.found_in == "cluster":
         return ()
     try:
-        Store(job.kube, job.namespace, job.name).write(stored.paper, stored.seal, finished=True)
+        BackupStore(job.kube, job.namespace, job.name).write_manifest(
+            stored.manifest, stored.signature, finished=True
+        )
     except PcError as exc:
         text = f"the manifest could not be written into the namespace again: {exc}"
         return (Reason("paper_not_kept", text),)

@@ -16,9 +16,9 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field, replace
 
 from ..aliases import Object
-from ..backup import catalog, manifest, methods
-from ..backup.manifest import Keys, Stored
-from ..backup.store import Store
+from ..backup import catalog, manifests, methods
+from ..backup.manifests import SigningKeys, StoredBackup
+from ..backup.store import BackupStore
 from ..cluster.names import find_data_pvc_template
 from ..context import ModuleContext
 from ..copies import jobs, mover_output
@@ -44,31 +44,31 @@ SEPARATOR = "\n-- next file --\n"
 
 
 def find(
-    job: ModuleContext, wanted: str, keys: Keys | None, accept_unsigned: bool, progress: Progress
-) -> tuple[Stored, str]:
+    job: ModuleContext, wanted: str, keys: SigningKeys | None, accept_unsigned: bool, progress: Progress
+) -> tuple[StoredBackup, str]:
     """The backup that is meant, and the code of what is wrong with it. ``latest`` is the newest with which
     nothing is.
 
     :raises Refused: there is none.
     """
     exact = wanted != "latest"
-    store = Store(job.kube, job.namespace, job.name)
-    known = store.all(keys)
+    store = BackupStore(job.kube, job.namespace, job.name)
+    known = store.list_backups(keys)
     if exact:
         here = any(backup.id == wanted and not _unbelieved(backup, keys) for backup in known)
     else:
-        here = any(backup.where == "cluster" for backup in known)
+        here = any(backup.found_in == "cluster" for backup in known)
     if job.params["repository"] and not here:
-        known = store.all(keys, _reader(job, progress), wanted if exact else "")
+        known = store.list_backups(keys, _reader(job, progress), wanted if exact else "")
 
     tolerated = ("", "signature_unknown") if accept_unsigned else ("",)
     clone = bool(job.params.get("clone"))  # nothing here stands for another cluster's snapshots
     for backup in known:
-        wrong = catalog.reason(backup, keys)
-        gone = backup.lost and not clone
+        wrong = catalog.find_problem_code(backup, keys)
+        gone = backup.is_data_lost and not clone
         meant = backup.id == wanted if exact else wrong in tolerated and not gone
         if meant:
-            if not exact and not manifest.restores_every_member(backup.paper):
+            if not exact and not manifests.restores_every_member(backup.manifest):
                 _mention_complete_backup(known, keys, progress)
             return backup, wrong
         if not exact:
@@ -76,19 +76,24 @@ def find(
             progress.log(f"backup {backup.id} is newer and does not count: {why}")
 
     told = {True: "snapshot_gone", False: "good"}
-    states = [f"{backup.id} ({catalog.reason(backup, keys) or told[backup.lost]})" for backup in known]
+    states = [
+        f"{backup.id} ({catalog.find_problem_code(backup, keys) or told[backup.is_data_lost]})"
+        for backup in known
+    ]
     there = ", ".join(states) or "none"
     what = f"no backup {wanted}" if exact else "no backup that is finished, verified and signed"
     raise Refused("backup_missing", f"there is {what} of {job.namespace}/{job.name}; known: {there}")
 
 
-def _mention_complete_backup(backups: t.Iterable[Stored], keys: Keys | None, progress: Progress) -> None:
+def _mention_complete_backup(
+    backups: t.Iterable[StoredBackup], keys: SigningKeys | None, progress: Progress
+) -> None:
     """Name the newest backup that restores every member's messages, as an alternative to the latest."""
     for backup in backups:
         if (
-            not catalog.reason(backup, keys)
-            and not backup.lost
-            and manifest.restores_every_member(backup.paper)
+            not catalog.find_problem_code(backup, keys)
+            and not backup.is_data_lost
+            and manifests.restores_every_member(backup.manifest)
         ):
             progress.log(
                 f"backup {backup.id} is older, but has every member's messages: pc_backup_id={backup.id}"
@@ -96,14 +101,14 @@ def _mention_complete_backup(backups: t.Iterable[Stored], keys: Keys | None, pro
             return
 
 
-def _unbelieved(backup: Stored, keys: Keys | None) -> bool:
+def _unbelieved(backup: StoredBackup, keys: SigningKeys | None) -> bool:
     """Is its manifest no more as it was written? There may be another in the repository."""
-    return get_rule(catalog.reason(backup, keys)).manifest_untrusted
+    return get_rule(catalog.find_problem_code(backup, keys)).manifest_untrusted
 
 
 def _reader(job: ModuleContext, progress: Progress, paper: Object | None = None) -> JobRunner:
     """Runs the Jobs that only read; the next backup removes what a killed one leaves."""
-    mover = mover_for(job, manifest.labels(job.name, "info"), paper)
+    mover = mover_for(job, manifests.build_backup_labels(job.name, "info"), paper)
     return JobRunner(job.kube, mover, progress.log, Waiter(job.params["step_timeout"]))
 
 
@@ -120,7 +125,7 @@ def mover_for(job: ModuleContext, labels: t.Mapping[str, str], paper: Object | N
     mover = build_mover_config(job, labels, template.get("spec", {}))
     if mover.repository:
         return mover
-    _method, where = manifest.location(paper or {})
+    _method, where = manifests.read_storage_location(paper or {})
     return replace(mover, repository=where.get("repository", ""))
 
 
@@ -130,13 +135,13 @@ def gather(job: ModuleContext, paper: Object, progress: Progress, going_on: bool
     """
     kube = job.kube
     reader = _reader(job, progress, paper)
-    method, _where = methods.of(paper)
+    method, _where = methods.find_method_and_location(paper)
     sts = kube.get("StatefulSet", job.name, job.namespace)
     described = sts or belongings.set_of(paper)
     class_name = (
         objects.like(paper, described, find_data_pvc_template(described))["class"] if described else ""
     )
-    secret = not method.SECRET or kube.exists("Secret", reader.mover.secret_name, job.namespace)
+    secret = not method.NEEDS_SECRET or kube.exists("Secret", reader.mover.secret_name, job.namespace)
 
     namespace = kube.get("Namespace", job.namespace) or {}
     system = kube.get("Namespace", "kube-system") or {}
@@ -162,17 +167,17 @@ def gather(job: ModuleContext, paper: Object, progress: Progress, going_on: bool
 
 def _explain_unusable_copy(reader: JobRunner, name: str, paper: Object, clone: bool) -> str:
     """Return why one of the backup's volumes cannot be read, or an empty string if all can."""
-    ref = manifest.BackupRef(reader.mover.namespace, name, paper["id"])
+    ref = manifests.BackupRef(reader.mover.namespace, name, paper["id"])
 
     def explain(volume: Object) -> str:
-        method, where = methods.of(volume)
-        problem = method.unusable(reader, ref, where, clone)
-        if problem and manifest.has_all_volumes(paper):
+        method, where = methods.find_method_and_location(volume)
+        problem = method.explain_unreadable_copy(reader, ref, where, clone)
+        if problem and manifests.has_all_volumes(paper):
             return f"the copy of member {volume['source']['ordinal']}: {problem}"
         return problem
 
     with ThreadPoolExecutor(max_workers=AT_ONCE) as pool:
-        return "; ".join(filter(None, pool.map(explain, manifest.list_volumes(paper))))
+        return "; ".join(filter(None, pool.map(explain, manifests.list_volumes(paper))))
 
 
 @dataclass
@@ -202,11 +207,11 @@ class Filler:
             ordinal and its volume.
         :raises Refused: a file differs, or a program failed.
         """
-        fillers = {o: replace(self, paper=manifest.volume_for(self.paper, o)) for o in ordinals}
+        fillers = {o: replace(self, paper=manifests.find_volume_for_member(self.paper, o)) for o in ordinals}
         snapshots = {}
         for ordinal, filler in fillers.items():
-            method, where = methods.of(filler.paper)
-            snapshots[ordinal] = method.data_source(self.runner, journal.ref, where)
+            method, where = methods.find_method_and_location(filler.paper)
+            snapshots[ordinal] = method.prepare_pvc_data_source(self.runner, journal.ref, where)
 
         with ThreadPoolExecutor(max_workers=AT_ONCE) as pool:
             asked = [
@@ -233,9 +238,9 @@ class Filler:
         with contextlib.suppress(Conflict):
             self.kube.create(objects.copy_claim(journal, ordinal, snapshot))
 
-        method, where = methods.of(self.paper)
-        method.fill(self.runner, journal.ref, where, f"fill{ordinal}", claim, place)
-        hashing = jobs.build_hash_task(journal.ref.named(f"hash{ordinal}"), claim)
+        method, where = methods.find_method_and_location(self.paper)
+        method.restore_into_pvc(self.runner, journal.ref, where, f"fill{ordinal}", claim, place)
+        hashing = jobs.build_hash_task(journal.ref.object_name(f"hash{ordinal}"), claim)
         files = self._listed(hashing._replace(affinity=place))
         self._identified(journal, ordinal, claim, files)
 
@@ -243,7 +248,7 @@ class Filler:
         self.say(f"{journal.claim(ordinal)}: the copy is on {volume}, {len(files)} files, each compared")
         done(ordinal, volume)
 
-        texts = self.kube.get("ConfigMap", journal.ref.named(f"i{ordinal}"), journal.namespace)
+        texts = self.kube.get("ConfigMap", journal.ref.object_name(f"i{ordinal}"), journal.namespace)
         if texts is not None:  # not before: without it nobody could tell what was written from damage
             self.kube.delete({**texts, "kind": "ConfigMap"})
 
@@ -281,18 +286,18 @@ class Filler:
             return
 
         self._agree(self.paper, files, claim, but=paths)
-        name = journal.ref.named(f"i{ordinal}")
+        name = journal.ref.object_name(f"i{ordinal}")
         texts = self._written(journal, ordinal, name, claim, paths, files)
         expected = verify.expected(self.paper, texts)
-        if not manifest.differences(expected, files):
+        if not manifests.list_file_differences(expected, files):
             return
 
         # A folder's time can only be set by its owner, whom a server that runs as root does not tell.
         words = ("copy", jobs.CONFIGMAP_MOUNT, jobs.DATA_MOUNT, "--ignore-times", "--no-update-dir-modtime")
-        naming = jobs.build_rclone_task(journal.ref.named(f"name{ordinal}"), *words, pvc=claim)
+        naming = jobs.build_rclone_task(journal.ref.object_name(f"name{ordinal}"), *words, pvc=claim)
         self.runner.run_checked(naming._replace(is_writable=True, configmap=name, configmap_paths=paths))
 
-        hashing = jobs.build_hash_task(journal.ref.named(f"again{ordinal}"), claim)
+        hashing = jobs.build_hash_task(journal.ref.object_name(f"again{ordinal}"), claim)
         again = self._listed(hashing)
         self._agree(expected, again, claim)
 
@@ -305,7 +310,7 @@ class Filler:
     ) -> None:
         rows = [row for row in wanted["files"] if row["path"] not in but]
         found = [file for file in files if file.path not in but]
-        wrong = manifest.differences({"files": rows}, found)
+        wrong = manifests.list_file_differences({"files": rows}, found)
 
         if not wrong:
             return
@@ -328,7 +333,7 @@ class Filler:
         live = self.kube.get("ConfigMap", name, journal.namespace)
         originals = verify.originals(live.get("data") or {}, self.paper, paths) if live else None
         if originals is None:
-            if live and manifest.differences(self.paper, files):
+            if live and manifests.list_file_differences(self.paper, files):
                 text = f"{claim} is written already, and ConfigMap {name} has not what the backup had there"
                 hint = "nothing was stopped: undo it with ``pc_restore_rollback: true``, and begin again"
                 raise Refused("identity_unknown", text, hint)
@@ -371,7 +376,7 @@ class Filler:
             for path in paths:
                 words += ["--include", f"/{path}"]
             words += ["--separator", SEPARATOR]
-            reading = jobs.build_rclone_task(journal.ref.named(f"read{ordinal}"), *words, pvc=claim)
+            reading = jobs.build_rclone_task(journal.ref.object_name(f"read{ordinal}"), *words, pvc=claim)
             ended = self.runner.run_checked(reading)
 
             texts = verify.separate(ended.log, SEPARATOR, self.paper, paths)

@@ -12,7 +12,7 @@ import time
 import typing as t
 
 from ..aliases import Object
-from ..backup import manifest
+from ..backup import manifests
 from ..errors import Conflict, Forbidden, Refused, TimedOut
 from ..k8s.client import Kube
 from ..k8s.volume_specs import build_delete_with_pvc_patch
@@ -68,7 +68,7 @@ def leftovers(kube: Kube, drills: Drills) -> list[Object]:
 
 def _namespaces(kube: Kube, drills: Drills) -> t.Iterator[Object]:
     for each in kube.list_objects("Namespace", label_selector=drills.selector).items:
-        if manifest.part_of(drills.name, each["metadata"]["name"]) == objects.SCRATCH:
+        if manifests.parse_object_name_suffix(drills.name, each["metadata"]["name"]) == objects.SCRATCH:
             _check_alone(kube, each["metadata"]["name"], drills.name)
             yield each
 
@@ -87,10 +87,10 @@ def _is_drills(drills: Drills, volume: Object) -> bool:
 def _may_be_for(drills: Drills, ref: ClaimRef) -> bool:
     """Can a drill have filled the volume of this claim?"""
     if ref.namespace == drills.namespace:
-        return bool(manifest.part_of(drills.name, ref.name))
+        return bool(manifests.parse_object_name_suffix(drills.name, ref.name))
     if drills.prepared:
         return ref.namespace == drills.prepared
-    return manifest.part_of(drills.name, ref.namespace) == objects.SCRATCH
+    return manifests.parse_object_name_suffix(drills.name, ref.namespace) == objects.SCRATCH
 
 
 def _find_statefulset_names(kube: Kube, namespace: str) -> set[str]:

@@ -13,7 +13,7 @@ import re
 import typing as t
 
 from ..aliases import Object
-from ..backup.manifest import recorded
+from ..backup.manifests import read_record_digest
 from ..cluster.model import Health, Observation, Reason
 from ..cluster.raft import get_leader_views
 from ..copies.jobs import to_configmap_key
@@ -206,7 +206,7 @@ def content(
     """
     group = paper["content"]["group"]
     later = paper["content"]["unapplied"]
-    wanted = recorded(paper)
+    wanted = read_record_digest(paper)
     number = count_records_in_digest(wanted)
     digests = {
         ordinal: build_record_digest(lists) for ordinal, lists in said.items() if not isinstance(lists, str)

@@ -97,13 +97,13 @@ def _insurance(job: ModuleContext) -> list[Refused]:
         return []
     # here: who asks for none need not load them
     from ..backup import catalog
-    from ..backup.store import Store
+    from ..backup.store import BackupStore
 
-    store = Store(job.kube, job.namespace, job.name)
-    known = store.keys(want["signing_key_file"])
+    store = BackupStore(job.kube, job.namespace, job.name)
+    known = store.read_signing_keys(want["signing_key_file"])
     now = job.kube.now()
-    rows = [catalog.row(each, known, now) for each in store.all(known)]
-    return catalog.stale(rows, want["backup_max_age"], want["proof_max_age"], now)
+    rows = [catalog.build_backup_row(each, known, now) for each in store.list_backups(known)]
+    return catalog.check_backup_freshness(rows, want["backup_max_age"], want["proof_max_age"], now)
 
 
 def _write(

@@ -15,7 +15,9 @@ import tempfile
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifest import BESIDE
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import (
+    MANIFEST_ANNOTATION,
+)
 
 from tests.integration.support.cluster import NAME, Cluster, kubectl, wait_healthy
 from tests.integration.support.playbooks.backup_runs import RESTIC, made, repository, secret
@@ -132,11 +134,19 @@ def test_a_manifest_or_a_snapshot_that_was_changed_is_never_restored(
         json.dumps({"data": {"manifest.json": changed}}),
     )
     found = json.loads(stored["manifest.json"])["data"]["snapshot"]
-    beside = cluster.get("volumesnapshotcontent", found["content"])["metadata"]["annotations"][BESIDE]
+    beside = cluster.get("volumesnapshotcontent", found["content"])["metadata"]["annotations"][
+        MANIFEST_ANNOTATION
+    ]
     # Of two papers the one that is as it was signed counts.
-    kubectl("annotate", "volumesnapshotcontent", found["content"], "--overwrite", f"{BESIDE}=x")
+    kubectl("annotate", "volumesnapshotcontent", found["content"], "--overwrite", f"{MANIFEST_ANNOTATION}=x")
     refused(cluster, backup, "manifest_damaged")
-    kubectl("annotate", "volumesnapshotcontent", found["content"], "--overwrite", f"{BESIDE}={beside}")
+    kubectl(
+        "annotate",
+        "volumesnapshotcontent",
+        found["content"],
+        "--overwrite",
+        f"{MANIFEST_ANNOTATION}={beside}",
+    )
     kubectl("patch", "configmap", name, "-n", cluster.namespace, "-p", json.dumps({"data": stored}))
     before.versions[f"ConfigMap/{name}"] = cluster.get("configmap", name)["metadata"]["resourceVersion"]
     before.stands()

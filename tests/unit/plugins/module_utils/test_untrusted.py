@@ -15,8 +15,8 @@ import random
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, gaps, manifest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifest import Signature
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, gaps, manifests
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import Signature
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import mover_output
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
@@ -176,31 +176,31 @@ DOCUMENTS: t.Mapping[str, t.Any] = {
     "health": {"status": "not_ready", "reason": "raft", "checks": {"raft": True}},
     "refusal": {"kind": "Status", "message": "m", "details": {"causes": [{"reason": "r", "message": "m"}]}},
     "who": {"node_id": 1, "node_ip": "a"},
-    "proof": json.loads(manifest.proof("b", "2026-11-25T07:05:01Z", KEY)),
+    "proof": json.loads(manifests.sign_restore_test_record("b", "2026-11-25T07:05:01Z", KEY)),
 }
 
 
 def paper(said: str) -> None:
     """A manifest of which only the hash is right, as anybody can make one."""
     try:
-        seal = manifest.sign(json.loads(said), KEY)
+        seal = manifests.sign_manifest(json.loads(said), KEY)
     except (ValueError, RecursionError, TypeError, AttributeError):
         seal = Signature("", "")
     texts = {"manifest.json": said, "seal.json": json.dumps(seal._asdict())}
-    backup = manifest.stored(texts, "20261125-070501-4f3a", "cluster")
+    backup = manifests.parse_stored_backup(texts, "20261125-070501-4f3a", "cluster")
     for known in (None, (KEY[::-1],)):
-        row = catalog.row(backup, known, 1.8e9)
+        row = catalog.build_backup_row(backup, known, 1.8e9)
         if row["reason"] == "signature_unknown":
-            verify.members(backup.paper)
-            verify.paths(manifest.volume_for(backup.paper, 3), ("a",))
-            gaps.list_warnings(backup.paper)
+            verify.members(backup.manifest)
+            verify.paths(manifests.find_volume_for_member(backup.manifest, 3), ("a",))
+            gaps.list_warnings(backup.manifest)
 
 
 def unpacked(said: bytes) -> None:
     """As it is, and as the content of what was packed rightly."""
     for text in (said.decode(errors="replace"), base64.b64encode(gzip.compress(said, 1)).decode()):
         with contextlib.suppress(ValueError):
-            manifest.unpacked(text)
+            manifests.decompress_annotation(text)
 
 
 def answers(said: bytes) -> None:
@@ -236,9 +236,9 @@ READERS = {
     "a refusal": Reader(rest.parse_status_object, "refusal"),
     "a paper": Reader(text(paper), "paper"),
     "a manifest of all volumes": Reader(text(paper), "all volumes"),
-    "a proof": Reader(text(lambda said: manifest.proven(said, "b", (KEY,))), "proof"),
+    "a proof": Reader(text(lambda said: manifests.read_restore_test_time(said, "b", (KEY,))), "proof"),
     "a packed paper": Reader(unpacked, "paper"),
-    "signing keys": Reader(manifest.parse_keys, "who", (ValueError,)),
+    "signing keys": Reader(manifests.parse_signing_keys, "who", (ValueError,)),
     "a journal": Reader(note(journal.read, "pc-restore", names.JOURNAL_KEY), "journal", (ValueError,)),
     "an unfinished restore": Reader(
         note(names.get_unfinished_restore_backup, "pc-restore", names.JOURNAL_KEY), "journal"
@@ -344,18 +344,22 @@ def test_damaged_documents_end_no_reader(reader: str) -> None:
 
 
 def test_a_time_that_lacks_a_digit_is_none() -> None:
-    assert manifest.complete(ALL_VOLUMES)
-    assert manifest.complete(PAPER) and not manifest.complete({**PAPER, "created": "2026-11-25T07:05:0Z"})
+    assert manifests.is_well_formed(ALL_VOLUMES)
+    assert manifests.is_well_formed(PAPER) and not manifests.is_well_formed(
+        {**PAPER, "created": "2026-11-25T07:05:0Z"}
+    )
 
 
 def test_a_signature_in_another_alphabet_is_a_bad_one() -> None:
-    seal = manifest.sign(PAPER, KEY)
-    assert manifest.verify(PAPER, seal, (KEY,)) == ""
-    assert manifest.verify(PAPER, seal._replace(hmac="é"), (KEY,)) == "signature_bad"
+    seal = manifests.sign_manifest(PAPER, KEY)
+    assert manifests.find_signature_problem(PAPER, seal, (KEY,)) == ""
+    assert manifests.find_signature_problem(PAPER, seal._replace(hmac="é"), (KEY,)) == "signature_bad"
 
 
 def test_what_was_packed_is_unpacked_up_to_a_limit() -> None:
     whole = {"manifest.json": "a" * 1000}
-    assert manifest.unpacked(manifest.packed(whole)) == whole
+    assert manifests.decompress_annotation(manifests.compress_for_annotation(whole)) == whole
     with pytest.raises(ValueError):
-        manifest.unpacked(manifest.packed({"manifest.json": "a" * manifest.LARGEST_UNPACKED}))
+        manifests.decompress_annotation(
+            manifests.compress_for_annotation({"manifest.json": "a" * manifests.MAX_DECOMPRESSED_BYTES})
+        )

@@ -8,78 +8,88 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.catalog import (
-    Kept,
-    Rules,
-    moment,
-    surplus,
+    RetentionCandidate,
+    RetentionPolicy,
+    parse_timestamp,
+    select_expired_ids,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.restic import forgotten
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.restic import (
+    select_snapshots_to_forget,
+)
 from hypothesis import given
 from hypothesis import strategies as st
 
 
-def at(text: str, verified: bool = True) -> Kept:
+def at(text: str, verified: bool = True) -> RetentionCandidate:
     """A backup of 2026, named by its time: month-day, and the hour where it matters."""
     day, _space, hour = text.partition(" ")
-    return Kept(text, f"2026-{day}T{hour or '12'}:00:00Z", verified)
+    return RetentionCandidate(text, f"2026-{day}T{hour or '12'}:00:00Z", verified)
 
 
-def left(backups: list[Kept], rules: Rules) -> list[str]:
-    gone = surplus(backups, rules)
+def left(backups: list[RetentionCandidate], rules: RetentionPolicy) -> list[str]:
+    gone = select_expired_ids(backups, rules)
     return [b.id for b in backups if b.id not in gone]
 
 
 # Ten days in a row, twice on the last; 2026-11-23 is a Monday.
 DAYS = [at(f"11-{day}") for day in range(16, 26)] + [at("11-25 18")]
-TABLE: list[tuple[str, Rules, list[str]]] = [
-    ("no rule keeps all", Rules(), [b.id for b in DAYS]),
-    ("the last three", Rules(last=3), ["11-24", "11-25", "11-25 18"]),
-    ("the newest of each of three days", Rules(daily=3), ["11-23", "11-24", "11-25 18"]),
-    ("the newest of each of two weeks", Rules(weekly=2), ["11-22", "11-25 18"]),
-    ("rules add up", Rules(last=2, daily=3, weekly=2), ["11-22", "11-23", "11-24", "11-25", "11-25 18"]),
-    ("more than there are", Rules(last=99), [b.id for b in DAYS]),
+TABLE: list[tuple[str, RetentionPolicy, list[str]]] = [
+    ("no rule keeps all", RetentionPolicy(), [b.id for b in DAYS]),
+    ("the last three", RetentionPolicy(keep_last=3), ["11-24", "11-25", "11-25 18"]),
+    ("the newest of each of three days", RetentionPolicy(keep_daily=3), ["11-23", "11-24", "11-25 18"]),
+    ("the newest of each of two weeks", RetentionPolicy(keep_weekly=2), ["11-22", "11-25 18"]),
+    (
+        "rules add up",
+        RetentionPolicy(keep_last=2, keep_daily=3, keep_weekly=2),
+        ["11-22", "11-23", "11-24", "11-25", "11-25 18"],
+    ),
+    ("more than there are", RetentionPolicy(keep_last=99), [b.id for b in DAYS]),
 ]
 
 
 @pytest.mark.parametrize("rules, wanted", [c[1:] for c in TABLE], ids=[c[0] for c in TABLE])
-def test_what_is_kept(rules: Rules, wanted: list[str]) -> None:
+def test_what_is_kept(rules: RetentionPolicy, wanted: list[str]) -> None:
     assert left(DAYS, rules) == wanted
 
 
 def test_the_newest_complete_backup_outlasts_any_number_of_incomplete_ones() -> None:
-    backups = [*DAYS[:3], *(backup._replace(complete=False) for backup in DAYS[3:])]
-    assert left(backups, Rules(last=1)) == ["11-18", "11-25 18"]
+    backups = [*DAYS[:3], *(backup._replace(restores_every_member=False) for backup in DAYS[3:])]
+    assert left(backups, RetentionPolicy(keep_last=1)) == ["11-18", "11-25 18"]
 
 
 def test_the_oldest_go_first() -> None:
-    assert surplus(list(reversed(DAYS)), Rules(last=8)) == ["11-16", "11-17", "11-18"]
+    assert select_expired_ids(list(reversed(DAYS)), RetentionPolicy(keep_last=8)) == [
+        "11-16",
+        "11-17",
+        "11-18",
+    ]
 
 
 def test_a_year_of_weeks_is_counted_as_a_calendar_does() -> None:
     """2026-12-31 and 2027-01-01 are days of one week."""
     turn = [
-        Kept("old", "2026-12-27T12:00:00Z", True),
-        Kept("eve", "2026-12-31T12:00:00Z", True),
-        Kept("new", "2027-01-01T12:00:00Z", True),
+        RetentionCandidate("old", "2026-12-27T12:00:00Z", True),
+        RetentionCandidate("eve", "2026-12-31T12:00:00Z", True),
+        RetentionCandidate("new", "2027-01-01T12:00:00Z", True),
     ]
-    assert left(turn, Rules(weekly=2)) == ["old", "new"]
+    assert left(turn, RetentionPolicy(keep_weekly=2)) == ["old", "new"]
 
 
 UNVERIFIED = [at("11-20"), at("11-21", False), at("11-22"), at("11-23", False)]
 
 
 def test_an_unverified_backup_takes_no_place_and_goes_once_a_newer_verified_one_is_kept() -> None:
-    assert left(UNVERIFIED, Rules(last=1)) == ["11-22", "11-23"]
-    assert left(UNVERIFIED, Rules(last=2)) == ["11-20", "11-22", "11-23"]
+    assert left(UNVERIFIED, RetentionPolicy(keep_last=1)) == ["11-22", "11-23"]
+    assert left(UNVERIFIED, RetentionPolicy(keep_last=2)) == ["11-20", "11-22", "11-23"]
 
 
 def test_where_nothing_is_verified_nothing_goes() -> None:
-    assert surplus([at("11-20", False), at("11-21", False)], Rules(last=1)) == []
+    assert select_expired_ids([at("11-20", False), at("11-21", False)], RetentionPolicy(keep_last=1)) == []
 
 
 BACKUPS = st.lists(
     st.builds(
-        lambda number, day, hour, verified: Kept(
+        lambda number, day, hour, verified: RetentionCandidate(
             f"{number}", f"2026-{1 + day // 28:02}-{1 + day % 28:02}T{hour:02}:00:00Z", verified
         ),
         st.integers(0, 10**6),
@@ -90,45 +100,58 @@ BACKUPS = st.lists(
     max_size=30,
     unique_by=lambda b: b.id,
 )
-RULES = st.builds(Rules, st.integers(0, 5), st.integers(0, 5), st.integers(0, 5))
+RULES = st.builds(RetentionPolicy, st.integers(0, 5), st.integers(0, 5), st.integers(0, 5))
 
 
 @given(BACKUPS, RULES)
-def test_the_newest_verified_backup_is_never_removed(backups: list[Kept], rules: Rules) -> None:
-    gone = surplus(backups, rules)
-    good = [b for b in backups if b.verified]
+def test_the_newest_verified_backup_is_never_removed(
+    backups: list[RetentionCandidate], rules: RetentionPolicy
+) -> None:
+    gone = select_expired_ids(backups, rules)
+    good = [b for b in backups if b.is_verified]
     if good:
-        newest = max(b.created for b in good)
-        assert any(b.id not in gone for b in good if b.created == newest)
+        newest = max(b.created_at for b in good)
+        assert any(b.id not in gone for b in good if b.created_at == newest)
     assert set(gone) <= {b.id for b in backups} and len(set(gone)) == len(gone)
 
 
 @given(BACKUPS, RULES)
-def test_applied_again_they_remove_nothing_more(backups: list[Kept], rules: Rules) -> None:
-    gone = surplus(backups, rules)
-    assert surplus([b for b in backups if b.id not in gone], rules) == []
+def test_applied_again_they_remove_nothing_more(
+    backups: list[RetentionCandidate], rules: RetentionPolicy
+) -> None:
+    gone = select_expired_ids(backups, rules)
+    assert select_expired_ids([b for b in backups if b.id not in gone], rules) == []
 
 
 @given(BACKUPS, RULES)
-def test_what_is_removed_has_a_newer_verified_one_that_stays(backups: list[Kept], rules: Rules) -> None:
-    gone = surplus(backups, rules)
-    stay = [b for b in backups if b.id not in gone and b.verified]
-    assert all(any(s.created > b.created for s in stay) for b in backups if b.id in gone)
+def test_what_is_removed_has_a_newer_verified_one_that_stays(
+    backups: list[RetentionCandidate], rules: RetentionPolicy
+) -> None:
+    gone = select_expired_ids(backups, rules)
+    stay = [b for b in backups if b.id not in gone and b.is_verified]
+    assert all(any(s.created_at > b.created_at for s in stay) for b in backups if b.id in gone)
 
 
 @given(BACKUPS, RULES)
-def test_unverified_backups_change_nothing_for_verified_ones(backups: list[Kept], rules: Rules) -> None:
-    good = [b for b in backups if b.verified]
-    assert surplus(good, rules) == [i for i in surplus(backups, rules) if i in {b.id for b in good}]
+def test_unverified_backups_change_nothing_for_verified_ones(
+    backups: list[RetentionCandidate], rules: RetentionPolicy
+) -> None:
+    good = [b for b in backups if b.is_verified]
+    assert select_expired_ids(good, rules) == [
+        i for i in select_expired_ids(backups, rules) if i in {b.id for b in good}
+    ]
 
 
 @given(BACKUPS, RULES)
-def test_at_most_as_many_verified_ones_stay_as_the_rules_name(backups: list[Kept], rules: Rules) -> None:
-    stay = [b for b in backups if b.verified and b.id not in surplus(backups, rules)]
-    newest = max((b.created for b in stay), default="")
+def test_at_most_as_many_verified_ones_stay_as_the_rules_name(
+    backups: list[RetentionCandidate], rules: RetentionPolicy
+) -> None:
+    stay = [b for b in backups if b.is_verified and b.id not in select_expired_ids(backups, rules)]
+    newest = max((b.created_at for b in stay), default="")
     assert (
-        not rules.any
-        or len([b for b in stay if b.created < newest]) <= max(rules.last, 1) + rules.daily + rules.weekly
+        not rules.is_enabled
+        or len([b for b in stay if b.created_at < newest])
+        <= max(rules.keep_last, 1) + rules.keep_daily + rules.keep_weekly
     )
 
 
@@ -136,7 +159,7 @@ def test_at_most_as_many_verified_ones_stay_as_the_rules_name(backups: list[Kept
     "text", ["2026-11-25T07:05:01Z", "2026-11-25T08:05:01+01:00", "2026-11-25T02:05:01-05:00"]
 )
 def test_a_moment_is_the_same_in_every_zone(text: str) -> None:
-    assert moment(text).isoformat() == "2026-11-25T07:05:01+00:00"
+    assert parse_timestamp(text).isoformat() == "2026-11-25T07:05:01+00:00"
 
 
 # In a repository
@@ -176,4 +199,4 @@ REPOSITORIES = [
 def test_what_is_forgotten_in_a_repository(
     snapshots: list[dict[str, object]], gone: list[str], wanted: list[str]
 ) -> None:
-    assert forgotten(snapshots, gone, NOW) == wanted
+    assert select_snapshots_to_forget(snapshots, gone, NOW) == wanted

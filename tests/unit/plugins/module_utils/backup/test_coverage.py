@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import json
 
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import coverage, manifest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import coverage, manifests
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.shards import Shard
 
 
@@ -21,19 +21,19 @@ def test_a_shard_is_covered_only_if_its_leader_gets_its_own_volume_back():
         shard("far", 101, 1),
         shard("ram", 1, in_memory=True),
     ]
-    summary = coverage.summarize(shards, member_ids={1, 2, 3}, own_copy={1, 3})
+    summary = coverage.summarize_shard_coverage(shards, member_ids={1, 2, 3}, ids_with_own_copy={1, 3})
     assert [row["topics"] for row in summary["covered"]] == [["kept"]]
     assert {row["topics"][0]: row["reason"] for row in summary["not_covered"]} == {
         "borrowed": "no_own_copy",
         "far": "on_broker",
         "ram": "in_memory",
     }
-    assert coverage.is_valid(summary) and len(coverage.describe_gaps(summary)) == 3
+    assert coverage.is_valid_summary(summary) and len(coverage.describe_gaps(summary)) == 3
 
 
 def test_many_long_topic_names_are_counted_exactly_and_still_fit_into_a_manifest():
     shards = [shard(f"{number}/\x1b[2J\n{'x' * 500}", number % 5) for number in range(20_000)]
-    summary = coverage.summarize(shards, {1, 2, 3}, {1, 2, 3})
+    summary = coverage.summarize_shard_coverage(shards, {1, 2, 3}, {1, 2, 3})
     assert sum(row["topic_count"] for rows in summary.values() for row in rows) == 20_000
-    assert len(json.dumps(summary)) < manifest.LARGEST_BESIDE / 4
+    assert len(json.dumps(summary)) < manifests.MAX_ANNOTATION_BYTES / 4
     assert all(line.isprintable() and len(line) < 1200 for line in coverage.describe_gaps(summary))

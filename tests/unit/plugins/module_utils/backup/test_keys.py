@@ -9,12 +9,12 @@ import pathlib
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, manifest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifest import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import catalog, manifests
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import (
     Signature,
-    Stored,
+    StoredBackup,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import Store
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import BackupStore
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 
@@ -48,17 +48,17 @@ CONTENTS: list[tuple[str, bytes, tuple[bytes, ...] | None]] = [
 def test_the_keys_of_a_file(content: bytes, found: tuple[bytes, ...] | None, tmp_path: pathlib.Path) -> None:
     file = tmp_path / "key"
     file.write_bytes(content)
-    store = Store(t.cast(Kube, None), "ns", "pc")
+    store = BackupStore(t.cast(Kube, None), "ns", "pc")
     if found is None:
         with pytest.raises(BadInput, check=lambda error: mentions(error, "signing_key_file", file)):
-            store.keys(str(file))
+            store.read_signing_keys(str(file))
     else:
-        assert store.keys(str(file)) == found
+        assert store.read_signing_keys(str(file)) == found
 
 
 def test_a_file_that_ansible_vault_encrypted_is_not_a_key() -> None:
     with pytest.raises(ValueError, match="ansible-vault view"):
-        manifest.parse_keys(b"$ANSIBLE_VAULT;1.1;AES256\n36633833\n")
+        manifests.parse_signing_keys(b"$ANSIBLE_VAULT;1.1;AES256\n36633833\n")
 
 
 class Secrets:
@@ -78,13 +78,13 @@ class Secrets:
         return obj
 
 
-def of(data: dict[str, bytes] | None) -> Store:
-    return Store(t.cast(Kube, Secrets(data)), "ns", "pc")
+def of(data: dict[str, bytes] | None) -> BackupStore:
+    return BackupStore(t.cast(Kube, Secrets(data)), "ns", "pc")
 
 
 def test_of_a_secrets_entries_the_one_named_key_signs_and_each_is_accepted() -> None:
-    assert of({"before": OLD, "key": NEW}).keys(None) == (NEW, OLD)
-    assert of(None).keys(None) is None
+    assert of({"before": OLD, "key": NEW}).read_signing_keys(None) == (NEW, OLD)
+    assert of(None).read_signing_keys(None) is None
 
 
 @pytest.mark.parametrize(
@@ -92,34 +92,44 @@ def test_of_a_secrets_entries_the_one_named_key_signs_and_each_is_accepted() -> 
 )
 def test_a_weak_key_in_the_secret_signs_nothing(data: dict[str, bytes]) -> None:
     with pytest.raises(Refused) as refused:
-        of(data).keys(None)
+        of(data).read_signing_keys(None)
     assert refused.value.reason == "signing_key_invalid"
 
 
 def test_a_key_that_is_made_is_a_strong_one_and_stays() -> None:
     store = of(None)
-    made = store.make_key()
-    assert len(made) == 1 and len(made[0]) == 64 and store.keys(None) == made
+    made = store.create_signing_key()
+    assert len(made) == 1 and len(made[0]) == 64 and store.read_signing_keys(None) == made
 
 
 def test_a_backup_counts_as_long_as_its_key_is_among_those_that_are_known() -> None:
-    seal = manifest.sign(PAPER, OLD)
+    seal = manifests.sign_manifest(PAPER, OLD)
     known = [(OLD,), (NEW, OLD), (NEW,), (), None]
     wanted = ["", "", "signature_bad", "signature_unknown", "signature_unknown"]
-    assert [manifest.verify(PAPER, seal, each) for each in known] == wanted
-    proof = manifest.proof("b", "2026-11-25T07:05:01Z", OLD)
-    assert [bool(manifest.proven(proof, "b", each)) for each in known] == [True, True, False, False, False]
+    assert [manifests.find_signature_problem(PAPER, seal, each) for each in known] == wanted
+    proof = manifests.sign_restore_test_record("b", "2026-11-25T07:05:01Z", OLD)
+    assert [bool(manifests.read_restore_test_time(proof, "b", each)) for each in known] == [
+        True,
+        True,
+        False,
+        False,
+        False,
+    ]
 
 
 def test_a_seal_tells_which_key_it_was_made_with_and_believes_nobody_for_it() -> None:
-    seal = manifest.sign(PAPER, OLD)
-    assert seal.key == manifest.key_id(OLD) != manifest.key_id(NEW)
-    assert manifest.read(manifest.data(PAPER, seal)) == (PAPER, seal)
-    forged = manifest.sign(PAPER, NEW)._replace(key=seal.key)
-    assert manifest.verify(PAPER, forged, (OLD,)) == "signature_bad"
+    seal = manifests.sign_manifest(PAPER, OLD)
+    assert seal.key == manifests.compute_key_id(OLD) != manifests.compute_key_id(NEW)
+    assert manifests.parse_manifest(manifests.serialize_manifest(PAPER, seal)) == (PAPER, seal)
+    forged = manifests.sign_manifest(PAPER, NEW)._replace(key=seal.key)
+    assert manifests.find_signature_problem(PAPER, forged, (OLD,)) == "signature_bad"
 
 
 def test_a_new_key_beside_signed_backups_is_a_concern() -> None:
-    signed = Stored(PAPER["id"], "storage", PAPER, manifest.sign(PAPER, OLD))
-    assert [reason.code for reason in catalog.orphaned([signed])] == ["signing_key_new"]
-    assert catalog.orphaned([Stored("b", "cluster", {}, Signature("", ""))]) == catalog.orphaned([]) == []
+    signed = StoredBackup(PAPER["id"], "storage", PAPER, manifests.sign_manifest(PAPER, OLD))
+    assert [reason.code for reason in catalog.warn_about_lost_signing_key([signed])] == ["signing_key_new"]
+    assert (
+        catalog.warn_about_lost_signing_key([StoredBackup("b", "cluster", {}, Signature("", ""))])
+        == catalog.warn_about_lost_signing_key([])
+        == []
+    )

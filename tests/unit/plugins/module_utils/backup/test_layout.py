@@ -16,8 +16,8 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import layout
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.layout import (
     CopySet,
-    Layout,
     LogEnd,
+    RestoreLayout,
 )
 
 from tests.unit.examples import choose_seeds
@@ -173,7 +173,7 @@ def test_the_planned_order_gives_every_member_its_own_copy(apart):
         rng, ordinals, leaders = scenario(seed, apart)
         rates = {group: 4 if group == "offset_0" or not apart else 0 for group in GROUPS}
         copies = take_copies(rng, layout.plan_copy_order(ordinals, leaders, rates), leaders, rates)
-        assert decide(rng, copies, leaders)[0].borrowers == [], seed
+        assert decide(rng, copies, leaders)[0].members_without_own_copy == [], seed
 
 
 def find_corruptions(stages, leader, rate):
@@ -184,7 +184,7 @@ def find_corruptions(stages, leader, rate):
         rng = random.Random(seed)
         copies = take_copies(rng, stages, leaders, dict.fromkeys(GROUPS, rate))
         try:
-            restore(rng, copies, leaders, Layout({1: 1, 2: 2, 3: 3}), decide(rng, copies, leaders)[1])
+            restore(rng, copies, leaders, RestoreLayout({1: 1, 2: 2, 3: 3}), decide(rng, copies, leaders)[1])
         except Corrupted as corrupted:
             found.add(str(corrupted))
     return found
@@ -215,7 +215,7 @@ def test_with_two_busy_leaders_the_member_with_fewer_shards_borrows_a_copy():
 def test_a_member_without_a_usable_copy_gets_a_caught_up_one():
     logs = {1: {"g": LogEnd(10, 10)}, 2: {"g": LogEnd(3, 3)}}
     chosen = layout.choose_layout(CopySet((1, 2, 3), {"g": 1}, logs, (1,), RETAINED), {})
-    assert chosen == Layout({1: 1, 2: 2, 3: 1})
+    assert chosen == RestoreLayout({1: 1, 2: 2, 3: 1})
 
 
 @pytest.mark.parametrize(

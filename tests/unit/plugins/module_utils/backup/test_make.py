@@ -12,8 +12,8 @@ from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.make import BackupRun
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifest import BackupRef
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import BackupRef
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.steps import BackupRun
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.volume import VolumeCopy
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
@@ -34,12 +34,12 @@ def run(settling: int, **parts: t.Any) -> BackupRun:
     }
     return BackupRun(
         **given,
-        wish=WISH,
-        say=lambda _line: None,
+        options=WISH,
+        log=lambda _line: None,
         waiter=Waiter(1.0),
         id="b",
-        clock_offset=0.0,
-        settling=settling,
+        clock_offset_seconds=0.0,
+        disk_sync_seconds=settling,
     )
 
 
@@ -49,7 +49,7 @@ def run(settling: int, **parts: t.Any) -> BackupRun:
 )
 def test_only_a_snapshot_may_lack_what_a_server_does_not_sync(profile: str, source: str, waits: bool) -> None:
     wish = replace(WISH, source=source)
-    assert bool(wish.unwritten_seconds(PROFILES[profile])) is waits
+    assert bool(wish.max_unsynced_seconds(PROFILES[profile])) is waits
 
 
 @pytest.mark.parametrize("allowed", [True, False], ids=["it is synced", "or waited for"])
@@ -67,7 +67,7 @@ def test_the_disk_gets_everything_before_the_cut(monkeypatch: pytest.MonkeyPatch
     waiter = SimpleNamespace(timeout_seconds=1, check=lambda: None, sleep=done.append)
     runner = SimpleNamespace(run_in_background=beside, log=print, waiter=waiter)
     snapshots = SimpleNamespace(create_and_wait_until_taken=lambda name, *_claim: done.append(name))
-    backup = run(settling=75, runner=runner, snapshots=snapshots, raft=None)
+    backup = run(settling=75, runner=runner, snapshots=snapshots, raft_monitor=None)
     VolumeCopy(backup, three().members[2], "snapshot", None).capture(attempt=1)
-    cut = BackupRef("ns", "pc", "b").named("s1")
+    cut = BackupRef("ns", "pc", "b").object_name("s1")
     assert done == (["syncs", cut, "no longer"] if allowed else [pytest.approx(75, abs=5), cut])

@@ -13,8 +13,8 @@ import re
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifest import Signature
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import Signature
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import KEY_PREFIX
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_output import HashedFile
 from hypothesis import assume, given
@@ -32,7 +32,7 @@ PAPER: dict[str, t.Any] = {
     "fence": {"metadata_0": 812},
     "note": "ü",
 }
-SEAL = manifest.sign(PAPER, KEY)
+SEAL = manifests.sign_manifest(PAPER, KEY)
 JSON = st.recursive(
     st.one_of(st.none(), st.booleans(), st.integers(), st.text(max_size=8)),
     lambda inner: st.one_of(
@@ -49,8 +49,8 @@ PAPERS = st.dictionaries(st.text(max_size=6), JSON, max_size=5).map(
 
 @given(PAPERS)
 def test_a_paper_is_whole_under_its_own_key_alone(paper: dict[str, t.Any]) -> None:
-    seal = manifest.sign(paper, KEY)
-    assert [manifest.verify(paper, seal, key) for key in ((KEY,), (OTHER,), None)] == [
+    seal = manifests.sign_manifest(paper, KEY)
+    assert [manifests.find_signature_problem(paper, seal, key) for key in ((KEY,), (OTHER,), None)] == [
         "",
         "signature_bad",
         "signature_unknown",
@@ -59,42 +59,55 @@ def test_a_paper_is_whole_under_its_own_key_alone(paper: dict[str, t.Any]) -> No
 
 @given(st.data())
 def test_any_changed_byte_of_the_text_is_noticed(data: st.DataObject) -> None:
-    text = manifest.canonical(PAPER)
+    text = manifests.to_canonical_json(PAPER)
     at = data.draw(st.integers(0, len(text) - 1))
     other = data.draw(st.characters(codec="ascii"))
     assume(other != text[at])
-    texts = {**manifest.data(PAPER, SEAL), "manifest.json": text[:at] + other + text[at + 1 :]}
+    texts = {**manifests.serialize_manifest(PAPER, SEAL), "manifest.json": text[:at] + other + text[at + 1 :]}
     try:
-        paper, seal = manifest.read(texts)
+        paper, seal = manifests.parse_manifest(texts)
     except ValueError:
         return  # it is no paper any more: noticed
-    assert paper == PAPER or manifest.verify(paper, seal, (KEY,)) == "manifest_damaged"
+    assert paper == PAPER or manifests.find_signature_problem(paper, seal, (KEY,)) == "manifest_damaged"
 
 
 @given(PAPERS, PAPERS)
 def test_a_seal_fits_one_paper(one: dict[str, t.Any], two: dict[str, t.Any]) -> None:
-    assume(manifest.canonical(one) != manifest.canonical(two))
-    assert manifest.verify(two, manifest.sign(one, KEY), (KEY,)) == "manifest_damaged"
+    assume(manifests.to_canonical_json(one) != manifests.to_canonical_json(two))
+    assert (
+        manifests.find_signature_problem(two, manifests.sign_manifest(one, KEY), (KEY,)) == "manifest_damaged"
+    )
 
 
 def test_who_changes_the_paper_and_its_hash_still_lacks_the_key() -> None:
     better = {**PAPER, "level": 3}
     assert (
-        manifest.verify(better, Signature(manifest.sign(better, OTHER).sha256, SEAL.hmac), (KEY,))
+        manifests.find_signature_problem(
+            better, Signature(manifests.sign_manifest(better, OTHER).sha256, SEAL.hmac), (KEY,)
+        )
         == "signature_bad"
     )
-    assert manifest.verify(better, manifest.sign(better, OTHER), (KEY,)) == "signature_bad"
+    assert (
+        manifests.find_signature_problem(better, manifests.sign_manifest(better, OTHER), (KEY,))
+        == "signature_bad"
+    )
 
 
 def test_a_paper_of_a_newer_schema_is_not_guessed_at() -> None:
     newer = {**PAPER, "schema": 3}
-    assert manifest.verify(newer, manifest.sign(newer, KEY), (KEY,)) == "manifest_unknown_schema"
+    assert (
+        manifests.find_signature_problem(newer, manifests.sign_manifest(newer, KEY), (KEY,))
+        == "manifest_unknown_schema"
+    )
     older = {k: v for k, v in PAPER.items() if k != "schema"}
-    assert manifest.verify(older, manifest.sign(older, KEY), (KEY,)) == "manifest_unknown_schema"
+    assert (
+        manifests.find_signature_problem(older, manifests.sign_manifest(older, KEY), (KEY,))
+        == "manifest_unknown_schema"
+    )
 
 
 def test_the_order_of_keys_makes_no_difference() -> None:
-    assert manifest.sign(dict(reversed(PAPER.items())), KEY) == SEAL
+    assert manifests.sign_manifest(dict(reversed(PAPER.items())), KEY) == SEAL
 
 
 # The proof of a restore
@@ -103,16 +116,18 @@ AT = "2026-11-25T07:05:01Z"
 
 
 def test_a_proof_is_the_key_owners_for_one_backup_and_one_moment() -> None:
-    words = manifest.proof(ID, AT, KEY)
-    assert manifest.proven(words, ID, (KEY,)) == AT
-    assert [manifest.proven(words, other, (KEY,)) for other in ("20261125-070501-4f3b", "")] == ["", ""]
-    assert [manifest.proven(words, ID, key) for key in ((OTHER,), (), None)] == ["", "", ""]
-    assert manifest.proven(words.replace("2026", "2027"), ID, (KEY,)) == ""
+    words = manifests.sign_restore_test_record(ID, AT, KEY)
+    assert manifests.read_restore_test_time(words, ID, (KEY,)) == AT
+    assert [
+        manifests.read_restore_test_time(words, other, (KEY,)) for other in ("20261125-070501-4f3b", "")
+    ] == ["", ""]
+    assert [manifests.read_restore_test_time(words, ID, key) for key in ((OTHER,), (), None)] == ["", "", ""]
+    assert manifests.read_restore_test_time(words.replace("2026", "2027"), ID, (KEY,)) == ""
 
 
 @given(st.one_of(st.text(max_size=60), JSON.map(json.dumps)))
 def test_other_words_prove_nothing(text: str) -> None:
-    assert manifest.proven(text, ID, (KEY,)) == ""
+    assert manifests.read_restore_test_time(text, ID, (KEY,)) == ""
 
 
 # There and back
@@ -120,9 +135,11 @@ def test_other_words_prove_nothing(text: str) -> None:
 
 @given(PAPERS)
 def test_what_is_written_is_read_back(paper: dict[str, t.Any]) -> None:
-    seal = manifest.sign(paper, KEY)
-    assert manifest.read(manifest.data(paper, seal)) == (paper, seal)
-    assert manifest.unpacked(manifest.packed(manifest.data(paper, seal))) == manifest.data(paper, seal)
+    seal = manifests.sign_manifest(paper, KEY)
+    assert manifests.parse_manifest(manifests.serialize_manifest(paper, seal)) == (paper, seal)
+    assert manifests.decompress_annotation(
+        manifests.compress_for_annotation(manifests.serialize_manifest(paper, seal))
+    ) == manifests.serialize_manifest(paper, seal)
 
 
 @pytest.mark.parametrize(
@@ -139,15 +156,15 @@ def test_what_is_written_is_read_back(paper: dict[str, t.Any]) -> None:
 )
 def test_what_is_no_paper_is_told_from_one(texts: dict[str, str]) -> None:
     with pytest.raises(ValueError):
-        manifest.read(texts)
+        manifests.parse_manifest(texts)
 
 
 def test_a_seal_that_lacks_a_part_is_none() -> None:
     with pytest.raises(KeyError):
-        manifest.read({"manifest.json": json.dumps(PAPER), "seal.json": "{}"})
+        manifests.parse_manifest({"manifest.json": json.dumps(PAPER), "seal.json": "{}"})
 
 
-PACKED = manifest.packed(manifest.data(PAPER, SEAL))
+PACKED = manifests.compress_for_annotation(manifests.serialize_manifest(PAPER, SEAL))
 BROKEN = {
     "no base64": "?",
     "not packed": base64.b64encode(b"{}").decode(),
@@ -160,14 +177,14 @@ BROKEN = {
 @pytest.mark.parametrize("text", BROKEN.values(), ids=BROKEN.keys())
 def test_what_cannot_be_unpacked_is_told_so(text: str) -> None:
     with pytest.raises(ValueError):
-        manifest.unpacked(text)
+        manifests.decompress_annotation(text)
 
 
 @given(st.binary(max_size=100))
 def test_any_bytes_are_unpacked_or_told_so(blob: bytes) -> None:
     for text in (base64.b64encode(blob).decode(), base64.b64encode(gzip.compress(blob)).decode()):
         try:
-            manifest.unpacked(text)
+            manifests.decompress_annotation(text)
         except ValueError:
             continue
 
@@ -177,26 +194,26 @@ def test_a_changed_byte_makes_no_other_paper_of_a_packed_one(at: int, by: int) -
     blob = bytearray(base64.b64decode(PACKED))
     blob[at] ^= by
     try:
-        found = manifest.unpacked(base64.b64encode(blob).decode())
+        found = manifests.decompress_annotation(base64.b64encode(blob).decode())
     except ValueError:
         return
-    assert found == manifest.data(PAPER, SEAL)  # a byte of gzip's head that says nothing
+    assert found == manifests.serialize_manifest(PAPER, SEAL)  # a byte of gzip's head that says nothing
 
 
 def test_a_thousand_files_fit_beside_a_snapshot() -> None:
     paper = {
         **PAPER,
-        "files": manifest.rows(
+        "files": manifests.build_file_rows(
             [
                 HashedFile(f"storage/kv/{n:06}.sst", 1 << 26, "0644", f"{n * 2**240 // 7:064x}"[-64:])
                 for n in range(1000)
             ]
         ),
     }
-    texts = manifest.data(paper, manifest.sign(paper, KEY))
+    texts = manifests.serialize_manifest(paper, manifests.sign_manifest(paper, KEY))
     assert (
-        len(manifest.packed(texts)) < manifest.LARGEST_BESIDE
-        and sum(map(len, texts.values())) < manifest.LARGEST
+        len(manifests.compress_for_annotation(texts)) < manifests.MAX_ANNOTATION_BYTES
+        and sum(map(len, texts.values())) < manifests.MAX_MANIFEST_BYTES
     )
 
 
@@ -228,19 +245,24 @@ DIFFERENCES = [
 
 @pytest.mark.parametrize("found, wanted", [c[1:] for c in DIFFERENCES], ids=[c[0] for c in DIFFERENCES])
 def test_what_differs(found: list[HashedFile], wanted: list[str]) -> None:
-    differences = manifest.differences({"files": manifest.rows([A, B])}, found)
+    differences = manifests.list_file_differences({"files": manifests.build_file_rows([A, B])}, found)
     assert all(mentions(line, name) for line, name in zip(differences, wanted, strict=True))
 
 
 def test_a_missing_an_extra_and_a_changed_file_are_reported_differently() -> None:
     cases = [([A, B], [A]), ([A], [A, B]), ([A, B], [A, HashedFile("b", 3, "0600", "b" * 64)])]
-    assert are_distinct(*(manifest.differences({"files": manifest.rows(kept)}, now) for kept, now in cases))
+    assert are_distinct(
+        *(
+            manifests.list_file_differences({"files": manifests.build_file_rows(kept)}, now)
+            for kept, now in cases
+        )
+    )
 
 
 @given(FILES, FILES)
 def test_trees_agree_where_nothing_differs(one: list[HashedFile], two: list[HashedFile]) -> None:
-    assert (manifest.tree(one) == manifest.tree(two)) == (
-        manifest.differences({"files": manifest.rows(one)}, two) == []
+    assert (manifests.compute_tree_hash(one) == manifests.compute_tree_hash(two)) == (
+        manifests.list_file_differences({"files": manifests.build_file_rows(one)}, two) == []
     )
 
 
@@ -248,7 +270,7 @@ def test_trees_agree_where_nothing_differs(one: list[HashedFile], two: list[Hash
 
 LABEL = re.compile(r"[a-z0-9]([-a-z0-9]*[a-z0-9])?")
 NAMES = st.from_regex(r"[a-z]([-a-z0-9]{0,50}[a-z0-9])?", fullmatch=True)
-IDS = st.from_regex(manifest.ID, fullmatch=True)
+IDS = st.from_regex(manifests.BACKUP_ID_PATTERN, fullmatch=True)
 PARTS = (
     "",
     "s1",
@@ -269,14 +291,14 @@ PARTS = (
 
 @given(NAMES, IDS, st.sampled_from(PARTS))
 def test_a_name_is_one_that_kubernetes_takes_even_as_a_label(name: str, backup: str, part: str) -> None:
-    found = manifest.object_name(name, backup, part)
+    found = manifests.build_object_name(name, backup, part)
     assert len(found) <= 63 and LABEL.fullmatch(found), found
 
 
 @given(NAMES, st.lists(st.tuples(IDS, st.sampled_from(PARTS)), unique=True, max_size=6))
 def test_names_of_one_cluster_differ_by_id_and_part(name: str, things: list[tuple[str, str]]) -> None:
-    assert len({manifest.object_name(name, *thing) for thing in things}) == len(things)
+    assert len({manifests.build_object_name(name, *thing) for thing in things}) == len(things)
 
 
 def test_labels_select_no_member() -> None:
-    assert all(key.startswith(KEY_PREFIX) for key in manifest.labels("placement-center", ID))
+    assert all(key.startswith(KEY_PREFIX) for key in manifests.build_backup_labels("placement-center", ID))

@@ -9,7 +9,7 @@ import pathlib
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifest, methods, plan
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests, methods, plan
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.methods import METHODS
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 
@@ -30,23 +30,23 @@ WRITTEN: dict[str, Object] = {
 
 @pytest.mark.parametrize("name", METHODS)
 def test_a_manifest_that_exists_leads_to_its_method(name: str) -> None:
-    method, where = methods.of({"id": "b", "data": {name: WRITTEN[name]}})
+    method, where = methods.find_method_and_location({"id": "b", "data": {name: WRITTEN[name]}})
     assert method is METHODS[name] and where == WRITTEN[name]
 
 
 @pytest.mark.parametrize("data", [{"tape": {"reel": 7}}, {}], ids=["of a newer version", "of none"])
 def test_a_method_that_nobody_knows_is_refused_by_name(data: Object) -> None:
     with pytest.raises(Refused) as refused:
-        methods.of({"id": "b", "data": data})
+        methods.find_method_and_location({"id": "b", "data": data})
     assert refused.value.reason == "manifest_unknown_schema"
     assert next(iter(data), "none") in str(refused.value)
 
 
 def test_where_a_copy_is_can_be_asked_of_no_manifest() -> None:
-    assert manifest.location({}) == ("", {})
+    assert manifests.read_storage_location({}) == ("", {})
 
 
-@pytest.mark.parametrize("name", sorted(METHODS.keys() - set(plan.SOURCES)))
+@pytest.mark.parametrize("name", sorted(METHODS.keys() - set(plan.SOURCE_CHOICES)))
 def test_nothing_else_names_a_method(name: str) -> None:
     """The programs that Jobs run are another matter."""
     naming = {

@@ -150,7 +150,9 @@ def look(**changed: t.Any) -> Observation:
 
 def codes(want: plan.BackupOptions, claims: StorageObservation | None = None, **changed: t.Any) -> list[str]:
     seen = look(**changed)
-    found = plan.refusals(seen, evaluation.evaluate_health(seen, LIMITS), claims or facts(), LIMITS, want)
+    found = plan.list_refusals(
+        seen, evaluation.evaluate_health(seen, LIMITS), claims or facts(), LIMITS, want
+    )
     assert all(r.hint and (r.hint != DEFAULT_HINT) for r in found), found
     return [r.reason for r in found]
 
@@ -224,13 +226,13 @@ def test_why_a_backup_may_not_be_made(
 def test_none_is_made_while_members_are_on_different_revisions() -> None:
     seen = look()
     seen = replace(seen, sts=replace(seen.sts, update_revision="newer") if seen.sts else None)
-    found = plan.refusals(seen, evaluation.evaluate_health(seen, LIMITS), facts(), LIMITS, WARM)
+    found = plan.list_refusals(seen, evaluation.evaluate_health(seen, LIMITS), facts(), LIMITS, WARM)
     assert [r.reason for r in found] == ["revisions_differ"] and "0, 1, 2" in str(found[0])
 
 
 def test_the_highest_of_many_is_stopped_for_a_cold_copy_whoever_leads() -> None:
     seen = observation(member(i, {"g": view(i, 3)}) for i in (1, 2, 3))
-    found = plan.member(seen, evaluation.evaluate_health(seen, LIMITS), LIMITS, COLD)
+    found = plan.choose_source_member(seen, evaluation.evaluate_health(seen, LIMITS), LIMITS, COLD)
     assert isinstance(found, Member) and found.ordinal == 3
 
 
@@ -269,7 +271,7 @@ SIZES: list[tuple[str, list[HashedFile], int | None, bool, str]] = [
 def test_an_empty_or_shrunken_source_is_a_mistake(
     found: list[HashedFile], before: int | None, allow: bool, code: str
 ) -> None:
-    refused = plan.suspicious(found, before, asked(allow_small=allow))
+    refused = plan.check_source_size(found, before, asked(allow_small=allow))
     assert (refused.reason if refused else "") == code
 
 
@@ -330,7 +332,7 @@ KINDS: list[tuple[str, str, Object]] = [
 
 @pytest.mark.parametrize("kind, version, parts", KINDS, ids=[k[0] for k in KINDS])
 def test_an_object_is_kept_as_it_could_be_made_again(kind: str, version: str, parts: Object) -> None:
-    found = plan.without_server_fields(live(kind, **copy.deepcopy(parts)), kind, version)
+    found = plan.strip_server_fields(live(kind, **copy.deepcopy(parts)), kind, version)
     assert (found["apiVersion"], found["kind"]) == (version, kind) and "status" not in found
     assert found["metadata"] == {
         "name": "pc",
@@ -353,12 +355,12 @@ def test_a_set_that_is_made_again_says_its_profile() -> None:
         "metadata": {"name": "pc", "annotations": {PROFILE_ANNOTATION: "v0_4", STAGED_ANNOTATION: "d"}},
         "spec": {},
     }
-    found = plan.without_server_fields(one, "StatefulSet", "apps/v1")
+    found = plan.strip_server_fields(one, "StatefulSet", "apps/v1")
     assert found["metadata"]["annotations"] == {PROFILE_ANNOTATION: "v0_4"}
 
 
 def test_a_headless_service_stays_one() -> None:
-    found = plan.without_server_fields(
+    found = plan.strip_server_fields(
         live("Service", spec={"clusterIP": "None", "clusterIPs": ["None"]}), "Service", "v1"
     )
     assert found["spec"]["clusterIP"] == "None"
@@ -367,7 +369,7 @@ def test_a_headless_service_stays_one() -> None:
 def test_what_is_kept_is_a_copy() -> None:
     one = live("Service", spec={"clusterIP": "10.0.0.7", "ports": [{"port": 1}]})
     before = copy.deepcopy(one)
-    found = plan.without_server_fields(one, "Service", "v1")
+    found = plan.strip_server_fields(one, "Service", "v1")
     found["spec"]["ports"].append({"port": 2})
     found["metadata"]["labels"]["x"] = "y"
     assert one == before
@@ -375,10 +377,10 @@ def test_what_is_kept_is_a_copy() -> None:
 
 @given(st.dictionaries(st.sampled_from(["name", "namespace", "labels", *GIVEN]), st.just({"a": "b"})))
 def test_cleaning_again_changes_nothing(meta: Object) -> None:
-    once = plan.without_server_fields(
+    once = plan.strip_server_fields(
         {"metadata": {**meta, "annotations": {"team": "a"}}, "data": {}}, "ConfigMap", "v1"
     )
-    assert plan.without_server_fields(once, "ConfigMap", "v1") == once
+    assert plan.strip_server_fields(once, "ConfigMap", "v1") == once
 
 
 # The source, as the paper tells it
@@ -387,7 +389,7 @@ def test_cleaning_again_changes_nothing(meta: Object) -> None:
 def test_the_source_tells_what_a_like_claim_needs() -> None:
     whole = replace(claim(2), modes=frozenset({"ReadWriteOnce", "Filesystem"}))
     seen = look().members[2]
-    told = plan.source(seen, whole, "ebs", "snap-1")
+    told = plan.describe_source_pvc(seen, whole, "ebs", "snap-1")
     wanted = {
         "ordinal": 2,
         "id": 3,
@@ -404,14 +406,17 @@ def test_the_source_tells_what_a_like_claim_needs() -> None:
         "driver": "ebs",
         "handle": "snap-1",
     }
-    assert plan.source(seen, replace(whole, storage_class=None, modes=frozenset()), "", "")["class"] == ""
+    assert (
+        plan.describe_source_pvc(seen, replace(whole, storage_class=None, modes=frozenset()), "", "")["class"]
+        == ""
+    )
 
 
 def test_the_claim_of_a_member_is_its_own() -> None:
     seen = look()
-    assert [c.ordinal for m in seen.members if (c := plan.claim_of(facts(), m))] == [0, 1, 2]
-    assert plan.claim_of(facts(), replace(seen.members[0], pvc=None)) is None
-    assert plan.claim_of(
+    assert [c.ordinal for m in seen.members if (c := plan.find_member_pvc(facts(), m))] == [0, 1, 2]
+    assert plan.find_member_pvc(facts(), replace(seen.members[0], pvc=None)) is None
+    assert plan.find_member_pvc(
         facts(
             volumes={"pv": PersistentVolumeView("Bound", "Retain", "ebs", "x")},
             storage_classes={"ssd": StorageClassView("ebs", True, True)},

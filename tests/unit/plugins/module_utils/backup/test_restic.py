@@ -9,9 +9,9 @@ import typing as t
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import restic
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifest import (
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import (
     BackupRef,
-    Content,
+    CopySource,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.job_runner import (
     JobResult,
@@ -49,20 +49,22 @@ class Says:
 def test_what_is_no_id_is_not_forgotten_dumped_or_restored(said: object) -> None:
     tags = ["pc-data", "pc-manifest", f"pc-id={REF.id}"]
     runner = Says([{"id": said, "tags": tags, "time": "2026-11-25T07:05:01Z"}])
-    assert list(restic.forget(t.cast(JobRunner, runner), REF, "2026-11-26T00:00:00Z", [{"id": REF.id}]))
-    assert restic.manifests(t.cast(t.Any, None), REF, t.cast(JobRunner, runner)) == []
+    assert list(
+        restic.delete_backups(t.cast(JobRunner, runner), REF, "2026-11-26T00:00:00Z", [{"id": REF.id}])
+    )
+    assert restic.list_stored_backups(t.cast(t.Any, None), REF, t.cast(JobRunner, runner)) == []
     assert "forget" not in runner.args and "dump" not in runner.args
 
     with pytest.raises(Refused):
-        restic.fill(t.cast(JobRunner, runner), REF, {"snapshot": said}, "fill", "claim", None)
+        restic.restore_into_pvc(t.cast(JobRunner, runner), REF, {"snapshot": said}, "fill", "claim", None)
     summary = Says({"message_type": "summary", "total_files_processed": 0, "snapshot_id": said})
     with pytest.raises(Refused):
-        restic.store(t.cast(JobRunner, summary), REF, Content("claim", (), "host"))
+        restic.store_copy(t.cast(JobRunner, summary), REF, CopySource("claim", (), "host"))
 
 
 @pytest.mark.parametrize("said", [WHOLE, SHORT], ids=["whole", "short"])
 def test_an_id_is_taken(said: str) -> None:
     summary = Says({"message_type": "summary", "total_files_processed": 0, "snapshot_id": said})
-    where = restic.store(t.cast(JobRunner, summary), REF, Content("claim", (), "host"))
-    restic.fill(t.cast(JobRunner, summary), REF, where, "fill", "claim", None)
+    where = restic.store_copy(t.cast(JobRunner, summary), REF, CopySource("claim", (), "host"))
+    restic.restore_into_pvc(t.cast(JobRunner, summary), REF, where, "fill", "claim", None)
     assert f"{said}:/data" in summary.args

@@ -9,7 +9,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import snapshot
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifest import BackupRef
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import BackupRef
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 
@@ -42,11 +42,11 @@ def runner(*namespaces: str) -> t.Any:
     ],
 )
 def test_why_no_volume_can_be_made_of_it(namespaces: list[str], clone: bool, names: list[str]) -> None:
-    said = snapshot.unusable(runner(*namespaces), REF, WHERE, clone)
+    said = snapshot.explain_unreadable_copy(runner(*namespaces), REF, WHERE, clone)
     assert mentions(said, *names) and bool(said) == bool(names)
 
 
 def test_another_teams_is_bound_for_nobody_whoever_has_signed_the_manifest() -> None:
     with pytest.raises(Refused) as refused:
-        snapshot.data_source(runner("team-b"), REF, WHERE)
+        snapshot.prepare_pvc_data_source(runner("team-b"), REF, WHERE)
     assert refused.value.reason == "volume_foreign" and "team-b" in str(refused.value)

@@ -8,9 +8,9 @@ import json
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifest, snapshot
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifest import Keys
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import Store
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests, snapshot
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.manifests import SigningKeys
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.store import BackupStore
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube, ObjectList
 
 Object = dict[str, t.Any]
@@ -50,16 +50,16 @@ class Shelf:
 
 def thing(kind: str, backup: str, part: str = "", **more: t.Any) -> Object:
     meta = {
-        "name": manifest.object_name("pc", backup, part),
+        "name": manifests.build_object_name("pc", backup, part),
         "namespace": "ns",
-        "labels": manifest.labels("pc", backup),
+        "labels": manifests.build_backup_labels("pc", backup),
     }
     return {"kind": kind, "metadata": meta, **more}
 
 
 def content(backup: str, name: str, handle: str, of: str = "s1", namespace: str = "ns") -> Object:
-    ref = {"name": manifest.object_name("pc", backup, of), "namespace": namespace}
-    meta = {"name": name, "labels": manifest.labels("pc", backup)}
+    ref = {"name": manifests.build_object_name("pc", backup, of), "namespace": namespace}
+    meta = {"name": name, "labels": manifests.build_backup_labels("pc", backup)}
     return {
         "kind": "VolumeSnapshotContent",
         "metadata": meta,
@@ -71,26 +71,26 @@ def content(backup: str, name: str, handle: str, of: str = "s1", namespace: str 
 def finished(**cluster: str) -> Object:
     """The paper of a backup that was finished, where it is kept."""
     named = {
-        "name": manifest.object_name("pc", DONE, "s1"),
+        "name": manifests.build_object_name("pc", DONE, "s1"),
         "content": "snapcontent-done",
         "handle": "snap-done",
     }
     paper = {
-        "schema": manifest.SCHEMA_ONE_VOLUME,
+        "schema": manifests.SCHEMA_ONE_VOLUME,
         "id": DONE,
         "cluster": {"namespace": "ns", **cluster},
         "data": {"snapshot": named},
         "files": [],
     }
-    texts = manifest.data(paper, manifest.sign(paper, KEY))
+    texts = manifests.serialize_manifest(paper, manifests.sign_manifest(paper, KEY))
     found = thing("ConfigMap", DONE, data=texts)
-    found["metadata"]["labels"][manifest.STATE] = manifest.COMPLETE
+    found["metadata"]["labels"][manifests.STATE_LABEL] = manifests.STATE_COMPLETE
     return found
 
 
-def names(*objects: Object, known: Keys | None = (KEY,)) -> list[tuple[str, str]]:
-    store = Store(t.cast(Kube, Shelf(*objects)), "ns", "pc")
-    return [(o["kind"], o["metadata"]["name"]) for o in store.leftovers(known)]
+def names(*objects: Object, known: SigningKeys | None = (KEY,)) -> list[tuple[str, str]]:
+    store = BackupStore(t.cast(Kube, Shelf(*objects)), "ns", "pc")
+    return [(o["kind"], o["metadata"]["name"]) for o in store.list_leftover_objects(known)]
 
 
 def test_all_that_a_killed_run_made_is_left_over() -> None:
@@ -139,7 +139,7 @@ def test_a_paper_that_cannot_be_read_keeps_whatever_its_backup_has() -> None:
         thing("VolumeSnapshot", DONE, "s1"),
         content(DONE, "snapcontent-done", "snap-done"),
         thing("Job", DONE, "hash"),
-    ) == [("Job", manifest.object_name("pc", DONE, "hash"))]
+    ) == [("Job", manifests.build_object_name("pc", DONE, "hash"))]
 
 
 def test_a_manifest_that_somebody_has_edited_costs_its_backup_nothing() -> None:
@@ -152,21 +152,23 @@ def test_a_manifest_that_somebody_has_edited_costs_its_backup_nothing() -> None:
 def test_the_pods_of_a_job_are_the_jobs_to_remove() -> None:
     pod = thing("Pod", KILLED, "hash")
     pod["metadata"]["ownerReferences"] = [{"kind": "Job", "name": "x"}]
-    assert names(thing("Job", KILLED, "hash"), pod) == [("Job", manifest.object_name("pc", KILLED, "hash"))]
+    assert names(thing("Job", KILLED, "hash"), pod) == [
+        ("Job", manifests.build_object_name("pc", KILLED, "hash"))
+    ]
 
 
 def test_what_a_newer_versions_method_keeps_stays() -> None:
     paper = finished()
     told = {
-        "schema": manifest.SCHEMA_ONE_VOLUME,
+        "schema": manifests.SCHEMA_ONE_VOLUME,
         "id": DONE,
         "cluster": {"namespace": "ns"},
         "data": {"tape": {}},
     }
-    paper["data"] = manifest.data(told, manifest.sign(told, KEY))
+    paper["data"] = manifests.serialize_manifest(told, manifests.sign_manifest(told, KEY))
     kept = [thing("PersistentVolumeClaim", DONE, "tape"), thing("VolumeSnapshot", DONE, "s1")]
     assert names(paper, *kept, thing("Job", KILLED, "hash")) == [
-        ("Job", manifest.object_name("pc", KILLED, "hash"))
+        ("Job", manifests.build_object_name("pc", KILLED, "hash"))
     ]
 
 
@@ -174,22 +176,22 @@ def test_what_a_newer_versions_method_keeps_stays() -> None:
 
 
 def relabelled(paper: Object) -> None:
-    paper["metadata"]["labels"][manifest.STATE] = manifest.UNFINISHED
+    paper["metadata"]["labels"][manifests.STATE_LABEL] = manifests.STATE_UNFINISHED
 
 
 def of_another_backup(paper: Object) -> None:
-    paper["metadata"]["labels"][manifest.BACKUP] = KILLED
+    paper["metadata"]["labels"][manifests.BACKUP_LABEL] = KILLED
 
 
 def without_a_snapshot(paper: Object) -> None:
     """Well formed, with its own hash, and signed by nobody."""
     told = {**json.loads(paper["data"]["manifest.json"]), "data": {}}
-    paper["data"] = manifest.data(told, manifest.sign(told, b""))
+    paper["data"] = manifests.serialize_manifest(told, manifests.sign_manifest(told, b""))
 
 
 def of_other_data(paper: Object) -> None:
     told = {**json.loads(paper["data"]["manifest.json"]), "data": "none"}
-    paper["data"] = manifest.data(told, manifest.sign(told, b""))
+    paper["data"] = manifests.serialize_manifest(told, manifests.sign_manifest(told, b""))
 
 
 def emptied(paper: Object) -> None:
@@ -202,56 +204,60 @@ def emptied(paper: Object) -> None:
     "change", [relabelled, of_another_backup, without_a_snapshot, of_other_data, emptied]
 )
 def test_a_changed_configmap_never_makes_a_finished_backup_a_left_over(
-    change: t.Callable[[Object], None], beside: bool, known: Keys | None
+    change: t.Callable[[Object], None], beside: bool, known: SigningKeys | None
 ) -> None:
     paper = finished()
     kept = [thing("VolumeSnapshot", DONE, "s1"), content(DONE, "snapcontent-done", "snap-done")]
     if beside:
-        kept[1]["metadata"]["annotations"] = {manifest.BESIDE: manifest.packed(paper["data"])}
+        kept[1]["metadata"]["annotations"] = {
+            manifests.MANIFEST_ANNOTATION: manifests.compress_for_annotation(paper["data"])
+        }
     change(paper)
     assert names(paper, *kept, thing("Job", KILLED, "hash"), known=known) == [
-        ("Job", manifest.object_name("pc", KILLED, "hash"))
+        ("Job", manifests.build_object_name("pc", KILLED, "hash"))
     ]
 
 
 def test_a_snapshot_with_a_manifest_beside_it_stays_whatever_that_says() -> None:
     kept = [thing("VolumeSnapshot", DONE, "s1"), content(DONE, "snapcontent-done", "snap-done")]
-    kept[1]["metadata"]["annotations"] = {manifest.BESIDE: "?"}
+    kept[1]["metadata"]["annotations"] = {manifests.MANIFEST_ANNOTATION: "?"}
     assert names(*kept) == []
 
 
 def test_a_manifest_that_was_still_being_stored_is_left_over_and_no_backup() -> None:
     paper = finished()
-    paper["metadata"]["name"] = manifest.object_name("pc", DONE, "papers")
+    paper["metadata"]["name"] = manifests.build_object_name("pc", DONE, "papers")
     assert names(paper) == [("ConfigMap", paper["metadata"]["name"])]
-    found = Store(t.cast(Kube, Shelf(paper)), "ns", "pc").all((KEY,))
-    assert [each.finished for each in found] == [False]
-    found = Store(t.cast(Kube, Shelf(finished(), paper)), "ns", "pc").all((KEY,))
-    assert [each.finished for each in found] == [True]
+    found = BackupStore(t.cast(Kube, Shelf(paper)), "ns", "pc").list_backups((KEY,))
+    assert [each.is_finished for each in found] == [False]
+    found = BackupStore(t.cast(Kube, Shelf(finished(), paper)), "ns", "pc").list_backups((KEY,))
+    assert [each.is_finished for each in found] == [True]
 
 
 @pytest.mark.parametrize("there, lost", [(True, False), (False, True)])
 def test_a_paper_whose_snapshot_is_gone_is_no_backup(there: bool, lost: bool) -> None:
     others = [content("20261124-070501-0000", "other", "snap-other")]
     kept = [content(DONE, "bound-again", "snap-done")] if there else []
-    (found,) = Store(t.cast(Kube, Shelf(finished(), *others, *kept)), "ns", "pc").all((KEY,))
-    assert found.lost is lost
+    (found,) = BackupStore(t.cast(Kube, Shelf(finished(), *others, *kept)), "ns", "pc").list_backups((KEY,))
+    assert found.is_data_lost is lost
 
 
 def test_a_paper_that_names_no_snapshot_keeps_nobody_from_reading_the_others() -> None:
     shelf = t.cast(Kube, Shelf(content(DONE, "snapcontent-done", "snap-done")))
     kept: dict[str, Object] = {"good": {"handle": "snap-done"}, "edited": {"handle": ["x"]}, "empty": {}}
-    assert snapshot.lost(shelf, kept) == ["edited", "empty"]
+    assert snapshot.find_lost_copies(shelf, kept) == ["edited", "empty"]
 
 
 def test_a_manifest_that_somebody_has_edited_hides_no_backup_that_has_another_beside_it() -> None:
     paper = finished()
     beside = content(DONE, "snapcontent-done", "snap-done")
-    beside["metadata"]["annotations"] = {manifest.BESIDE: manifest.packed(paper["data"])}
+    beside["metadata"]["annotations"] = {
+        manifests.MANIFEST_ANNOTATION: manifests.compress_for_annotation(paper["data"])
+    }
     edited = {**paper, "data": {**paper["data"], "manifest.json": "{}"}}
     for there, where in ((paper, "cluster"), (edited, "storage")):
-        (found,) = Store(t.cast(Kube, Shelf(there, beside)), "ns", "pc").all((KEY,))
-        assert (found.id, found.where, found.trouble) == (DONE, where, "")
+        (found,) = BackupStore(t.cast(Kube, Shelf(there, beside)), "ns", "pc").list_backups((KEY,))
+        assert (found.id, found.found_in, found.problem_code) == (DONE, where, "")
 
 
 def test_a_claim_of_a_name_that_no_backup_gives_is_not_ours_to_remove() -> None:

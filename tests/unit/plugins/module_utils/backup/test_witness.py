@@ -9,10 +9,16 @@ from array import array
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifest, member
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.make import BackupRun, Copy
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.member import Fencing, Witness
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests, source_member
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.plan import BackupOptions
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.source_member import (
+    RaftMonitor,
+    RecordChecker,
+)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup.steps import (
+    BackupRun,
+    CopyContext,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import Observer
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import commit_index
@@ -34,7 +40,7 @@ from tests.messages import mentions
 from ..cluster.test_verdict import LIMITS, three, view
 from ..copies.test_commit_index import look
 
-WISH = BackupOptions("snapshot", "snapshot", grade_c=False, ordinal=None, allow_small=False)
+WISH = BackupOptions("snapshot", "snapshot", allow_grade_c=False, ordinal=None, allow_small=False)
 
 
 def lists(**records: str) -> RecordLists:
@@ -51,17 +57,17 @@ class Observed:
         return three()
 
 
-def witness(monkeypatch: pytest.MonkeyPatch, *readings: RecordLists | str) -> Witness:
+def witness(monkeypatch: pytest.MonkeyPatch, *readings: RecordLists | str) -> RecordChecker:
     """One whose members answer so, one after the other, the last for ever."""
     left = list(readings)
 
     def contents(*_who: t.Any) -> RecordLists | str:
         return left.pop(0) if len(left) > 1 else left[0]
 
-    monkeypatch.setattr(member, "read_member_records", contents)
-    monkeypatch.setattr(member, "LOOK_SECONDS", 0)
+    monkeypatch.setattr(source_member, "read_member_records", contents)
+    monkeypatch.setattr(source_member, "POLL_SECONDS", 0)
     observer = t.cast(Observer, Observed())
-    return Witness(Fencing(observer, LIMITS, WISH, lambda line: None, Waiter(1.0)))
+    return RecordChecker(RaftMonitor(observer, LIMITS, WISH, lambda line: None, Waiter(1.0)))
 
 
 # readings of the members, the first before the copy; what the copy has; how many records it lacks
@@ -84,68 +90,68 @@ def test_a_copy_must_have_what_was_there_before_it_and_after_it(
     monkeypatch: pytest.MonkeyPatch, readings: list[RecordLists], copy: RecordLists, missing: int
 ) -> None:
     asked, source = witness(monkeypatch, *readings), three().members[2]
-    asked.before()
-    asked.after(source)
-    assert asked.missing(source, copy) == missing
+    asked.read_before_copy()
+    asked.read_after_copy(source)
+    assert asked.count_missing_records(source, copy) == missing
 
 
 def test_where_no_member_lists_its_records_nothing_is_demanded(monkeypatch: pytest.MonkeyPatch) -> None:
     asked = witness(monkeypatch, "grpc-status 12: unknown method")
-    asked.before()
-    asked.after(three().members[2])
-    assert asked.held is None
-    assert mentions(asked.why, 1, "grpc-status 12: unknown method")
+    asked.read_before_copy()
+    asked.read_after_copy(three().members[2])
+    assert asked.expected_records is None
+    assert mentions(asked.skip_reason, 1, "grpc-status 12: unknown method")
 
 
 def test_one_reading_alone_demands_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
     asked, source = witness(monkeypatch, lists(w="abc"), "it is silent"), three().members[2]
-    asked.before()
-    asked.after(source)
-    assert (asked.held, asked.missing(source, {})) == (None, 0)
+    asked.read_before_copy()
+    asked.read_after_copy(source)
+    assert (asked.expected_records, asked.count_missing_records(source, {})) == (None, 0)
 
 
 def test_who_falls_silent_after_both_readings_takes_nothing_back(monkeypatch: pytest.MonkeyPatch) -> None:
     readings = (lists(w="abc"), lists(w="abc"), "it is silent")
     asked, source = witness(monkeypatch, *readings), three().members[2]
-    asked.before()
-    asked.after(source)
-    assert asked.missing(source, lists(w="a")) == 2
+    asked.read_before_copy()
+    asked.read_after_copy(source)
+    assert asked.count_missing_records(source, lists(w="a")) == 2
 
 
-def run(asked: Witness) -> tuple[BackupRun, list[str]]:
+def run(asked: RecordChecker) -> tuple[BackupRun, list[str]]:
     """A backup, as far as it compares records."""
     said: list[str] = []
     parts: dict[str, t.Any] = dict.fromkeys(("kube", "store", "runner", "snapshots", "cold", "marker"))
     return BackupRun(
         **parts,
-        raft=asked.raft,
-        witness=asked,
-        wish=WISH,
-        say=said.append,
+        raft_monitor=asked.raft_monitor,
+        record_checker=asked,
+        options=WISH,
+        log=said.append,
         waiter=Waiter(1.0),
         id="b",
-        clock_offset=0.0,
+        clock_offset_seconds=0.0,
     ), said
 
 
 def hold(maker: BackupRun, own: RecordLists | str, applied: int = 100) -> None:
     """Compare a copy of member 3, whose log ends at 100."""
-    copied = Copy(three().members[2], {"metadata_0": 100}, look(), look())
-    maker._hold_against(copied, {"metadata_0": view(3, applied=applied)}, own)
+    copied = CopyContext(three().members[2], {"metadata_0": 100}, look(), look())
+    maker._compare_records(copied, {"metadata_0": view(3, applied=applied)}, own)
 
 
 def test_a_copy_without_records_is_no_backup(monkeypatch: pytest.MonkeyPatch) -> None:
     asked = witness(monkeypatch, lists(w="abcd"))
-    asked.before()
+    asked.read_before_copy()
     maker, _said = run(asked)
     with pytest.raises(Refused) as told:
         hold(maker, lists(w="a"))
-    assert told.value.reason == "content_missing" and maker.content is None
+    assert told.value.reason == "content_missing" and maker.record_summary is None
     assert mentions(told.value, "metadata_0", 3, 4)
     hold(maker, lists(w="a"), applied=97)  # the three are in its log
-    assert maker.content and maker.content["unapplied"] == 3
+    assert maker.record_summary and maker.record_summary["unapplied"] == 3
     hold(maker, lists(w="abcd"))
-    assert maker.content["records"].keys() == {"w"} and not maker.concerns
+    assert maker.record_summary["records"].keys() == {"w"} and not maker.warnings
 
 
 @pytest.mark.parametrize("profile, concerns", [("contract", []), ("v0_4", ["content_unknown"])])
@@ -154,12 +160,12 @@ def test_what_was_not_compared_is_said(
 ) -> None:
     monkeypatch.setattr(Observed, "profile", PROFILES[profile])
     asked = witness(monkeypatch, "it is silent")
-    asked.before()
+    asked.read_before_copy()
     maker, said = run(asked)
-    hold(maker, asked.why)
+    hold(maker, asked.skip_reason)
     (line,) = said
-    assert mentions(line, asked.why, "it is silent")
-    assert [r.code for r in maker.concerns] == concerns and maker.content is None
+    assert mentions(line, asked.skip_reason, "it is silent")
+    assert [r.code for r in maker.warnings] == concerns and maker.record_summary is None
 
 
 # what is found on each member -> who is asked while members 1 (the leader), 2, 3 or an unknown one are copied
@@ -191,9 +197,9 @@ def test_who_is_asked_is_another_whole_member(found: dict[int, RecordComparison]
 def test_what_a_manifest_tells_of_records_is_short_and_signed() -> None:
     many: RecordLists = {initial: array("Q", [2**64 - 1] * 9) for initial in ASCII_KEY_PREFIXES}
     content = commit_index.describe_copy_records("metadata_0", view(3), many)
-    text = manifest.canonical({"content": content})
+    text = manifests.to_canonical_json({"content": content})
     assert len(text) + len(ASCII_KEY_PREFIXES) * len("00000000") <= 8192, "a billion records of each kind"
-    paper = {"schema": manifest.SCHEMA_ONE_VOLUME, "id": "b", "content": content}
-    seal = manifest.sign(paper, b"key")
-    assert manifest.verify(paper, seal, (b"key",)) == ""
-    assert manifest.verify({**paper, "content": None}, seal, (b"key",)) == "manifest_damaged"
+    paper = {"schema": manifests.SCHEMA_ONE_VOLUME, "id": "b", "content": content}
+    seal = manifests.sign_manifest(paper, b"key")
+    assert manifests.find_signature_problem(paper, seal, (b"key",)) == ""
+    assert manifests.find_signature_problem({**paper, "content": None}, seal, (b"key",)) == "manifest_damaged"

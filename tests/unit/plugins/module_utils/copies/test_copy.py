@@ -12,7 +12,7 @@ import typing as t
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import (
     POD_INDEX_LABEL,
     find_data_pvc_template,
@@ -37,7 +37,7 @@ from ..contract import CONTRACT_SET
 from .test_commit_index import look
 
 Object = dict[str, t.Any]
-LABELS = manifest.labels("placement-center", "20261125-070501-4f3a")
+LABELS = manifests.build_backup_labels("placement-center", "20261125-070501-4f3a")
 
 
 def live(**more: t.Any) -> Object:

@@ -11,7 +11,7 @@ import typing as t
 from dataclasses import replace
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import jobs
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.jobs import (
     MoverConfig,
@@ -25,7 +25,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.secu
 Object = dict[str, t.Any]
 MOVER = MoverConfig(
     namespace="n",
-    labels=manifest.labels("pc", "20261125-070501-4f3a"),
+    labels=manifests.build_backup_labels("pc", "20261125-070501-4f3a"),
     security_context=build_pod_security_context(1000),
     images={"restic": "restic/restic:0.18.1", "rclone": "rclone/rclone:1.76.0"},
     resources={"limits": {"memory": "1Gi"}},

@@ -9,7 +9,7 @@ import typing as t
 from dataclasses import fields
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies import commit_index
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import (
     drill,
@@ -79,8 +79,8 @@ def test_a_manifest_without_content_is_read_and_says_so_once(older: dict[str, t.
         )
         return sum(verify.NOT_RECORDED in line for line in told)
 
-    assert (manifest.recorded(older), lines(older)) == ({}, 1)
-    assert (set(manifest.recorded(paper())), lines(paper())) == ({"w", "x"}, 0)
+    assert (manifests.read_record_digest(older), lines(older)) == ({}, 1)
+    assert (set(manifests.read_record_digest(paper())), lines(paper())) == ({"w", "x"}, 0)
 
 
 class Marker:

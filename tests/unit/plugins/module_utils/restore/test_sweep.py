@@ -10,7 +10,7 @@ import typing as t
 from dataclasses import fields
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifest
+from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import objects, sweep
@@ -172,5 +172,10 @@ def test_a_volume_that_is_handed_over_is_found_wherever_the_drill_is_killed(writ
 @pytest.mark.parametrize("name", ["p" * 52, "pc", "a-b-c"])
 def test_a_name_is_known_again(name: str) -> None:
     made = objects.scratch_name(name, ID)
-    assert manifest.part_of(name, made) == objects.SCRATCH and manifest.part_of("other", made) is None
-    assert manifest.part_of(name, f"{made}s") != objects.SCRATCH and not manifest.part_of(name, "kube-system")
+    assert (
+        manifests.parse_object_name_suffix(name, made) == objects.SCRATCH
+        and manifests.parse_object_name_suffix("other", made) is None
+    )
+    assert manifests.parse_object_name_suffix(
+        name, f"{made}s"
+    ) != objects.SCRATCH and not manifests.parse_object_name_suffix(name, "kube-system")
