@@ -163,9 +163,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     LABELS_SPEC,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.run import (
-    STEP_SPEC,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.run import ROLLOUT_SPEC
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.step_run import (
     step_partition,
 )
@@ -173,7 +171,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
 SPEC: dict[str, t.Any] = {
     "to": {"type": "str", "default": "next"},
     "in_place": {"type": "bool", "default": True},
-    **STEP_SPEC,
+    **ROLLOUT_SPEC,
     **LABELS_SPEC,
 }
 

@@ -132,15 +132,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.module i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.restart_run import (
     restart_members,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.run import (
-    STEP_SPEC,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.run import ROLLOUT_SPEC
 
 SPEC: dict[str, t.Any] = {
     "ordinal": {"type": "int"},
     "nodes": {"type": "list", "elements": "str"},
     "cordon": {"type": "bool", "default": False},
-    **STEP_SPEC,
+    **ROLLOUT_SPEC,
     **LABELS_SPEC,
 }
 

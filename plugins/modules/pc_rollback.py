@@ -112,14 +112,12 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.rollback_run import roll_back
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.run import (
-    STEP_SPEC,
-)
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.run import ROLLOUT_SPEC
 
 SPEC: dict[str, t.Any] = {
     "revision": {"type": "str"},
     "unfinished_only": {"type": "bool", "default": False},
-    **STEP_SPEC,
+    **ROLLOUT_SPEC,
     **LABELS_SPEC,
 }
 

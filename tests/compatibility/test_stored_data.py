@@ -167,11 +167,13 @@ def test_upgrade_changes_the_probes_only_if_the_variable_changed(release):
     probes = {"preset": "basic", "readiness": {"initialDelaySeconds": 1, "periodSeconds": 1}}
 
     def container_with(option):
-        return template.changed(cluster, deployed, {"probes": option}, "")["spec"]["containers"][0]
+        return template.build_updated_template(cluster, deployed, {"probes": option}, "")["spec"][
+            "containers"
+        ][0]
 
     assert ("startupProbe" in container_with(probes)) is (release != FIRST)
     if release == FIRST:
-        assert template.changed(cluster, deployed, {"probes": probes}, "") == deployed
+        assert template.build_updated_template(cluster, deployed, {"probes": probes}, "") == deployed
     slower = container_with({**probes, "readiness": {"initialDelaySeconds": 1, "periodSeconds": 7}})
     assert slower["readinessProbe"]["periodSeconds"] == 7 and "startupProbe" in slower
     assert container_with({**probes, "startup": {"periodSeconds": 2}})["startupProbe"]["periodSeconds"] == 2
@@ -361,7 +363,7 @@ def test_an_interrupted_restart_is_continued():
         Observation(0, 0, 0, views.parse_statefulset(statefulset, PROFILES["contract"]), members=())
         for statefulset in load(SECOND, "restart", "StatefulSet")
     ]
-    assert [restart.begin(each, "all", range(3)).begun for each in observations] == [True, False]
+    assert [restart.plan_restart(each, "all", range(3)).is_resumed for each in observations] == [True, False]
     assert [step.ordinal for step in load_newest_receipt(SECOND, "restart").steps] == [2, 1, 0]
 
 

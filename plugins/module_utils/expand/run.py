@@ -27,7 +27,7 @@ from ..operation.reconcile import LoopResult
 from ..operation.run_context import RunContext
 from ..operation.runner import Ending, Plan, Procedure, run_procedure
 from ..timing import read_timing
-from ..upgrade.run import restart_one
+from ..upgrade.run import restart_one_member
 from ..volumes import pvc_record, pvc_record_act
 from ..volumes.observe import StorageObserver
 from ..wait import poll_until_timeout
@@ -58,7 +58,7 @@ def expand_volumes(job: ModuleContext) -> Object:
                 ordinal = stop.partial_result["reasons"][0]["member"]
 
         with report_changed_on_error(changed=True):
-            restart_one(job, ordinal)
+            restart_one_member(job, ordinal)
         goal = replace(goal, restarted=goal.restarted | {ordinal})
 
 

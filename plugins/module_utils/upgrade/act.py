@@ -27,131 +27,133 @@ from . import candidates, template
 from .decide import (
     Action,
     Done,
-    Goal,
     RaisePartition,
     ReachedTarget,
     ReplacePod,
     RestoreStrategy,
-    State,
+    UpgradeOptions,
+    UpgradeState,
     decide,
-    remember,
+    update_stability,
 )
-from .progress import Reported, progress_lines
-from .standstill import Companion
+from .progress import LoggedProgress, build_progress_lines
+from .write_pause import CompanionPod
 
-LOOK_SECONDS = 0.5  # raft says nothing by itself, so it is asked again after this
-GLANCE_SECONDS = 0.7  # the same for a member that is on its way
+POLL_SECONDS = 0.5  # raft says nothing by itself, so it is asked again after this
+RESTART_POLL_SECONDS = 0.7  # the same for a member that is on its way
 # While one is, everything else is looked at again after this, unless a limit is reached before.
-FULL_SECONDS = 15.0
-UNTAKEN_SECONDS = 1.0  # or after this, while the controller has not taken it
-BURST = 0.15  # changes of a pod come in bursts
-ATTEMPTS = 5  # of a write that only the set's own status stands against
-NEW_POD_SECONDS = 30.0  # for a pod to stop, and the next one to be made
-SETTLE = 0.07  # the services hear of a pod's readiness a little later than we
+FULL_OBSERVATION_SECONDS = 15.0
+CONTROLLER_RECHECK_SECONDS = 1.0  # or after this, while the controller has not taken it
+POD_EVENT_DEBOUNCE_SECONDS = 0.15  # changes of a pod come in bursts
+MAX_PATCH_ATTEMPTS = 5  # of a write that only the set's own status stands against
+NEW_POD_TIMEOUT_SECONDS = 30.0  # for a pod to stop, and the next one to be made
+ENDPOINT_DELAY_SECONDS = 0.07  # the services hear of a pod's readiness a little later than we
 
 
-class Recorder(LoopListener[State], t.Protocol):
+class Recorder(LoopListener[UpgradeState], t.Protocol):
     """What accompanies an update; it may speak against going on."""
 
-    def objections(self) -> tuple[Reason, ...]:
+    def list_stop_reasons(self) -> tuple[Reason, ...]:
         """Reasons to hold before the next member."""
 
 
 @dataclass
-class Update(Operation[State]):
+class RollingUpdate(Operation[UpgradeState]):
     """One update, as ``reconcile`` carries it out, until it is done, has gone far enough, or holds."""
 
     kube: Kube
     observer: Observer
     limits: HealthLimits
-    options: Goal
+    options: UpgradeOptions
     lease: LeaseHolder
     recorder: Recorder
-    hearer: ProgressLogger
-    state: str = "rolling"  # what the StatefulSet says while it goes on
-    restarting: str = ""  # what the set says of a restart until it is done
-    first: Observation | None = None  # the look that the goal stands on
-    reported: Reported = field(default_factory=Reported)
+    progress: ProgressLogger
+    state_annotation: str = "rolling"  # what the StatefulSet says while it goes on
+    restart_annotation: str = ""  # what the set says of a restart until it is done
+    first_observation: Observation | None = None  # the look that the goal stands on
+    logged_progress: LoggedProgress = field(default_factory=LoggedProgress)
     final_action_types = (Done, ReachedTarget)
     poll_interval_seconds = 1.0
 
-    def observe(self, before: Iteration[State] | None) -> State:
+    def observe(self, before: Iteration[UpgradeState] | None) -> UpgradeState:
         """One look, judged and remembered."""
-        seen = self.first or self.observer.observe()
-        self.first = None
+        seen = self.first_observation or self.observer.observe()
+        self.first_observation = None
         verdict = cluster_verdict.evaluate_health(seen, self.limits)
 
         memory = Stability()
         wrote = False
         if before:
-            memory = before.state.memory
+            memory = before.state.stability
             wrote = before.did_write
-        memory = remember(memory, seen, verdict, self.options, wrote)
-        return State(seen, verdict, memory, self.recorder.objections())
+        memory = update_stability(memory, seen, verdict, self.options, wrote)
+        return UpgradeState(seen, verdict, memory, self.recorder.list_stop_reasons())
 
-    def handle_missed_observation(self, before: Iteration[State]) -> Iteration[State]:
+    def handle_missed_observation(self, before: Iteration[UpgradeState]) -> Iteration[UpgradeState]:
         """Nobody watched meanwhile: no stable window outlives it."""
-        memory = replace(before.state.memory, healthy_seconds_by_ordinal={}, healthy_seconds=0.0)
-        return before._replace(state=replace(before.state, memory=memory))
+        memory = replace(before.state.stability, healthy_seconds_by_ordinal={}, healthy_seconds=0.0)
+        return before._replace(state=replace(before.state, stability=memory))
 
-    def decide(self, state: State) -> Action:
+    def decide(self, state: UpgradeState) -> Action:
         """The next action."""
         return decide(state, self.options)
 
-    def format_progress_lines(self, state: State, action: Action) -> t.Iterable[str]:
+    def format_progress_lines(self, state: UpgradeState, action: Action) -> t.Iterable[str]:
         """What is news of each member."""
-        self.reported, lines = progress_lines(self.reported, state.seen, state.verdict, state.memory, action)
+        self.logged_progress, lines = build_progress_lines(
+            self.logged_progress, state.observation, state.health, state.stability, action
+        )
         return lines
 
-    def wait_for_next_iteration(self, done: Iteration[State]) -> Iteration[State]:
+    def wait_for_next_iteration(self, done: Iteration[UpgradeState]) -> Iteration[UpgradeState]:
         """Until a pod changes; a member that is on its way is followed."""
         state = done.state
-        ordinal = self._on_its_way(done)
+        ordinal = self._find_restarting_ordinal(done)
         if ordinal is not None:
-            memory = self._follow(state, ordinal)
-            return done._replace(state=replace(state, memory=memory))
+            memory = self._watch_member_restart(state, ordinal)
+            return done._replace(state=replace(state, stability=memory))
 
         if not done.did_write:
             self.kube.wait_for_change(
-                "Pod", self.observer.namespace, state.seen.pods_resource_version, LOOK_SECONDS
+                "Pod", self.observer.namespace, state.observation.pods_resource_version, POLL_SECONDS
             )
         return done
 
-    def _on_its_way(self, done: Iteration[State]) -> int | None:
+    def _find_restarting_ordinal(self, done: Iteration[UpgradeState]) -> int | None:
         """The only member that is: until it is back, little needs to be asked."""
         if isinstance(done.action, ReplacePod):
             return done.action.ordinal if done.did_write else None
-        seen = done.state.seen
+        seen = done.state.observation
         if seen.sts is None or not isinstance(done.action, Wait):
             return None
 
-        moving = candidates.moving(seen, seen.sts, done.state.memory)
+        moving = candidates.list_restarting_members(seen, seen.sts, done.state.stability)
         if len(moving) != 1 or members.is_serving(moving[0]):
             return None
         return moving[0].ordinal
 
-    def _follow(self, full: State, ordinal: int) -> Stability:
+    def _watch_member_restart(self, full: UpgradeState, ordinal: int) -> Stability:
         """Say what becomes of it, until the next decision is due. What is seen here is never acted upon."""
-        memory = full.memory
-        seen = full.seen
+        memory = full.stability
+        seen = full.observation
         start = time.monotonic()
         before: Observation | None = None
         ask = ordinal in memory.lagging_ordinals
-        due = _due(memory, self.options)
+        due = _seconds_until_next_decision(memory, self.options)
 
-        while not self.hearer.abandoned:
-            limit = UNTAKEN_SECONDS if members.is_ordinal_serving(seen, ordinal) else due
+        while not self.progress.abandoned:
+            limit = CONTROLLER_RECHECK_SECONDS if members.is_ordinal_serving(seen, ordinal) else due
             left = start + limit - time.monotonic()
             if left <= 0:
                 break
 
-            pause = min(left, GLANCE_SECONDS) if ask else left
+            pause = min(left, RESTART_POLL_SECONDS) if ask else left
             self.kube.wait_for_change("Pod", self.observer.namespace, seen.pods_resource_version, pause)
             if before and members.is_ordinal_running(seen, ordinal) and not ask:
-                time.sleep(SETTLE)
+                time.sleep(ENDPOINT_DELAY_SECONDS)
                 break  # it has caught up, so this was its readiness, or it is time
 
-            time.sleep(BURST)
+            time.sleep(POD_EVENT_DEBOUNCE_SECONDS)
             try:
                 seen = self.observer.refresh_pods(seen, ask)
             except Unreachable:
@@ -161,108 +163,118 @@ class Update(Operation[State]):
             fresh = model.update_stability(memory, seen, verdict)
             if ask:
                 memory = replace(memory, catch_up_targets=fresh.catch_up_targets)
-            self._tell(State(seen, verdict, fresh))
+            self._report_progress(UpgradeState(seen, verdict, fresh))
 
             before = before or seen
-            if not candidates.uneventful(before, seen, ordinal):
+            if not candidates.is_restart_still_pending(before, seen, ordinal):
                 break
             ask = ordinal in fresh.lagging_ordinals and members.is_ordinal_running(seen, ordinal)
         return memory
 
-    def _tell(self, glimpse: State) -> None:
+    def _report_progress(self, glimpse: UpgradeState) -> None:
         nothing = Wait(())
         for line in self.format_progress_lines(glimpse, nothing):
-            self.hearer.log(line)
+            self.progress.log(line)
         self.recorder.on_iteration(glimpse, nothing)
 
-    def act(self, action: ReplacePod | RaisePartition | RestoreStrategy, state: State) -> bool:
+    def act(self, action: ReplacePod | RaisePartition | RestoreStrategy, state: UpgradeState) -> bool:
         """One write, under the version that was observed."""
-        sts = state.seen.sts
+        sts = state.observation.sts
         if sts is None:
             return False
         if isinstance(action, ReplacePod) and action.companion:
-            self._replace_both(action, action.companion, state.seen, sts)
+            self._replace_pod_with_companion(action, action.companion, state.observation, sts)
             return True
         if isinstance(action, ReplacePod) and action.uid:
             # The UID alone would not notice that somebody else is at work on the set.
-            self._patch(self._notes(sts.resource_version, self.state))
+            self._patch_statefulset(self._build_state_patch(sts.resource_version, self.state_annotation))
             self._delete_pod(action.ordinal, action.uid)
             return True
 
-        says, finished = self.state, ""
+        says, finished = self.state_annotation, ""
         if isinstance(action, RestoreStrategy):
             says = "done"
             finished = sts.template_hash
-        patch = self._notes(sts.resource_version, says, finished=finished)
-        self._patch({**patch, "spec": {"updateStrategy": _partition(action.index)}})
+        patch = self._build_state_patch(sts.resource_version, says, finished_digest=finished)
+        self._patch_statefulset(
+            {**patch, "spec": {"updateStrategy": _build_partition_strategy(action.partition)}}
+        )
         return True
 
     def _delete_pod(self, ordinal: int, uid: str) -> None:
         meta = {"name": f"{self.observer.name}-{ordinal}", "namespace": self.observer.namespace, "uid": uid}
         self.kube.delete({"kind": "Pod", "metadata": meta})
 
-    def _replace_both(
-        self, action: ReplacePod, companion: Companion, seen: Observation, sts: StatefulSetView
+    def _replace_pod_with_companion(
+        self, action: ReplacePod, companion: CompanionPod, seen: Observation, sts: StatefulSetView
     ) -> None:
         """The higher ordinal first, and the other one when that has its new pod: the controller makes none
         above a member that is not ready.
         """
         if companion.ordinal < action.ordinal:
-            self._release(action, sts, divide=companion.below)
+            self._prepare_partition(action, sts, force_partition=companion.needs_partition)
             self._delete_pod(action.ordinal, action.uid)
-            if self._made_anew(seen, action.ordinal, action.uid):
+            if self._wait_for_new_pod(seen, action.ordinal, action.uid):
                 self._delete_pod(companion.ordinal, companion.uid)
             return
 
-        self._patch(self._notes(sts.resource_version, self.state))
+        self._patch_statefulset(self._build_state_patch(sts.resource_version, self.state_annotation))
         self._delete_pod(companion.ordinal, companion.uid)
-        anew = self._made_anew(seen, companion.ordinal, companion.uid)
+        anew = self._wait_for_new_pod(seen, companion.ordinal, companion.uid)
         if anew:
-            self._release(action, anew)
+            self._prepare_partition(action, anew)
             self._delete_pod(action.ordinal, action.uid)
 
-    def _release(self, action: ReplacePod, sts: StatefulSetView, divide: bool = False) -> None:
+    def _prepare_partition(
+        self, action: ReplacePod, sts: StatefulSetView, force_partition: bool = False
+    ) -> None:
         """Have its next pod made on the wanted revision, and (``divide``) those below on the one before.
 
         The set's status changes while its pods do: that is no conflict.
         """
-        lower = not members.can_update_in_any_order(sts) and action.index < sts.partition
-        wanted = {"spec": {"updateStrategy": _partition(action.index)}} if divide or lower else {}
-        for _attempt in range(ATTEMPTS):
+        lower = not members.can_update_in_any_order(sts) and action.partition < sts.partition
+        wanted = (
+            {"spec": {"updateStrategy": _build_partition_strategy(action.partition)}}
+            if force_partition or lower
+            else {}
+        )
+        for _attempt in range(MAX_PATCH_ATTEMPTS):
             try:
-                self._patch({**self._notes(sts.resource_version, self.state), **wanted})
+                self._patch_statefulset(
+                    {**self._build_state_patch(sts.resource_version, self.state_annotation), **wanted}
+                )
                 return
             except Conflict:
                 live = self.kube.get("StatefulSet", self.observer.name, self.observer.namespace)
                 now = parse_statefulset(live, self.observer.profile) if live else None
-                if now is None or candidates.asked_of(now) != candidates.asked_of(sts):
+                if now is None or candidates.get_desired_state(now) != candidates.get_desired_state(sts):
                     raise
                 sts = now
 
-    def _made_anew(self, seen: Observation, ordinal: int, uid: str) -> StatefulSetView | None:
+    def _wait_for_new_pod(self, seen: Observation, ordinal: int, uid: str) -> StatefulSetView | None:
         """The set as it is when a member has its new pod; None: it has none in time, or something else has
         happened.
         """
         before = seen = self.observer.refresh_pods(seen, query_raft=False)
-        end = time.monotonic() + NEW_POD_SECONDS
-        while time.monotonic() < end and candidates.uneventful(before, seen, ordinal):
+        end = time.monotonic() + NEW_POD_TIMEOUT_SECONDS
+        while time.monotonic() < end and candidates.is_restart_still_pending(before, seen, ordinal):
             m = members.find_member(seen, ordinal)
             if m and m.pod and m.pod.uid != uid:
                 return seen.sts
             self.kube.wait_for_change(
-                "Pod", self.observer.namespace, seen.pods_resource_version, GLANCE_SECONDS
+                "Pod", self.observer.namespace, seen.pods_resource_version, RESTART_POLL_SECONDS
             )
             seen = self.observer.refresh_pods(seen, query_raft=False)
         return None
 
-    def leave_state(self, action: Action) -> str:
+    def record_final_state(self, action: Action) -> str:
         """Leave how it ended where people look for it, if that may be written; returns that state."""
-        state, why = _state(action)
+        state, why = _final_state_for_action(action)
         with contextlib.suppress(PcError):
-            self._leave(state, why)
+            self._write_final_state(state, why)
         return state
 
-    def _leave(self, state: str, why: str) -> None:
+    def _write_final_state(self, state: str, why: str) -> None:
         for _attempt in range(3):
             live = self.kube.get("StatefulSet", self.observer.name, self.observer.namespace)
             if live is None:
@@ -284,31 +296,37 @@ class Update(Operation[State]):
 
             finished = notes.get(STAGED_ANNOTATION, "") if state == "done" else ""
             try:
-                self._patch(self._notes(live["metadata"]["resourceVersion"], state, why, finished))
+                self._patch_statefulset(
+                    self._build_state_patch(live["metadata"]["resourceVersion"], state, why, finished)
+                )
                 return
             except Conflict:
                 continue
 
-    def _notes(self, version: str, state: str, why: str = "", finished: str = "") -> Object:
-        restarting = "" if state == "done" else self.restarting
-        return template.state_patch(version, state, why, finished, restarting)
+    def _build_state_patch(
+        self, version: str, state: str, why: str = "", finished_digest: str = ""
+    ) -> Object:
+        restarting = "" if state == "done" else self.restart_annotation
+        return template.build_state_patch(version, state, why, finished_digest, restarting)
 
-    def _patch(self, patch: Object) -> None:
+    def _patch_statefulset(self, patch: Object) -> None:
         self.kube.merge_patch("StatefulSet", self.observer.namespace, self.observer.name, patch)
 
 
-def _due(memory: Stability, goal: Goal) -> float:
+def _seconds_until_next_decision(memory: Stability, goal: UpgradeOptions) -> float:
     """Seconds until a decision may be due though nothing happens: patience ends, or the step's time."""
-    patience = goal.stuck_timeout - memory.stuck_seconds if memory.stuck_reason_code else FULL_SECONDS
+    patience = (
+        goal.stuck_timeout - memory.stuck_seconds if memory.stuck_reason_code else FULL_OBSERVATION_SECONDS
+    )
     left = min(patience, goal.step_timeout - memory.stall.stalled_seconds)
-    return min(FULL_SECONDS, max(UNTAKEN_SECONDS, left))
+    return min(FULL_OBSERVATION_SECONDS, max(CONTROLLER_RECHECK_SECONDS, left))
 
 
-def _partition(index: int) -> Object:
+def _build_partition_strategy(index: int) -> Object:
     return {"type": "RollingUpdate", "rollingUpdate": {"partition": index}}
 
 
-def _state(action: Action) -> tuple[str, str]:
+def _final_state_for_action(action: Action) -> tuple[str, str]:
     if isinstance(action, Hold):
         code = action.reasons[0].code
         return ("paused", "") if code == "paused" else ("held", code)

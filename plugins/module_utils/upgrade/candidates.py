@@ -21,15 +21,15 @@ from ..operation.model import Stability
 from ..reasons import get_rule
 
 
-def uneventful(before: Observation, seen: Observation, ordinal: int) -> bool:
+def is_restart_still_pending(before: Observation, seen: Observation, ordinal: int) -> bool:
     """Since ``before``, did nothing happen that the next decision waits for? The member on its way is not
     back, and all others are where they were.
     """
-    if before.sts is None or seen.sts is None or asked_of(before.sts) != asked_of(seen.sts):
+    if before.sts is None or seen.sts is None or get_desired_state(before.sts) != get_desired_state(seen.sts):
         return False
     for then, m in zip(before.members, seen.members, strict=True):
         if m.ordinal != ordinal:
-            if _place(then) != _place(m):
+            if _get_pod_fingerprint(then) != _get_pod_fingerprint(m):
                 return False
             continue
 
@@ -41,27 +41,27 @@ def uneventful(before: Observation, seen: Observation, ordinal: int) -> bool:
     return True
 
 
-def asked_of(sts: StatefulSetView) -> tuple[object, ...]:
+def get_desired_state(sts: StatefulSetView) -> tuple[object, ...]:
     """All that people and this collection ask of a set."""
     return sts.template_hash, sts.strategy, sts.partition, sts.replicas, dict(sts.annotations)
 
 
-def _place(m: Member) -> tuple[object, ...] | None:
+def _get_pod_fingerprint(m: Member) -> tuple[object, ...] | None:
     return (m.pod.uid, m.pod.restart_count, is_serving(m)) if m.pod else None
 
 
-def led(seen: Observation, sts: StatefulSetView) -> list[Member]:
+def list_exposed_by_partition(seen: Observation, sts: StatefulSetView) -> list[Member]:
     """Members of another revision that the controller may take at any moment and has not taken yet."""
     waiting = [m for m in list_outdated_members(seen, sts) if is_released_for_update(m, sts)]
     return [m for m in waiting if m.pod and not m.pod.terminating]
 
 
-def moving(seen: Observation, sts: StatefulSetView, memory: Stability) -> list[Member]:
+def list_restarting_members(seen: Observation, sts: StatefulSetView, memory: Stability) -> list[Member]:
     """Members that are away, or told to go, or back and not yet what they were."""
-    return [m for m in seen.members if _moves(m, sts, memory)]
+    return [m for m in seen.members if _is_restarting(m, sts, memory)]
 
 
-def _moves(m: Member, sts: StatefulSetView, memory: Stability) -> bool:
+def _is_restarting(m: Member, sts: StatefulSetView, memory: Stability) -> bool:
     if m.pod is None or m.pod.terminating:
         return True
     if not is_up_to_date(m, sts):
@@ -69,7 +69,7 @@ def _moves(m: Member, sts: StatefulSetView, memory: Stability) -> bool:
     return not m.pod.ready or m.ordinal in memory.lagging_ordinals
 
 
-def following(
+def choose_next_member(
     verdict: Health, sts: StatefulSetView, waiting: t.Sequence[Member], leader_last: bool, back: bool
 ) -> Member:
     """Who of ``waiting`` goes next: by the partition the highest ordinal; by hand the broken first, then
@@ -94,7 +94,7 @@ def following(
     return min(first, key=by_leadership)
 
 
-def only_it_is_broken(verdict: Health, m: Member) -> bool:
+def is_only_broken_member(verdict: Health, m: Member) -> bool:
     """All that speaks against health is its own and curable by a new pod, or follows from its absence."""
     causes = [reason for reason in verdict.reasons if not get_rule(reason.code).is_side_effect]
     for cause in causes:
@@ -104,7 +104,7 @@ def only_it_is_broken(verdict: Health, m: Member) -> bool:
     return bool(causes)
 
 
-def broken_member(seen: Observation, verdict: Health, sts: StatefulSetView) -> Member | None:
+def find_replaceable_broken_member(seen: Observation, verdict: Health, sts: StatefulSetView) -> Member | None:
     """The lowest member that does not serve, if it is of another revision, nothing goes with its pod, and the
     controller would make it anew.
     """
@@ -114,16 +114,16 @@ def broken_member(seen: Observation, verdict: Health, sts: StatefulSetView) -> M
 
     if seen.read_errors:  # never on half a picture
         return None
-    if any(_comes(other, sts) for other in seen.members):
+    if any(_is_stopping_or_starting(other, sts) for other in seen.members):
         return None
     if not all(get_rule(r.code).fixable_by_new_pod for r in verdict.reasons if r.member == m.ordinal):
         return None
-    if m.pod.container_running and not _spare(m, seen, verdict):
+    if m.pod.container_running and not _has_quorum_without(m, seen, verdict):
         return None
     return m
 
 
-def _comes(m: Member, sts: StatefulSetView) -> bool:
+def _is_stopping_or_starting(m: Member, sts: StatefulSetView) -> bool:
     """It is on its way. One that has no pod is not: the controller makes pods in order, each when all below
     are Ready, so it may be waiting for the broken one.
     """
@@ -132,7 +132,7 @@ def _comes(m: Member, sts: StatefulSetView) -> bool:
     return m.pod.terminating or is_up_to_date(m, sts)
 
 
-def _spare(m: Member, seen: Observation, verdict: Health) -> bool:
+def _has_quorum_without(m: Member, seen: Observation, verdict: Health) -> bool:
     """In every group the others are a majority of voters against whose part nothing is said, whether
     Kubernetes calls them Ready or not.
     """

@@ -14,7 +14,7 @@ from ..volumes.data_annotations import is_bootstrap_incomplete
 from . import candidates
 
 
-def foreign(seen: Observation, namespace: str) -> t.Iterator[Refused]:
+def check_external_template_change(seen: Observation, namespace: str) -> t.Iterator[Refused]:
     """A template that nobody staged, on its way through the members: whoever put it there is at work."""
     sts = seen.sts
     if sts is None:
@@ -33,14 +33,14 @@ def foreign(seen: Observation, namespace: str) -> t.Iterator[Refused]:
         )
 
 
-def nowhere_to_go(seen: Observation, going: t.Container[int]) -> t.Iterator[Refused]:
+def check_members_schedulable(seen: Observation, going: t.Container[int]) -> t.Iterator[Refused]:
     """Members that would go and not come back, as while somebody works on their nodes."""
     for ordinal, why in sorted(seen.unschedulable_reasons.items()):
         if ordinal in going:
             yield Refused("nowhere_to_go", f"member {ordinal} would go and could not start again: {why}")
 
 
-def unhealthy(
+def check_cluster_health(
     seen: Observation, verdict: Health, first: t.Iterable[Member], live: Object | None = None
 ) -> t.Iterator[Refused]:
     """Only a member that can go ``first`` may be ill, since to replace it may be the cure.
@@ -51,7 +51,7 @@ def unhealthy(
         return
 
     may_go = {restart.ordinal for restart in verdict.restart_safety if restart.is_safe}
-    if not any(m.ordinal in may_go and candidates.only_it_is_broken(verdict, m) for m in first):
+    if not any(m.ordinal in may_go and candidates.is_only_broken_member(verdict, m) for m in first):
         reason = verdict.reasons[0]
         hint = "mend it first; ``status`` says what to do"
         if live and is_bootstrap_incomplete(live, [m.pvc.volume for m in seen.members if m.pvc]):

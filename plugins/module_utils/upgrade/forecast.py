@@ -19,7 +19,7 @@ from ..operation.downtime_estimates import RestartCosts
 from ..server.versions import parse_image_tag
 from . import candidates
 
-AUTO = "auto"  # the order that is expected to cost less
+AUTO_ORDER = "auto"  # the order that is expected to cost less
 
 
 class Forecast(t.NamedTuple):
@@ -29,7 +29,7 @@ class Forecast(t.NamedTuple):
     write_gap_ms: int
 
 
-def forecast(
+def estimate_order_cost(
     order: t.Sequence[int], members: int, leads: t.Mapping[str, int | None], costs: RestartCosts
 ) -> Forecast:
     """Walk through an order: the elections of all groups, and the gap of the group that waits longest.
@@ -42,27 +42,27 @@ def forecast(
     gaps = []
     for leader in leads.values():
         if leader in order:
-            own, gap = _walk(order.index(leader), len(order), members, costs)
+            own, gap = _estimate_group_cost(order.index(leader), len(order), members, costs)
             elections.append(own + upsets)
             gaps.append(gap + upsets * costs.estimate_election_ms(members - 1))
 
     return Forecast(round(sum(elections), 2), round(max(gaps, default=0)))
 
 
-def _walk(at: int, going: int, members: int, costs: RestartCosts) -> tuple[float, float]:
+def _estimate_group_cost(at: int, going: int, members: int, costs: RestartCosts) -> tuple[float, float]:
     """Elections and milliseconds of one group, from the turn of its leader on."""
     followers = members - 1
     if not followers or costs.downtime_ms <= costs.estimate_first_vote_ms(followers):
         return 0, costs.downtime_ms
 
     # Each follower is as likely to be the heir, and has a turn of its own if it is still to go.
-    later = [_walk(heir, going, members, costs) for heir in range(at + 1, going)]
+    later = [_estimate_group_cost(heir, going, members, costs) for heir in range(at + 1, going)]
     elections = sum(elections for elections, _gap in later) / followers
     gap = sum(gap for _elections, gap in later) / followers
     return 1 + elections, costs.estimate_election_ms(followers) + gap
 
 
-def possible_orders(
+def list_restart_orders(
     ordinals: t.Sequence[int], leads: t.Mapping[str, int | None]
 ) -> dict[str, tuple[int, ...]]:
     """Both orders that an update can take: by ordinal, the highest first; and leaders last."""
@@ -73,7 +73,9 @@ def possible_orders(
     }
 
 
-def cheaper(forecasts: t.Mapping[str, t.Mapping[str, t.Any]], costs: RestartCosts) -> str:
+def choose_least_disruptive_order(
+    forecasts: t.Mapping[str, t.Mapping[str, t.Any]], costs: RestartCosts
+) -> str:
     """The order in which writes wait less; by ordinal where it is the same, since that keeps a partition.
 
     Also where members that are back may be cut off: leaders last took 20 s on v0.1.28, and the other 3 s.
@@ -82,7 +84,7 @@ def cheaper(forecasts: t.Mapping[str, t.Mapping[str, t.Any]], costs: RestartCost
     return "leader_last" if saves and not costs.reconnect_seconds else "ordinal"
 
 
-def plan(
+def build_plan(
     seen: Observation,
     verdict: Health,
     image: str,
@@ -94,16 +96,16 @@ def plan(
     """Who goes when, what both orders are expected to cost, and what no order spares; ``clients_feel`` is the
     profile's. :param going: ordinals; None is all.
     """
-    leads = _leads(seen, verdict)
-    orders = possible_orders([m.ordinal for m in seen.members] if going is None else going, leads)
+    leads = _get_leader_ordinals(seen, verdict)
+    orders = list_restart_orders([m.ordinal for m in seen.members] if going is None else going, leads)
 
     forecasts = {}
     for name, ordinals in orders.items():
-        expected = forecast(ordinals, len(seen.members), leads, costs)
+        expected = estimate_order_cost(ordinals, len(seen.members), leads, costs)
         forecasts[name] = {"order": list(ordinals), **expected._asdict()}
 
-    if order == AUTO:
-        order = cheaper(forecasts, costs)
+    if order == AUTO_ORDER:
+        order = choose_least_disruptive_order(forecasts, costs)
 
     pods = {m.ordinal: m.pod for m in seen.members}
     members = []
@@ -130,7 +132,7 @@ def plan(
     return {"order": order, "members": members, "forecast": forecasts, "notes": notes}
 
 
-def lines(made: t.Mapping[str, t.Any]) -> list[str]:
+def format_plan(made: t.Mapping[str, t.Any]) -> list[str]:
     """The plan for people."""
     found = []
     for m in made["members"]:
@@ -144,19 +146,19 @@ def lines(made: t.Mapping[str, t.Any]) -> list[str]:
     order = made["order"]
     forecasts = made["forecast"]
     other = next(name for name in forecasts if name != order)
-    expected = _expected(forecasts[order])
-    otherwise = _expected(forecasts[other])
+    expected = _format_forecast(forecasts[order])
+    otherwise = _format_forecast(forecasts[other])
     found.append(f"forecast: {expected} (order {other}: {otherwise})")
 
     found += [f"note: {note}" for note in made["notes"]]
     return found
 
 
-def _expected(forecast: t.Mapping[str, t.Any]) -> str:
+def _format_forecast(forecast: t.Mapping[str, t.Any]) -> str:
     return f"elections {forecast['elections']:g}, writes wait {forecast['write_gap_ms'] / 1000:.1f} s in all"
 
 
-def rest_of(
+def estimate_remaining_cost(
     seen: Observation, verdict: Health, group: str, leader_last: bool, back: bool, costs: RestartCosts
 ) -> dict[str, t.Any]:
     """What the members that are still to go are expected to cost one group, from here on."""
@@ -164,15 +166,15 @@ def rest_of(
     if seen.sts:
         left = cluster_members.list_outdated_members(seen, seen.sts)
         while left:
-            after = candidates.following(verdict, seen.sts, left, leader_last, back)
+            after = candidates.choose_next_member(verdict, seen.sts, left, leader_last, back)
             order.append(after.ordinal)
             left.remove(after)
 
-    leads = {name: leader for name, leader in _leads(seen, verdict).items() if name == group}
-    expected = forecast(order, len(seen.members), leads, costs)
+    leads = {name: leader for name, leader in _get_leader_ordinals(seen, verdict).items() if name == group}
+    expected = estimate_order_cost(order, len(seen.members), leads, costs)
     return {"group": group, **expected._asdict()}
 
 
-def _leads(seen: Observation, verdict: Health) -> dict[str, int | None]:
+def _get_leader_ordinals(seen: Observation, verdict: Health) -> dict[str, int | None]:
     ids = {m.id: m.ordinal for m in seen.members}
     return {g.name: ids.get(g.leader or 0) for g in verdict.groups}

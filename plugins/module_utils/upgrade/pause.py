@@ -17,12 +17,12 @@ def set_paused(job: ModuleContext) -> dict[str, t.Any]:
     """Note it, on the version that was read: a set's status moves while its pods do, and each move is a new
     version.
     """
-    return retry_on_conflict(lambda: _noted(job))
+    return retry_on_conflict(lambda: _write_pause_annotations(job))
 
 
-def _noted(job: ModuleContext) -> dict[str, t.Any]:
+def _write_pause_annotations(job: ModuleContext) -> dict[str, t.Any]:
     found = require_statefulset(job.kube, job.namespace, job.name)
-    wanted = _wanted(job.params["paused"], get_annotation(found, "state"))
+    wanted = _build_pause_annotations(job.params["paused"], get_annotation(found, "state"))
     differing = {
         name: value for name, value in wanted.items() if (value or "") != get_annotation(found, name)
     }
@@ -40,7 +40,7 @@ def _noted(job: ModuleContext) -> dict[str, t.Any]:
     }
 
 
-def _wanted(paused: bool, state: str) -> dict[str, str | None]:
+def _build_pause_annotations(paused: bool, state: str) -> dict[str, str | None]:
     """Notes by name; None removes one. A state that is not ours to end stays."""
     if paused:
         return {"paused": "true", "state": "paused"}

@@ -25,27 +25,29 @@ from .decide import Action, Done, ReachedTarget, ReplacePod, RestoreStrategy
 
 
 @dataclass(frozen=True)
-class Reported:
+class LoggedProgress:
     """What was said last, so that only news is said; ``since`` is when each member began to move."""
 
-    phases: t.Mapping[int, str] = field(default_factory=dict)
-    since: t.Mapping[int, float] = field(default_factory=dict)
-    before: t.Mapping[int, str] = field(default_factory=dict)  # ordinal -> the version that it ran at first
-    waiting: str = ""
+    member_phases: t.Mapping[int, str] = field(default_factory=dict)
+    restart_started_at: t.Mapping[int, float] = field(default_factory=dict)
+    initial_versions: t.Mapping[int, str] = field(
+        default_factory=dict
+    )  # ordinal -> the version that it ran at first
+    last_wait_line: str = ""
 
 
-def progress_lines(
-    told: Reported, seen: Observation, verdict: Health, memory: Stability, action: Action
-) -> tuple[Reported, list[str]]:
+def build_progress_lines(
+    told: LoggedProgress, seen: Observation, verdict: Health, memory: Stability, action: Action
+) -> tuple[LoggedProgress, list[str]]:
     """The lines to say now, and what has been said after them."""
     sts = seen.sts
     if sts is None:
         return told, []
 
-    phases = dict(told.phases)
-    since = dict(told.since)
+    phases = dict(told.member_phases)
+    since = dict(told.restart_started_at)
     before = {m.ordinal: parse_image_tag(m.pod.image) for m in seen.members if m.pod}
-    before |= told.before
+    before |= told.initial_versions
 
     lines: list[str] = []
     for m in seen.members:
@@ -67,13 +69,13 @@ def progress_lines(
             since.pop(m.ordinal, None)
         phases[m.ordinal] = phase
 
-    waiting = "" if since and not isinstance(action, Hold) else _waiting(action)
-    if waiting and waiting != told.waiting:
+    waiting = "" if since and not isinstance(action, Hold) else _format_wait_line(action)
+    if waiting and waiting != told.last_wait_line:
         lines.append(waiting)
-    return Reported(phases, since, before, waiting), lines
+    return LoggedProgress(phases, since, before, waiting), lines
 
 
-def _waiting(action: Action) -> str:
+def _format_wait_line(action: Action) -> str:
     """Why nothing is done now, where no member's own line says it."""
     if not isinstance(action, (Hold, Wait)) or not action.reasons:
         return ""
@@ -86,34 +88,36 @@ def _waiting(action: Action) -> str:
     return f"waits: {first.code}: {first.message}"
 
 
-Steps = tuple[StepReceipt, ...]
+StepReceipts = tuple[StepReceipt, ...]
 
 
-def record(steps: Steps, seen: Observation, verdict: Health, memory: Stability, action: Action) -> Steps:
+def update_step_receipts(
+    steps: StepReceipts, seen: Observation, verdict: Health, memory: Stability, action: Action
+) -> StepReceipts:
     """The steps after this look and the action that follows it."""
     if steps:
-        steps = (*steps[:-1], _advanced(steps[-1], seen, verdict, memory, action))
+        steps = (*steps[:-1], _record_milestones(steps[-1], seen, verdict, memory, action))
 
     if not isinstance(action, ReplacePod):
         return steps
     if steps and steps[-1].ordinal == action.ordinal and "stable" not in steps[-1].phase_reached_at:
         return steps  # it goes once more
-    return (*steps, _begun(action.ordinal, seen, verdict))
+    return (*steps, _start_step_receipt(action.ordinal, seen, verdict))
 
 
-def _begun(ordinal: int, seen: Observation, verdict: Health) -> StepReceipt:
+def _start_step_receipt(ordinal: int, seen: Observation, verdict: Health) -> StepReceipt:
     m = find_member(seen, ordinal)
     begun = StepReceipt(
         ordinal=ordinal,
         started_at=seen.timestamp,
-        before=_side(m, seen, verdict),
+        before=_capture_member_state(m, seen, verdict),
         phase_reached_at={"gate": seen.timestamp},
         led_groups=tuple(group.name for group in verdict.groups if m and group.leader == m.id),
     )
-    return _watched(begun, seen, verdict)
+    return _record_lag_and_leaders(begun, seen, verdict)
 
 
-def _watched(step: StepReceipt, seen: Observation, verdict: Health) -> StepReceipt:
+def _record_lag_and_leaders(step: StepReceipt, seen: Observation, verdict: Health) -> StepReceipt:
     """What is drawn over time: how far the member is behind, and who leads."""
     m = find_member(seen, step.ordinal)
     late = compute_max_lag(m, seen, verdict) if m else None
@@ -127,19 +131,19 @@ def _watched(step: StepReceipt, seen: Observation, verdict: Health) -> StepRecei
     return step.record_leaders(leaders)
 
 
-def _side(m: Member | None, seen: Observation, verdict: Health) -> MemberStatus:
+def _capture_member_state(m: Member | None, seen: Observation, verdict: Health) -> MemberStatus:
     facts = collect_group_statuses(seen, verdict)
     if m is None or m.pod is None:
         return MemberStatus("", "", facts)
     return MemberStatus(m.pod.revision, m.pod.image, facts)
 
 
-def _advanced(
+def _record_milestones(
     step: StepReceipt, seen: Observation, verdict: Health, memory: Stability, action: Action
 ) -> StepReceipt:
     if "stable" in step.phase_reached_at:
         return step
-    step = _watched(step, seen, verdict)
+    step = _record_lag_and_leaders(step, seen, verdict)
     if isinstance(action, Hold):
         step = step.record_delay_reasons(*action.reasons)
 
@@ -161,4 +165,4 @@ def _advanced(
     another = isinstance(action, ReplacePod) and action.ordinal != step.ordinal
     if another or isinstance(action, (Done, ReachedTarget, RestoreStrategy)):
         step = step.record_phase("stable", seen.timestamp)
-    return replace(step, after=_side(m, seen, verdict))
+    return replace(step, after=_capture_member_state(m, seen, verdict))

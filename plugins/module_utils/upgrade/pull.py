@@ -16,13 +16,15 @@ from ..k8s.client import Kube
 from ..server.profiles import Profile, find_server_container
 from ..wait import Clock
 from . import images
-from .images import LABEL, State
+from .images import PULL_POD_LABEL, PullStatus
 
-BACK_SECONDS = 60.0  # for the image of before to come to nodes that have forgotten it
-GRACE = 30  # seconds after which a pod ends by itself, where nobody is left to remove it
+ROLLBACK_PULL_TIMEOUT_SECONDS = 60.0  # for the image of before to come to nodes that have forgotten it
+POD_DEADLINE_MARGIN_SECONDS = (
+    30  # seconds after which a pod ends by itself, where nobody is left to remove it
+)
 
 
-def bring_image(
+def pre_pull_image(
     kube: Kube,
     profile: Profile,
     set_object: Object,
@@ -39,12 +41,16 @@ def bring_image(
     :raises Refused: ``image_unavailable`` or ``image_not_brought``, with the node and Kubernetes' own words.
     """
     meta = set_object["metadata"]
-    _clean(kube, _left_over(kube, meta["namespace"], meta["name"]))
-    lasts = max(1, round(timeout)) + GRACE
-    wanted = {node: images.pull_pod(set_object, profile, image, node, lasts) for node in sorted(set(nodes))}
-    if not _always_pulled(kube, wanted.values()):
+    _delete_pull_pods(kube, _list_leftover_pull_pods(kube, meta["namespace"], meta["name"]))
+    lasts = max(1, round(timeout)) + POD_DEADLINE_MARGIN_SECONDS
+    wanted = {
+        node: images.build_pull_pod(set_object, profile, image, node, lasts) for node in sorted(set(nodes))
+    }
+    if not _is_pull_policy_always(kube, wanted.values()):
         wanted = {
-            node: pod for node, pod in wanted.items() if node not in there and not _listed(kube, node, image)
+            node: pod
+            for node, pod in wanted.items()
+            if node not in there and not _is_image_cached_on_node(kube, node, image)
         }
     if not wanted:
         return {}
@@ -53,13 +59,13 @@ def bring_image(
     pods: dict[str, Object] = {}
     try:
         for node, pod in wanted.items():
-            pods[node] = _create(kube, pod, node)
-        return _wait(kube, meta["namespace"], meta["name"], image, pods, timeout, tell)
+            pods[node] = _create_pull_pod(kube, pod, node)
+        return _wait_for_pulls(kube, meta["namespace"], meta["name"], image, pods, timeout, tell)
     finally:
-        _clean(kube, pods.values())
+        _delete_pull_pods(kube, pods.values())
 
 
-def bring_back(
+def pre_pull_rollback_image(
     kube: Kube, profile: Profile, set_object: Object, image: str, pods: t.Iterable[Object], tell: Log
 ) -> None:
     """A member that serves goes only where its node can have the image of before, which registries and nodes
@@ -67,16 +73,16 @@ def bring_back(
 
     :param pods: the members'. :raises Refused: a node cannot.
     """
-    nodes = images.asked([parse_pod(pod, profile.container_name) for pod in pods], image)
+    nodes = images.list_nodes_needing_image([parse_pod(pod, profile.container_name) for pod in pods], image)
     try:
-        bring_image(kube, profile, set_object, image, nodes, BACK_SECONDS, tell)
+        pre_pull_image(kube, profile, set_object, image, nodes, ROLLBACK_PULL_TIMEOUT_SECONDS, tell)
     except PcError as exc:
         if exc.reason == "image_unavailable":
             raise
         tell(f"{exc.reason}: {exc}")
 
 
-def _wait(
+def _wait_for_pulls(
     kube: Kube, namespace: str, name: str, image: str, pods: dict[str, Object], timeout: float, tell: Log
 ) -> dict[str, float]:
     version = ""
@@ -85,7 +91,7 @@ def _wait(
 
     took: dict[str, float] = {}
     while True:
-        found = kube.list_objects("Pod", namespace, f"{LABEL}={name}")
+        found = kube.list_objects("Pod", namespace, f"{PULL_POD_LABEL}={name}")
         version = found.resource_version
         live = {pod["metadata"]["uid"]: pod for pod in found.items}
         elapsed = clock.now() - start
@@ -93,13 +99,13 @@ def _wait(
         for node, pod in pods.items():
             if node in took:
                 continue
-            state = images.state(live.get(pod["metadata"]["uid"]))
-            _refuse(node, image, state)
-            if state.kind == "here":
+            state = images.read_pull_status(live.get(pod["metadata"]["uid"]))
+            _raise_if_pull_failed(node, image, state)
+            if state.phase == "here":
                 took[node] = round(elapsed, 3)
                 tell(f"{node} has {image} after {elapsed:.1f} s")
             else:
-                waiting.append(f"{node}: {state.words}")
+                waiting.append(f"{node}: {state.message}")
 
         if not waiting:
             return took
@@ -113,18 +119,18 @@ def _wait(
         clock.pause(max(0.05, min(1.0, timeout - elapsed)))
 
 
-def _refuse(node: str, image: str, state: State) -> None:
-    if state.kind == "unavailable":
+def _raise_if_pull_failed(node: str, image: str, state: PullStatus) -> None:
+    if state.phase == "unavailable":
         hint = "correct the image's name, its registry or the pull secret; nothing was changed"
-        raise Refused("image_unavailable", f"{node} cannot have {image}: {state.words}", hint)
-    if state.kind == "failed":
+        raise Refused("image_unavailable", f"{node} cannot have {image}: {state.message}", hint)
+    if state.phase == "failed":
         hint = "make room on that node, or let a pod of this namespace run there; nothing was changed"
         raise Refused(
-            "image_not_brought", f"{node} did not run the pod that brings {image}: {state.words}", hint
+            "image_not_brought", f"{node} did not run the pod that brings {image}: {state.message}", hint
         )
 
 
-def _always_pulled(kube: Kube, pods: t.Iterable[Object]) -> bool:
+def _is_pull_policy_always(kube: Kube, pods: t.Iterable[Object]) -> bool:
     """Do nodes ask the registry though they have the image? The members' template may say so, or an admission
     of every pod. Then a member that goes comes back only where the registry answers.
     """
@@ -133,11 +139,13 @@ def _always_pulled(kube: Kube, pods: t.Iterable[Object]) -> bool:
             would_be = kube.create(pod, dry_run=True)
         except (Forbidden, InvalidObject):  # which is told where one has to be made
             return False
-        return bool(find_server_container(would_be["spec"], images.PULL).get("imagePullPolicy") == "Always")
+        return bool(
+            find_server_container(would_be["spec"], images.PULL_CONTAINER).get("imagePullPolicy") == "Always"
+        )
     return False
 
 
-def _create(kube: Kube, pod: Object, node: str) -> Object:
+def _create_pull_pod(kube: Kube, pod: Object, node: str) -> Object:
     try:
         return kube.create(pod)
     except InvalidObject as exc:
@@ -148,19 +156,19 @@ def _create(kube: Kube, pod: Object, node: str) -> Object:
         raise Refused("image_not_brought", f"{node}: {exc}", hint) from exc
 
 
-def _listed(kube: Kube, node: str, image: str) -> bool:
+def _is_image_cached_on_node(kube: Kube, node: str, image: str) -> bool:
     try:
-        return images.has(kube.get("Node", node) or {}, image)
+        return images.is_image_on_node(kube.get("Node", node) or {}, image)
     except (Forbidden, Unreachable):
         return False  # a pod will show it
 
 
-def _left_over(kube: Kube, namespace: str, name: str) -> list[Object]:
+def _list_leftover_pull_pods(kube: Kube, namespace: str, name: str) -> list[Object]:
     """Pods of a run that was killed."""
-    return kube.list_objects("Pod", namespace, f"{LABEL}={name}").items
+    return kube.list_objects("Pod", namespace, f"{PULL_POD_LABEL}={name}").items
 
 
-def _clean(kube: Kube, pods: t.Iterable[Object]) -> None:
+def _delete_pull_pods(kube: Kube, pods: t.Iterable[Object]) -> None:
     for pod in pods:
         # What stays ends by itself and goes with the set, and the next run tries again.
         with contextlib.suppress(PcError):

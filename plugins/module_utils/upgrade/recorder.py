@@ -18,20 +18,20 @@ from ..operation.run_context import RunContext
 from ..operation.write_probe import WriteProbe
 from ..volumes.data_annotations import build_annotations_from_members
 from ..volumes.pvc_writes import write_data_annotations
-from .decide import Action, Goal, ReplacePod, State
-from .forecast import rest_of
-from .progress import record
+from .decide import Action, ReplacePod, UpgradeOptions, UpgradeState
+from .forecast import estimate_remaining_cost
+from .progress import update_step_receipts
 
 
 class UpgradeRecorder:
     """Records a receipt of the upgrade and runs the canary writer during it."""
 
     def __init__(self, run: RunContext) -> None:
-        job = self._job = run.ctx
+        job = self._ctx = run.ctx
         self._run = run
-        self._goal = Goal()
-        self._writer: WriteProbe | None = None
-        self._concerns: list[Reason] = []
+        self._options = UpgradeOptions()
+        self._write_probe: WriteProbe | None = None
+        self._warnings: list[Reason] = []
 
         self._receipt = Receipt(
             operation=f"{run.operation}-{secrets.token_hex(3)}",
@@ -43,9 +43,9 @@ class UpgradeRecorder:
             clients_feel=job.profile.client_impact_warning,
         )
 
-    def prepare(self, first: Observation, goal: Goal) -> None:
+    def prepare(self, first: Observation, goal: UpgradeOptions) -> None:
         """Record where the loop starts."""
-        self._goal = goal
+        self._options = goal
         ordinals = tuple(m.ordinal for m in first.members)
         self._receipt = replace(self._receipt, started=first.timestamp, members=ordinals)
 
@@ -54,7 +54,7 @@ class UpgradeRecorder:
         """As far as it is written; empty while nothing was done."""
         if not self._receipt.steps:
             return {}
-        return {**receipt.build_receipt_data(self._receipt), "concerns": [r.message for r in self._concerns]}
+        return {**receipt.build_receipt_data(self._receipt), "concerns": [r.message for r in self._warnings]}
 
     @property
     def operation_id(self) -> str:
@@ -66,33 +66,37 @@ class UpgradeRecorder:
         """Whether the restart of any member was recorded."""
         return bool(self._receipt.steps)
 
-    def on_iteration(self, state: State, action: Action) -> None:
+    def on_iteration(self, state: UpgradeState, action: Action) -> None:
         """One look and the action that follows."""
         if isinstance(action, ReplacePod):
-            self._goes(state, action)
+            self._record_member_restart(state, action)
 
-        steps = record(self._receipt.steps, state.seen, state.verdict, state.memory, action)
-        if steps and self._writer:
-            gap = self._writer.longest_gap_ms
-            latency = self._writer.latency_ms
+        steps = update_step_receipts(
+            self._receipt.steps, state.observation, state.health, state.stability, action
+        )
+        if steps and self._write_probe:
+            gap = self._write_probe.longest_gap_ms
+            latency = self._write_probe.latency_ms
             last = replace(steps[-1], write_gap_ms=gap, write_latency_ms=latency)
             steps = (*steps[:-1], last)
-        self._receipt = replace(self._receipt, steps=steps, requests=self._job.kube.request_count)
+        self._receipt = replace(self._receipt, steps=steps, requests=self._ctx.kube.request_count)
 
-    def _goes(self, state: State, action: ReplacePod) -> None:
+    def _record_member_restart(self, state: UpgradeState, action: ReplacePod) -> None:
         """A member is told to go, for the first time or once more."""
         steps = self._receipt.steps
         if not steps:
-            self._begin(state.seen, state.verdict)
+            self._start_forecast_and_probe(state.observation, state.health)
 
         again = bool(steps) and steps[-1].ordinal == action.ordinal
-        if self._writer and not (again and action.uid):
-            self._writer.start_measurement_window()
-        self._tell(state.seen, "Normal", "step", f"member {action.ordinal} goes: {action.reason}")
+        if self._write_probe and not (again and action.uid):
+            self._write_probe.start_measurement_window()
+        self._emit_event(
+            state.observation, "Normal", "step", f"member {action.ordinal} goes: {action.reason}"
+        )
 
-    def objections(self) -> tuple[Reason, ...]:
+    def list_stop_reasons(self) -> tuple[Reason, ...]:
         """A write gap past the limit."""
-        limit = self._job.params["max_write_gap_ms"]
+        limit = self._ctx.params["max_write_gap_ms"]
         gap = max((step.write_gap_ms or 0 for step in self._receipt.steps), default=0)
         if limit and gap > limit:
             return (Reason("write_gap", f"writes have waited {gap} ms, {limit} ms are allowed"),)
@@ -100,27 +104,27 @@ class UpgradeRecorder:
 
     def verify_writes(self) -> tuple[Reason, ...]:
         """Stop the write probe, and return a reason for each acknowledged write that is missing."""
-        if not self._writer or not self.has_steps:
+        if not self._write_probe or not self.has_steps:
             return ()
-        findings = self._writer.verify_acknowledged_writes()
+        findings = self._write_probe.verify_acknowledged_writes()
         self._receipt = replace(
-            self._receipt, writer={**self._writer.build_summary(), "lost": _count(findings)}
+            self._receipt, writer={**self._write_probe.build_summary(), "lost": _count_lost_writes(findings)}
         )
-        self._concerns += [r for r in findings if r.code != "write_lost"]
+        self._warnings += [r for r in findings if r.code != "write_lost"]
         return tuple(r for r in findings if r.code == "write_lost")
 
-    def note_data(self, ended: LoopResult[State]) -> None:
+    def annotate_pvcs(self, ended: LoopResult[UpgradeState]) -> None:
         """Note on the claims what writes to them now, also where it holds half-way; not to be able to is
         worth knowing, and no failure.
         """
         if ended.write_count:
-            wrote = build_annotations_from_members(ended.state.seen)
+            wrote = build_annotations_from_members(ended.state.observation)
             said = call_or_describe_error(
-                Reason, write_data_annotations, self._job.kube, self._job.namespace, wrote
+                Reason, write_data_annotations, self._ctx.kube, self._ctx.namespace, wrote
             )
-            self._concerns += [said] if isinstance(said, Reason) else []
+            self._warnings += [said] if isinstance(said, Reason) else []
 
-    def close(self, state: str, code: str, ended_at: float) -> Receipt:
+    def finish_receipt(self, state: str, code: str, ended_at: float) -> Receipt:
         """Record how the operation ended, and return the final receipt."""
         self._receipt = replace(self._receipt, ended=ended_at, state=state, reason=code)
         return self._receipt
@@ -128,40 +132,42 @@ class UpgradeRecorder:
     def add_concerns(self, concerns: t.Iterable[Reason]) -> None:
         """Add warnings, each code only once."""
         for concern in concerns:
-            if concern.code not in {known.code for known in self._concerns}:
-                self._concerns.append(concern)
+            if concern.code not in {known.code for known in self._warnings}:
+                self._warnings.append(concern)
 
-    def _begin(self, seen: Observation, verdict: Health) -> None:
-        job = self._job
-        goal = self._goal
+    def _start_forecast_and_probe(self, seen: Observation, verdict: Health) -> None:
+        job = self._ctx
+        goal = self._options
         config_map = seen.sts.config_map if seen.sts else ""
         costs = read_restart_costs(job.kube, job.namespace, seen, job.profile, config_map)
-        expected = rest_of(seen, verdict, job.profile.kv_raft_group, goal.leader_last, goal.back, costs)
+        expected = estimate_remaining_cost(
+            seen, verdict, job.profile.kv_raft_group, goal.leader_last, goal.is_rollback, costs
+        )
         self._receipt = replace(self._receipt, forecast=expected)
 
         if job.params["write_probe"]:
             pods = [f"{job.name}-{ordinal}" for ordinal in self._receipt.members]
             writer = WriteProbe(job.new_client(), job.namespace, job.profile, pods, self._receipt.operation)
-            self._writer = writer.start()
+            self._write_probe = writer.start()
             self._run.callback(writer.stop)
 
-    def _tell(self, seen: Observation, kind: str, code: str, message: str) -> None:
+    def _emit_event(self, seen: Observation, kind: str, code: str, message: str) -> None:
         sts = seen.sts
         if sts is None:
             return
 
         about = {
             "name": sts.name,
-            "namespace": self._job.namespace,
+            "namespace": self._ctx.namespace,
             "uid": sts.uid,
             "resourceVersion": sts.resource_version,
         }
 
-        concern = receipts_and_events.emit_event(self._job.kube, {"metadata": about}, kind, code, message)
+        concern = receipts_and_events.emit_event(self._ctx.kube, {"metadata": about}, kind, code, message)
         self.add_concerns([concern] if concern else [])
 
 
-def _count(lost: t.Sequence[Reason]) -> int | None:
+def _count_lost_writes(lost: t.Sequence[Reason]) -> int | None:
     """Keys in which an acknowledged write is missing; None where that could not be found out."""
     codes = [r.code for r in lost]
     return None if "write_unverified" in codes else codes.count("write_lost")

@@ -24,11 +24,11 @@ from ..operation.model import Hold
 from ..operation.steps import Action, Done, StepState, WriteAction
 from ..server.profiles import find_server_container
 
-NOTHING: tuple[t.Any, ...] = (None, {})  # a template with these values is the same as without them
+EMPTY_VALUES: tuple[t.Any, ...] = (None, {})  # a template with these values is the same as without them
 
 
 @dataclass(frozen=True)
-class Resize(WriteAction):
+class ResizePod(WriteAction):
     """Ask the kubelet for these resources."""
 
     pod: Object
@@ -36,41 +36,41 @@ class Resize(WriteAction):
 
 
 @dataclass(frozen=True)
-class TakeBack(Resize):
+class RevertResize(ResizePod):
     """Ask for those that it has: the others would come one day, when nobody watches."""
 
     then: Hold
 
 
-def resources(template: Object) -> Object:
+def get_member_resources(template: Object) -> Object:
     """Those of the member's container, in a pod or its template."""
     return find_server_container(template["spec"], names.MEMBER_CONTAINER).get("resources") or {}
 
 
-def with_resources(template: Object, wanted: Object) -> Object:
+def copy_with_resources(template: Object, wanted: Object) -> Object:
     """A pod or its template, with these."""
     found = copy.deepcopy(template)
     find_server_container(found["spec"], names.MEMBER_CONTAINER)["resources"] = wanted
     return found
 
 
-def only_resources(old: Object, new: Object) -> bool:
+def is_resource_only_change(old: Object, new: Object) -> bool:
     """Do two templates differ in the member's resources, and in nothing else?"""
-    same = drop_fields_with_values(with_resources(old, {}), NOTHING) == drop_fields_with_values(
-        with_resources(new, {}), NOTHING
+    same = drop_fields_with_values(copy_with_resources(old, {}), EMPTY_VALUES) == drop_fields_with_values(
+        copy_with_resources(new, {}), EMPTY_VALUES
     )
-    return same and resources(old) != resources(new)
+    return same and get_member_resources(old) != get_member_resources(new)
 
 
-def _amounts(given: Object) -> dict[tuple[str, str], t.Any]:
+def _parse_quantities(given: Object) -> dict[tuple[str, str], t.Any]:
     return {
         (k, name): parse_quantity(v) for k in ("requests", "limits") for name, v in given.get(k, {}).items()
     }
 
 
-def needs_restart(old: Object, new: Object) -> str:
+def explain_required_restart(old: Object, new: Object) -> str:
     """Why such a change is none for a process that runs, in words; what Kubernetes refuses it says itself."""
-    before, after = _amounts(resources(old)), _amounts(resources(new))
+    before, after = _parse_quantities(get_member_resources(old)), _parse_quantities(get_member_resources(new))
     memory, endless = ("limits", "memory"), float("inf")
     if after.get(memory, endless) < before.get(memory, endless):
         return "less memory may end a process that runs"
@@ -98,17 +98,17 @@ def decide(look: StepState, template: str, pods: t.Container[str]) -> Action:
     if pod is None:
         return Done("the pods have their new resources, and nobody was restarted for it")
 
-    wanted = resources(look.statefulset["spec"]["template"])
-    if _amounts(wanted).items() <= _amounts(resources(pod)).items():
-        return _asked(look, pod, wanted)
+    wanted = get_member_resources(look.statefulset["spec"]["template"])
+    if _parse_quantities(wanted).items() <= _parse_quantities(get_member_resources(pod)).items():
+        return _decide_after_resize_request(look, pod, wanted)
     if sts.annotations.get(names.PAUSED_ANNOTATION) == "true":
         return Done("paused")
-    return steps.check_health_gate(look) or Resize(
+    return steps.check_health_gate(look) or ResizePod(
         f"{pod['metadata']['name']}  is resized as it runs", pod, wanted
     )
 
 
-def _asked(look: StepState, pod: Object, wanted: Object) -> Action:
+def _decide_after_resize_request(look: StepState, pod: Object, wanted: Object) -> Action:
     name = pod["metadata"]["name"]
     has = (
         get_container_status(pod, find_server_container(pod["spec"], names.MEMBER_CONTAINER)["name"]).get(
@@ -117,11 +117,11 @@ def _asked(look: StepState, pod: Object, wanted: Object) -> Action:
         or {}
     )
     said = [each for each in pod["status"].get("conditions") or () if each["type"].startswith("PodResize")]
-    if not said and _amounts(wanted).items() <= _amounts(has).items():
+    if not said and _parse_quantities(wanted).items() <= _parse_quantities(has).items():
         return steps.build_revision_label_patch(look, pod)
 
     words = "; ".join(f"{each['reason']}: {each.get('message', '')}" for each in said if each.get("reason"))
     reason = Reason("not_resized", f"{name}: {words or 'its kubelet is at it'}")
     if words and has and look.stability.stall.stalled_seconds >= look.options.stuck_timeout:
-        return TakeBack(f"{name}  keeps the resources that it has", pod, has, Hold.from_reasons(reason))
+        return RevertResize(f"{name}  keeps the resources that it has", pod, has, Hold.from_reasons(reason))
     return steps.wait_or_stop(look, reason)

@@ -16,8 +16,8 @@ from ..operation.lease import check_for_unfinished_restore
 from ..operation.run_context import run_with_lease
 from ..server import versions
 from . import stage
-from .pull import bring_back
-from .run import goal_of, left_alone, roll
+from .pull import pre_pull_rollback_image
+from .run import build_no_rollback_result, build_upgrade_options, run_rollout
 
 
 def roll_back(job: ModuleContext) -> dict[str, t.Any]:
@@ -25,17 +25,19 @@ def roll_back(job: ModuleContext) -> dict[str, t.Any]:
     kube = job.kube
     live = require_statefulset(kube, job.namespace, job.name)
     if job.params["unfinished_only"] and not history.has_unfinished_rollout(live):
-        return left_alone(job)
+        return build_no_rollback_result(job)
     revisions = history.list_owned_revisions(
         kube.list_objects("ControllerRevision", job.namespace).items, live
     )
     target = history.choose_rollback_revision(revisions, live, job.params["revision"])
     template = history.get_revision_template(target)
-    staged = stage.rehearse(
+    staged = stage.dry_run_template(
         kube,
         live,
         template,
-        stage.Rules(leader_last=True, state="rolling-back", returning=target["metadata"]["name"]),
+        stage.StageOptions(
+            leader_last=True, state_annotation="rolling-back", rollback_revision=target["metadata"]["name"]
+        ),
     )
     pods = views.find_owned_pods(kube.list_objects("Pod", job.namespace).items, live).values()
     running = {views.find_server_container(p["spec"], job.profile.container_name)["image"] for p in pods}
@@ -49,9 +51,13 @@ def roll_back(job: ModuleContext) -> dict[str, t.Any]:
     where = settings.ClusterSpec(
         job.namespace, job.name, live["spec"].get("replicas", 1), "cluster.local", job.profile
     )
-    again = stage.copy_again(kube, where, template)
+    again = stage.rebuild_missing_config_map(kube, where, template)
     raise_first(
-        [*moved, *stage.unable(kube, staged, again, what), *stage.other_peers(kube, job.profile, staged)]
+        [
+            *moved,
+            *stage.check_pods_can_start(kube, staged, again, what),
+            *stage.check_peer_count(kube, job.profile, staged),
+        ]
     )
     change = active_config.TemplateChange(kube, job.profile, live, template, again)
     if not history.has_unfinished_rollout(live):  # an unfinished change of the raft groups must be undone
@@ -60,7 +66,9 @@ def roll_back(job: ModuleContext) -> dict[str, t.Any]:
         "warnings": change.open_engine_port(dry_run=True),
         "revision": target["metadata"]["name"],
         "changes": sorted(
-            plan.iter_changed_paths("", live["spec"]["template"], staged.would_be["spec"]["template"])
+            plan.iter_changed_paths(
+                "", live["spec"]["template"], staged.patched_statefulset["spec"]["template"]
+            )
         ),
     }
     if job.check_mode:
@@ -74,13 +82,15 @@ def roll_back(job: ModuleContext) -> dict[str, t.Any]:
     if staged.changed:
         say = job.progress.log
         with run_with_lease(job, "rollback"):
-            bring_back(kube, job.profile, staged.would_be, wanted, pods, say)
+            pre_pull_rollback_image(kube, job.profile, staged.patched_statefulset, wanted, pods, say)
             change.open_engine_port(dry_run=False)
-            stage.apply(kube, again or stage.plain_config(kube, where, template), force=False)
-            stage.write(kube, staged)
+            stage.apply_config_maps(
+                kube, again or stage.build_rollback_config_map(kube, where, template), force=False
+            )
+            stage.write_template(kube, staged)
 
     def goal(seen: Observation) -> t.Any:
-        return goal_of(job, False, None, back=True)
+        return build_upgrade_options(job, False, None, is_rollback=True)
 
-    done = roll(job, goal, "rolling-back", "rollback", changed=staged.changed)
+    done = run_rollout(job, goal, "rolling-back", "rollback", changed=staged.changed)
     return {**done, **facts}

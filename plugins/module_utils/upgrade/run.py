@@ -25,12 +25,20 @@ from ..operation.run_context import WAIT_SPEC, RunContext
 from ..operation.runner import Ending, Plan, Procedure, build_stop_error, run_procedure
 from ..timing import read_timing
 from . import stage
-from .act import Update
-from .decide import WORDS, Goal, ReplacePod, RestoreStrategy, State, decide, remember
+from .act import RollingUpdate
+from .decide import (
+    NEXT_ACTION_NAMES,
+    ReplacePod,
+    RestoreStrategy,
+    UpgradeOptions,
+    UpgradeState,
+    decide,
+    update_stability,
+)
 from .recorder import UpgradeRecorder
-from .restart import Restart, begin
+from .restart import RestartPlan, plan_restart
 
-STEP_SPEC: dict[str, t.Any] = {
+ROLLOUT_SPEC: dict[str, t.Any] = {
     **WAIT_SPEC,
     "min_free_percent": {"type": "int", "default": 0},
     "write_probe": {"type": "bool", "default": True},
@@ -40,23 +48,25 @@ STEP_SPEC: dict[str, t.Any] = {
 }
 
 
-NO_RESTART = Restart()
+NO_RESTART = RestartPlan()
 
 
-def goal_of(job: ModuleContext, leader_last: bool, most: int | None, back: bool = False) -> Goal:
+def build_upgrade_options(
+    job: ModuleContext, leader_last: bool, max_updated_members: int | None, is_rollback: bool = False
+) -> UpgradeOptions:
     """The goal that a module's options mean."""
     want = job.params
-    return Goal(
+    return UpgradeOptions(
         leader_last=leader_last,
-        most=most,
-        rest=want["rest_partition"],
-        back=back,
-        pause_seconds=want["pause_writes"],
+        max_updated_members=max_updated_members,
+        rest_partition=want["rest_partition"],
+        is_rollback=is_rollback,
+        max_write_pause_seconds=want["pause_writes"],
         **read_timing(want),
     )
 
 
-def check_times(job: ModuleContext) -> None:
+def validate_timing_options(job: ModuleContext) -> None:
     """:raises BadInput: the stable window does not fit into a step."""
     stable, step = job.params["stable_seconds"], job.params["step_timeout"]
     if not 0 <= stable < step:
@@ -64,12 +74,12 @@ def check_times(job: ModuleContext) -> None:
         raise BadInput("stable_seconds", stable, problem, "give ``step_timeout`` (``pc_step_timeout``) more")
 
 
-def _for_this(job: ModuleContext, seen: Observation, aim: Goal) -> Goal:
+def _adapt_options_to_cluster(job: ModuleContext, seen: Observation, aim: UpgradeOptions) -> UpgradeOptions:
     """With what only the cluster says: how many members a partition guards, where it is to guard any; and for
     how long one may be away, where that matters.
     """
-    if aim.rest and seen.sts:
-        aim = replace(aim, rest=max(aim.rest, seen.sts.replicas))
+    if aim.rest_partition and seen.sts:
+        aim = replace(aim, rest_partition=max(aim.rest_partition, seen.sts.replicas))
     if not has_incomplete_snapshots(job.profile.raft_snapshots):
         return aim
     expected = downtime_estimates.estimate_restart_downtime_ms(
@@ -79,15 +89,15 @@ def _for_this(job: ModuleContext, seen: Observation, aim: Goal) -> Goal:
         Refused, receipts_and_events.list_stored_receipts, job.kube, job.namespace, job.name
     )
     known = [] if isinstance(receipts, Refused) else receipts
-    return replace(aim, away=downtime_estimates.compute_downtime_limits(expected, known))
+    return replace(aim, member_downtime=downtime_estimates.compute_downtime_limits(expected, known))
 
 
-def left_alone(job: ModuleContext) -> dict[str, t.Any]:
+def build_no_rollback_result(job: ModuleContext) -> dict[str, t.Any]:
     """Nothing is taken back; how the members are is told all the same."""
     nothing = Reason(
         "nothing_unfinished", "nothing unfinished: the last update has come to its end, or there was none"
     )
-    seen, verdict = stage.look(job, records_installs=False)
+    seen, verdict = stage.observe_settled_health(job, records_installs=False)
     return {
         "changed": False,
         "state": "done",
@@ -102,12 +112,12 @@ def left_alone(job: ModuleContext) -> dict[str, t.Any]:
     }
 
 
-def roll(
+def run_rollout(
     job: ModuleContext,
-    goal: t.Callable[[Observation], Goal],
+    goal: t.Callable[[Observation], UpgradeOptions],
     state: str,
     operation: str,
-    restart: Restart = NO_RESTART,
+    restart: RestartPlan = NO_RESTART,
     changed: bool = False,
 ) -> dict[str, t.Any]:
     """Replace pods one at a time until the goal is reached. In check mode, report the next action.
@@ -121,7 +131,7 @@ def roll(
     if job.check_mode:
         return run_procedure(_Rollout(job, goal, state, operation, restart))
 
-    check_times(job)
+    validate_timing_options(job)
     rollout = _Rollout(job, goal, state, operation, restart)
     rollout.changed = changed
     result = run_procedure(rollout)
@@ -129,7 +139,7 @@ def roll(
     return {**result, "changed": result["changed"] or closed}
 
 
-class _Rollout(Procedure[State]):
+class _Rollout(Procedure[UpgradeState]):
     """One run of the loop behind upgrade, rollback, restart and drain."""
 
     always_loops = True
@@ -137,19 +147,19 @@ class _Rollout(Procedure[State]):
     def __init__(
         self,
         job: ModuleContext,
-        build_goal: t.Callable[[Observation], Goal],
+        build_goal: t.Callable[[Observation], UpgradeOptions],
         state: str,
         operation: str,
-        restart: Restart,
+        restart: RestartPlan,
     ) -> None:
         super().__init__(RunContext(job, operation, blocks_evictions=True))
         self.title = f"the {operation}"
         self.result = {"receipt": {}, "receipt_path": ""}
-        self._job = job
-        self._build_goal = build_goal
+        self._ctx = job
+        self._build_options = build_goal
         self._running_state = state
-        self._restart = restart
-        self._observer = replace(self.run.observer, restart_pod_uids=restart.pods)
+        self._restart_plan = restart
+        self._observer = replace(self.run.observer, restart_pod_uids=restart.pod_uids)
         self._recorder = UpgradeRecorder(self.run)
         self.watchers = [self._recorder]
         self._final_state = ""
@@ -157,16 +167,16 @@ class _Rollout(Procedure[State]):
 
     def plan(self) -> Plan:
         """Report the next action in check mode. In a real run, the loop decides it."""
-        job = self._job
-        seen = self._first = self._observer.observe()
+        job = self._ctx
+        seen = self._first_observation = self._observer.observe()
         if not job.check_mode:
             return Plan(False, {}, seen.evictions_blocked)
 
         verdict = cluster_verdict.evaluate_health(seen, job.health_limits())
-        goal = _for_this(job, seen, self._build_goal(seen))
-        action = decide(State(seen, verdict, remember(Stability(), seen, verdict, goal)), goal)
+        goal = _adapt_options_to_cluster(job, seen, self._build_options(seen))
+        action = decide(UpgradeState(seen, verdict, update_stability(Stability(), seen, verdict, goal)), goal)
         preview: dict[str, t.Any] = {
-            "next_action": WORDS[type(action)],
+            "next_action": NEXT_ACTION_NAMES[type(action)],
             "reasons": [r.to_dict() for r in getattr(action, "reasons", ())],
             "summary": report.format_health_summary(seen, verdict),
             "healthy": verdict.healthy,
@@ -177,22 +187,22 @@ class _Rollout(Procedure[State]):
             preview["reason"] = str(action.reason)
         return Plan(isinstance(action, (ReplacePod, RestoreStrategy)), preview)
 
-    def start(self) -> Update:
+    def start(self) -> RollingUpdate:
         """Complete the goal from the cluster's state, and return the update."""
-        job = self._job
+        job = self._ctx
         first = (
-            self._observer.observe() if self._first.evictions_blocked else self._first
+            self._observer.observe() if self._first_observation.evictions_blocked else self._first_observation
         )  # the Lease took time
-        goal = _for_this(job, first, self._build_goal(first))
+        goal = _adapt_options_to_cluster(job, first, self._build_options(first))
         goal = replace(
             goal,
             step_timeout=model.compute_effective_step_timeout(
                 goal.step_timeout, job.profile.reconnect_seconds, goal.stable_seconds
             ),
-            staged=first.sts.annotations.get(STAGED_ANNOTATION, "") if first.sts else "",
+            staged_digest=first.sts.annotations.get(STAGED_ANNOTATION, "") if first.sts else "",
         )
         self._recorder.prepare(first, goal)
-        self._update = Update(
+        self._rolling_update = RollingUpdate(
             job.kube,
             self._observer,
             job.health_limits(),
@@ -201,36 +211,36 @@ class _Rollout(Procedure[State]):
             self._recorder,
             job.progress,
             self._running_state,
-            self._restart.note,
+            self._restart_plan.annotation,
             first,
         )
-        return self._update
+        return self._rolling_update
 
-    def update_result(self, ended: LoopResult[State]) -> None:
+    def update_result(self, ended: LoopResult[UpgradeState]) -> None:
         """Annotate the StatefulSet and the PVCs, verify the probe's writes, and report the health."""
-        self._final_state = self._update.leave_state(ended.action)
-        self._recorder.note_data(ended)
+        self._final_state = self._rolling_update.record_final_state(ended.action)
+        self._recorder.annotate_pvcs(ended)
         self._lost_writes = self._recorder.verify_writes()
 
-        seen = ended.state.seen
+        seen = ended.state.observation
         # This run blocked evictions itself, and allows them again before it returns.
-        verdict = cluster_verdict.without_concern(ended.state.verdict, "budget_closed")
+        verdict = cluster_verdict.without_concern(ended.state.health, "budget_closed")
         self.result |= {
             "summary": report.format_health_summary(seen, verdict),
             "healthy": verdict.healthy,
             "screen": report.build_status_screen(seen, verdict),
         }
 
-    def describe_end(self, ended: LoopResult[State]) -> Ending:
+    def describe_end(self, ended: LoopResult[UpgradeState]) -> Ending:
         """The run fails even now if the write probe lost an acknowledged write."""
-        return self._describe((), self._lost_writes)
+        return self._build_ending((), self._lost_writes)
 
     def describe_stop(self, hold: Hold) -> Ending:
         """A pause that the user asked for is not a failure."""
         is_plain_pause = self._final_state == "paused" and not self._lost_writes
-        return self._describe(hold.reasons, () if is_plain_pause else (*self._lost_writes, *hold.reasons))
+        return self._build_ending(hold.reasons, () if is_plain_pause else (*self._lost_writes, *hold.reasons))
 
-    def _describe(self, stop_reasons: t.Sequence[Reason], failures: t.Sequence[Reason]) -> Ending:
+    def _build_ending(self, stop_reasons: t.Sequence[Reason], failures: t.Sequence[Reason]) -> Ending:
         return Ending(
             self._final_state,
             f"{self._recorder.operation_id} ended: {self._final_state}",
@@ -246,7 +256,7 @@ class _Rollout(Procedure[State]):
 
     def build_receipt(self, ending: Ending, started_at: float, ended_at: float) -> Receipt:
         """Return the receipt that the recorder has collected."""
-        return self._recorder.close(ending.state, ending.code, ended_at)
+        return self._recorder.finish_receipt(ending.state, ending.code, ended_at)
 
     def add_concerns(self, concerns: t.Iterable[Reason]) -> None:
         """These modules return their warnings inside the receipt."""
@@ -254,13 +264,24 @@ class _Rollout(Procedure[State]):
         self.result["receipt"] = self._recorder.receipt
 
 
-def restart_one(job: ModuleContext, ordinal: int) -> None:
+def restart_one_member(job: ModuleContext, ordinal: int) -> None:
     """For a module that has only some of ``STEP_SPEC``. :raises Refused: a gate is shut."""
-    usual = {name: option.get("default") for name, option in STEP_SPEC.items()}
+    usual = {name: option.get("default") for name, option in ROLLOUT_SPEC.items()}
     job = replace(job, params=usual | job.params)
     live = require_statefulset(job.kube, job.namespace, job.name)
     seen = job.new_observer(records_installs=True).observe()
-    raise_first([*check_no_update_in_progress(seen), *stage.unable(job.kube, stage.Staged(live, live, {}))])
+    raise_first(
+        [
+            *check_no_update_in_progress(seen),
+            *stage.check_pods_can_start(job.kube, stage.StagedTemplate(live, live, {})),
+        ]
+    )
 
-    goal = replace(goal_of(job, True, None), rest=None, template=seen.sts.template_hash if seen.sts else "")
-    roll(job, lambda _first: goal, "restarting", "restart", begin(seen, str(ordinal), [ordinal]))
+    goal = replace(
+        build_upgrade_options(job, True, None),
+        rest_partition=None,
+        required_template_digest=seen.sts.template_hash if seen.sts else "",
+    )
+    run_rollout(
+        job, lambda _first: goal, "restarting", "restart", plan_restart(seen, str(ordinal), [ordinal])
+    )

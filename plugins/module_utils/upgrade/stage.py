@@ -31,92 +31,94 @@ from ..wait import Clock, wait_until_stable
 from . import checks
 from . import template as upgrade_template
 
-PATIENCE = 15.0  # seconds for a member that has answered late, or an election
+HEALTH_TIMEOUT_SECONDS = 15.0  # seconds for a member that has answered late, or an election
 
 
 @dataclass(frozen=True)
-class Rules:
+class StageOptions:
     """What the operator means to allow, and how the members are to go."""
 
-    downgrade: bool = False
-    unknown_version: bool = False
+    allow_downgrade: bool = False
+    allow_unknown_version: bool = False
     leader_last: bool = False
-    state: str = "rolling"
-    returning: str = ""  # the revision that a rollback brings members back to
+    state_annotation: str = "rolling"
+    rollback_revision: str = ""  # the revision that a rollback brings members back to
 
 
 @dataclass(frozen=True)
-class Staged:
+class StagedTemplate:
     """What staging would write, or has written."""
 
-    live: Object
-    would_be: Object
+    statefulset: Object
+    patched_statefulset: Object
     patch: Object
 
     @property
     def changed(self) -> bool:
         """Is there another template to be staged, or one of somebody else's to be adopted?"""
-        template = self.would_be["spec"]["template"]
-        if self.live["spec"]["template"] != template:
+        template = self.patched_statefulset["spec"]["template"]
+        if self.statefulset["spec"]["template"] != template:
             return True
-        return STAGED_ANNOTATION in self.live["metadata"].get(
+        return STAGED_ANNOTATION in self.statefulset["metadata"].get(
             "annotations", {}
-        ) and not views.is_template_staged(self.live)
+        ) and not views.is_template_staged(self.statefulset)
 
 
-def rehearse(kube: Kube, live: Object, template: Object, rules: Rules) -> Staged:
+def dry_run_template(kube: Kube, live: Object, template: Object, rules: StageOptions) -> StagedTemplate:
     """Ask the API server what this template would be, without writing it."""
 
     def patch(digest: str) -> Object:
-        return upgrade_template.patch(live, template, digest, rules.leader_last, rules.state, rules.returning)
+        return upgrade_template.build_staging_patch(
+            live, template, digest, rules.leader_last, rules.state_annotation, rules.rollback_revision
+        )
 
     meta = live["metadata"]
     would_be = kube.merge_patch("StatefulSet", meta["namespace"], meta["name"], patch(""), dry_run=True)
     digest = views.hash_pod_template(would_be["spec"]["template"])
-    return Staged(live, would_be, patch(digest))
+    return StagedTemplate(live, would_be, patch(digest))
 
 
-def refusals(
+def check_preconditions(
     kube: Kube,
     profile: Profile,
     seen: Observation,
     verdict: Health,
-    staged: Staged,
-    rules: Rules,
+    staged: StagedTemplate,
+    rules: StageOptions,
     coming: t.Sequence[Object] = (),
 ) -> list[Refused]:
     """Every reason against putting this template behind the partition; none is a go. :param coming:
     ConfigMaps that are written with it.
     """
-    template = staged.would_be["spec"]["template"]
-    namespace = staged.live["metadata"]["namespace"]
+    template = staged.patched_statefulset["spec"]["template"]
+    namespace = staged.statefulset["metadata"]["namespace"]
     wanted = views.find_server_container(template["spec"], profile.container_name)
     running = {m.pod.image for m in seen.members if m.pod}
     requests = wanted.get("resources", {}).get("requests", {})
 
     found = [
         *versions.check_version_change(
-            profile, running, wanted["image"], rules.downgrade, rules.unknown_version
+            profile, running, wanted["image"], rules.allow_downgrade, rules.allow_unknown_version
         ),
-        *checks.foreign(seen, namespace),
-        *checks.nowhere_to_go(seen, {m.ordinal for m in seen.members}),
-        *unable(kube, staged, coming),
+        *checks.check_external_template_change(seen, namespace),
+        *checks.check_members_schedulable(seen, {m.ordinal for m in seen.members}),
+        *check_pods_can_start(kube, staged, coming),
         *check_requests_fit_a_node(requests, kube.list_objects("Node").items),
-        *checks.unhealthy(seen, verdict, seen.members[-1:], staged.live),
+        *checks.check_cluster_health(seen, verdict, seen.members[-1:], staged.statefulset),
     ]
     return ignore_node_size_if_autoscaled(kube, found)
 
 
-def unable(
-    kube: Kube, staged: Staged, coming: t.Sequence[Object] = (), what: str = "the pod template"
+def check_pods_can_start(
+    kube: Kube, staged: StagedTemplate, coming: t.Sequence[Object] = (), what: str = "the pod template"
 ) -> list[Refused]:
     """Why no member could start on this template, so that none may go for it."""
-    wanted = staged.would_be
+    wanted = staged.patched_statefulset
     named = find_config_references(wanted["spec"]["template"])
     found = check_references_exist(kube, wanted["metadata"]["namespace"], named, coming, what)
     found += [
         Refused(r.code, r.message)
-        for r in check_unfinished_operations(staged.live["metadata"].get("annotations") or {})
+        for r in check_unfinished_operations(staged.statefulset["metadata"].get("annotations") or {})
     ]
     if words := admission_checks.find_pod_admission_error(kube, wanted):
         text = f"a member that goes would not come back: {words}"
@@ -128,17 +130,17 @@ def unable(
     return found
 
 
-def other_peers(kube: Kube, profile: Profile, staged: Staged) -> list[Refused]:
+def check_peer_count(kube: Kube, profile: Profile, staged: StagedTemplate) -> list[Refused]:
     """Why a revision from before a change of the number of members is none to go back to."""
     current, wanted = (
         views.find_config_volume(sts["spec"]["template"])["configMap"].get("name")
-        for sts in (staged.live, staged.would_be)
+        for sts in (staged.statefulset, staged.patched_statefulset)
     )
     if not wanted or wanted == current:
         return []
 
-    mounted = kube.get("ConfigMap", wanted, staged.live["metadata"]["namespace"])
-    listed, there = len(parse_peer_addresses(profile, mounted)), staged.live["spec"].get("replicas", 1)
+    mounted = kube.get("ConfigMap", wanted, staged.statefulset["metadata"]["namespace"])
+    listed, there = len(parse_peer_addresses(profile, mounted)), staged.statefulset["spec"].get("replicas", 1)
     if listed in (0, there):
         return []
     hint = "name what it had to ``upgrade``; the number of members is changed by the playbook scale"
@@ -147,7 +149,7 @@ def other_peers(kube: Kube, profile: Profile, staged: Staged) -> list[Refused]:
     ]
 
 
-def look(job: ModuleContext, records_installs: bool) -> tuple[Observation, Health]:
+def observe_settled_health(job: ModuleContext, records_installs: bool) -> tuple[Observation, Health]:
     """A look, judged: the last one, where what speaks against health may pass by itself within seconds."""
     limits = job.health_limits()
     observer = job.new_observer(measure=limits.min_free_percent > 0, records_installs=records_installs)
@@ -160,12 +162,12 @@ def look(job: ModuleContext, records_installs: bool) -> tuple[Observation, Healt
         observe=judged,
         is_good=lambda last: last[1].healthy or not is_transient(last[1].reasons),
         stable_seconds=0,
-        timeout_seconds=PATIENCE,
+        timeout_seconds=HEALTH_TIMEOUT_SECONDS,
         clock=Clock(),
     ).last_observation
 
 
-def copy_again(kube: Kube, where: ClusterSpec, template: Object) -> list[Object]:
+def rebuild_missing_config_map(kube: Kube, where: ClusterSpec, template: Object) -> list[Object]:
     """The copy of the configuration that this template mounts, where somebody has deleted it and the current
     configuration still has its content.
     """
@@ -179,7 +181,7 @@ def copy_again(kube: Kube, where: ClusterSpec, template: Object) -> list[Object]
     return [each for each in copies if each["metadata"]["name"] == name]
 
 
-def changed_configs(
+def build_changed_config_maps(
     kube: Kube, where: ClusterSpec, template: Object, want: Options, again: list[Object]
 ) -> list[Object]:
     """The ConfigMaps that a changed configuration needs; none where none is asked for.
@@ -201,7 +203,7 @@ def changed_configs(
     if mounted is None and name:
         raise Refused("named_missing", f"ConfigMap {name}, which members mount, does not exist")
     now = (mounted or {}).get("data", {})
-    lost = find_unsupported_key(where.profile, upgrade_template.parsed(where, now), version)
+    lost = find_unsupported_key(where.profile, upgrade_template.parse_server_config(where, now), version)
     if lost and not values and not level:
         text = (
             f"the configuration that members have now has {lost}, which {image} would ignore without a word"
@@ -209,15 +211,15 @@ def changed_configs(
         hint = "give the setting's new place with ``config`` (``pc_config``), in the same change"
         raise Refused("config_other_version", text, hint)
 
-    at_risk = upgrade_template.settings_at_risk(
+    at_risk = upgrade_template.find_settings_to_preserve(
         where, MemberConfig(name, now, current_image), values, version
     )
     if values or level or at_risk:
-        return upgrade_template.config_objects(where, now, values, level, version, at_risk)
+        return upgrade_template.build_config_maps(where, now, values, level, version, at_risk)
     return []
 
 
-def plain_config(kube: Kube, where: ClusterSpec, template: Object) -> list[Object]:
+def build_rollback_config_map(kube: Kube, where: ClusterSpec, template: Object) -> list[Object]:
     """The current text becomes that of the revision again, where the revision has a copy of its own."""
     name = views.find_config_volume(template)["configMap"]["name"]
     copy = kube.get("ConfigMap", name, where.namespace) if name else None
@@ -228,7 +230,7 @@ def plain_config(kube: Kube, where: ClusterSpec, template: Object) -> list[Objec
     return [{"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": copy.get("data", {})}]
 
 
-def apply(kube: Kube, configs: t.Sequence[Object], force: bool, dry_run: bool = False) -> None:
+def apply_config_maps(kube: Kube, configs: t.Sequence[Object], force: bool, dry_run: bool = False) -> None:
     """The ConfigMaps that the template names.
 
     :raises Conflict: another field manager has set them.
@@ -237,7 +239,7 @@ def apply(kube: Kube, configs: t.Sequence[Object], force: bool, dry_run: bool = 
         kube.apply(config, dry_run=dry_run, force=force)
 
 
-def write(kube: Kube, staged: Staged) -> Object:
+def write_template(kube: Kube, staged: StagedTemplate) -> Object:
     """The template."""
-    meta = staged.live["metadata"]
+    meta = staged.statefulset["metadata"]
     return kube.merge_patch("StatefulSet", meta["namespace"], meta["name"], staged.patch)

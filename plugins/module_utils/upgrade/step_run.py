@@ -10,8 +10,8 @@ from ..cluster.model import Observation
 from ..context import ModuleContext
 from ..errors import BadInput, report_changed_on_error
 from ..k8s.client import require_statefulset
-from .resize_run import resized
-from .run import check_times, goal_of, roll
+from .resize_run import resize_pods_in_place
+from .run import build_upgrade_options, run_rollout, validate_timing_options
 
 
 def step_partition(job: ModuleContext) -> dict[str, t.Any]:
@@ -20,19 +20,21 @@ def step_partition(job: ModuleContext) -> dict[str, t.Any]:
     leader_last = live["spec"].get("updateStrategy", {}).get("type") == "OnDelete"
 
     def goal(seen: Observation) -> t.Any:
-        return goal_of(job, leader_last, _most(job.params["to"], seen, leader_last))
+        return build_upgrade_options(
+            job, leader_last, _resolve_max_updated_members(job.params["to"], seen, leader_last)
+        )
 
     if job.check_mode:
-        return roll(job, goal, "rolling", "update")
+        return run_rollout(job, goal, "rolling", "update")
 
-    check_times(job)
-    first = resized(job, live) if job.params["in_place"] and job.params["to"] == "all" else {}
+    validate_timing_options(job)
+    first = resize_pods_in_place(job, live) if job.params["in_place"] and job.params["to"] == "all" else {}
     with report_changed_on_error(changed=bool(first.get("changed"))):
-        done = roll(job, goal, "rolling", "update")
+        done = run_rollout(job, goal, "rolling", "update")
     return {**done, **{name: first[name] for name in ("changed", "receipt_path") if first and not done[name]}}
 
 
-def _most(to: str, seen: Observation, leader_last: bool) -> int | None:
+def _resolve_max_updated_members(to: str, seen: Observation, leader_last: bool) -> int | None:
     """How many members may be on the staged revision at the end; None is all."""
     done = sum(1 for m in seen.members if seen.sts and m.pod and m.pod.revision == seen.sts.update_revision)
     if to in ("all", "next", "canary"):

@@ -28,7 +28,7 @@ from ..server.config_keys import KEYS_BY_PROFILE
 from ..server.defaults import Settings
 from ..server.profiles import Version
 
-PROBES = ("readinessProbe", "livenessProbe", "startupProbe")
+PROBE_FIELDS = ("readinessProbe", "livenessProbe", "startupProbe")
 # What the API server fills in, or omits, when it stores a probe.
 PROBE_DEFAULTS = {
     "initialDelaySeconds": 0,
@@ -39,7 +39,7 @@ PROBE_DEFAULTS = {
 }
 
 
-def changed(where: ClusterSpec, template: Object, want: Options, config_map: str) -> Object:
+def build_updated_template(where: ClusterSpec, template: Object, want: Options, config_map: str) -> Object:
     """The template with what was asked for, and nothing else: whoever made it, all other fields stay.
 
     :param want: ``image``, ``resources``, ``probes``, ``env``, ``grace_period``, ``pre_stop``; None leaves a
@@ -63,7 +63,7 @@ def changed(where: ClusterSpec, template: Object, want: Options, config_map: str
         made = render.build_probes(
             where.profile, want["probes"], versions.parse_image_version(container["image"])
         )
-        for kind in PROBES:
+        for kind in PROBE_FIELDS:
             container.pop(kind, None)
         container.update(made)
 
@@ -104,14 +104,14 @@ def _has_probes_of_first_release(where: ClusterSpec, template: Object, option: s
 
 
 def _probes_with_defaults(container: Object) -> Object:
-    probes = {kind: {**PROBE_DEFAULTS, **container[kind]} for kind in PROBES if kind in container}
+    probes = {kind: {**PROBE_DEFAULTS, **container[kind]} for kind in PROBE_FIELDS if kind in container}
     for probe in probes.values():
         if "httpGet" in probe:
             probe["httpGet"] = {"scheme": "HTTP", **probe["httpGet"]}
     return probes
 
 
-def config_objects(
+def build_config_maps(
     where: ClusterSpec,
     data: t.Mapping[str, str],
     values: Options,
@@ -128,7 +128,7 @@ def config_objects(
     :raises BadInput: a key is unknown to the profile or the version, or the text now is no TOML.
     """
     profile = where.profile
-    now = parsed(where, data)
+    now = parse_server_config(where, data)
 
     # What a change of the configuration brings along.
     log = {**profile.build_log_config().get("log", {}), **now.get("log", {})}
@@ -146,7 +146,7 @@ def config_objects(
     return render.build_config_maps(where, {**data, profile.config_file: text, **logger}, True)
 
 
-def settings_at_risk(
+def find_settings_to_preserve(
     where: ClusterSpec, current: MemberConfig, values: Options, version: Version | None
 ) -> Settings:
     """Return the current values of the settings that would change although ``values`` does not name them.
@@ -156,14 +156,14 @@ def settings_at_risk(
     profile = where.profile
     if profile.config_file not in current.files:
         return {}
-    now = parsed(where, current.files)
+    now = parse_server_config(where, current.files)
     before = defaults.resolve_effective_settings(profile, now, versions.parse_image_version(current.image))
     after = defaults.resolve_effective_settings(profile, {**dict.fromkeys(values), **now}, version)
     named = defaults.read_explicit_settings(profile, values)
     return {path: value for path, value in before.items() if after[path] != value and path not in named}
 
 
-def parsed(where: ClusterSpec, data: t.Mapping[str, str]) -> dict[str, t.Any]:
+def parse_server_config(where: ClusterSpec, data: t.Mapping[str, str]) -> dict[str, t.Any]:
     """The server's configuration that is in a ConfigMap's data.
 
     :raises BadInput: it is no TOML.
@@ -177,7 +177,7 @@ def parsed(where: ClusterSpec, data: t.Mapping[str, str]) -> dict[str, t.Any]:
         ) from exc
 
 
-def patch(
+def build_staging_patch(
     live: Object, template: Object, digest: str, leader_last: bool, state: str, returning: str = ""
 ) -> Object:
     """One write: the new template, nobody taken, and what is needed to go on from here or back; a merge patch
@@ -192,7 +192,7 @@ def patch(
     notes = {
         STAGED_ANNOTATION: digest,
         FINISHED_ANNOTATION: None,
-        PREVIOUS_REVISION_ANNOTATION: previous(live),
+        PREVIOUS_REVISION_ANNOTATION: get_previous_revision(live),
         STATE_ANNOTATION: state,
         REASON_ANNOTATION: None,
         ROLLBACK_ANNOTATION: returning or None,
@@ -200,27 +200,32 @@ def patch(
     }
     return {
         "metadata": {"resourceVersion": live["metadata"]["resourceVersion"], "annotations": notes},
-        "spec": {"updateStrategy": strategy, "template": merge_patch(live["spec"]["template"], template)},
+        "spec": {
+            "updateStrategy": strategy,
+            "template": build_merge_patch(live["spec"]["template"], template),
+        },
     }
 
 
-def previous(live: Object) -> str:
+def get_previous_revision(live: Object) -> str:
     """The revision to return to: where the pods are, or in mid-roll where they came from."""
     return str(live.get("status", {}).get("currentRevision", ""))
 
 
-def merge_patch(old: object, new: object) -> t.Any:
+def build_merge_patch(old: object, new: object) -> t.Any:
     """The JSON merge patch (RFC 7386) that makes ``new`` of ``old``."""
     if not isinstance(old, dict) or not isinstance(new, dict):
         return new
     found: Object = {key: None for key in old if key not in new}
     for key, value in new.items():
         if old.get(key) != value:
-            found[key] = merge_patch(old.get(key), value)
+            found[key] = build_merge_patch(old.get(key), value)
     return found
 
 
-def state_patch(version: str, state: str, why: str = "", finished: str = "", restarting: str = "") -> Object:
+def build_state_patch(
+    version: str, state: str, why: str = "", finished: str = "", restarting: str = ""
+) -> Object:
     """What people see of the operation on the StatefulSet. :param finished: digest of the template with which
     it is done. :param restarting: what a restart goes on from; any other operation ends it.
     """

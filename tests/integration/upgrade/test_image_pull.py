@@ -12,7 +12,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import images
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.pull import bring_image
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.pull import pre_pull_image
 
 from tests.integration.support.cluster import Object, kubectl
 from tests.integration.support.eventually import until
@@ -24,14 +24,14 @@ CONTRACT = PROFILES["contract"]
 @pytest.fixture
 def forgetful(monkeypatch: pytest.MonkeyPatch) -> None:
     """Nodes that do not list their images, so that a pod must show it."""
-    monkeypatch.setattr(images, "has", lambda node, image: False)
+    monkeypatch.setattr(images, "is_image_on_node", lambda node, image: False)
 
 
 def bring(
     made: Object, image: str, timeout: float = 30.0, kube: Kube | None = None
 ) -> tuple[dict[str, float], list[str]]:
     told: list[str] = []
-    return bring_image(kube or Kube({}), CONTRACT, made, image, [node_name()], timeout, told.append), told
+    return pre_pull_image(kube or Kube({}), CONTRACT, made, image, [node_name()], timeout, told.append), told
 
 
 def node_name() -> str:
@@ -52,7 +52,7 @@ def test_an_image_that_a_node_lists_needs_no_pod(stateful_set: Object, space: st
 
 @pytest.mark.usefixtures("forgetful")
 def test_an_image_is_shown_to_be_there_by_a_pod_that_ends(stateful_set: Object, space: str) -> None:
-    left = images.pull_pod(stateful_set, CONTRACT, "robustmq/placement-center:0.3.0", node_name(), 60)
+    left = images.build_pull_pod(stateful_set, CONTRACT, "robustmq/placement-center:0.3.0", node_name(), 60)
     Kube({}).create(left)
     took, told = bring(stateful_set, "robustmq/placement-center:0.4.0")
     assert 0 < took[node_name()] < 20 and len(told) == 2
@@ -71,7 +71,7 @@ def test_an_image_that_does_not_exist_is_refused_in_the_kubelets_words(
 def test_a_node_that_does_not_answer_is_a_refusal_in_time(stateful_set: Object, space: str) -> None:
     begun = time.monotonic()
     with pytest.raises(Refused, check=lambda error: mentions(error, "i:2", 3, "nowhere")) as refused:
-        bring_image(Kube({}), CONTRACT, stateful_set, "i:2", ["nowhere"], 3, lambda line: None)
+        pre_pull_image(Kube({}), CONTRACT, stateful_set, "i:2", ["nowhere"], 3, lambda line: None)
     assert refused.value.reason == "image_not_brought" and time.monotonic() - begun < 6 and pods(space) == []
 
 

@@ -13,7 +13,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     evaluate_health,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.checks import nowhere_to_go
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.checks import (
+    check_members_schedulable,
+)
 
 from .test_neighbours import Api, look
 from .test_verdict import LIMITS, three
@@ -121,8 +123,8 @@ def test_a_member_that_no_node_would_take_may_not_go_and_is_well() -> None:
     verdict = evaluate_health(seen, LIMITS)
     assert verdict.healthy and [r.ordinal for r in verdict.restart_safety if not r.is_safe] == [2]
     assert [c.code for c in verdict.concerns] == ["nowhere_to_go"]
-    (refused,) = nowhere_to_go(seen, {0, 1, 2})
-    assert not list(nowhere_to_go(seen, {0, 1})), "who stays is not asked"
+    (refused,) = check_members_schedulable(seen, {0, 1, 2})
+    assert not list(check_members_schedulable(seen, {0, 1})), "who stays is not asked"
     assert refused.reason == "nowhere_to_go" and "uncordon" in refused.hint
 
 

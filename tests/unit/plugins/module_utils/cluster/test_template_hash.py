@@ -13,7 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import peers, sleep
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import state_annotations
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.stage import Staged
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.stage import StagedTemplate
 
 from ..contract import CONTRACT_SET
 from ..membership.looks import describe, look
@@ -56,7 +56,7 @@ def test_a_staged_template_is_recognised(stored, served):
     live = statefulset(served, staged=stored, state="paused")
     view = views.parse_statefulset(live, PROFILES["contract"])
     assert view.annotations[names.STAGED_ANNOTATION] == view.template_hash
-    assert not Staged(live, live, {}).changed
+    assert not StagedTemplate(live, live, {}).changed
     assert history.has_unfinished_rollout(live)
     assert not history.has_unfinished_rollout(
         statefulset(served, staged=stored, finished=view.template_hash, state="paused")
@@ -69,7 +69,7 @@ def test_a_changed_template_is_not_taken_for_the_staged_one(stored):
     live["spec"]["template"]["spec"]["containers"][0]["image"] = "another:1"
     view = views.parse_statefulset(live, PROFILES["contract"])
     assert view.annotations[names.STAGED_ANNOTATION] != view.template_hash
-    assert Staged(live, live, {}).changed
+    assert StagedTemplate(live, live, {}).changed
 
 
 def test_a_cluster_that_hibernated_on_1_33_wakes():

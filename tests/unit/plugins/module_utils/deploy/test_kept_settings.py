@@ -195,9 +195,9 @@ def test_address_and_node_timeout(facts, values, has_name, timeout_ms):
 
 def test_an_upgrade_rejects_a_timeout_under_which_named_members_reset_shards():
     with pytest.raises(BadInput) as caught:
-        template.config_objects(WHERE, deployed(NOTHING), TIMEOUT, "", (0, 4, 11))
+        template.build_config_maps(WHERE, deployed(NOTHING), TIMEOUT, "", (0, 4, 11))
     assert caught.value.reason == "config_invalid"
-    assert template.config_objects(WHERE, deployed(NOTHING, REPLICATED), TIMEOUT, "", (0, 4, 11))
+    assert template.build_config_maps(WHERE, deployed(NOTHING, REPLICATED), TIMEOUT, "", (0, 4, 11))
 
 
 @pytest.mark.parametrize(
@@ -273,11 +273,11 @@ def test_an_upgrade_writes_what_would_change(
     text: str, before: int, after: int, values: t.Any, expected: t.Any
 ) -> None:
     current = MemberConfig("", {"server.toml": text}, image(before))
-    assert template.settings_at_risk(WHERE, current, values, (0, 4, after)) == expected
+    assert template.find_settings_to_preserve(WHERE, current, values, (0, 4, after)) == expected
 
 
 def test_deploy_accepts_the_files_that_an_upgrade_wrote() -> None:
-    made = template.config_objects(WHERE, implicit_files(), {}, "", (0, 4, 8), {TOPIC_REPLICAS_KEY: 2})
+    made = template.build_config_maps(WHERE, implicit_files(), {}, "", (0, 4, 8), {TOPIC_REPLICAS_KEY: 2})
     assert deployed(running(made[-1]["data"], 8)) == made[-1]["data"]
 
 

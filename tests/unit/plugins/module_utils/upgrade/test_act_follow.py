@@ -16,7 +16,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Observation
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.names import PAUSED_ANNOTATION
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.observe import _refresh_member
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.candidates import uneventful
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.candidates import (
+    is_restart_still_pending,
+)
 
 from ..cluster.test_verdict import pod
 from .test_decide import DEAD, GONE, LEAVING, UNREADY, look, one
@@ -48,11 +50,11 @@ CASES: list[tuple[str, Observation, bool]] = [
 
 @pytest.mark.parametrize("seen, quiet", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
 def test_what_ends_a_glance(seen: Observation, quiet: bool) -> None:
-    assert uneventful(BEFORE, seen, 2) is quiet
+    assert is_restart_still_pending(BEFORE, seen, 2) is quiet
 
 
 def test_a_pod_that_was_broken_all_the_time_is_no_news() -> None:
-    assert uneventful(look("aab", 2, m2=DEAD), look("aab", 2, m2=DEAD), 2)
+    assert is_restart_still_pending(look("aab", 2, m2=DEAD), look("aab", 2, m2=DEAD), 2)
 
 
 LEAVES: list[tuple[str, t.Any, int, bool]] = [

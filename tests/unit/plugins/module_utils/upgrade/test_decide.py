@@ -30,22 +30,22 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import (
-    WORDS,
+    NEXT_ACTION_NAMES,
     Action,
     Done,
-    Goal,
     RaisePartition,
     ReachedTarget,
     ReplacePod,
     RestoreStrategy,
-    State,
+    UpgradeOptions,
+    UpgradeState,
     decide,
-    remember,
+    update_stability,
 )
 
 from ..cluster.test_verdict import LIMITS, SILENT, claim, observation, pod, view
 
-GOAL = Goal(stable_seconds=10, step_timeout=900, stuck_timeout=15)
+GOAL = UpgradeOptions(stable_seconds=10, step_timeout=900, stuck_timeout=15)
 
 
 def one(ordinal: int, revision: str, **change: t.Any) -> Member:
@@ -117,7 +117,7 @@ def missing(seen: Observation) -> Observation:
 
 def after(
     *looks: Observation,
-    goal: Goal = GOAL,
+    goal: UpgradeOptions = GOAL,
     gap: tuple[Reason, ...] = (),
     every: float = 5.0,
 ) -> Action:
@@ -129,14 +129,16 @@ def after(
     for seen in [*looks, *[looks[-1]] * 4]:
         seen, at = dataclasses.replace(seen, timestamp=at), at + every
         verdict = evaluate_health(seen, LIMITS)
-        memory = remember(memory, seen, verdict, GOAL)
-    return decide(State(seen, evaluate_health(seen, LIMITS), memory, gap), goal)
+        memory = update_stability(memory, seen, verdict, GOAL)
+    return decide(UpgradeState(seen, evaluate_health(seen, LIMITS), memory, gap), goal)
 
 
-def at_once(seen: Observation, goal: Goal = GOAL, **roll: t.Any) -> Action:
+def at_once(seen: Observation, goal: UpgradeOptions = GOAL, **roll: t.Any) -> Action:
     """What is decided at the first look of a run."""
     verdict = evaluate_health(seen, LIMITS)
-    return decide(State(seen, verdict, remember(Stability(), seen, verdict, GOAL), **roll), goal)
+    return decide(
+        UpgradeState(seen, verdict, update_stability(Stability(), seen, verdict, GOAL), **roll), goal
+    )
 
 
 def told(action: Action) -> tuple[t.Any, ...]:
@@ -144,12 +146,12 @@ def told(action: Action) -> tuple[t.Any, ...]:
     if isinstance(action, ReplacePod):
         return ("move", action.ordinal, action.uid)
     if isinstance(action, RaisePartition):
-        return ("park", action.index, action.reason.code)
+        return ("park", action.partition, action.reason.code)
     if isinstance(action, RestoreStrategy):
-        return ("rest", action.index)
+        return ("rest", action.partition)
     if isinstance(action, Wait | Hold):
-        return (WORDS[type(action)], action.reasons[0].code)
-    return (WORDS[type(action)],)
+        return (NEXT_ACTION_NAMES[type(action)], action.reasons[0].code)
+    return (NEXT_ACTION_NAMES[type(action)],)
 
 
 @pytest.mark.parametrize("revisions, found", [("bbb", ("hold",)), ("aaa", ("park", 3))])
@@ -157,7 +159,7 @@ def test_a_set_that_somebody_has_replaced_is_no_update_that_ended(
     revisions: str, found: tuple[t.Any, ...]
 ) -> None:
     """Its template is an older one, and all notes are gone."""
-    goal = dataclasses.replace(GOAL, staged="t")
+    goal = dataclasses.replace(GOAL, staged_digest="t")
     replaced = look(revisions, partition=0, inherited_pod_spec={"template": "old"})
     assert told(after(replaced, goal=goal)) == (*found, "foreign_change")
 
@@ -291,7 +293,7 @@ def test_what_is_not_known_moves_nobody(seen: Observation) -> None:
     blind = dataclasses.replace(seen, read_errors=(Reason("unknown_fact", "claims could not be read"),))
     for back in (False, True):
         assert not isinstance(
-            after(blind, goal=dataclasses.replace(GOAL, back=back)),
+            after(blind, goal=dataclasses.replace(GOAL, is_rollback=back)),
             ReplacePod | RestoreStrategy | Done | ReachedTarget,
         )
 
@@ -323,7 +325,7 @@ def test_leaders_last_is_nothing_that_a_partition_could_do() -> None:
 
 
 def test_the_most_is_enough_once_it_is_proven() -> None:
-    goal = dataclasses.replace(GOAL, most=1)
+    goal = dataclasses.replace(GOAL, max_updated_members=1)
     assert told(after(look("aaa"), goal=goal)) == ("move", 2, "")
     assert told(at_once(look("aab", 2), goal)) == ("wait", "not_stable")
     assert told(after(look("aab", 2), goal=goal)) == ("enough",)
@@ -359,16 +361,16 @@ def test_a_member_that_comes_and_goes_is_never_stable_and_that_is_no_progress() 
     for n, seen in enumerate(looks):
         seen = dataclasses.replace(seen, timestamp=5.0 * n)
         verdict = evaluate_health(seen, LIMITS)
-        memory = remember(memory, seen, verdict, GOAL)
-        action = told(decide(State(seen, verdict, memory), GOAL))
+        memory = update_stability(memory, seen, verdict, GOAL)
+        action = told(decide(UpgradeState(seen, verdict, memory), GOAL))
         assert action == ("wait", "not_stable") if 5.0 * n < 910 else action == ("hold", "step_timeout")
 
 
 def test_a_majority_that_would_go_holds_the_step() -> None:
     seen = look("aaa")
     verdict = dataclasses.replace(evaluate_health(seen, LIMITS), restart_safety=())
-    memory = dataclasses.replace(remember(Stability(), seen, verdict, GOAL), healthy_seconds=60.0)
-    assert told(decide(State(seen, verdict, memory), GOAL)) == ("wait", "would_break_quorum")
+    memory = dataclasses.replace(update_stability(Stability(), seen, verdict, GOAL), healthy_seconds=60.0)
+    assert told(decide(UpgradeState(seen, verdict, memory), GOAL)) == ("wait", "would_break_quorum")
 
 
 def test_a_claim_in_doubt_is_no_reason_to_replace_its_pod() -> None:
@@ -383,17 +385,17 @@ def test_a_broken_one_waits_until_the_one_before_it_is_proven() -> None:
     for at, seen in enumerate([fine] * 20 + [newer] * 10):
         seen = dataclasses.replace(seen, timestamp=float(at))
         verdict = evaluate_health(seen, LIMITS)
-        memory = remember(memory, seen, verdict, GOAL)
-        action = told(decide(State(seen, verdict, memory), GOAL))
+        memory = update_stability(memory, seen, verdict, GOAL)
+        action = told(decide(UpgradeState(seen, verdict, memory), GOAL))
     assert action == ("wait", "not_stable")
 
 
 def test_the_way_back_replaces_two_that_are_down_the_lower_first_for_it_holds_up_the_other() -> None:
     spec = {"update_revision": "a"}
-    goal = dataclasses.replace(GOAL, back=True, stuck_timeout=1000)
+    goal = dataclasses.replace(GOAL, is_rollback=True, stuck_timeout=1000)
     both = look("abb", 3, inherited_pod_spec=spec, m1=DEAD, m2=DEAD)
     assert told(after(both, goal=goal)) == ("move", 1, "uid-1")
-    assert told(after(both, goal=dataclasses.replace(goal, back=False))) == ("wait", "pod_crashing")
+    assert told(after(both, goal=dataclasses.replace(goal, is_rollback=False))) == ("wait", "pod_crashing")
     assert told(after(look("abb", 3, inherited_pod_spec=spec, m1=DEAD, m2=GONE), goal=goal)) == (
         "move",
         1,
@@ -413,7 +415,7 @@ def drift(*steps: tuple[float, dict[str, t.Any]]) -> Stability:
     memory = Stability()
     for at, more in steps:
         seen = look("aab", 2, at=at, **more)
-        memory = remember(memory, seen, evaluate_health(seen, LIMITS), GOAL)
+        memory = update_stability(memory, seen, evaluate_health(seen, LIMITS), GOAL)
     return memory
 
 
@@ -486,7 +488,7 @@ def test_a_member_of_the_old_revision_that_is_behind_holds_the_next_step_though_
     verdict = evaluate_health(seen, LIMITS)
     assert verdict.healthy
     action = decide(
-        State(seen, verdict, remember(Stability(), seen, verdict, GOAL)),
+        UpgradeState(seen, verdict, update_stability(Stability(), seen, verdict, GOAL)),
         dataclasses.replace(GOAL, stable_seconds=0),
     )
     assert told(action) == ("wait", "not_caught_up")
@@ -494,10 +496,10 @@ def test_a_member_of_the_old_revision_that_is_behind_holds_the_next_step_though_
 
 def test_waiting_begins_anew_with_what_is_gained_and_not_with_what_is_written() -> None:
     seen = look("aaa")
-    memory = remember(Stability(), seen, evaluate_health(seen, LIMITS), GOAL)
+    memory = update_stability(Stability(), seen, evaluate_health(seen, LIMITS), GOAL)
     assert memory.stall.stalled_seconds == 0.0
     for n in range(1, 15):
-        memory = remember(
+        memory = update_stability(
             memory,
             dataclasses.replace(seen, timestamp=100.0 + 5 * n),
             evaluate_health(seen, LIMITS),
@@ -508,7 +510,7 @@ def test_waiting_begins_anew_with_what_is_gained_and_not_with_what_is_written() 
         "the stable window came to its end after 10 s, and that was a gain"
     )
     newer = look("aab", 2, at=171.0)
-    assert remember(memory, newer, evaluate_health(newer, LIMITS), GOAL).stall.stalled_seconds == 0.0
+    assert update_stability(memory, newer, evaluate_health(newer, LIMITS), GOAL).stall.stalled_seconds == 0.0
 
 
 @pytest.mark.parametrize(
@@ -522,8 +524,10 @@ def test_waiting_begins_anew_with_what_is_gained_and_not_with_what_is_written() 
 def test_writes_that_gain_nothing_come_to_an_end(gain: StallTracker, wanted: tuple[t.Any, ...]) -> None:
     seen = look("aaa")
     verdict = evaluate_health(seen, LIMITS)
-    memory = dataclasses.replace(remember(Stability(), seen, verdict, GOAL), healthy_seconds=60.0, stall=gain)
-    assert told(decide(State(seen, verdict, memory), GOAL)) == wanted
+    memory = dataclasses.replace(
+        update_stability(Stability(), seen, verdict, GOAL), healthy_seconds=60.0, stall=gain
+    )
+    assert told(decide(UpgradeState(seen, verdict, memory), GOAL)) == wanted
 
 
 @pytest.mark.parametrize("asked, cut_off, given", [(900.0, 140, 900.0), (60.0, 140, 150.0), (60.0, 0, 60.0)])

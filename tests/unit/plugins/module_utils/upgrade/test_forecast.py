@@ -13,10 +13,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.forecast import (
     Forecast,
-    forecast,
-    lines,
-    plan,
-    possible_orders,
+    build_plan,
+    estimate_order_cost,
+    format_plan,
+    list_restart_orders,
 )
 from hypothesis import given
 from hypothesis import strategies as st
@@ -73,16 +73,17 @@ CASES = [
 def test_an_order_costs(
     order: tuple[int, ...], leads: dict[str, int | None], costs: RestartCosts, wanted: Forecast
 ) -> None:
-    found = forecast(order, 3, leads, costs)
+    found = estimate_order_cost(order, 3, leads, costs)
     assert found.elections == wanted.elections and abs(found.write_gap_ms - wanted.write_gap_ms) <= 1
 
 
 @given(st.integers(1, 7), st.integers(0, 6), st.integers(100, 60000), st.sampled_from([QUICK, REAL]))
 def test_leaders_last_never_costs_more(members: int, leader: int, away: int, times: tuple[int, int]) -> None:
     leads = {"g": leader % members}
-    both = possible_orders(range(members), leads)
+    both = list_restart_orders(range(members), leads)
     last, plain = (
-        forecast(both[name], members, leads, RestartCosts(away, times)) for name in ("leader_last", "ordinal")
+        estimate_order_cost(both[name], members, leads, RestartCosts(away, times))
+        for name in ("leader_last", "ordinal")
     )
     assert (
         last.elections <= 1 and last.write_gap_ms <= plain.write_gap_ms and last.elections <= plain.elections
@@ -98,7 +99,9 @@ def test_screen_layout_of_the_plan() -> None:
         "leader_last": {"elections": 1.0, "write_gap_ms": 3333},
         "ordinal": {"elections": 2.25, "write_gap_ms": 7499},
     }
-    assert lines({"order": "ordinal", "members": members, "forecast": expected, "notes": ["it rains"]}) == [
+    assert format_plan(
+        {"order": "ordinal", "members": members, "forecast": expected, "notes": ["it rains"]}
+    ) == [
         "plan: pc-1  0.3.0 -> 0.4.0",
         "plan: pc-0  ? -> 0.4.0, leads g",
         (
@@ -112,7 +115,7 @@ def test_screen_layout_of_the_plan() -> None:
 def test_a_plan_tells_how_long_a_member_that_is_back_may_be_cut_off() -> None:
     seen = observation([])
     for seconds, wanted in ((140, [140]), (0, [])):
-        found = plan(
+        found = build_plan(
             seen,
             evaluate_health(seen, LIMITS),
             "img:2",

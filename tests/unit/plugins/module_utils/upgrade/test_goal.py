@@ -11,7 +11,7 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import Goal
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import UpgradeOptions
 
 from .test_decide import look
 
@@ -22,4 +22,7 @@ CONTRACT = t.cast(t.Any, types.SimpleNamespace(profile=PROFILES["contract"]))
 def test_a_partition_that_guards_guards_every_member(asked: int, left: int) -> None:
     seen = look("aaa", 0)
     five = dataclasses.replace(seen, sts=dataclasses.replace(t.cast(t.Any, seen.sts), replicas=5))
-    assert run._for_this(CONTRACT, five, Goal(rest=asked)).rest == left
+    assert (
+        run._adapt_options_to_cluster(CONTRACT, five, UpgradeOptions(rest_partition=asked)).rest_partition
+        == left
+    )

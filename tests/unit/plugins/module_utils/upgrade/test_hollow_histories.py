@@ -21,13 +21,13 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import (
     Action,
     Done,
-    Goal,
     RaisePartition,
     ReplacePod,
     RestoreStrategy,
-    State,
+    UpgradeOptions,
+    UpgradeState,
     decide,
-    remember,
+    update_stability,
 )
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -38,8 +38,11 @@ from ..cluster.test_verdict import LIMITS
 from ..simulation import SIZE, World
 
 WINDOW = 300  # entries
-GOAL = Goal(
-    stable_seconds=2, step_timeout=60, stuck_timeout=5, away=downtime_estimates.compute_downtime_limits(4000)
+GOAL = UpgradeOptions(
+    stable_seconds=2,
+    step_timeout=60,
+    stuck_timeout=5,
+    member_downtime=downtime_estimates.compute_downtime_limits(4000),
 )
 
 
@@ -75,14 +78,14 @@ def updated(world: Forgetful, deaths: frozenset[int]) -> Action:
         world.tick()
         seen = world.look()
         verdict = evaluate_health(seen, LIMITS)
-        memory = remember(Stability() if second in deaths else memory, seen, verdict, GOAL)
-        action = decide(State(seen, verdict, memory), GOAL)
+        memory = update_stability(Stability() if second in deaths else memory, seen, verdict, GOAL)
+        action = decide(UpgradeState(seen, verdict, memory), GOAL)
 
         assert not (world.lacks and (verdict.healthy or isinstance(action, (ReplacePod, Done))))
         if isinstance(action, (Done, Hold)):
             return action
         if isinstance(action, (ReplacePod, RaisePartition, RestoreStrategy)):
-            world.set_spec(partition=action.index)
+            world.set_spec(partition=action.partition)
     raise AssertionError("it has no end")
 
 
@@ -94,7 +97,7 @@ DEATHS = st.frozensets(st.integers(0, 60), max_size=5)
 def test_nobody_gets_hollow_who_is_back_as_expected(rate: int, deaths: frozenset[int]) -> None:
     world = Forgetful(rate, slow=3)
     end = updated(world, deaths)
-    assert not world.lacks and isinstance(end, Done) == (rate * GOAL.away.max_seconds < WINDOW)
+    assert not world.lacks and isinstance(end, Done) == (rate * GOAL.member_downtime.max_seconds < WINDOW)
 
 
 @settings(max_examples=count_examples(gate=10, thorough=20))

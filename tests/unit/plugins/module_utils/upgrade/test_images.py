@@ -44,7 +44,7 @@ LISTED = [
 
 @pytest.mark.parametrize("image, there", LISTED)
 def test_listed(image: str, there: bool) -> None:
-    assert images.has(NODE, image) is there
+    assert images.is_image_on_node(NODE, image) is there
 
 
 SIDECAR = {"name": "mesh-proxy", "state": {"running": {}}}  # put before ours
@@ -93,16 +93,19 @@ STATES: list[tuple[str, dict[str, t.Any], str]] = [
 
 @pytest.mark.parametrize("found, kind", [s[1:] for s in STATES], ids=[s[0] for s in STATES])
 def test_states(found: dict[str, t.Any], kind: str) -> None:
-    assert images.state({"status": found}).kind == kind
+    assert images.read_pull_status({"status": found}).phase == kind
 
 
 def test_words_are_the_kubelets() -> None:
-    assert images.state({"status": waits("ErrImagePull", "not found")}).words == "ErrImagePull: not found"
     assert (
-        images.state({"status": {"phase": "Failed", "reason": "OutOfcpu", "message": "m"}}).words
+        images.read_pull_status({"status": waits("ErrImagePull", "not found")}).message
+        == "ErrImagePull: not found"
+    )
+    assert (
+        images.read_pull_status({"status": {"phase": "Failed", "reason": "OutOfcpu", "message": "m"}}).message
         == "OutOfcpu: m"
     )
-    assert images.state(None).kind == "failed"
+    assert images.read_pull_status(None).phase == "failed"
 
 
 def test_the_pod_is_no_member_and_runs_as_one() -> None:
@@ -114,7 +117,7 @@ def test_the_pod_is_no_member_and_runs_as_one() -> None:
         "spec": {**CONTRACT_SET["spec"]},
     }
     made["spec"]["template"] = {**template, "spec": {**template["spec"], **more}}
-    pod = images.pull_pod(made, PROFILES["contract"], "i:2", "node-1", 90)
+    pod = images.build_pull_pod(made, PROFILES["contract"], "i:2", "node-1", 90)
     assert not set(LABELS.items()) <= set(pod["metadata"]["labels"].items())
     assert pod["metadata"]["ownerReferences"] == [
         {"apiVersion": "apps/v1", "kind": "StatefulSet", "name": "placement-center", "uid": "u"}
@@ -132,7 +135,7 @@ def test_a_member_of_any_name_is_taken_for_the_pod() -> None:
     spec = {**template, "containers": [{"name": "mesh-proxy", "image": "proxy:1"}, member]}
     made = {**CONTRACT_SET, "metadata": {**CONTRACT_SET["metadata"], "uid": "u"}}
     made["spec"] = {**CONTRACT_SET["spec"], "template": {"metadata": {}, "spec": spec}}
-    pod = images.pull_pod(made, PROFILES["contract"], "i:2", "node-1", 90)
+    pod = images.build_pull_pod(made, PROFILES["contract"], "i:2", "node-1", 90)
     assert pod["spec"]["containers"][0]["securityContext"] == secured
 
 
@@ -144,4 +147,4 @@ SERVES = Pod("pc-0", "u", "Running", True, False, 0, "i:2", "rev", "n", "", "", 
     [({}, {"n"}), ({"image": "i:1"}, set()), ({"ready": False}, set()), ({"node": ""}, set())],
 )
 def test_only_who_serves_on_another_image_has_to_find_it(change: dict[str, t.Any], nodes: set[str]) -> None:
-    assert images.asked([replace(SERVES, **change)], "i:1") == nodes
+    assert images.list_nodes_needing_image([replace(SERVES, **change)], "i:1") == nodes

@@ -18,7 +18,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.
     Action,
     ReplacePod,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.progress import Steps, record
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.progress import (
+    StepReceipts,
+    update_step_receipts,
+)
 
 from ..cluster.test_verdict import LIMITS
 from .test_decide import GONE, look
@@ -26,10 +29,10 @@ from .test_decide import GONE, look
 GOES = ReplacePod(2, 2, "every gate is open")
 
 
-def steps(*looks: tuple[Observation, Action]) -> Steps:
-    found: Steps = ()
+def steps(*looks: tuple[Observation, Action]) -> StepReceipts:
+    found: StepReceipts = ()
     for seen, action in looks:
-        found = record(found, seen, evaluate_health(seen, LIMITS), Stability(), action)
+        found = update_step_receipts(found, seen, evaluate_health(seen, LIMITS), Stability(), action)
     return found
 
 

@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import InvalidObject, Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.pull import bring_image
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.pull import pre_pull_image
 
 from ..contract import CONTRACT_SET
 
@@ -57,7 +57,7 @@ def bring(cluster: Cluster, policy: str = "IfNotPresent", there: t.Container[str
     made["metadata"]["uid"] = "u"
     made["spec"]["template"]["spec"]["containers"][0]["imagePullPolicy"] = policy
     kube = t.cast(t.Any, cluster)
-    return bring_image(kube, PROFILES["contract"], made, IMAGE, {"a", "b"}, 5, lambda line: None, there)
+    return pre_pull_image(kube, PROFILES["contract"], made, IMAGE, {"a", "b"}, 5, lambda line: None, there)
 
 
 @pytest.mark.parametrize("cluster", [Cluster(), Cluster(refuses=True)])

@@ -13,7 +13,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     RestartCosts,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import resize
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.forecast import cheaper
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.forecast import (
+    choose_least_disruptive_order,
+)
 
 from tests.messages import are_distinct, mentions
 
@@ -29,8 +31,8 @@ OLD, MORE = {"cpu": "1", "memory": "1Gi"}, {"cpu": "2", "memory": "1024Mi"}
 
 def explain_restart(limits: Object, **more: t.Any) -> str:
     old, new = template(OLD, **more), template(limits, **more)
-    assert resize.only_resources(old, new)
-    return resize.needs_restart(old, new)
+    assert resize.is_resource_only_change(old, new)
+    return resize.explain_required_restart(old, new)
 
 
 def test_more_memory_or_another_cpu_limit_needs_no_restart() -> None:
@@ -49,7 +51,7 @@ def test_each_cause_of_a_restart_has_its_own_explanation() -> None:
 
 
 def test_no_pod_counts_as_of_a_revision_with_another_image() -> None:
-    assert not resize.only_resources(template(OLD, image="a"), template(MORE, image="b"))
+    assert not resize.is_resource_only_change(template(OLD, image="a"), template(MORE, image="b"))
 
 
 @pytest.mark.parametrize(
@@ -57,4 +59,6 @@ def test_no_pod_counts_as_of_a_revision_with_another_image() -> None:
 )
 def test_leaders_go_last_only_where_that_saves_something(last: int, cut_off: int, order: str) -> None:
     forecasts = {"ordinal": {"write_gap_ms": 5}, "leader_last": {"write_gap_ms": last}}
-    assert cheaper(forecasts, RestartCosts(1, (1, 2), reconnect_seconds=cut_off)) == order
+    assert (
+        choose_least_disruptive_order(forecasts, RestartCosts(1, (1, 2), reconnect_seconds=cut_off)) == order
+    )

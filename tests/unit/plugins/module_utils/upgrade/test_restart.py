@@ -27,21 +27,21 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import (
     Action,
     Done,
-    Goal,
     ReplacePod,
-    State,
+    UpgradeOptions,
+    UpgradeState,
     decide,
-    remember,
+    update_stability,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.progress import (
-    Reported,
-    progress_lines,
+    LoggedProgress,
+    build_progress_lines,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.restart import (
-    Restart,
-    begin,
-    had_their_turn,
-    members_of,
+    RestartPlan,
+    list_already_restarted,
+    plan_restart,
+    select_ordinals,
 )
 
 from tests.messages import mentions
@@ -67,7 +67,13 @@ class Restarting:
         self.world, self.ordinal, self.deaths = world, ordinal, deaths
         self.moments = 0
         self.gone: list[int] = []
-        self.goal = Goal(leader_last=True, stable_seconds=6, step_timeout=60, rest=None, template="a")
+        self.goal = UpgradeOptions(
+            leader_last=True,
+            stable_seconds=6,
+            step_timeout=60,
+            rest_partition=None,
+            required_template_digest="a",
+        )
 
     def live(self) -> None:
         self.moments += 1
@@ -85,30 +91,32 @@ class Restarting:
     def once(self) -> Action:
         seen = self.world.look()
         what = str(self.ordinal)
-        done = had_their_turn(seen, what)
-        restart = begin(seen, what, [o for o in members_of(seen, self.ordinal) if o not in done])
+        done = list_already_restarted(seen, what)
+        restart = plan_restart(seen, what, [o for o in select_ordinals(seen, self.ordinal) if o not in done])
         memory, wrote = Stability(), False
         while self.world.now < BOUND:
             self.live()
             seen = marked(self.world.look(), restart)
             verdict = evaluate_health(seen, LIMITS)
-            memory = remember(memory, seen, verdict, self.goal, wrote)
-            action = decide(State(seen, verdict, memory), self.goal)
+            memory = update_stability(memory, seen, verdict, self.goal, wrote)
+            action = decide(UpgradeState(seen, verdict, memory), self.goal)
             if isinstance(action, (Done, Hold)):
                 self.world.set_spec(
-                    annotations={RESTARTING_ANNOTATION: "" if isinstance(action, Done) else restart.note}
+                    annotations={
+                        RESTARTING_ANNOTATION: "" if isinstance(action, Done) else restart.annotation
+                    }
                 )
                 return action
             wrote = isinstance(action, ReplacePod) and self.replaced(action, seen, restart)
             self.world.tick()
         raise AssertionError("there is no end")
 
-    def replaced(self, action: ReplacePod, seen: Observation, restart: Restart) -> bool:
+    def replaced(self, action: ReplacePod, seen: Observation, restart: RestartPlan) -> bool:
         world = self.world
         assert seen.sts and action.uid and world.votes_without(action.ordinal)
         assert all(world.serves(other) for other in world.ids if other != action.ordinal)
         try:
-            world.patch(seen.sts.resource_version, annotations={RESTARTING_ANNOTATION: restart.note})
+            world.patch(seen.sts.resource_version, annotations={RESTARTING_ANNOTATION: restart.annotation})
             self.live()
             world.delete(action.ordinal, action.uid)
         except Conflict:
@@ -118,9 +126,9 @@ class Restarting:
         return True
 
 
-def marked(seen: Observation, restart: Restart) -> Observation:
+def marked(seen: Observation, restart: RestartPlan) -> Observation:
     assert seen.sts
-    return dataclasses.replace(seen, sts=dataclasses.replace(seen.sts, restart_pod_uids=restart.pods))
+    return dataclasses.replace(seen, sts=dataclasses.replace(seen.sts, restart_pod_uids=restart.pod_uids))
 
 
 @pytest.mark.parametrize("leaders, order", [((1, 1, 1), [2, 1, 0]), ((3, 3, 2), [0, 1, 2])])
@@ -174,12 +182,14 @@ def test_a_member_that_does_not_come_back_is_the_only_one_that_goes() -> None:
 
 def test_what_another_restart_has_left_is_not_gone_on_with() -> None:
     seen = look("bbb", inherited_pod_spec={**AT_REST, "annotations": {RESTARTING_ANNOTATION: "1 uid-1"}})
-    assert begin(seen, "1", [1]) == Restart(frozenset({"uid-1"}), "1 uid-1", True)
-    assert had_their_turn(seen, "all") == []
-    assert begin(seen, "all", [0, 1, 2]) == Restart(
+    assert plan_restart(seen, "1", [1]) == RestartPlan(frozenset({"uid-1"}), "1 uid-1", True)
+    assert list_already_restarted(seen, "all") == []
+    assert plan_restart(seen, "all", [0, 1, 2]) == RestartPlan(
         frozenset({"uid-0", "uid-1", "uid-2"}), "all uid-0 uid-1 uid-2"
     )
-    assert begin(seen, "all", [0, 1, 2]).left(look("bbb", m1={"pod": {"uid": "new"}})) == [0, 2]
+    assert plan_restart(seen, "all", [0, 1, 2]).list_pending_ordinals(
+        look("bbb", m1={"pod": {"uid": "new"}})
+    ) == [0, 2]
 
 
 @pytest.mark.parametrize(
@@ -198,10 +208,10 @@ def test_who_has_had_a_turn_in_a_run_that_was_killed(says: str, pod: dict[str, s
     seen = look(
         "bbb", at=noon, inherited_pod_spec=spec, m1={"pod": {"created": "2026-01-01T11:59:00Z", **pod}}
     )
-    assert had_their_turn(seen, "all") == ([1] if turn else []), says
+    assert list_already_restarted(seen, "all") == ([1] if turn else []), says
 
 
-REST = Goal(leader_last=True, stable_seconds=10, rest=None, template="t")
+REST = UpgradeOptions(leader_last=True, stable_seconds=10, rest_partition=None, required_template_digest="t")
 OLD_NOTE = {"annotations": {STAGED_ANNOTATION: "of an update before somebody else's"}}
 
 
@@ -259,7 +269,9 @@ def test_a_member_that_waits_for_a_place_is_told_of() -> None:
         seen, unschedulable_reasons={1: "node b is cordoned, and no other would take it"}
     )
     action = after(seen, goal=REST)
-    _told, lines = progress_lines(Reported(), seen, evaluate_health(seen, LIMITS), Stability(), action)
+    _told, lines = build_progress_lines(
+        LoggedProgress(), seen, evaluate_health(seen, LIMITS), Stability(), action
+    )
     (line,) = lines
     assert mentions(line, "nowhere_to_go", 1, seen.unschedulable_reasons[1])
 
@@ -267,7 +279,7 @@ def test_a_member_that_waits_for_a_place_is_told_of() -> None:
 @pytest.mark.parametrize("ordinal, replicas, code", [(7, 3, "ordinal_unknown"), (None, 0, "no_members")])
 def test_nobody_is_meant(ordinal: int | None, replicas: int, code: str) -> None:
     with pytest.raises(Refused) as refused:
-        members_of(look("bbb"[:replicas]), ordinal)
+        select_ordinals(look("bbb"[:replicas]), ordinal)
     assert refused.value.reason == code
 
 
@@ -276,7 +288,7 @@ def test_where_more_is_written_than_the_log_keeps_another_restarts_beside_it() -
     held = decided(seen, FAST, GOES)
     assert isinstance(held, Hold) and held.reasons[0].code == "log_window"
     both = decided(seen, FAST, MAY)
-    assert isinstance(both, ReplacePod) and both.companion and not both.companion.below
+    assert isinstance(both, ReplacePod) and both.companion and not both.companion.needs_partition
 
 
 def test_only_who_goes_may_be_ill_and_no_update_is_under_way() -> None:
@@ -284,7 +296,7 @@ def test_only_who_goes_may_be_ill_and_no_update_is_under_way() -> None:
         first = [m for m in seen.members if m.ordinal in going]
         found = [
             *members.check_no_update_in_progress(seen),
-            *checks.unhealthy(seen, evaluate_health(seen, LIMITS), first),
+            *checks.check_cluster_health(seen, evaluate_health(seen, LIMITS), first),
         ]
         return [each.reason for each in found]
 

@@ -30,14 +30,14 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import (
     Action,
     Done,
-    Goal,
     RaisePartition,
     ReachedTarget,
     ReplacePod,
     RestoreStrategy,
-    State,
+    UpgradeOptions,
+    UpgradeState,
     decide,
-    remember,
+    update_stability,
 )
 from hypothesis import HealthCheck, Phase, example, given, settings
 from hypothesis import strategies as st
@@ -94,7 +94,7 @@ class Driver:
         self.world = World(script.groups, script.first, script.leaders, script.rate)
         self.world.fates = {"b": script.fate}
         self.world.breaks_after, self.world.slow = script.breaks_after, script.slow
-        self.goal = Goal(script.leader_last, script.most, STABLE, TIMEOUT, PATIENCE, script.rest)
+        self.goal = UpgradeOptions(script.leader_last, script.most, STABLE, TIMEOUT, PATIENCE, script.rest)
         self.unpause_at = -1
         self.memory, self.wrote = Stability(), False
         self.story: list[str] = []
@@ -117,7 +117,7 @@ class Driver:
         self.memory, self.wrote = Stability(), False
 
     def roll_back(self) -> None:
-        self.goal = replace(self.goal, leader_last=False, most=None, back=True)
+        self.goal = replace(self.goal, leader_last=False, max_updated_members=None, is_rollback=True)
         self.stage("a", self.script.back_by_hand)
 
     # Time and what it brings
@@ -175,8 +175,8 @@ class Driver:
         w = self.world
         seen = w.look()
         verdict = evaluate_health(seen, LIMITS)
-        self.memory = remember(self.memory, seen, verdict, self.goal, self.wrote)
-        action = decide(State(seen, verdict, self.memory), self.goal)
+        self.memory = update_stability(self.memory, seen, verdict, self.goal, self.wrote)
+        action = decide(UpgradeState(seen, verdict, self.memory), self.goal)
         self.wrote = False
         if isinstance(action, ReplacePod | RaisePartition | RestoreStrategy):
             self.story.append(f"{w.now} {action}")
@@ -202,14 +202,14 @@ class Driver:
     def perform(self, action: ReplacePod | RaisePartition | RestoreStrategy, version: str) -> None:
         w = self.world
         if isinstance(action, RaisePartition):
-            w.patch(version, partition=action.index)
+            w.patch(version, partition=action.partition)
         elif isinstance(action, RestoreStrategy):
-            w.patch(version, partition=action.index, strategy="RollingUpdate")
+            w.patch(version, partition=action.partition, strategy="RollingUpdate")
         elif action.uid:
             w.patch(version, annotations={STATE_ANNOTATION: f"rolling {action.ordinal} {w.now}"})
             w.delete(action.ordinal, action.uid)
         else:
-            w.patch(version, partition=action.index)
+            w.patch(version, partition=action.partition)
             self.asked = action.ordinal
 
     def wrongs(self, move: ReplacePod) -> str:
@@ -221,7 +221,7 @@ class Driver:
             x
             for x in others
             if w.now - w.bad_at[x] < STABLE - 1
-            and not (self.goal.back and w.serves(x) and w.revision(x) != w.update)
+            and not (self.goal.is_rollback and w.serves(x) and w.revision(x) != w.update)
         ]
         pod = w.pods[o]
         if pod is None or pod.revision == w.update:
@@ -230,7 +230,7 @@ class Driver:
             return "not everything was known"
         if down and w.serves(o):
             return f"{down} are down"
-        rescue = self.goal.back and not w.serves(o)
+        rescue = self.goal.is_rollback and not w.serves(o)
         if w.alive(o) and not w.votes_without(o):
             return "a majority would go"
         return f"{young} are not proven" if young and not rescue else ""
@@ -251,7 +251,7 @@ class Driver:
         w = self.world
         assert all(p and p.revision == w.template == self.wanted for p in w.pods.values())
         assert all(w.caught_up(o) for o in w.ids)
-        assert (w.strategy, w.partition) == ("RollingUpdate", self.goal.rest)
+        assert (w.strategy, w.partition) == ("RollingUpdate", self.goal.rest_partition)
 
     def picture(self) -> tuple[t.Any, ...]:
         """What is left in the end."""
@@ -290,7 +290,7 @@ class Driver:
         """The end after the faults; a canary's is followed by the rest."""
         action = self.run(self.world.now + BOUND)
         if isinstance(action, ReachedTarget):
-            self.goal = replace(self.goal, most=None)
+            self.goal = replace(self.goal, max_updated_members=None)
             self.start()
             action = self.run(self.world.now + BOUND)
         self.story.append(f"{self.world.now} {action}")

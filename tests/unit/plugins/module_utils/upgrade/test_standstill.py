@@ -29,23 +29,25 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.server.p
     SNAPSHOT_EMPTY,
     RaftSnapshotBehavior,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.act import Update
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.act import RollingUpdate
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.decide import (
     Action,
     ReplacePod,
-    State,
+    UpgradeState,
     decide,
-    remember,
+    update_stability,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.standstill import Companion
+from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade.write_pause import (
+    CompanionPod,
+)
 
 from ..cluster.test_verdict import LIMITS
 from .test_decide import GOAL, look, one, told
 
 FAST, TOO_FAST = 500.0, 700.0  # entries a second; the log keeps 1,000, and a member is away for 3 s
-GOES = dataclasses.replace(GOAL, away=DowntimeLimits(3.0, 1.5))
-MAY = dataclasses.replace(GOES, pause_seconds=3.0)
-BACK, MAY_BACK = (dataclasses.replace(goal, back=True) for goal in (GOES, MAY))
+GOES = dataclasses.replace(GOAL, member_downtime=DowntimeLimits(3.0, 1.5))
+MAY = dataclasses.replace(GOES, max_write_pause_seconds=3.0)
+BACK, MAY_BACK = (dataclasses.replace(goal, is_rollback=True) for goal in (GOES, MAY))
 
 
 def decided(seen: Observation, rate: float, goal: t.Any) -> Action:
@@ -54,9 +56,9 @@ def decided(seen: Observation, rate: float, goal: t.Any) -> Action:
     memory = Stability()
     for at in (0.0, 5.0, 10.0, 15.0):
         seen = dataclasses.replace(seen, timestamp=at)
-        memory = remember(memory, seen, evaluate_health(seen, LIMITS), goal)
+        memory = update_stability(memory, seen, evaluate_health(seen, LIMITS), goal)
     memory = dataclasses.replace(memory, write_rate=WriteRate(entries_per_second=(rate,) * 5))
-    return decide(State(seen, evaluate_health(seen, LIMITS), memory), goal)
+    return decide(UpgradeState(seen, evaluate_health(seen, LIMITS), memory), goal)
 
 
 BY_HAND = {"strategy": "OnDelete"}
@@ -138,7 +140,7 @@ def test_the_refusal_names_the_seconds_that_let_it_go(seen: Observation, goal: t
 def test_writers_that_come_in_bursts_are_not_waited_for_for_ever(waited: float, kind: type) -> None:
     seen = dataclasses.replace(look("aaa"), snapshot_behavior=RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000))
     verdict = evaluate_health(seen, LIMITS)
-    memory = remember(Stability(), seen, verdict, GOES)
+    memory = update_stability(Stability(), seen, verdict, GOES)
     memory = dataclasses.replace(
         memory,
         healthy_seconds=GOES.stable_seconds,
@@ -146,7 +148,7 @@ def test_writers_that_come_in_bursts_are_not_waited_for_for_ever(waited: float, 
         stall=StallTracker(stalled_seconds=waited),
         write_rate=WriteRate(entries_per_second=(FAST, 0.0, 0.0, 0.0, FAST)),
     )
-    assert isinstance(decide(State(seen, verdict, memory), GOES), kind)
+    assert isinstance(decide(UpgradeState(seen, verdict, memory), GOES), kind)
 
 
 class Cluster:
@@ -179,19 +181,19 @@ class Cluster:
 
 def carried_out(seen: Observation, action: ReplacePod) -> list[t.Any]:
     found: t.Any = Cluster(seen)
-    update = Update(found, found, LIMITS, MAY, found, found, found)
-    assert update.act(action, State(seen, evaluate_health(seen, LIMITS), Stability()))
+    update = RollingUpdate(found, found, LIMITS, MAY, found, found, found)
+    assert update.act(action, UpgradeState(seen, evaluate_health(seen, LIMITS), Stability()))
     return list(found.asked)
 
 
 def test_the_higher_ordinal_goes_first_so_that_both_come_back_by_themselves() -> None:
-    above = ReplacePod(2, 2, "", "uid-2", Companion(0, "uid-0"))
+    above = ReplacePod(2, 2, "", "uid-2", CompanionPod(0, "uid-0"))
     assert carried_out(look("aaa"), above) == [
         ("partition", 2),
         ("delete", 2, "uid-2"),
         ("delete", 0, "uid-0"),
     ]
-    below = ReplacePod(0, 0, "", "uid-0", Companion(2, "uid-2"))
+    below = ReplacePod(0, 0, "", "uid-0", CompanionPod(2, "uid-2"))
     assert carried_out(look("abb", 1), below) == [
         ("delete", 2, "uid-2"),
         ("partition", 0),

@@ -43,9 +43,11 @@ HOOKS: list[tuple[str, dict[str, t.Any], dict[str, t.Any], dict[str, t.Any] | No
 
 def test_what_is_staged_is_not_finished_and_what_is_done_is() -> None:
     live = {"metadata": {"resourceVersion": "7"}, "spec": {"template": {}}, "status": {}}
-    notes = upgrade_template.patch(live, {}, "digest", False, "rolling")["metadata"]["annotations"]
+    notes = upgrade_template.build_staging_patch(live, {}, "digest", False, "rolling")["metadata"][
+        "annotations"
+    ]
     assert (notes[STAGED_ANNOTATION], notes[FINISHED_ANNOTATION]) == ("digest", None)
-    assert upgrade_template.state_patch("8", "done", "", "digest")["metadata"]["annotations"] == {
+    assert upgrade_template.build_state_patch("8", "done", "", "digest")["metadata"]["annotations"] == {
         STATE_ANNOTATION: "done",
         REASON_ANNOTATION: None,
         RESTARTING_ANNOTATION: None,
@@ -53,7 +55,7 @@ def test_what_is_staged_is_not_finished_and_what_is_done_is() -> None:
     }
     assert (
         FINISHED_ANNOTATION
-        not in upgrade_template.state_patch("8", "held", "pod_crashing")["metadata"]["annotations"]
+        not in upgrade_template.build_state_patch("8", "held", "pod_crashing")["metadata"]["annotations"]
     ), "a hold of a later run takes nothing back"
 
 
@@ -65,7 +67,7 @@ def test_a_handler_is_replaced_and_others_stay(
         "metadata": {"annotations": {"a": "b"}},
         "spec": {"hostname": "x", "containers": [{"name": "placement-center", "lifecycle": had}]},
     }
-    made = upgrade_template.changed(WHERE, template, want, "")
+    made = upgrade_template.build_updated_template(WHERE, template, want, "")
     container = made["spec"]["containers"][0]
     assert container.get("lifecycle") == has and container["name"] == "placement-center"
     assert {**made, "spec": {**made["spec"], "containers": []}} == {
@@ -76,18 +78,18 @@ def test_a_handler_is_replaced_and_others_stay(
 
 def test_a_truth_value_of_the_environment_is_small_and_once_written_no_change() -> None:
     template = {"spec": {"containers": [{"name": "placement-center"}]}}
-    made = upgrade_template.changed(WHERE, template, {"env": {"A": True, "B": 2}}, "")
+    made = upgrade_template.build_updated_template(WHERE, template, {"env": {"A": True, "B": 2}}, "")
     assert made["spec"]["containers"][0]["env"] == [
         {"name": "A", "value": "true"},
         {"name": "B", "value": "2"},
     ]
-    assert upgrade_template.changed(WHERE, made, {"env": {"A": "true", "B": "2"}}, "") == made
+    assert upgrade_template.build_updated_template(WHERE, made, {"env": {"A": "true", "B": "2"}}, "") == made
 
 
 def test_each_patch_of_the_statefulset_has_its_version_as_a_precondition():
     live = {"metadata": {"resourceVersion": "7"}, "spec": {"replicas": 3, "template": {}}}
     patches = (
-        upgrade_template.patch(live, {}, "digest", False, "rolling"),
-        upgrade_template.state_patch("7", "done"),
+        upgrade_template.build_staging_patch(live, {}, "digest", False, "rolling"),
+        upgrade_template.build_state_patch("7", "done"),
     )
     assert [each["metadata"]["resourceVersion"] for each in patches] == ["7", "7"]

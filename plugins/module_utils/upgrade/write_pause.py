@@ -16,20 +16,20 @@ from ..cluster.model import Member, Observation, Reason, StatefulSetView
 from ..operation.downtime_estimates import DowntimeLimits
 from ..operation.model import Hold, Stability, Wait
 
-MEMBERS = 3  # of more, two are not enough to stop writes
+REQUIRED_MEMBER_COUNT = 3  # of more, two are not enough to stop writes
 
 
-class Companion(t.NamedTuple):
+class CompanionPod(t.NamedTuple):
     """Another member whose pod goes too; ``below`` a partition that the set does not have yet, where its next
     pod is on the wanted revision otherwise.
     """
 
     ordinal: int
     uid: str
-    below: bool = False
+    needs_partition: bool = False
 
 
-def next_back(
+def choose_next_rollback_member(
     seen: Observation, memory: Stability, m: Member, outdated: t.Sequence[Member], away: float
 ) -> Member:
     """Who goes on the way back, ``m`` by rights. Where nobody could go with it, and more is written than the
@@ -37,15 +37,15 @@ def next_back(
     """
     if content.check_write_rate(
         memory.write_rate, seen.snapshot_behavior, m.ordinal, away
-    ) is None or _companion(seen, m):
+    ) is None or _choose_companion_pod(seen, m):
         return m
     highest = outdated[-1]
-    return highest if members.is_serving(m) and _companion(seen, highest, back=True) else m
+    return highest if members.is_serving(m) and _choose_companion_pod(seen, highest, is_rollback=True) else m
 
 
-def window_kept(
+def check_raft_log_window(
     seen: Observation, memory: Stability, m: Member, away: DowntimeLimits, allowed: float, back: bool = False
-) -> Wait | Hold | Companion | None:
+) -> Wait | Hold | CompanionPod | None:
     """What keeps a member's absence within the log; None: nothing needs to.
 
     :param allowed: seconds for which writes may stand still.
@@ -60,7 +60,7 @@ def window_kept(
     if reason is None:
         return None
 
-    companion = _companion(seen, m, back)
+    companion = _choose_companion_pod(seen, m, back)
     still = math.ceil(away.max_seconds)
     enough = companion and content.check_write_rate(pace, snapshots, m.ordinal, away.writable_seconds) is None
     if enough and allowed >= still:
@@ -75,10 +75,10 @@ def window_kept(
     )
 
 
-def _companion(seen: Observation, m: Member, back: bool = False) -> Companion | None:
+def _choose_companion_pod(seen: Observation, m: Member, is_rollback: bool = False) -> CompanionPod | None:
     """Who can go with it: whoever leads least, of those that come back on the revision that they have."""
     sts = seen.sts
-    if sts is None or len(seen.members) != MEMBERS:
+    if sts is None or len(seen.members) != REQUIRED_MEMBER_COUNT:
         return None
 
     found = []
@@ -86,14 +86,14 @@ def _companion(seen: Observation, m: Member, back: bool = False) -> Companion | 
         if other is m or other.pod is None or not members.is_serving(other):
             continue
         below = members.can_update_in_any_order(sts) and other.pod.revision != sts.update_revision
-        if below and not (back and _partition_divides(seen, sts, other, m)):
+        if below and not (is_rollback and _can_partition_keep_revision(seen, sts, other, m)):
             continue
         led = sum(view.state == "Leader" for view in (other.raft or {}).values())
-        found.append((led, Companion(other.ordinal, other.pod.uid, below)))
+        found.append((led, CompanionPod(other.ordinal, other.pod.uid, below)))
     return min(found)[1] if found else None
 
 
-def _partition_divides(seen: Observation, sts: StatefulSetView, other: Member, m: Member) -> bool:
+def _can_partition_keep_revision(seen: Observation, sts: StatefulSetView, other: Member, m: Member) -> bool:
     """Would a partition at ``m`` let go of nobody else, and have ``other`` made anew on what it runs?"""
     if members.targets_current_revision(sts) or other.ordinal > m.ordinal:
         return False
