@@ -27,7 +27,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     state_annotations,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report import model
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import belongings, journal
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import (
+    journal,
+    manifest_objects,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.upgrade import restart, template
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes import data_annotations
@@ -87,7 +90,7 @@ def test_a_backup_counts_after_a_new_key_became_the_first_line(release):
 
 @each_release
 def test_a_manifest_has_what_a_restore_needs(release):
-    stored = load_backup(release).paper
+    stored = load_backup(release).manifest
     assert manifests.is_well_formed(stored)
     method, location = manifests.read_storage_location(stored)
     assert (method, location["name"]) == ("snapshot", f"{NAME}-b-{BACKUP_IDS[release]}-s1")
@@ -95,7 +98,10 @@ def test_a_manifest_has_what_a_restore_needs(release):
         manifests.find_volume_for_member(stored, ordinal)["source"]["ordinal"] for ordinal in range(3)
     ] == [2, 2, 2]
     assert manifests.count_files(stored) == 6
-    assert belongings.set_of(stored)["spec"]["template"]["spec"]["containers"][0]["image"] == OLD_IMAGE
+    assert (
+        manifest_objects.find_statefulset(stored)["spec"]["template"]["spec"]["containers"][0]["image"]
+        == OLD_IMAGE
+    )
 
 
 @each_release
@@ -105,7 +111,7 @@ def test_the_manifest_on_a_volume_snapshot_content_equals_the_one_in_the_config_
     stored = manifests.parse_stored_backup(
         texts, content["metadata"]["labels"][manifests.BACKUP_LABEL], "storage"
     )
-    assert stored.manifest == load_backup(release).paper
+    assert stored.manifest == load_backup(release).manifest
     assert catalog.find_problem_code(stored, read_keys(release)) == ""
 
 
@@ -270,7 +276,7 @@ def load_journals(release):
 @pytest.mark.parametrize("release, newest_index", [(FIRST, 139), (SECOND, 123)])
 def test_every_state_of_a_restore_journal(release, newest_index):
     config_maps = load_journals(release)
-    journals = [journal.read(config_map) for config_map in config_maps]
+    journals = [journal.parse_journal(config_map) for config_map in config_maps]
     progress = [(len(each.new), each.stopped, each.opened, each.ended) for each in journals]
     assert progress[0] == (0, False, False, "")
     assert progress[-3:] == [(3, True, False, ""), (3, True, True, ""), (3, True, True, journal.DONE)]
@@ -282,30 +288,35 @@ def test_every_state_of_a_restore_journal(release, newest_index):
 
 @each_release
 def test_the_volumes_that_a_restore_kept_are_those_in_its_journal(release):
-    finished = journal.read(load_journals(release)[-1])
+    finished = journal.parse_journal(load_journals(release)[-1])
     volumes = load(release, "restore", "PersistentVolume")
     assert {old.volume for old in finished.old.values()} == {each["metadata"]["name"] for each in volumes}
-    assert all(journal.was_kept(each) and journal.owns(finished, each) for each in volumes)
-    assert not any(journal.holds_copy(finished, each) for each in volumes)  # a copy may be deleted
+    assert all(
+        journal.is_marked_retained(each) and journal.is_cluster_volume(finished, each) for each in volumes
+    )
+    assert not any(journal.is_disposable_volume(finished, each) for each in volumes)  # a copy may be deleted
 
 
 def test_the_signature_of_an_unfinished_journal_is_accepted():
     unfinished = load_journals(SECOND)[0]
-    assert journal.Seal(f"stored-{SECOND}", NAME, read_keys(SECOND)).read(unfinished).ended == ""
+    assert (
+        journal.JournalSigner(f"stored-{SECOND}", NAME, read_keys(SECOND)).read_and_verify(unfinished).ended
+        == ""
+    )
     with pytest.raises(Refused) as error:
-        journal.Seal(f"stored-{SECOND}", NAME, (NEW_KEY,)).read(unfinished)
+        journal.JournalSigner(f"stored-{SECOND}", NAME, (NEW_KEY,)).read_and_verify(unfinished)
     assert error.value.reason == "journal_unproven"
 
 
 def test_an_unsigned_journal_needs_confirmation_only_while_it_is_unfinished():
     unfinished, *_between, finished = load_journals(FIRST)
     identity = (f"stored-{FIRST}", NAME, read_keys(FIRST))
-    assert journal.Seal(*identity).read(finished).ended == journal.DONE
+    assert journal.JournalSigner(*identity).read_and_verify(finished).ended == journal.DONE
     with pytest.raises(Refused) as error:
-        journal.Seal(*identity).read(unfinished)
+        journal.JournalSigner(*identity).read_and_verify(unfinished)
     assert error.value.reason == "journal_unproven"
-    confirmed = journal.Seal(*identity, accepted=unfinished["data"][names.JOURNAL_KEY])
-    assert confirmed.read(unfinished).backup == BACKUP_IDS[FIRST]
+    confirmed = journal.JournalSigner(*identity, accepted_unsigned_text=unfinished["data"][names.JOURNAL_KEY])
+    assert confirmed.read_and_verify(unfinished).backup == BACKUP_IDS[FIRST]
 
 
 # Members

@@ -26,29 +26,29 @@ from ..operation.model import StallTracker
 from ..operation.reconcile import Iteration, Operation
 from ..reasons import get_rule
 from ..volumes import pvc_writes
-from . import belongings, clients, model, objects, plan
+from . import client_isolation, manifest_objects, model, objects, plan
+from .backup_source import VolumeRestorer
 from .decide import decide
-from .journal import Journal, has_claim
-from .model import Action, Done, Goal, Memory, State, remember
+from .journal import Journal, is_member_or_staging_pvc
+from .model import Action, Done, RestoreHistory, RestoreRunOptions, RestoreState, update_history
 from .observe import RestoreObserver
-from .source import Filler
 
 
 @dataclass
-class Executor:
+class RestoreExecutor:
     """Writes what was decided. ``wanted`` is the journal of a restore that has not begun."""
 
     kube: Kube
-    eye: RestoreObserver
-    filler: Filler
-    wanted: Journal
-    servers: tuple[str, ...]
-    paper: Object
-    _lock: threading.Lock = field(default_factory=threading.Lock)
+    observer: RestoreObserver
+    volume_restorer: VolumeRestorer
+    planned_journal: Journal
+    api_server_cidrs: tuple[str, ...]
+    manifest: Object
+    _journal_lock: threading.Lock = field(default_factory=threading.Lock)
 
-    def act(self, action: model.Action, look: State) -> bool:
+    def act(self, action: model.Action, look: RestoreState) -> bool:
         """True if it wrote."""
-        write = self._writes().get(type(action))
+        write = self._build_action_handlers().get(type(action))
         if write is None:
             return False
         try:
@@ -57,89 +57,96 @@ class Executor:
             return False
         return True
 
-    def _writes(self) -> dict[type, t.Callable[[State, t.Any], None]]:
+    def _build_action_handlers(self) -> dict[type, t.Callable[[RestoreState, t.Any], None]]:
         """What carries out which action; to wait is none."""
         return {
-            model.WriteJournal: self._begin,
-            model.RetainVolume: self._retain,
-            model.Copy: self._copy,
-            model.IsolateClients: self._narrow,
-            model.RecordStopping: self._stopped,
-            model.Scale: self._scale,
-            model.StopPod: self._stop,
-            model.Remove: self._remove,
-            model.ReserveVolume: self._reserve,
-            model.CreateClaim: self._claim,
-            model.LabelKeptVolume: self._label,
-            model.CreateObject: self._create,
-            model.AdmitClients: self._widen,
-            model.RemoveLeftover: self._tidy,
-            model.UnmarkCopy: self._unmark,
-            model.Discard: self._discard,
-            model.DeleteSet: self._delete_set,
-            model.RecordRollback: lambda look, _action: self._note(look, back=True),
-            model.RecordAdmission: lambda look, _action: self._note(look, opened=True),
-            model.RecordEnd: lambda look, action: self._note(look, ended=action.state),
+            model.WriteJournal: self._write_initial_journal,
+            model.RetainVolume: self._retain_volume,
+            model.Copy: self._restore_volumes,
+            model.IsolateClients: self._isolate_clients,
+            model.RecordStopping: self._record_stopping,
+            model.Scale: self._scale_statefulset,
+            model.StopPod: self._delete_pod,
+            model.Remove: self._delete_pvc,
+            model.ReserveVolume: self._reserve_volume,
+            model.CreateClaim: self._create_member_pvc,
+            model.LabelKeptVolume: self._label_retained_volume,
+            model.CreateObject: self._recreate_object,
+            model.AdmitClients: self._restore_client_access,
+            model.RemoveLeftover: self._delete_temporary_object,
+            model.UnmarkCopy: self._remove_restore_labels,
+            model.Discard: self._discard_volume,
+            model.DeleteSet: self._delete_statefulset,
+            model.RecordRollback: lambda look, _action: self._update_journal(look, back=True),
+            model.RecordAdmission: lambda look, _action: self._update_journal(look, opened=True),
+            model.RecordEnd: lambda look, action: self._update_journal(look, ended=action.state),
         }
 
     # The journal
 
-    def _begin(self, look: State, _action: model.WriteJournal) -> None:
-        for name in set(map(self.wanted.claim, self.wanted.ordinals)) & self.eye.seen.claims.keys():
+    def _write_initial_journal(self, look: RestoreState, _action: model.WriteJournal) -> None:
+        for name in (
+            set(map(self.planned_journal.member_pvc_name, self.planned_journal.ordinals))
+            & self.observer.raw_objects.pvcs.keys()
+        ):
             pvc_writes.delete_pvc(
-                self.kube, self.eye.seen.claims[name], dry_run=True
+                self.kube, self.observer.raw_objects.pvcs[name], dry_run=True
             )  # a policy may forbid it
 
         before = look.journal
         if before is not None and not before.ended:
-            self._store(self.eye.begun(before))
+            self._save_journal(self.observer.build_initial_journal(before))
             return
 
-        journal = self.eye.begun(self.wanted)
-        if self.eye.seen.note is None:
-            self.kube.create(self.eye.seal.note(journal))
+        journal = self.observer.build_initial_journal(self.planned_journal)
+        if self.observer.raw_objects.journal_config_map is None:
+            self.kube.create(self.observer.signer.build_signed_config_map(journal))
         else:
-            self._store(journal)
+            self._save_journal(journal)
 
-    def _stopped(self, look: State, _action: model.RecordStopping) -> None:
-        newest = _higher(_journal(look).newest, look.newest)
-        self._note(look, stopped=True, newest=newest)
+    def _record_stopping(self, look: RestoreState, _action: model.RecordStopping) -> None:
+        newest = _merge_highest_indexes(_require_journal(look).newest, look.last_log_indexes)
+        self._update_journal(look, stopped=True, newest=newest)
 
-    def _note(self, look: State, **changes: t.Any) -> None:
-        self._store(replace(_journal(look), **changes))
+    def _update_journal(self, look: RestoreState, **changes: t.Any) -> None:
+        self._save_journal(replace(_require_journal(look), **changes))
 
-    def _store(self, journal: Journal) -> None:
-        meta = t.cast(Object, self.eye.seen.note)["metadata"]
+    def _save_journal(self, journal: Journal) -> None:
+        meta = t.cast(Object, self.observer.raw_objects.journal_config_map)["metadata"]
         patch = {
             "metadata": {"resourceVersion": meta["resourceVersion"], "labels": journal.labels},
-            "data": self.eye.seal.data(journal),
+            "data": self.observer.signer.build_signed_data(journal),
         }
-        self.eye.seen.note = self.kube.merge_patch("ConfigMap", journal.namespace, meta["name"], patch)
+        self.observer.raw_objects.journal_config_map = self.kube.merge_patch(
+            "ConfigMap", journal.namespace, meta["name"], patch
+        )
 
     # The copy
 
-    def _copy(self, look: State, action: model.Copy) -> None:
-        journal = _journal(look)
-        places = self._apart(journal)
+    def _restore_volumes(self, look: RestoreState, action: model.Copy) -> None:
+        journal = _require_journal(look)
+        places = self._build_spread_affinities(journal)
         for ordinal in action.ordinals:
             old = journal.old.get(ordinal)
-            place = self._place(old.volume) if old and old.volume in look.volumes else None
+            place = (
+                self._build_affinity_from_volume(old.volume) if old and old.volume in look.volumes else None
+            )
             if place:
                 places[ordinal] = place
 
         def done(ordinal: int, volume: str) -> None:
             nonlocal journal
             marked = {"metadata": {"labels": journal.labels}}  # a copy, which may be deleted
-            self._volume(look, volume, marked)
-            with self._lock:  # two volumes are filled at a time
+            self._patch_cluster_volume(look, volume, marked)
+            with self._journal_lock:  # two volumes are filled at a time
                 journal = replace(journal, new={**journal.new, ordinal: volume})
-                self._store(journal)
+                self._save_journal(journal)
 
-        self.filler.bring(journal, action.ordinals, places, done)
+        self.volume_restorer.restore_volumes(journal, action.ordinals, places, done)
 
-    def _apart(self, journal: Journal) -> dict[int, Object]:
+    def _build_spread_affinities(self, journal: Journal) -> dict[int, Object]:
         """Where volumes are made that have no predecessor: left to itself the scheduler may take one zone."""
-        sts = belongings.set_of(self.paper)
+        sts = manifest_objects.find_statefulset(self.manifest)
         return (
             spread.assign_preferred_nodes(
                 sts["spec"]["template"], try_list_nodes(self.kube) or (), journal.ordinals
@@ -148,198 +155,231 @@ class Executor:
             else {}
         )
 
-    def _place(self, volume: str) -> Object:
+    def _build_affinity_from_volume(self, volume: str) -> Object:
         """Where the old volume could be mounted the new one has to be: members stay spread as they were."""
-        live = self.eye.seen.volumes.get(volume, {})
+        live = self.observer.raw_objects.volumes.get(volume, {})
         required = live.get("spec", {}).get("nodeAffinity", {}).get("required")
         if not required:
             return {}
         return {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": required}}
 
-    def _tidy(self, look: State, action: model.RemoveLeftover) -> None:
-        kind, name = action.what.split("/", 1)
+    def _delete_temporary_object(self, look: RestoreState, action: model.RemoveLeftover) -> None:
+        kind, name = action.kind_and_name.split("/", 1)
         if kind == "Job":
-            self.filler.runner.delete_job_and_wait(name)
+            self.volume_restorer.job_runner.delete_job_and_wait(name)
             return
-        live = self.kube.get(kind, name, _journal(look).namespace)
+        live = self.kube.get(kind, name, _require_journal(look).namespace)
         if live is not None:
             self.kube.delete({**live, "kind": kind})
 
     # Volumes and claims
 
-    def _volume(self, look: State, name: str, patch: Object) -> None:
-        journal = _journal(look)
-        patch_owned_pv(self.kube, name, patch, lambda ref: has_claim(journal, ref.namespace, ref.name))
+    def _patch_cluster_volume(self, look: RestoreState, name: str, patch: Object) -> None:
+        journal = _require_journal(look)
+        patch_owned_pv(
+            self.kube, name, patch, lambda ref: is_member_or_staging_pvc(journal, ref.namespace, ref.name)
+        )
 
-    def _retain(self, look: State, action: model.RetainVolume) -> None:
+    def _retain_volume(self, look: RestoreState, action: model.RetainVolume) -> None:
         live = look.volumes[action.volume]
-        self._volume(look, action.volume, build_reclaim_policy_patch("Retain", live.resource_version))
+        self._patch_cluster_volume(
+            look, action.volume, build_reclaim_policy_patch("Retain", live.resource_version)
+        )
 
-    def _discard(self, look: State, action: model.Discard) -> None:
+    def _discard_volume(self, look: RestoreState, action: model.Discard) -> None:
         live = look.volumes[action.volume]
-        self._volume(look, action.volume, build_delete_with_pvc_patch(live.resource_version, live.pvc_uid))
+        self._patch_cluster_volume(
+            look, action.volume, build_delete_with_pvc_patch(live.resource_version, live.pvc_uid)
+        )
 
-    def _reserve(self, look: State, action: model.ReserveVolume) -> None:
+    def _reserve_volume(self, look: RestoreState, action: model.ReserveVolume) -> None:
         live = look.volumes[action.volume]
-        patch = build_reserve_for_pvc_patch(live.resource_version, _journal(look).namespace, action.claim)
-        self._volume(look, action.volume, patch)
+        patch = build_reserve_for_pvc_patch(
+            live.resource_version, _require_journal(look).namespace, action.pvc
+        )
+        self._patch_cluster_volume(look, action.volume, patch)
 
-    def _label(self, look: State, action: model.LabelKeptVolume) -> None:
+    def _label_retained_volume(self, look: RestoreState, action: model.LabelKeptVolume) -> None:
         live = look.volumes[action.volume]
-        patch = objects.mark(live.resource_version, _journal(look), action.ordinal, action.on)
-        self._volume(look, action.volume, patch)
+        patch = objects.build_retained_volume_patch(
+            live.resource_version, _require_journal(look), action.ordinal, action.is_retained
+        )
+        self._patch_cluster_volume(look, action.volume, patch)
 
-    def _unmark(self, look: State, action: model.UnmarkCopy) -> None:
-        own = dict.fromkeys(_journal(look).labels)
+    def _remove_restore_labels(self, look: RestoreState, action: model.UnmarkCopy) -> None:
+        own = dict.fromkeys(_require_journal(look).labels)
         version = look.volumes[action.volume].resource_version
-        self._volume(look, action.volume, {"metadata": {"resourceVersion": version, "labels": own}})
+        self._patch_cluster_volume(
+            look, action.volume, {"metadata": {"resourceVersion": version, "labels": own}}
+        )
 
-    def _claim(self, look: State, action: model.CreateClaim) -> None:
-        self.kube.create(objects.member_claim(_journal(look), action.ordinal, action.volume))
+    def _create_member_pvc(self, look: RestoreState, action: model.CreateClaim) -> None:
+        self.kube.create(objects.build_member_pvc(_require_journal(look), action.ordinal, action.volume))
 
-    def _remove(self, _look: State, action: model.Remove) -> None:
-        pvc_writes.delete_pvc(self.kube, self.eye.seen.claims[action.claim])
+    def _delete_pvc(self, _look: RestoreState, action: model.Remove) -> None:
+        pvc_writes.delete_pvc(self.kube, self.observer.raw_objects.pvcs[action.pvc])
 
     # The set, and who reaches it
 
-    def _scale(self, look: State, action: model.Scale) -> None:
-        if look.set is None:
+    def _scale_statefulset(self, look: RestoreState, action: model.Scale) -> None:
+        if look.sts is None:
             return
         # Every member gets another volume, so a replacement that was given up has nothing left to do.
-        patch = names.build_replacement_patch(look.set.resource_version, None)
+        patch = names.build_replacement_patch(look.sts.resource_version, None)
         patch["metadata"]["annotations"] |= dict.fromkeys(
             (names.HIBERNATION_ANNOTATION, names.SCALING_ANNOTATION)
         )
         patch["spec"] = {"replicas": action.replicas}
-        first = _journal(look).first if action.first is None else action.first
-        if first != look.set.first_ordinal:
+        first = _require_journal(look).first if action.first_ordinal is None else action.first_ordinal
+        if first != look.sts.first_ordinal:
             patch["spec"]["ordinals"] = {"start": first}
             if (
-                names.PROFILE_ANNOTATION not in look.set.annotations
+                names.PROFILE_ANNOTATION not in look.sts.annotations
             ):  # its raft ids would move with the ordinals
-                own_first = self.eye.observer.profile.first_ordinal
+                own_first = self.observer.cluster_observer.profile.first_ordinal
                 patch["metadata"]["annotations"][names.FIRST_ORDINAL_ANNOTATION] = str(own_first)
         if action.replicas:
-            patch["metadata"]["annotations"] |= model.recorded_claims(look, _journal(look))
-        self.kube.merge_patch("StatefulSet", self.wanted.namespace, self.wanted.name, patch)
+            patch["metadata"]["annotations"] |= model.build_pvc_record_annotation(
+                look, _require_journal(look)
+            )
+        self.kube.merge_patch("StatefulSet", self.planned_journal.namespace, self.planned_journal.name, patch)
 
-    def _stop(self, _look: State, action: model.StopPod) -> None:
-        meta = {"name": action.pod.name, "namespace": self.wanted.namespace, "uid": action.pod.uid}
+    def _delete_pod(self, _look: RestoreState, action: model.StopPod) -> None:
+        meta = {"name": action.pod.name, "namespace": self.planned_journal.namespace, "uid": action.pod.uid}
         self.kube.delete({"kind": "Pod", "metadata": meta})
 
-    def _delete_set(self, _look: State, _action: model.DeleteSet) -> None:
-        live = t.cast(Object, self.eye.seen.sts)
+    def _delete_statefulset(self, _look: RestoreState, _action: model.DeleteSet) -> None:
+        live = t.cast(Object, self.observer.raw_objects.statefulset)
         self.kube.delete({**live, "kind": "StatefulSet"})
 
-    def _create(self, look: State, action: model.CreateObject) -> None:
-        wanted = belongings.described(self.paper)[action.what]
-        raise_first(belongings.privilege_refusals(wanted))
-        self.kube.create(belongings.again(wanted, _journal(look), self.servers))
+    def _recreate_object(self, look: RestoreState, action: model.CreateObject) -> None:
+        wanted = manifest_objects.index_by_kind_and_name(self.manifest)[action.kind_and_name]
+        raise_first(manifest_objects.check_for_added_privileges(wanted))
+        self.kube.create(
+            manifest_objects.prepare_for_recreation(wanted, _require_journal(look), self.api_server_cidrs)
+        )
 
-    def _narrow(self, look: State, _action: model.IsolateClients) -> None:
-        journal = _journal(look)
-        live = self.eye.seen.policies.get(self.wanted.name)
+    def _isolate_clients(self, look: RestoreState, _action: model.IsolateClients) -> None:
+        journal = _require_journal(look)
+        live = self.observer.raw_objects.network_policies.get(self.planned_journal.name)
         if live is None:
             own = journal.like["labels"]
-            self.kube.create(clients.own_policy(journal, own, self.servers))
+            self.kube.create(
+                client_isolation.build_temporary_network_policy(journal, own, self.api_server_cidrs)
+            )
         else:
-            self._patch_policy(
-                journal, live, client_access.build_block_clients_patch(live, journal.backup, self.servers)
+            self._patch_network_policy(
+                journal,
+                live,
+                client_access.build_block_clients_patch(live, journal.backup, self.api_server_cidrs),
             )
 
-    def _widen(self, look: State, _action: model.AdmitClients) -> None:
-        journal = _journal(look)
-        policies = self.eye.seen.policies
+    def _restore_client_access(self, look: RestoreState, _action: model.AdmitClients) -> None:
+        journal = _require_journal(look)
+        policies = self.observer.raw_objects.network_policies
         live = policies.get(journal.name)
         if live is not None and client_access.is_blocking_clients(live):
-            self._patch_policy(journal, live, client_access.build_unblock_clients_patch(live, journal.policy))
+            self._patch_network_policy(
+                journal, live, client_access.build_unblock_clients_patch(live, journal.policy)
+            )
 
-        own = policies.get(names.restore_config_map_name(self.wanted.name))
+        own = policies.get(names.restore_config_map_name(self.planned_journal.name))
         if own is not None:
             self.kube.delete({**own, "kind": "NetworkPolicy"})
 
-    def still_admitted(self) -> str:
+    def describe_remaining_client_access(self) -> str:
         """Who reaches the members while others are kept away, in words; empty where nobody does."""
-        journal = self.wanted
-        found = [clients.admitted(journal.policy, self.servers)] if journal.policy else []
+        journal = self.planned_journal
+        found = (
+            [client_isolation.describe_allowed_cidrs(journal.policy, self.api_server_cidrs)]
+            if journal.policy
+            else []
+        )
         try:
             policies = self.kube.list_objects("NetworkPolicy", journal.namespace).items
-            found.append(clients.others(policies, journal.name, journal.like["labels"]))
+            found.append(
+                client_isolation.describe_other_ingress_policies(
+                    policies, journal.name, journal.like["labels"]
+                )
+            )
         except Forbidden:
             found.append("whom other network policies allow, which may not be listed")
         said = ", and ".join(filter(None, found))
         return f"while the cluster is restored, clients are kept away but for {said}" if said else ""
 
-    def _patch_policy(self, journal: Journal, live: Object, patch: Object) -> None:
+    def _patch_network_policy(self, journal: Journal, live: Object, patch: Object) -> None:
         """Under the version that was seen."""
         patch["metadata"]["resourceVersion"] = live["metadata"]["resourceVersion"]
         self.kube.merge_patch("NetworkPolicy", journal.namespace, journal.name, patch)
 
 
-def _journal(look: State) -> Journal:
+def _require_journal(look: RestoreState) -> Journal:
     """Every action but the first stands on one."""
     return t.cast(Journal, look.journal)
 
 
-def _higher(one: t.Mapping[str, int], two: t.Mapping[str, int]) -> dict[str, int]:
+def _merge_highest_indexes(one: t.Mapping[str, int], two: t.Mapping[str, int]) -> dict[str, int]:
     groups = {*one, *two}
     return {group: max(one.get(group, 0), two.get(group, 0)) for group in groups}
 
 
-LOOK_SECONDS = 0.5
+POLL_INTERVAL_SECONDS = 0.5
 
 
 @dataclass
-class Restoration(Operation[State]):
+class RestoreOperation(Operation[RestoreState]):
     """A restore, as ``reconcile`` carries it out, until it is done, undone, or holds."""
 
-    eye: RestoreObserver
-    executor: Executor
-    options: Goal
-    undo: bool  # what cannot be gone on with is undone
-    said: str = ""  # what was last said of it
+    observer: RestoreObserver
+    executor: RestoreExecutor
+    options: RestoreRunOptions
+    rollback_on_failure: bool  # what cannot be gone on with is undone
+    last_logged_action: str = ""  # what was last said of it
     final_action_types = (Done,)
-    poll_interval_seconds = LOOK_SECONDS
+    poll_interval_seconds = POLL_INTERVAL_SECONDS
 
-    def observe(self, before: Iteration[State] | None) -> State:
+    def observe(self, before: Iteration[RestoreState] | None) -> RestoreState:
         """One look."""
-        memory = Memory()
+        memory = RestoreHistory()
         if before is not None:
-            memory = remember(before.state.memory, before.state, before.action, before.did_write)
-        return self.eye.look(memory)
+            memory = update_history(before.state.history, before.state, before.action, before.did_write)
+        return self.observer.observe(memory)
 
-    def decide(self, state: State) -> Action:
+    def decide(self, state: RestoreState) -> Action:
         """The next action."""
         return decide(state, self.options)
 
-    def format_progress_lines(self, state: State, action: Action) -> t.Iterable[str]:
+    def format_progress_lines(self, state: RestoreState, action: Action) -> t.Iterable[str]:
         """What is news about it."""
-        line, self.said = plan.news(self.said, state, action)
+        line, self.last_logged_action = plan.format_progress_update(self.last_logged_action, state, action)
         return [line] if line else []
 
-    def act(self, action: Action, state: State) -> bool:
+    def act(self, action: Action, state: RestoreState) -> bool:
         """One action; many writes where it fills copies."""
         return self.executor.act(action, state)
 
-    def wait_for_next_iteration(self, done: Iteration[State]) -> Iteration[State]:
+    def wait_for_next_iteration(self, done: Iteration[RestoreState]) -> Iteration[RestoreState]:
         """A restore waits for volumes, pods and the server."""
         if not done.did_write:
-            time.sleep(LOOK_SECONDS)
+            time.sleep(POLL_INTERVAL_SECONDS)
         return done
 
-    def start_rollback(self, state: State, failure: PcError) -> State | None:
+    def start_rollback(self, state: RestoreState, failure: PcError) -> RestoreState | None:
         """It is undone from here on, where that was asked for. Damage in the backup always is: nobody has
         been stopped for it yet.
         """
         journal = state.journal
-        if journal is None or journal.opened or journal.back or self.options.back:
+        if journal is None or journal.opened or journal.back or self.options.rollback:
             return None
 
         if get_rule(failure.reason).control_lost:
             return None
-        if not (self.undo or (failure.reason in ("data_damaged", "quorum_lives") and not journal.stopped)):
+        if not (
+            self.rollback_on_failure
+            or (failure.reason in ("data_damaged", "quorum_lives") and not journal.stopped)
+        ):
             return None
-        self.options = replace(self.options, back=True)
+        self.options = replace(self.options, rollback=True)
         return replace(
-            state, memory=replace(state.memory, gain=StallTracker())
+            state, history=replace(state.history, stall=StallTracker())
         )  # the way back has its own time

@@ -16,94 +16,100 @@ from ..volumes.model import PersistentVolumeView
 from .journal import Journal
 
 # How a network policy stands: as the operator has it, for peers alone, or there is none.
-OPEN, NARROW, NONE = "open", "narrow", "none"
+POLICY_OPEN, POLICY_RESTRICTED, POLICY_MISSING = "open", "narrow", "none"
 # A look that lasted longer is one behind a copy, which is no waiting.
-LOOK_LASTS = 30.0
+MAX_STALL_SECONDS_PER_POLL = 30.0
 
 
 @dataclass(frozen=True)
-class Goal(Timing):
+class RestoreRunOptions(Timing):
     """What this run is for; times in seconds."""
 
-    run: str
-    back: bool = False
-    guard: bool = True  # clients can be kept away
-    recovery: bool = False  # it stands on a quorum that is lost
-    start_first: tuple[int, ...] = ()  # ordinals that must catch up before the other members start
+    run_id: str
+    rollback: bool = False
+    can_isolate_clients: bool = True  # clients can be kept away
+    is_quorum_recovery: bool = False  # it stands on a quorum that is lost
+    start_first_ordinals: tuple[int, ...] = ()  # ordinals that must catch up before the other members start
 
 
 @dataclass(frozen=True)
-class Memory:
+class RestoreHistory:
     """What looks before this one have left."""
 
-    at: float | None = None
-    gain: model.StallTracker = field(default_factory=model.StallTracker)  # how long nothing was gained
-    proven_for: float = 0.0
-    stopped: bool = False  # this run has scaled the set to zero
+    observed_at: float | None = None
+    stall: model.StallTracker = field(default_factory=model.StallTracker)  # how long nothing was gained
+    verified_seconds: float = 0.0
+    scaled_to_zero: bool = False  # this run has scaled the set to zero
 
 
 @dataclass(frozen=True)
-class State:
+class RestoreState:
     """One look."""
 
     at: float
     journal: Journal | None
-    set: StatefulSetView | None = None
-    claims: t.Mapping[str, Pvc] = field(default_factory=dict)
+    sts: StatefulSetView | None = None
+    pvcs: t.Mapping[str, Pvc] = field(default_factory=dict)
     volumes: t.Mapping[str, PersistentVolumeView] = field(default_factory=dict)
-    pods: tuple[str, ...] = ()  # of the set
-    mounted: t.Mapping[str, tuple[str, ...]] = field(default_factory=dict)  # claim -> pods
-    attached: frozenset[str] = frozenset()  # volumes
-    kept: frozenset[str] = frozenset()  # volumes that are marked as kept
-    copies: frozenset[str] = frozenset()  # volumes that have nothing but a copy, and may be deleted
-    foreign: frozenset[str] = frozenset()  # volumes that the journal names and that are not this cluster's
-    tools: tuple[str, ...] = ()  # kind/name of Jobs, and of what they read, that this restore has made
-    policy: str = NONE
-    fresh: bool = True  # the journal tells what was there before as it still is
-    missing: tuple[str, ...] = ()  # kind/name of objects that are to be made again
+    pod_names: tuple[str, ...] = ()  # of the set
+    pods_by_pvc: t.Mapping[str, tuple[str, ...]] = field(default_factory=dict)  # claim -> pods
+    attached_volumes: frozenset[str] = frozenset()  # volumes
+    retained_volumes: frozenset[str] = frozenset()  # volumes that are marked as kept
+    disposable_volumes: frozenset[str] = (
+        frozenset()
+    )  # volumes that have nothing but a copy, and may be deleted
+    foreign_volumes: frozenset[str] = (
+        frozenset()
+    )  # volumes that the journal names and that are not this cluster's
+    temporary_objects: tuple[
+        str, ...
+    ] = ()  # kind/name of Jobs, and of what they read, that this restore has made
+    network_policy_state: str = POLICY_MISSING
+    is_journal_current: bool = True  # the journal tells what was there before as it still is
+    missing_objects: tuple[str, ...] = ()  # kind/name of objects that are to be made again
     # raft group -> last log index that a member tells
-    newest: t.Mapping[str, int] = field(default_factory=dict)
+    last_log_indexes: t.Mapping[str, int] = field(default_factory=dict)
     # why the restored members are not yet what they must be; None: they were not asked
-    unproven: tuple[Reason, ...] | None = None
-    memory: Memory = Memory()
-    unready: tuple[Pod, ...] = ()  # of the set, and not yet being deleted
-    first_caught_up: bool = False  # the members that start first have the longest restored logs
-    serving: bool = False  # the members of before take writes, with all of them as voters
+    verification_failures: tuple[Reason, ...] | None = None
+    history: RestoreHistory = RestoreHistory()
+    unready_pods: tuple[Pod, ...] = ()  # of the set, and not yet being deleted
+    first_members_caught_up: bool = False  # the members that start first have the longest restored logs
+    old_members_accept_writes: bool = False  # the members of before take writes, with all of them as voters
 
 
-def running(look: State) -> bool:
+def has_pods_or_replicas(look: RestoreState) -> bool:
     """Is there a member, or is one to come?"""
-    return bool(look.pods) or (look.set is not None and look.set.replicas > 0)
+    return bool(look.pod_names) or (look.sts is not None and look.sts.replicas > 0)
 
 
-def in_place(look: State, journal: Journal, volumes: t.Mapping[int, str]) -> bool:
+def are_pvcs_bound_to(look: RestoreState, journal: Journal, volumes: t.Mapping[int, str]) -> bool:
     """Has every one of these ordinals its claim, bound to that volume?"""
     for ordinal, volume in volumes.items():
-        claim = look.claims.get(journal.claim(ordinal))
+        claim = look.pvcs.get(journal.member_pvc_name(ordinal))
         if claim is None or claim.volume != volume or claim.phase != "Bound" or claim.terminating:
             return False
     return True
 
 
-def stands(look: State, journal: Journal) -> bool:
+def restored_cluster_exists(look: RestoreState, journal: Journal) -> bool:
     """Is the cluster there that a restore has made? Its journal outlives it where somebody deletes the
     rest.
     """
-    claims = {journal.claim(ordinal) for ordinal in journal.ordinals}
-    return look.set is not None and not look.set.terminating and claims <= look.claims.keys()
+    claims = {journal.member_pvc_name(ordinal) for ordinal in journal.ordinals}
+    return look.sts is not None and not look.sts.terminating and claims <= look.pvcs.keys()
 
 
-def recorded_claims(look: State, journal: Journal) -> dict[str, str]:
+def build_pvc_record_annotation(look: RestoreState, journal: Journal) -> dict[str, str]:
     """The set's record of the members' claims, when they start: what is on their volumes was compared file by
     file, or is what they had before.
     """
-    members = {journal.claim(ordinal) for ordinal in journal.ordinals}
-    own = [claim for name, claim in look.claims.items() if name in members]
-    annotations = look.set.annotations if look.set else {}
+    members = {journal.member_pvc_name(ordinal) for ordinal in journal.ordinals}
+    own = [claim for name, claim in look.pvcs.items() if name in members]
+    annotations = look.sts.annotations if look.sts else {}
     return pvc_findings.build_pvc_record_annotation(annotations, pvc_findings.collect_pvc_bindings(own))
 
 
-def not_ours(look: State, back: bool) -> Reason | None:
+def check_for_foreign_volumes(look: RestoreState, back: bool) -> Reason | None:
     """Why a journal is not followed: it would move a volume that somebody else has. One of before that was
     given away is only missed on the way ``back``.
     """
@@ -113,7 +119,7 @@ def not_ours(look: State, back: bool) -> Reason | None:
     named = set(journal.new.values())
     if back:
         named.update(old.volume for old in journal.old.values())
-    wrong = sorted(named & look.foreign)
+    wrong = sorted(named & look.foreign_volumes)
     if not wrong:
         return None
     where = f"{journal.namespace}/{journal.name}"
@@ -121,44 +127,50 @@ def not_ours(look: State, back: bool) -> Reason | None:
     return Reason("volume_foreign", text)
 
 
-def patiently(look: State, goal: Goal, *reasons: Reason) -> Wait | Hold:
+def wait_with_timeout(look: RestoreState, goal: RestoreRunOptions, *reasons: Reason) -> Wait | Hold:
     """Wait for it, not for ever."""
-    return model.wait_or_time_out(look.memory.gain, goal.step_timeout, reasons)
+    return model.wait_or_time_out(look.history.stall, goal.step_timeout, reasons)
 
 
-def stop(look: State, goal: Goal) -> Action | None:
+def decide_stop_members(look: RestoreState, goal: RestoreRunOptions) -> Action | None:
     """Whatever runs has to stop, and to let go of its volumes, before claims are exchanged."""
-    if look.set is not None and look.set.replicas:
-        if not look.memory.stopped:
+    if look.sts is not None and look.sts.replicas:
+        if not look.history.scaled_to_zero:
             return Scale(0)
         name = look.journal.name if look.journal else "the set"
-        text = f"somebody has scaled {name} to {look.set.replicas} while it is restored"
+        text = f"somebody has scaled {name} to {look.sts.replicas} while it is restored"
         return Hold.from_reasons(Reason("scaled_back", text))
 
-    if len(look.unready) > 1 and look.set is not None and look.set.generation_observed:
-        return StopPod(look.unready[-1])
-    if look.pods:
-        return patiently(look, goal, Reason("pod_terminating", f"{', '.join(look.pods)} still there"))
-    if look.mounted:
-        claim, pods = min(look.mounted.items())
-        return patiently(look, goal, Reason("claim_mounted", f"{claim} is mounted by {', '.join(pods)}"))
-    if look.attached:
-        text = f"volume {min(look.attached)} is still attached to a node"
-        return patiently(look, goal, Reason("volume_attached", text))
+    if len(look.unready_pods) > 1 and look.sts is not None and look.sts.generation_observed:
+        return StopPod(look.unready_pods[-1])
+    if look.pod_names:
+        return wait_with_timeout(
+            look, goal, Reason("pod_terminating", f"{', '.join(look.pod_names)} still there")
+        )
+    if look.pods_by_pvc:
+        claim, pods = min(look.pods_by_pvc.items())
+        return wait_with_timeout(
+            look, goal, Reason("claim_mounted", f"{claim} is mounted by {', '.join(pods)}")
+        )
+    if look.attached_volumes:
+        text = f"volume {min(look.attached_volumes)} is still attached to a node"
+        return wait_with_timeout(look, goal, Reason("volume_attached", text))
     return None
 
 
-def remove_claim(look: State, goal: Goal, name: str, ordinal: int) -> Action:
+def decide_delete_pvc(look: RestoreState, goal: RestoreRunOptions, name: str, ordinal: int) -> Action:
     """The step by which a claim that is there goes."""
-    claim = look.claims[name]
+    claim = look.pvcs[name]
     if claim.terminating and not names.has_collection_finalizer(claim.finalizers):
-        return patiently(look, goal, Reason("claim_terminating", f"{name} is being deleted", ordinal))
+        return wait_with_timeout(look, goal, Reason("claim_terminating", f"{name} is being deleted", ordinal))
     return Remove(name)
 
 
-def bind(look: State, goal: Goal, ordinal: int, name: str, volume: str) -> Action | None:
+def decide_bind_volume(
+    look: RestoreState, goal: RestoreRunOptions, ordinal: int, name: str, volume: str
+) -> Action | None:
     """The steps by which a volume that has no claim any more becomes a member's."""
-    claim = look.claims.get(name)
+    claim = look.pvcs.get(name)
     if claim is not None:
         if claim.volume != volume:
             has = claim.volume or "nothing"
@@ -166,7 +178,7 @@ def bind(look: State, goal: Goal, ordinal: int, name: str, volume: str) -> Actio
             return Hold.from_reasons(Reason("claim_unexpected", text, ordinal))
         if claim.phase != "Bound":
             text = f"{name} is not bound to {volume} yet"
-            return patiently(look, goal, Reason("claim_pending", text, ordinal))
+            return wait_with_timeout(look, goal, Reason("claim_pending", text, ordinal))
         return None
 
     found = look.volumes.get(volume)
@@ -178,21 +190,25 @@ def bind(look: State, goal: Goal, ordinal: int, name: str, volume: str) -> Actio
     return CreateClaim(ordinal, volume)
 
 
-def remember(before: Memory, look: State, action: Action, wrote: bool = False) -> Memory:
+def update_history(
+    before: RestoreHistory, look: RestoreState, action: Action, wrote: bool = False
+) -> RestoreHistory:
     """The memory after a look and its action."""
-    passed = 0.0 if before.at is None else look.at - before.at
+    passed = 0.0 if before.observed_at is None else look.at - before.observed_at
     proven_for = 0.0
-    if look.unproven == () and not wrote:
-        proven_for = model.extend_observed_duration(before.proven_for, passed)
-    stopped = before.stopped
+    if look.verification_failures == () and not wrote:
+        proven_for = model.extend_observed_duration(before.verified_seconds, passed)
+    stopped = before.scaled_to_zero
     if wrote and isinstance(action, Scale):
         stopped = action.replicas == 0
 
-    gain = model.update_stall_tracker(before.gain, _facts(look), min(passed, LOOK_LASTS), wrote)
-    return Memory(look.at, gain, proven_for, stopped)
+    gain = model.update_stall_tracker(
+        before.stall, _list_progress_facts(look), min(passed, MAX_STALL_SECONDS_PER_POLL), wrote
+    )
+    return RestoreHistory(look.at, gain, proven_for, stopped)
 
 
-def _facts(look: State) -> t.Iterator[model.ProgressFact]:
+def _list_progress_facts(look: RestoreState) -> t.Iterator[model.ProgressFact]:
     """How far the restore is, in either direction; nothing here is a name or a number that is new at every
     turn.
     """
@@ -200,19 +216,26 @@ def _facts(look: State) -> t.Iterator[model.ProgressFact]:
     if journal is None:
         return
     way = (journal.back, journal.opened, journal.ended)
-    yield "journal", way, journal.stopped, len(journal.new), look.fresh
-    replicas = look.set.replicas if look.set else None
-    yield "set", way, replicas, len(look.pods), look.policy
-    yield "left", way, len(look.tools), len(look.missing), len(look.mounted), len(look.attached)
-    if look.unproven is not None:
-        yield "unproven", way, len(look.unproven)
+    yield "journal", way, journal.stopped, len(journal.new), look.is_journal_current
+    replicas = look.sts.replicas if look.sts else None
+    yield "set", way, replicas, len(look.pod_names), look.network_policy_state
+    yield (
+        "left",
+        way,
+        len(look.temporary_objects),
+        len(look.missing_objects),
+        len(look.pods_by_pvc),
+        len(look.attached_volumes),
+    )
+    if look.verification_failures is not None:
+        yield "unproven", way, len(look.verification_failures)
 
     copies = set(journal.new.values())
     before = {old.volume for old in journal.old.values()}
     for ordinal in journal.ordinals:
-        for name in (journal.claim(ordinal), journal.copy(ordinal)):
-            claim = look.claims.get(name)
-            yield "claim", way, name, *_of_claim(claim, copies, before)
+        for name in (journal.member_pvc_name(ordinal), journal.staging_pvc_name(ordinal)):
+            claim = look.pvcs.get(name)
+            yield "claim", way, name, *_summarize_pvc(claim, copies, before)
 
     for name in copies | before:
         volume = look.volumes.get(name)
@@ -221,16 +244,16 @@ def _facts(look: State) -> t.Iterator[model.ProgressFact]:
             continue
 
         bound = volume.phase == "Bound"
-        state = (volume.reclaim_policy, bound, name in look.kept, volume.terminating)
+        state = (volume.reclaim_policy, bound, name in look.retained_volumes, volume.terminating)
         yield "volume", way, name in copies, state
 
     policies = [volume.reclaim_policy for volume in look.volumes.values()]
     for what in ("Retain", "Delete"):
         yield what, way, policies.count(what)
-    yield "kept", way, len(look.kept), len(look.copies)
+    yield "kept", way, len(look.retained_volumes), len(look.disposable_volumes)
 
 
-def _of_claim(claim: Pvc | None, copies: set[str], before: set[str]) -> tuple[str, bool, bool]:
+def _summarize_pvc(claim: Pvc | None, copies: set[str], before: set[str]) -> tuple[str, bool, bool]:
     """What a claim holds, whether it has that, and whether it goes."""
     if claim is None:
         return "nothing", False, False
@@ -270,7 +293,7 @@ class Scale(t.NamedTuple):
     """Set the number of members."""
 
     replicas: int
-    first: int | None = None  # the lowest ordinal; None is the cluster's usual one
+    first_ordinal: int | None = None  # the lowest ordinal; None is the cluster's usual one
 
 
 class StopPod(t.NamedTuple):
@@ -282,14 +305,14 @@ class StopPod(t.NamedTuple):
 class Remove(t.NamedTuple):
     """Delete a claim."""
 
-    claim: str
+    pvc: str
 
 
 class ReserveVolume(t.NamedTuple):
     """Let a volume be for this claim and no other."""
 
     volume: str
-    claim: str
+    pvc: str
 
 
 class CreateClaim(t.NamedTuple):
@@ -304,19 +327,19 @@ class LabelKeptVolume(t.NamedTuple):
 
     volume: str
     ordinal: int
-    on: bool = True
+    is_retained: bool = True
 
 
 class CreateObject(t.NamedTuple):
     """Make an object again."""
 
-    what: str
+    kind_and_name: str
 
 
 class RemoveLeftover(t.NamedTuple):
     """Take away a tool that a run which was killed has left."""
 
-    what: str
+    kind_and_name: str
 
 
 class UnmarkCopy(t.NamedTuple):
@@ -360,7 +383,7 @@ class Done:
     state: str
 
 
-Write: t.TypeAlias = (
+WriteAction: t.TypeAlias = (
     WriteJournal
     | RetainVolume
     | Copy
@@ -382,4 +405,4 @@ Write: t.TypeAlias = (
     | AdmitClients
     | RecordEnd
 )
-Action: t.TypeAlias = Write | Wait | Hold | Done
+Action: t.TypeAlias = WriteAction | Wait | Hold | Done

@@ -26,11 +26,11 @@ from ..k8s.volume_specs import build_pvc
 from ..server.profiles import Profile
 from ..volumes import data_annotations
 from . import verify
-from .journal import KEPT, Journal
-from .journal import labels as journal_labels
+from .journal import RETAINED_ANNOTATION, Journal
+from .journal import build_restore_labels as journal_labels
 
 
-def like(paper: t.Mapping[str, t.Any], sts: Object, template: str) -> Object:
+def build_pvc_settings(paper: t.Mapping[str, t.Any], sts: Object, template: str) -> Object:
     """What the new claims ask for: what the template does, and as much as the copy needs."""
     source = paper["source"]
     found: Object = {}
@@ -53,94 +53,94 @@ def like(paper: t.Mapping[str, t.Any], sts: Object, template: str) -> Object:
     }
 
 
-def copy_claim(journal: Journal, ordinal: int, snapshot: str) -> Object:
+def build_staging_pvc(journal: Journal, ordinal: int, snapshot: str) -> Object:
     """The claim that the copy is brought to: of a snapshot, or empty."""
-    return build_pvc(journal.namespace, journal.copy(ordinal), journal.labels, journal.like, snapshot)
+    return build_pvc(
+        journal.namespace, journal.staging_pvc_name(ordinal), journal.labels, journal.like, snapshot
+    )
 
 
-def member_claim(journal: Journal, ordinal: int, volume: str) -> Object:
+def build_member_pvc(journal: Journal, ordinal: int, volume: str) -> Object:
     """A member's own claim for a volume that is there."""
-    name = journal.claim(ordinal)
+    name = journal.member_pvc_name(ordinal)
     found = build_pvc(journal.namespace, name, journal.like["labels"], journal.like)
     old = journal.old.get(ordinal)
     if old is not None and old.volume == volume:
-        found["spec"] = {
-            k: v for k, v in old.claim["spec"].items() if k not in ("dataSource", "dataSourceRef")
-        }
-        found["metadata"]["labels"] = old.claim.get("labels", {})
-        if old.claim.get("wrote"):
-            found["metadata"]["annotations"] = {data_annotations.DATA_ANNOTATION_KEY: str(old.claim["wrote"])}
+        found["spec"] = {k: v for k, v in old.pvc["spec"].items() if k not in ("dataSource", "dataSourceRef")}
+        found["metadata"]["labels"] = old.pvc.get("labels", {})
+        if old.pvc.get("wrote"):
+            found["metadata"]["annotations"] = {data_annotations.DATA_ANNOTATION_KEY: str(old.pvc["wrote"])}
     found["spec"]["volumeName"] = volume
     return found
 
 
-def old_claim(live: Object) -> Object:
+def summarize_pvc_for_journal(live: Object) -> Object:
     """A claim as the journal keeps it."""
     meta = live["metadata"]
     wrote = (meta.get("annotations") or {}).get(data_annotations.DATA_ANNOTATION_KEY, "")
     return {"uid": meta["uid"], "labels": meta.get("labels", {}), "wrote": wrote, "spec": live["spec"]}
 
 
-def mark(version: str, journal: Journal, ordinal: int, on: bool) -> Object:
+def build_retained_volume_patch(version: str, journal: Journal, ordinal: int, on: bool) -> Object:
     """The patch by which a volume says that it was kept, or no longer does."""
-    claim = f"{journal.namespace}/{journal.claim(ordinal)}"
+    claim = f"{journal.namespace}/{journal.member_pvc_name(ordinal)}"
     own: Object = dict(journal_labels(journal.name, journal.backup))
-    notes: Object = {KEPT: json.dumps({"since": journal.began, "claim": claim})}
+    notes: Object = {RETAINED_ANNOTATION: json.dumps({"since": journal.began, "claim": claim})}
     if not on:
         own = dict.fromkeys(own)
         notes = dict.fromkeys(notes)
     return {"metadata": {"resourceVersion": version, "labels": own, "annotations": notes}}
 
 
-DRILL = f"{KEY_PREFIX}drill"  # label of all that a drill makes; the namespace that it is a drill of
-SCRATCH = "drill"  # part that names the namespace of the copies
-POD = "statefulset.kubernetes.io/pod-name"
+DRILL_LABEL = f"{KEY_PREFIX}drill"  # label of all that a drill makes; the namespace that it is a drill of
+SCRATCH_NAMESPACE_SUFFIX = "drill"  # part that names the namespace of the copies
+POD_NAME_LABEL = "statefulset.kubernetes.io/pod-name"
 
 
 @dataclass(frozen=True)
-class Scratch(Journal):
+class DrillJournal(Journal):
     """What the copies are brought to: volumes like a restore's, under names of their own."""
 
-    prepared: str = ""  # the operator's namespace for them; empty: one is made
+    prepared_namespace: str = ""  # the operator's namespace for them; empty: one is made
 
     @property
-    def space(self) -> str:
+    def scratch_namespace(self) -> str:
         """The namespace in which the copies run."""
-        return self.prepared or scratch_name(self.name, self.backup)
+        return self.prepared_namespace or build_scratch_namespace_name(self.name, self.backup)
 
     @property
     def labels(self) -> dict[str, str]:
         """What all that it makes carries."""
-        return labels(self.namespace, self.name)
+        return build_drill_labels(self.namespace, self.name)
 
-    def copy(self, ordinal: int) -> str:
+    def staging_pvc_name(self, ordinal: int) -> str:
         """The claim that the copy is brought to first."""
-        return self.ref.object_name(f"d{ordinal}")
+        return self.backup_ref.object_name(f"d{ordinal}")
 
 
-def labels(namespace: str, name: str) -> dict[str, str]:
+def build_drill_labels(namespace: str, name: str) -> dict[str, str]:
     """What all that it makes carries; never a backup's or a restore's own label."""
-    return {manifests.STATEFULSET_LABEL: name, DRILL: namespace}
+    return {manifests.STATEFULSET_LABEL: name, DRILL_LABEL: namespace}
 
 
-def selector(namespace: str, name: str) -> str:
+def build_drill_label_selector(namespace: str, name: str) -> str:
     """All of it."""
-    return ",".join(f"{key}={value}" for key, value in labels(namespace, name).items())
+    return ",".join(f"{key}={value}" for key, value in build_drill_labels(namespace, name).items())
 
 
-def scratch_name(name: str, backup: str) -> str:
+def build_scratch_namespace_name(name: str, backup: str) -> str:
     """The namespace that a drill makes."""
-    return manifests.build_object_name(name, backup, SCRATCH)
+    return manifests.build_object_name(name, backup, SCRATCH_NAMESPACE_SUFFIX)
 
 
-def hosts(paper: t.Mapping[str, t.Any], profile: Profile) -> dict[int, str]:
+def read_member_hostnames(paper: t.Mapping[str, t.Any], profile: Profile) -> dict[int, str]:
     """Ordinal -> the name under which raft knows a member.
 
     :raises Refused: an address is no name, or a port differs: nothing in a hosts file could lead it
         elsewhere.
     """
     found = {}
-    for number, who in verify.members(paper).items():
+    for number, who in verify.read_member_identities(paper).items():
         host, _colon, port = who.address.rpartition(":")
         if not host or port != str(profile.grpc_port) or isolation.parse_ip_address(host):
             text = f"raft knows member {number} as {who.address}, which cannot be made to mean a copy"
@@ -150,35 +150,47 @@ def hosts(paper: t.Mapping[str, t.Any], profile: Profile) -> dict[int, str]:
     return found
 
 
-STANDARD = "pod-security.kubernetes.io/"  # labels by which a namespace refuses pods
-PROJECT = "openshift.io/sa.scc."  # annotations: as whom an OpenShift project has its pods run
+POD_SECURITY_LABEL_PREFIX = "pod-security.kubernetes.io/"  # labels by which a namespace refuses pods
+OPENSHIFT_SCC_ANNOTATION_PREFIX = (
+    "openshift.io/sa.scc."  # annotations: as whom an OpenShift project has its pods run
+)
 
 
-def namespace(scratch: str, own: t.Mapping[str, str], members: Object | None = None) -> Object:
+def build_scratch_namespace(scratch: str, own: t.Mapping[str, str], members: Object | None = None) -> Object:
     """Where the copies live. It takes and refuses the pods that the members' namespace does, so that whoever
     writes a manifest starts no others here than there, and copies run as the members' user.
     """
     given = (members or {}).get("metadata") or {}
-    standard = {name: v for name, v in (given.get("labels") or {}).items() if name.startswith(STANDARD)}
-    project = {name: v for name, v in (given.get("annotations") or {}).items() if name.startswith(PROJECT)}
+    standard = {
+        name: v
+        for name, v in (given.get("labels") or {}).items()
+        if name.startswith(POD_SECURITY_LABEL_PREFIX)
+    }
+    project = {
+        name: v
+        for name, v in (given.get("annotations") or {}).items()
+        if name.startswith(OPENSHIFT_SCC_ANNOTATION_PREFIX)
+    }
     meta = {"name": scratch, "labels": {**standard, **own}, **({"annotations": project} if project else {})}
     return {"apiVersion": "v1", "kind": "Namespace", "metadata": meta}
 
 
-def labelled(obj: Object, own: t.Mapping[str, str]) -> Object:
+def add_drill_labels(obj: Object, own: t.Mapping[str, str]) -> Object:
     """With the labels of a drill, on the pods of a set too."""
     meta = obj["metadata"]
     labels = {**meta.get("labels", {}), **own}
     found = {**obj, "metadata": {**meta, "labels": labels}}
     if obj["kind"] == "StatefulSet":
         spec = obj["spec"]
-        pods = labelled({"kind": "", "metadata": {}, **spec["template"]}, own)
+        pods = add_drill_labels({"kind": "", "metadata": {}, **spec["template"]}, own)
         template = {**spec["template"], "metadata": pods["metadata"]}
         found["spec"] = {**spec, "template": template}
     return found
 
 
-def policy(scratch: str, own: t.Mapping[str, str], asking: t.Sequence[Object] = ()) -> Object:
+def build_drill_network_policy(
+    scratch: str, own: t.Mapping[str, str], asking: t.Sequence[Object] = ()
+) -> Object:
     """Copies speak to copies alone, and nobody but the API server to them. Others that live in a prepared
     namespace are let alone.
 
@@ -193,7 +205,9 @@ def policy(scratch: str, own: t.Mapping[str, str], asking: t.Sequence[Object] = 
     }
 
 
-def service(scratch: str, name: str, ordinal: int, profile: Profile, own: t.Mapping[str, str]) -> Object:
+def build_drill_member_service(
+    scratch: str, name: str, ordinal: int, profile: Profile, own: t.Mapping[str, str]
+) -> Object:
     """One copy's own address, whether it is ready or not."""
     member = f"{name}-{ordinal}"
     grpc = {
@@ -207,14 +221,14 @@ def service(scratch: str, name: str, ordinal: int, profile: Profile, own: t.Mapp
         "kind": "Service",
         "metadata": {"name": member, "namespace": scratch, "labels": dict(own)},
         "spec": {
-            "selector": {POD: member},
+            "selector": {POD_NAME_LABEL: member},
             "publishNotReadyAddresses": True,
             "ports": [grpc],
         },
     }
 
 
-def secrets(template: Object) -> dict[str, bool]:
+def list_referenced_secrets(template: Object) -> dict[str, bool]:
     """Names of the Secrets that a template's pods are made with; False for those that they can do without."""
     pulls = template["spec"].get("imagePullSecrets") or ()
     named = {
@@ -223,14 +237,14 @@ def secrets(template: Object) -> dict[str, bool]:
     return {each["name"]: False for each in pulls} | named
 
 
-def secret_copy(live: Object, scratch: str, own: t.Mapping[str, str]) -> Object:
+def build_drill_secret(live: Object, scratch: str, own: t.Mapping[str, str]) -> Object:
     """A Secret of the members for their copies."""
     meta = {"name": live["metadata"]["name"], "namespace": scratch, "labels": dict(own)}
     text: Object = {key: live[key] for key in ("type", "data") if key in live}
     return {"apiVersion": "v1", "kind": "Secret", "metadata": meta, **text}
 
 
-def maps(paper: t.Mapping[str, t.Any], scratch: str) -> list[Object]:
+def build_drill_config_maps(paper: t.Mapping[str, t.Any], scratch: str) -> list[Object]:
     """The configuration, word for word: it names the members as production does."""
     found = [copy.deepcopy(o) for o in paper["objects"] if o["kind"] == "ConfigMap"]
     for each in found:
@@ -238,7 +252,9 @@ def maps(paper: t.Mapping[str, t.Any], scratch: str) -> list[Object]:
     return found
 
 
-def stateful_set(sts: Object, scratch: str, replicas: int, addresses: t.Mapping[str, str]) -> Object:
+def build_drill_statefulset(
+    sts: Object, scratch: str, replicas: int, addresses: t.Mapping[str, str]
+) -> Object:
     """The copies. :param addresses: host name -> where that is in here."""
     found = copy.deepcopy(sts)
     found["metadata"]["namespace"] = scratch
@@ -272,9 +288,9 @@ def stateful_set(sts: Object, scratch: str, replicas: int, addresses: t.Mapping[
     return found
 
 
-def scratch_claim(scratch: str, journal: Journal, ordinal: int, volume: str) -> Object:
+def build_drill_member_pvc(scratch: str, journal: Journal, ordinal: int, volume: str) -> Object:
     """The claim that a copy mounts."""
-    own = labels(journal.namespace, journal.name)
-    found = build_pvc(scratch, journal.claim(ordinal), own, journal.like)
+    own = build_drill_labels(journal.namespace, journal.name)
+    found = build_pvc(scratch, journal.member_pvc_name(ordinal), own, journal.like)
     found["spec"]["volumeName"] = volume
     return found

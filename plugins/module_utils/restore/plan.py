@@ -28,11 +28,11 @@ from ..server import versions
 from ..server.profiles import PROFILES, Profile
 from ..untrusted import has_typed_keys
 from ..volumes.model import EBS_PROVISIONERS
-from . import belongings, model, objects, verify
+from . import manifest_objects, model, objects, verify
 from .journal import Journal
-from .model import State
+from .model import RestoreState
 
-WORDS = {
+MANIFEST_PROBLEM_MESSAGES = {
     "manifest_damaged": "its manifest is not as it was written",
     "manifest_unknown_schema": "its manifest is of a schema that this version does not know",
     "signature_unknown": "there is no key to prove its manifest by",
@@ -43,19 +43,19 @@ WORDS = {
 
 
 @dataclass(frozen=True)
-class Facts:
+class RestoreTarget:
     """What was read; None is absent, unless it says otherwise."""
 
     namespace: str
     name: str
     cluster_uid: str
-    ending: bool = False  # the namespace is being deleted
-    sts: Object | None = None
+    is_namespace_terminating: bool = False  # the namespace is being deleted
+    statefulset: Object | None = None
     storage_class: Object | None = None
     quotas: tuple[Object, ...] = ()
-    secret: bool | None = True  # the movers' Secret is there; None: it was not looked for
-    snapshot: str = ""  # what keeps the copy from being read, in words
-    resuming: bool = False  # a restore is under way, and may have started only some members
+    mover_secret_exists: bool | None = True  # the movers' Secret is there; None: it was not looked for
+    snapshot_problem: str = ""  # what keeps the copy from being read, in words
+    is_resuming: bool = False  # a restore is under way, and may have started only some members
 
 
 @dataclass(frozen=True)
@@ -63,12 +63,12 @@ class RestoreOptions:
     """What the operator allows."""
 
     profile: Profile
-    clone: bool = False
+    allow_other_cluster: bool = False
     accept_unsigned: bool = False
-    recovery: bool = False  # nobody has typed the backup's id
+    is_quorum_recovery: bool = False  # nobody has typed the backup's id
 
 
-def profile(paper: t.Mapping[str, t.Any], asked: str) -> Profile:
+def resolve_profile(paper: t.Mapping[str, t.Any], asked: str) -> Profile:
     """The server's generation: the backup's own unless the operator names one. One that this release does not
     know is refused as another than that which it takes for it.
     """
@@ -77,13 +77,13 @@ def profile(paper: t.Mapping[str, t.Any], asked: str) -> Profile:
     named = own if asked == AUTO_PROFILE else asked
     found = PROFILES.get(named, PROFILES[DEFAULT_PROFILE])
     try:
-        statefulset = belongings.set_of(paper)
+        statefulset = manifest_objects.find_statefulset(paper)
         return apply_first_ordinal(found, statefulset) if statefulset else found
     except (AttributeError, KeyError, TypeError, ValueError):  # a damaged manifest is rejected later
         return found
 
 
-def other_profile(paper: t.Mapping[str, t.Any], wanted: Profile) -> list[Refused]:
+def check_backup_profile(paper: t.Mapping[str, t.Any], wanted: Profile) -> list[Refused]:
     """Is the backup of another generation than the members that are to be?"""
     own = paper["cluster"]["profile"]
     if own == wanted.name:
@@ -91,29 +91,33 @@ def other_profile(paper: t.Mapping[str, t.Any], wanted: Profile) -> list[Refused
     return [Refused("other_profile", f"it is of a server of generation {own}, wanted is {wanted.name}")]
 
 
-def manifest_refusals(backup: str, wrong: str, wish: RestoreOptions) -> list[Refused]:
+def check_manifest_usable(backup: str, wrong: str, wish: RestoreOptions) -> list[Refused]:
     """What is wrong with the backup itself; nothing else of it can be believed then. :param wrong: its
     code.
     """
     if not wrong or (wrong == "signature_unknown" and wish.accept_unsigned):
         return []
-    return [Refused(wrong, f"backup {backup}: {WORDS.get(wrong, wrong)}")]
+    return [Refused(wrong, f"backup {backup}: {MANIFEST_PROBLEM_MESSAGES.get(wrong, wrong)}")]
 
 
-def refusals(paper: t.Mapping[str, t.Any], facts: Facts, wish: RestoreOptions) -> list[Refused]:
+def check_preconditions(
+    paper: t.Mapping[str, t.Any], facts: RestoreTarget, wish: RestoreOptions
+) -> list[Refused]:
     """Every reason against it; none is a go."""
     return [
-        *_names(paper, facts, wish),
-        *_set(paper, facts, wish),
-        *_storage(paper, facts),
-        *_source(facts),
+        *_check_cluster_identity(paper, facts, wish),
+        *_check_statefulset(paper, facts, wish),
+        *_check_storage_class_and_quota(paper, facts),
+        *_check_backup_readable(facts),
     ]
 
 
-def _names(paper: t.Mapping[str, t.Any], facts: Facts, wish: RestoreOptions) -> t.Iterator[Refused]:
+def _check_cluster_identity(
+    paper: t.Mapping[str, t.Any], facts: RestoreTarget, wish: RestoreOptions
+) -> t.Iterator[Refused]:
     """Raft's membership holds the members' DNS names: under others it would look for the old ones."""
     cluster = paper["cluster"]
-    if facts.ending:
+    if facts.is_namespace_terminating:
         yield Refused(
             "namespace_terminating", f"namespace {facts.namespace} is being deleted", "wait until it is gone"
         )
@@ -123,25 +127,27 @@ def _names(paper: t.Mapping[str, t.Any], facts: Facts, wish: RestoreOptions) -> 
             f" this is {facts.namespace}/{facts.name}"
         )
         yield Refused("other_names", text)
-    if cluster["uid"] != facts.cluster_uid and not wish.clone:
+    if cluster["uid"] != facts.cluster_uid and not wish.allow_other_cluster:
         yield Refused(
             "other_cluster",
             f"it was made in another Kubernetes cluster ({cluster['uid'] or 'unknown'})",
         )
-    if wish.recovery and manifests.SURVIVOR_KEY not in paper:
+    if wish.is_quorum_recovery and manifests.SURVIVOR_KEY not in paper:
         yield Refused("survivor_foreign", f"backup {paper['id']} is no survivor's copy")
-    yield from other_profile(paper, wish.profile)
+    yield from check_backup_profile(paper, wish.profile)
 
 
-def _set(paper: t.Mapping[str, t.Any], facts: Facts, wish: RestoreOptions) -> t.Iterator[Refused]:
-    sts = facts.sts
+def _check_statefulset(
+    paper: t.Mapping[str, t.Any], facts: RestoreTarget, wish: RestoreOptions
+) -> t.Iterator[Refused]:
+    sts = facts.statefulset
     cluster = paper["cluster"]
     if sts is None:
-        if belongings.set_of(paper) is None:
+        if manifest_objects.find_statefulset(paper) is None:
             text = f"StatefulSet {facts.name} does not exist, and the manifest has none"
             yield Refused("set_missing", text)
         for wanted in paper["objects"]:
-            yield from belongings.privilege_refusals(wanted)
+            yield from manifest_objects.check_for_added_privileges(wanted)
         return
 
     for contradiction in check_profile_matches(sts, cluster["profile"]):
@@ -153,7 +159,7 @@ def _set(paper: t.Mapping[str, t.Any], facts: Facts, wish: RestoreOptions) -> t.
 
     spec = sts["spec"]
     replicas = spec.get("replicas", 1)
-    first_members = len(manifests.read_layout(paper).start_first) if facts.resuming else 0
+    first_members = len(manifests.read_layout(paper).start_first) if facts.is_resuming else 0
     if replicas not in (0, first_members, cluster["replicas"]) and not get_annotation(sts, "scaling"):
         text = f"the StatefulSet has {replicas} members, the backup knows {cluster['replicas']}"
         yield Refused("replicas_differ", text)
@@ -173,12 +179,12 @@ def _set(paper: t.Mapping[str, t.Any], facts: Facts, wish: RestoreOptions) -> t.
         yield Refused("revisions_differ", text)
 
 
-def _storage(paper: t.Mapping[str, t.Any], facts: Facts) -> t.Iterator[Refused]:
-    sts = facts.sts or belongings.set_of(paper)
+def _check_storage_class_and_quota(paper: t.Mapping[str, t.Any], facts: RestoreTarget) -> t.Iterator[Refused]:
+    sts = facts.statefulset or manifest_objects.find_statefulset(paper)
     if sts is None or not sts["spec"].get("volumeClaimTemplates"):
         return
 
-    wanted = objects.like(paper, sts, find_data_pvc_template(sts))
+    wanted = objects.build_pvc_settings(paper, sts, find_data_pvc_template(sts))
     name = wanted["class"]
     if name and facts.storage_class is None:
         hint = "make it with the role storage, or as it was"
@@ -201,17 +207,17 @@ def _storage(paper: t.Mapping[str, t.Any], facts: Facts) -> t.Iterator[Refused]:
         yield Refused("quota_exceeded", text, "raise the quota for as long as the restore lasts")
 
 
-def _source(facts: Facts) -> t.Iterator[Refused]:
-    if facts.snapshot:
-        yield Refused("snapshot_gone", f"its snapshot cannot be used: {facts.snapshot}")
-    if facts.secret is False:
+def _check_backup_readable(facts: RestoreTarget) -> t.Iterator[Refused]:
+    if facts.snapshot_problem:
+        yield Refused("snapshot_gone", f"its snapshot cannot be used: {facts.snapshot_problem}")
+    if facts.mover_secret_exists is False:
         yield Refused(
             "secret_missing",
             "the Secret with the repository's password does not exist",
         )
 
 
-def lost_entries(paper: t.Mapping[str, t.Any], newest: t.Mapping[str, int]) -> list[Object]:
+def list_lost_log_entries(paper: t.Mapping[str, t.Any], newest: t.Mapping[str, int]) -> list[Object]:
     """For every raft group the log entries that are in the cluster and not in the copy; the last is None
     where nobody tells it.
     """
@@ -230,7 +236,7 @@ def lost_entries(paper: t.Mapping[str, t.Any], newest: t.Mapping[str, int]) -> l
     return found
 
 
-def loss_line(row: t.Mapping[str, t.Any]) -> str:
+def format_lost_log_entries(row: t.Mapping[str, t.Any]) -> str:
     """One group's loss in words."""
     if row["entries"] is None:
         return (
@@ -242,10 +248,14 @@ def loss_line(row: t.Mapping[str, t.Any]) -> str:
     return f"{row['group']}: entries {row['first']} to {row['last']} ({row['entries']})"
 
 
-LEVELS = {1: "every file was read back", 2: "the server opened it", 3: "a cluster was restored from it"}
+VERIFICATION_LEVEL_DESCRIPTIONS = {
+    1: "every file was read back",
+    2: "the server opened it",
+    3: "a cluster was restored from it",
+}
 
 
-def plan(
+def format_restore_plan(
     paper: t.Mapping[str, t.Any],
     journal: Journal,
     made: t.Sequence[str],
@@ -258,7 +268,7 @@ def plan(
     """
     copied = format_member_list([volume["source"]["ordinal"] for volume in manifests.list_volumes(paper)])
     where = f"{journal.namespace}/{journal.name}"
-    worth = LEVELS.get(paper["level"], "unproven")
+    worth = VERIFICATION_LEVEL_DESCRIPTIONS.get(paper["level"], "unproven")
     head = (
         f"restore of {where} from backup {paper['id']}: {paper['method']}, grade {paper['grade']}, of"
         f" {paper['created']}, {copied}; {worth}"
@@ -267,10 +277,10 @@ def plan(
     lines = [head]
     if unfinished:
         lines.append(f"  goes on with a restore that was begun at {journal.began}: {unfinished}")
-    lines += [f"  lost: {loss_line(row)}" for row in lost]
+    lines += [f"  lost: {format_lost_log_entries(row)}" for row in lost]
     lines += [f"  {line}" for line in about_messages]
     if not manifests.read_record_digest(paper):
-        lines.append(f"  {verify.NOT_RECORDED}")
+        lines.append(f"  {verify.CONTENT_NOT_RECORDED_MESSAGE}")
 
     for ordinal in journal.ordinals:
         old = journal.old.get(ordinal)
@@ -278,11 +288,13 @@ def plan(
         after = f"a new one of {journal.like['size']} takes its place"
         if manifests.has_all_volumes(paper):
             after += f", with the copy of member {manifests.find_volume_for_member(paper, ordinal)['source']['ordinal']}"
-        lines.append(f"  {journal.claim(ordinal)}: {before}; {after}")
+        lines.append(f"  {journal.member_pvc_name(ordinal)}: {before}; {after}")
 
-    described = belongings.described(paper)
+    described = manifest_objects.index_by_kind_and_name(paper)
     for what in made:
-        runs = belongings.images(described[what]) if what.startswith("StatefulSet/") else []
+        runs = (
+            manifest_objects.list_container_images(described[what]) if what.startswith("StatefulSet/") else []
+        )
         line = f"  {what}: made again"
         if runs:
             line += f"; its pods run {', '.join(runs)}"
@@ -292,22 +304,25 @@ def plan(
     return lines
 
 
-def rollback(look: State, journal: Journal) -> list[str]:
+def format_rollback_plan(look: RestoreState, journal: Journal) -> list[str]:
     """The way back, for people: what every claim gets, and what goes."""
     where = f"{journal.namespace}/{journal.name}"
-    lines = [f"undo the restore of {where} from backup {journal.backup}: {stage(journal)}"]
+    lines = [f"undo the restore of {where} from backup {journal.backup}: {describe_restore_stage(journal)}"]
     for ordinal, old in sorted(journal.old.items()):
         if old.volume:
-            lines.append(f"  {journal.claim(ordinal)}: volume {old.volume} again")
+            lines.append(f"  {journal.member_pvc_name(ordinal)}: volume {old.volume} again")
 
-    lines += [f"  volume {volume}: deleted, it has a copy of the backup" for volume in sorted(look.copies)]
-    unknown = {volume for volume in journal.new.values() if volume in look.volumes} - look.copies
+    lines += [
+        f"  volume {volume}: deleted, it has a copy of the backup"
+        for volume in sorted(look.disposable_volumes)
+    ]
+    unknown = {volume for volume in journal.new.values() if volume in look.volumes} - look.disposable_volumes
     for volume in sorted(unknown):
         lines.append(f"  volume {volume}: stays, nothing but the journal says that it has a copy")
     return lines
 
 
-def confirmation(journal: Journal) -> str:
+def format_confirmation_prompt(journal: Journal) -> str:
     """What has to be typed."""
     return (
         f"to do it, type confirm_name={journal.name} and confirm_id={journal.backup} (playbook: pc_confirm"
@@ -315,7 +330,7 @@ def confirmation(journal: Journal) -> str:
     )
 
 
-def stage(journal: Journal) -> str:
+def describe_restore_stage(journal: Journal) -> str:
     """How far a restore is, in a few words."""
     if journal.ended:
         return journal.ended
@@ -330,10 +345,10 @@ def stage(journal: Journal) -> str:
     return "nothing has been stopped yet"
 
 
-def news(told: str, look: State, action: model.Action) -> tuple[str, str]:
+def format_progress_update(told: str, look: RestoreState, action: model.Action) -> tuple[str, str]:
     """The line to say of an action, and what has been said after it; a wait is said once for each reason."""
     if not isinstance(action, (Wait, Hold)):
-        return _line(look, action), type(action).__name__
+        return _describe_action(look, action), type(action).__name__
 
     first = action.reasons[0]
     quiet = False
@@ -347,7 +362,7 @@ def news(told: str, look: State, action: model.Action) -> tuple[str, str]:
     return f"{word}: {first.code}: {first.message}", saying
 
 
-def _line(look: State, action: model.Action) -> str:
+def _describe_action(look: RestoreState, action: model.Action) -> str:
     journal = look.journal
     name = journal.name if journal else ""
     words: dict[type, t.Callable[[t.Any], str]] = {
@@ -359,10 +374,12 @@ def _line(look: State, action: model.Action) -> str:
         model.IsolateClients: lambda a: "clients are kept away: only the members reach each other",
         model.Scale: lambda a: f"{name} to {a.replicas} members" if a.replicas else f"{name} stops",
         model.Remove: lambda a: (
-            f"{a.claim}: the claim goes, its volume stays" if not a.claim.startswith(f"{name}-b-") else ""
+            f"{a.pvc}: the claim goes, its volume stays" if not a.pvc.startswith(f"{name}-b-") else ""
         ),
-        model.CreateClaim: lambda a: f"{journal.claim(a.ordinal) if journal else ''}: bound to {a.volume}",
-        model.CreateObject: lambda a: f"{a.what} made again",
+        model.CreateClaim: lambda a: (
+            f"{journal.member_pvc_name(a.ordinal) if journal else ''}: bound to {a.volume}"
+        ),
+        model.CreateObject: lambda a: f"{a.kind_and_name} made again",
         model.RecordRollback: lambda a: "it is undone: every claim gets the volume that it had",
         model.RecordAdmission: lambda a: (
             "every member is what the manifest says, and took a new write: clients are let in"
@@ -373,11 +390,11 @@ def _line(look: State, action: model.Action) -> str:
     return found(action) if found else ""
 
 
-def retained_volumes(journal: Journal, there: t.Container[str]) -> list[Object]:
+def list_retained_volumes(journal: Journal, there: t.Container[str]) -> list[Object]:
     """The volumes of before, with the command that removes each with its data."""
     found = []
     for ordinal, old in sorted(journal.old.items()):
         if old.volume in there:
-            row = {"ordinal": ordinal, "claim": journal.claim(ordinal), "volume": old.volume}
+            row = {"ordinal": ordinal, "claim": journal.member_pvc_name(ordinal), "volume": old.volume}
             found.append({**row, "remove": format_delete_pv_command(old.volume)})
     return found

@@ -23,10 +23,10 @@ from ..server.calls import KeyValueClient
 from ..server.profiles import Profile
 from ..server.shard_calls import read_shards
 from ..server.shards import Shard
-from . import belongings, messages, objects, source, verify
+from . import backup_source, manifest_objects, message_coverage, objects, verify
 from . import plan as restore_plan
-from .journal import DONE, Journal, Seal
-from .model import State, not_ours, stands
+from .journal import DONE, Journal, JournalSigner
+from .model import RestoreState, check_for_foreign_volumes, restored_cluster_exists
 from .observe import RestoreObserver
 
 
@@ -34,20 +34,20 @@ from .observe import RestoreObserver
 class RestorePlan:
     """What would be done. ``journal`` is that of a restore that is under way, or of one that would begin."""
 
-    paper: Object
+    manifest: Object
     journal: Journal
-    seal: Seal
+    signer: JournalSigner
     lines: tuple[str, ...]
-    lost: tuple[Object, ...] = ()
+    lost_log_entries: tuple[Object, ...] = ()
     confirmed: bool = False
-    there: frozenset[str] = frozenset()  # volumes of before
-    made: tuple[str, ...] = ()
-    over: bool = False  # it was done before
-    stored: StoredBackup | None = None
-    concerns: tuple[Reason, ...] = ()
+    original_volumes: frozenset[str] = frozenset()  # volumes of before
+    objects_to_recreate: tuple[str, ...] = ()
+    is_already_restored: bool = False  # it was done before
+    stored_backup: StoredBackup | None = None
+    warnings: tuple[Reason, ...] = ()
 
 
-def check(job: ModuleContext) -> None:
+def validate_options(job: ModuleContext) -> None:
     """:raises BadInput: options that cannot work."""
     want = job.params
     if want["confirm_name"] and want["confirm_name"] != job.name:
@@ -67,7 +67,7 @@ def check(job: ModuleContext) -> None:
         )
 
 
-def _confirmed(job: ModuleContext, backup: str) -> bool:
+def _is_confirmed(job: ModuleContext, backup: str) -> bool:
     """Has the operator typed both? :raises BadInput: another id was."""
     want = job.params
     if want["confirm_id"] and want["confirm_id"] != backup:
@@ -81,7 +81,9 @@ def _confirmed(job: ModuleContext, backup: str) -> bool:
     return bool(want["confirm_name"] and want["confirm_id"]) and not job.check_mode
 
 
-def _known(job: ModuleContext, keys: SigningKeys | None) -> tuple[Journal | None, Seal]:
+def _read_journal_and_signer(
+    job: ModuleContext, keys: SigningKeys | None
+) -> tuple[Journal | None, JournalSigner]:
     """The journal that is there, and what proves it.
 
     :raises Refused: it is not to be believed.
@@ -91,59 +93,59 @@ def _known(job: ModuleContext, keys: SigningKeys | None) -> tuple[Journal | None
     text = data.get(names.JOURNAL_KEY, "")
     accepted = text if job.params["accept_unsigned"] else ""
 
-    seal = Seal(job.namespace, job.name, keys or (), accepted)
-    journal = seal.read(found) if found else None
+    seal = JournalSigner(job.namespace, job.name, keys or (), accepted)
+    journal = seal.read_and_verify(found) if found else None
     return journal, seal
 
 
-def make_plan(job: ModuleContext, keys: SigningKeys | None, progress: Progress) -> RestorePlan:
+def build_restore_plan(job: ModuleContext, keys: SigningKeys | None, progress: Progress) -> RestorePlan:
     """The plan of a restore, told.
 
     :raises Refused: it may not be.
     """
     want = job.params
-    known, seal = _known(job, keys)
+    known, seal = _read_journal_and_signer(job, keys)
     unfinished = known if known is not None and not known.ended else None
     wanted = want["backup_id"]
     if unfinished is not None:
-        _same(unfinished, wanted)
+        _check_can_resume(unfinished, wanted)
         wanted = unfinished.backup
 
-    stored, wrong = source.find(job, wanted, keys, want["accept_unsigned"], progress)
+    stored, wrong = backup_source.find_backup(job, wanted, keys, want["accept_unsigned"], progress)
     paper = stored.manifest
-    profile = restore_plan.profile(paper, want["profile"])
+    profile = restore_plan.resolve_profile(paper, want["profile"])
     wish = restore_plan.RestoreOptions(profile, want["clone"], want["accept_unsigned"], want["recovery"])
-    raise_first(restore_plan.manifest_refusals(stored.id, wrong, wish))
-    raise_first(belongings.refusals(paper, job.name))
-    facts = source.gather(job, paper, progress, unfinished is not None)
-    refused = restore_plan.refusals(paper, facts, wish)
-    sts = facts.sts or belongings.set_of(paper)
+    raise_first(restore_plan.check_manifest_usable(stored.id, wrong, wish))
+    raise_first(manifest_objects.check_for_foreign_objects(paper, job.name))
+    facts = backup_source.read_restore_target(job, paper, progress, unfinished is not None)
+    refused = restore_plan.check_preconditions(paper, facts, wish)
+    sts = facts.statefulset or manifest_objects.find_statefulset(paper)
     if sts is None:
         raise_first(refused)
 
-    journal = unfinished or new_journal(job, paper, sts or {})
+    journal = unfinished or build_new_journal(job, paper, sts or {})
     where = settings.ClusterSpec(job.namespace, job.name, journal.replicas, "cluster.local", profile)
     if not refused:
-        own = belongings.served(paper, where)
+        own = manifest_objects.add_missing_services(paper, where)
         paper = admin_secret.add_missing_secrets_to_manifest(
-            job.kube, where, own, facts.sts, want["admin_secret"]
+            job.kube, where, own, facts.statefulset, want["admin_secret"]
         )
-    plan = _filled(job, stored, paper, journal, known, seal)
+    plan = _build_plan_from_cluster_state(job, stored, paper, journal, known, seal)
     for line in plan.lines:
         progress.log(line)
     raise_first(refused)
 
-    concerns = plan.concerns
+    concerns = plan.warnings
     if wrong:
-        concerns += (Reason(wrong, f"backup {stored.id}: {restore_plan.WORDS[wrong]}"),)
-    return replace(plan, confirmed=_confirmed(job, stored.id), concerns=concerns)
+        concerns += (Reason(wrong, f"backup {stored.id}: {restore_plan.MANIFEST_PROBLEM_MESSAGES[wrong]}"),)
+    return replace(plan, confirmed=_is_confirmed(job, stored.id), warnings=concerns)
 
 
-def _same(known: Journal, wanted: str) -> None:
+def _check_can_resume(known: Journal, wanted: str) -> None:
     """:raises Refused: something else has to be finished first."""
     what = (
         f"a restore from backup {known.backup} was begun at {known.began} and not finished:"
-        f" {restore_plan.stage(known)}"
+        f" {restore_plan.describe_restore_stage(known)}"
     )
     if known.back:
         raise Refused("rollback_unfinished", what)
@@ -151,34 +153,45 @@ def _same(known: Journal, wanted: str) -> None:
         raise Refused("restore_unfinished", what)
 
 
-def _filled(
+def _build_plan_from_cluster_state(
     job: ModuleContext,
     stored: StoredBackup,
     paper: Object,
     journal: Journal,
     known: Journal | None,
-    seal: Seal,
+    seal: JournalSigner,
 ) -> RestorePlan:
     """What is there beside what would be. :param paper: the backup's, with what it cannot have."""
     eye = build_observer(job, paper, seal)
-    look = _looked(eye, back=False)
-    seen = eye.observer.observe() if eye.seen.sts and not journal.stopped else None
-    shown = journal if journal.stopped else eye.begun(journal)
-    made = eye.missing()
+    look = _observe_and_check_volumes(eye, is_rollback=False)
+    seen = eye.cluster_observer.observe() if eye.raw_objects.statefulset and not journal.stopped else None
+    shown = journal if journal.stopped else eye.build_initial_journal(journal)
+    made = eye.list_missing_objects()
 
-    again = job.params["again"] or (known is not None and not stands(look, known))
+    again = job.params["again"] or (known is not None and not restored_cluster_exists(look, known))
     if known is not None and known.ended == DONE and known.backup == stored.id and not again:
         text = (
             f"{job.namespace}/{job.name} was restored from backup {stored.id} at {known.began};"
             " again: true does it once more"
         )
-        return RestorePlan(paper, known, seal, (text,), there=look.kept, made=made, over=True, stored=stored)
+        return RestorePlan(
+            paper,
+            known,
+            seal,
+            (text,),
+            original_volumes=look.retained_volumes,
+            objects_to_recreate=made,
+            is_already_restored=True,
+            stored_backup=stored,
+        )
 
-    newest = verify.newest(seen) if seen else journal.newest
-    lost = restore_plan.lost_entries(paper, newest)
-    unfinished = restore_plan.stage(journal) if journal is known else ""
-    warnings = messages.list_warnings(paper, _read_current_shards(eye.observer, seen, paper))
-    lines = restore_plan.plan(paper, shown, made, lost, unfinished, messages.describe(paper, warnings))
+    newest = verify.read_highest_log_indexes(seen) if seen else journal.newest
+    lost = restore_plan.list_lost_log_entries(paper, newest)
+    unfinished = restore_plan.describe_restore_stage(journal) if journal is known else ""
+    warnings = message_coverage.list_warnings(paper, _read_current_shards(eye.cluster_observer, seen, paper))
+    lines = restore_plan.format_restore_plan(
+        paper, shown, made, lost, unfinished, message_coverage.format_plan_lines(paper, warnings)
+    )
     there = frozenset(old.volume for old in shown.old.values() if old.volume)
     return RestorePlan(
         paper,
@@ -186,10 +199,10 @@ def _filled(
         seal,
         tuple(lines),
         tuple(lost),
-        there=there,
-        made=made,
-        stored=stored,
-        concerns=tuple(warnings),
+        original_volumes=there,
+        objects_to_recreate=made,
+        stored_backup=stored,
+        warnings=tuple(warnings),
     )
 
 
@@ -203,24 +216,24 @@ def _read_current_shards(observer: Observer, seen: Observation | None, paper: Ob
     return max(filter(None, answers), key=len, default=None)
 
 
-def _looked(eye: RestoreObserver, back: bool) -> State:
+def _observe_and_check_volumes(eye: RestoreObserver, is_rollback: bool) -> RestoreState:
     """One look.
 
     :raises Refused: the journal names volumes of others.
     """
-    look = eye.look()
-    foreign = not_ours(look, back)
+    look = eye.observe()
+    foreign = check_for_foreign_volumes(look, is_rollback)
     if foreign is not None:
         raise Refused(foreign.code, foreign.message)
     return look
 
 
-def make_rollback_plan(job: ModuleContext, keys: SigningKeys | None, progress: Progress) -> RestorePlan:
+def build_rollback_plan(job: ModuleContext, keys: SigningKeys | None, progress: Progress) -> RestorePlan:
     """The plan of the way back, told.
 
     :raises Refused: there is none.
     """
-    known, seal = _known(job, keys)
+    known, seal = _read_journal_and_signer(job, keys)
     where = f"{job.namespace}/{job.name}"
     if known is None or (known.ended and not known.opened):
         raise Refused("nothing_to_roll_back", f"no restore of {where} is under way")
@@ -231,13 +244,15 @@ def make_rollback_plan(job: ModuleContext, keys: SigningKeys | None, progress: P
         )
         raise Refused("restore_opened", text)
 
-    lines = restore_plan.rollback(_looked(build_observer(job, {}, seal), back=True), known)
+    lines = restore_plan.format_rollback_plan(
+        _observe_and_check_volumes(build_observer(job, {}, seal), is_rollback=True), known
+    )
     for line in lines:
         progress.log(line)
-    return RestorePlan({}, known, seal, tuple(lines), confirmed=_confirmed(job, known.backup))
+    return RestorePlan({}, known, seal, tuple(lines), confirmed=_is_confirmed(job, known.backup))
 
 
-def new_journal(job: ModuleContext, paper: Object, sts: Object) -> Journal:
+def build_new_journal(job: ModuleContext, paper: Object, sts: Object) -> Journal:
     """The journal of a restore that has not begun; what was there before comes with the first look."""
     template = names.find_data_pvc_template(sts)
     return Journal(
@@ -250,16 +265,16 @@ def new_journal(job: ModuleContext, paper: Object, sts: Object) -> Journal:
         first=get_desired_ordinals(sts).start,
         replicas=paper["cluster"]["replicas"],
         before=None,
-        like=objects.like(paper, sts, template),
+        like=objects.build_pvc_settings(paper, sts, template),
     )
 
 
 def find_profile(job: ModuleContext, paper: Object) -> Profile:
     """The backup's; that of the set which is there on the way back, which reads no backup."""
-    return restore_plan.profile(paper, job.params["profile"]) if paper else job.profile
+    return restore_plan.resolve_profile(paper, job.params["profile"]) if paper else job.profile
 
 
-def build_observer(job: ModuleContext, paper: Object, seal: Seal) -> RestoreObserver:
+def build_observer(job: ModuleContext, paper: Object, seal: JournalSigner) -> RestoreObserver:
     profile = find_profile(job, paper)
     marker = KeyValueClient(job.kube, job.namespace, profile)
     return RestoreObserver(

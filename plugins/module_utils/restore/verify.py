@@ -27,53 +27,53 @@ from ..server.content import (
 from ..server.metrics import RaftGroupView
 from ..untrusted import parse_json
 
-ORIGINAL = "original."  # before the key of a file that is kept as the backup has it
+ORIGINAL_FILE_KEY_PREFIX = "original."  # before the key of a file that is kept as the backup has it
 
 
-class Who(t.NamedTuple):
+class MemberIdentity(t.NamedTuple):
     """A member: raft id and address."""
 
-    id: int
+    raft_id: int
     address: str
 
 
-def paths(paper: t.Mapping[str, t.Any], known: t.Sequence[str]) -> tuple[str, ...]:
+def list_identity_file_paths(paper: t.Mapping[str, t.Any], known: t.Sequence[str]) -> tuple[str, ...]:
     """Which of the files that may name a member the copy has."""
     there = {f["path"] for f in paper["files"]}
     return tuple(path for path in known if path in there)
 
 
-def members(paper: t.Mapping[str, t.Any]) -> dict[int, Who]:
+def read_member_identities(paper: t.Mapping[str, t.Any]) -> dict[int, MemberIdentity]:
     """Every voter that the manifest knows, by raft id."""
-    found: dict[int, Who] = {}
+    found: dict[int, MemberIdentity] = {}
     for group in paper["groups"].values():
         for number, address in group["nodes"].items():
-            found.setdefault(int(number), Who(int(number), str(address)))
+            found.setdefault(int(number), MemberIdentity(int(number), str(address)))
     return found
 
 
-def rewritten(text: str, source: Who, target: Who) -> str | None:
+def rewrite_identity_file(text: str, source: MemberIdentity, target: MemberIdentity) -> str | None:
     """The text for another member; None where it does not name the source, so that it cannot be told what to
     change.
     """
     try:
         said = parse_json(text)
     except ValueError:
-        return _lines(text, source, target)
-    if not isinstance(said, dict) or said.get("node_id") != source.id:
+        return _rewrite_node_id_line(text, source, target)
+    if not isinstance(said, dict) or said.get("node_id") != source.raft_id:
         return None
-    return json.dumps({**said, "node_id": target.id}, indent=2)
+    return json.dumps({**said, "node_id": target.raft_id}, indent=2)
 
 
-def _lines(text: str, source: Who, target: Who) -> str | None:
-    own_id = re.compile(rf"(?m)^(node_id\s*=\s*){source.id}$")
-    changed, times = own_id.subn(rf"\g<1>{target.id}", text)
+def _rewrite_node_id_line(text: str, source: MemberIdentity, target: MemberIdentity) -> str | None:
+    own_id = re.compile(rf"(?m)^(node_id\s*=\s*){source.raft_id}$")
+    changed, times = own_id.subn(rf"\g<1>{target.raft_id}", text)
     if times != 1:
         return None
     return changed.replace(f'"{source.address}"', f'"{target.address}"')
 
 
-def separate(
+def split_log_into_files(
     log: str, separator: str, paper: t.Mapping[str, t.Any], wanted: t.Sequence[str]
 ) -> dict[str, str] | None:
     """What was read of several files, each known by its hash; None where one is missing."""
@@ -82,54 +82,56 @@ def separate(
     for part in log.split(separator):
         # A log is lines: whether a file's last one had an end is not told.
         for text in (part, part.removesuffix("\n"), f"{part}\n"):
-            path = paths.get(_digest(text))
+            path = paths.get(_compute_sha256(text))
             if path:
                 found[path] = text
 
     return found if len(found) == len(set(wanted)) else None
 
 
-def expected(paper: t.Mapping[str, t.Any], texts: t.Mapping[str, str]) -> Object:
+def build_expected_file_list(paper: t.Mapping[str, t.Any], texts: t.Mapping[str, str]) -> Object:
     """The manifest's files once these texts are among them."""
     rows = []
     for row in paper["files"]:
         text = texts.get(row["path"])
         if text is not None:
-            row = {**row, "size": len(text.encode()), "sha256": _digest(text)}
+            row = {**row, "size": len(text.encode()), "sha256": _compute_sha256(text)}
         rows.append(row)
     return {"files": rows}
 
 
-def data(texts: t.Mapping[str, str], originals: t.Mapping[str, str]) -> dict[str, str]:
+def build_identity_config_map_data(
+    texts: t.Mapping[str, str], originals: t.Mapping[str, str]
+) -> dict[str, str]:
     """They as a ConfigMap's, with those that they were made of."""
     written = {to_configmap_key(path): text for path, text in texts.items()}
-    kept = {f"{ORIGINAL}{to_configmap_key(path)}": text for path, text in originals.items()}
+    kept = {f"{ORIGINAL_FILE_KEY_PREFIX}{to_configmap_key(path)}": text for path, text in originals.items()}
     return written | kept
 
 
-def originals(
+def read_original_identity_files(
     said: t.Mapping[str, str], paper: t.Mapping[str, t.Any], wanted: t.Sequence[str]
 ) -> dict[str, str] | None:
     """The backup's own texts out of such a ConfigMap, each known by its hash; None where one is missing."""
     hashes = {row["path"]: row["sha256"] for row in paper["files"]}
     found = {}
     for path in wanted:
-        text = str(said.get(f"{ORIGINAL}{to_configmap_key(path)}", ""))
-        if _digest(text) != hashes[path]:
+        text = str(said.get(f"{ORIGINAL_FILE_KEY_PREFIX}{to_configmap_key(path)}", ""))
+        if _compute_sha256(text) != hashes[path]:
             return None
         found[path] = text
     return found
 
 
-def _digest(text: str) -> str:
+def _compute_sha256(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()
 
 
 # What a member has under the canary's key; None: it could not be asked.
-Canaries: t.TypeAlias = "t.Mapping[int, str | None]"
+MarkerValuesByOrdinal: t.TypeAlias = "t.Mapping[int, str | None]"
 
 
-def unproven(
+def check_raft_state(
     paper: t.Mapping[str, t.Any], seen: Observation, verdict: Health, marks: t.Mapping[str, int]
 ) -> tuple[Reason, ...]:
     """Why not; none is a proof but for the canary. :param marks: raft group -> index that every member has to
@@ -144,17 +146,19 @@ def unproven(
                 found.append(Reason("no_leader", f"{name}: no member that answers leads it", group=name))
             continue
 
-        found += _group(name, head, wanted, paper["fence"].get(name, 0))
-        found += _all_of_it(name, seen, marks.get(name))
+        found += _check_group_against_manifest(name, head, wanted, paper["fence"].get(name, 0))
+        found += _check_members_caught_up(name, seen, marks.get(name))
     return tuple(found)
 
 
-def marks(seen: Observation, verdict: Health) -> dict[str, int]:
+def read_leader_log_indexes(seen: Observation, verdict: Health) -> dict[str, int]:
     """What every group's leader has in its log now: equal members all get there."""
     return {name: head.last_log or 0 for name, head in get_leader_views(seen, verdict).items()}
 
 
-def _group(name: str, head: RaftGroupView, wanted: t.Mapping[str, t.Any], fence: int) -> t.Iterator[Reason]:
+def _check_group_against_manifest(
+    name: str, head: RaftGroupView, wanted: t.Mapping[str, t.Any], fence: int
+) -> t.Iterator[Reason]:
     voters = [sorted(config) for config in head.voters]
     if voters != wanted["voters"]:
         text = f"{name}: its voters are {voters}, the manifest has {wanted['voters']}"
@@ -168,7 +172,7 @@ def _group(name: str, head: RaftGroupView, wanted: t.Mapping[str, t.Any], fence:
         yield Reason("index_behind", text, group=name)
 
 
-def _all_of_it(name: str, seen: Observation, mark: int | None) -> t.Iterator[Reason]:
+def _check_members_caught_up(name: str, seen: Observation, mark: int | None) -> t.Iterator[Reason]:
     for m in seen.members:
         view = (m.raft or {}).get(name)
         if view is not None and mark is not None and (view.applied or 0) >= mark:
@@ -178,7 +182,7 @@ def _all_of_it(name: str, seen: Observation, mark: int | None) -> t.Iterator[Rea
         yield Reason("lagging", text, m.ordinal, name)
 
 
-def canary(mark: t.Mapping[str, str], said: Canaries) -> tuple[Reason, ...]:
+def check_marker_values(mark: t.Mapping[str, str], said: MarkerValuesByOrdinal) -> tuple[Reason, ...]:
     """Whoever does not have what was written under a key. :param mark: ``key`` and ``value``."""
     wanted = mark["value"]
     found = []
@@ -191,12 +195,14 @@ def canary(mark: t.Mapping[str, str], said: Canaries) -> tuple[Reason, ...]:
     return tuple(found)
 
 
-LOST = "content_lost"
-NOT_RECORDED = "content not recorded: whether the members hold every record is told by files and raft alone"
+CONTENT_LOST_CODE = "content_lost"
+CONTENT_NOT_RECORDED_MESSAGE = (
+    "content not recorded: whether the members hold every record is told by files and raft alone"
+)
 
 
-def content(
-    paper: t.Mapping[str, t.Any], said: t.Mapping[int, RecordLists | str], alone: bool
+def check_for_missing_records(
+    paper: t.Mapping[str, t.Any], said: t.Mapping[int, RecordLists | str], no_writes_since: bool
 ) -> tuple[Reason, ...]:
     """Whoever lacks records that the server had found in the copy.
 
@@ -217,7 +223,7 @@ def content(
             text = f"member {ordinal} does not list its records: {lists}"
             found.append(Reason("content_unknown", text, ordinal, group))
             continue
-        missing = count_missing_keys(wanted, digests[ordinal], alone and not later)
+        missing = count_missing_keys(wanted, digests[ordinal], no_writes_since and not later)
         if missing > later:
             text = f"{group}: member {ordinal} lacks {missing} or more of the {number} records of the backup"
             found.append(Reason("content_lost", text, ordinal, group))
@@ -228,7 +234,7 @@ def content(
     return tuple(found)
 
 
-def newest(seen: Observation) -> dict[str, int]:
+def read_highest_log_indexes(seen: Observation) -> dict[str, int]:
     """Raft group -> the last log index that any member tells."""
     found: dict[str, int] = {}
     for m in seen.members:

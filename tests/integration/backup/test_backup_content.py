@@ -10,7 +10,9 @@ import json
 import typing as t
 
 import pytest
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.verify import NOT_RECORDED
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.verify import (
+    CONTENT_NOT_RECORDED_MESSAGE,
+)
 
 from tests.integration.support.cluster import NAME, Cluster, Object, kubectl, wait_healthy
 from tests.integration.support.eventually import until
@@ -77,7 +79,7 @@ def test_a_copy_of_a_member_that_lacks_records_is_no_backup_and_is_not_restored(
 
     unproven = made(cluster, pc_ordinal=missed, pc_backup_verify=False)["id"]
     plan = restore(cluster, unproven, "--check", typed=False)
-    assert plan.screen.count(NOT_RECORDED) == 1, plan.screen
+    assert plan.screen.count(CONTENT_NOT_RECORDED_MESSAGE) == 1, plan.screen
 
     before = bound(cluster)
     with_content(cluster, unproven, content)

@@ -18,13 +18,16 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     StatefulSetView,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import model
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import Journal, Old
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import (
+    Journal,
+    OriginalPvc,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.model import (
-    NARROW,
-    OPEN,
-    Memory,
-    State,
-    in_place,
+    POLICY_OPEN,
+    POLICY_RESTRICTED,
+    RestoreHistory,
+    RestoreState,
+    are_pvcs_bound_to,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.model import (
     PersistentVolumeView,
@@ -69,7 +72,7 @@ class World:
         self.pods: set[int] = set()
         self.first = 0  # the lowest ordinal of the StatefulSet
         self.journal: Journal | None = None
-        self.policy, self.missing, self.tools = OPEN, [WEB] if not made else [], set[str]()
+        self.policy, self.missing, self.tools = POLICY_OPEN, [WEB] if not made else [], set[str]()
         self.proven_at, self.ill = 0.0, False
         self.before = self.replicas
         if volumes:
@@ -81,7 +84,7 @@ class World:
 
     # What is to be seen
 
-    def look(self, memory: Memory) -> State:
+    def look(self, memory: RestoreHistory) -> RestoreState:
         self.tick()
         journal = self.journal
         claims = {
@@ -95,30 +98,32 @@ class World:
         owner = None
         if self.replicas is not None:
             owner = StatefulSetView("pc", "set", self.replicas, self.first, True, 0, "r", "r", "image")
-        look = State(
+        look = RestoreState(
             self.now,
             journal,
             owner,
             claims,
             volumes,
             tuple(f"pc-{o}" for o in sorted(self.pods)),
-            policy=self.policy,
-            memory=memory,
-            tools=tuple(self.tools),
-            kept=frozenset(n for n, v in self.volumes.items() if v.kept),
-            copies=frozenset(n for n, v in self.volumes.items() if v.copied or "-b-" in v.claim[0]),
+            network_policy_state=self.policy,
+            history=memory,
+            temporary_objects=tuple(self.tools),
+            retained_volumes=frozenset(n for n, v in self.volumes.items() if v.kept),
+            disposable_volumes=frozenset(
+                n for n, v in self.volumes.items() if v.copied or "-b-" in v.claim[0]
+            ),
         )
         if journal is None:
             return look
-        restored = len(journal.new) == 3 and in_place(look, journal, journal.new)
+        restored = len(journal.new) == 3 and are_pvcs_bound_to(look, journal, journal.new)
         asked = restored and self.replicas == 3
         return replace(
             look,
-            fresh=self.begun(journal) == journal,
-            missing=tuple(self.missing) if len(journal.new) == 3 else (),
-            first_caught_up=len(self.pods) == 2 and self.now - self.proven_at > 2,
-            newest={"g": 100} if self.pods and not restored else {},
-            unproven=(
+            is_journal_current=self.begun(journal) == journal,
+            missing_objects=tuple(self.missing) if len(journal.new) == 3 else (),
+            first_members_caught_up=len(self.pods) == 2 and self.now - self.proven_at > 2,
+            last_log_indexes={"g": 100} if self.pods and not restored else {},
+            verification_failures=(
                 ()
                 if len(self.pods) == 3 and not self.ill and self.now - self.proven_at > 3
                 else (Reason("no_leader", "none"),)
@@ -138,7 +143,7 @@ class World:
 
     def begun(self, journal: Journal) -> Journal:
         old = {
-            o: Old({"uid": c.uid, "spec": {}}, c.volume)
+            o: OriginalPvc({"uid": c.uid, "spec": {}}, c.volume)
             for o in range(3)
             if (c := self.claims.get(f"data-pc-{o}"))
         }
@@ -184,7 +189,7 @@ class World:
                 "a volume of before is somebody else's"
             )
         if self.pods and running == {"copy"}:
-            assert self.journal is not None and (self.policy == NARROW or self.journal.opened), (
+            assert self.journal is not None and (self.policy == POLICY_RESTRICTED or self.journal.opened), (
                 "clients reach members that are not proven"
             )
 
@@ -205,7 +210,7 @@ class World:
 
     def copying(self, ordinals: t.Sequence[int]) -> t.Iterator[t.Callable[[], None]]:
         for o in ordinals:
-            name, volume = self.j.copy(o), f"new-{o}-{self.uid()}"
+            name, volume = self.j.staging_pvc_name(o), f"new-{o}-{self.uid()}"
             if name not in self.claims:
                 yield lambda name=name, volume=volume: self.make_copy(name, volume)
             job = f"Job/{name}"
@@ -244,25 +249,25 @@ class World:
         volume.reclaim, volume.claim = "Delete", (volume.claim[0], volume.claim[1] or "discarded")
 
     def do_isolateclients(self, _action: model.IsolateClients) -> None:
-        self.policy = NARROW
+        self.policy = POLICY_RESTRICTED
 
     def do_admitclients(self, _action: model.AdmitClients) -> None:
-        self.policy = OPEN
+        self.policy = POLICY_OPEN
 
     def do_recordstopping(self, _action: model.RecordStopping) -> None:
         self.journal = replace(self.j, stopped=True, newest={"g": 100})
 
     def do_scale(self, action: model.Scale) -> None:
-        self.replicas, self.first = action.replicas, action.first or 0
+        self.replicas, self.first = action.replicas, action.first_ordinal or 0
 
     def do_remove(self, action: model.Remove) -> None:
-        claim = self.claims[action.claim]
+        claim = self.claims[action.pvc]
         volume = self.volumes.get(claim.volume)
         assert volume is None or claim.volume not in self.had or volume.reclaim == "Retain"
         claim.going = True
 
     def do_reservevolume(self, action: model.ReserveVolume) -> None:
-        self.volumes[action.volume].claim = (action.claim, "")
+        self.volumes[action.volume].claim = (action.pvc, "")
 
     def do_createclaim(self, action: model.CreateClaim) -> None:
         name = f"data-pc-{action.ordinal}"
@@ -270,18 +275,18 @@ class World:
         self.claims[name] = SimClaim(self.uid(), action.volume)
 
     def do_labelkeptvolume(self, action: model.LabelKeptVolume) -> None:
-        self.volumes[action.volume].kept = action.on
+        self.volumes[action.volume].kept = action.is_retained
 
     def do_createobject(self, action: model.CreateObject) -> None:
-        self.missing.remove(action.what)
+        self.missing.remove(action.kind_and_name)
         self.replicas = 0 if self.replicas is None else self.replicas
-        self.policy = NARROW
+        self.policy = POLICY_RESTRICTED
 
     def do_unmarkcopy(self, action: model.UnmarkCopy) -> None:
         self.volumes[action.volume].copied = False
 
     def do_removeleftover(self, action: model.RemoveLeftover) -> None:
-        self.tools.discard(action.what)
+        self.tools.discard(action.kind_and_name)
 
     def do_recordrollback(self, _action: model.RecordRollback) -> None:
         self.journal = replace(self.j, back=True)

@@ -27,7 +27,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.redact import Redactor
 from ansible_collections.robustmq.placement_center.plugins.module_utils.report import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal, verify
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.verify import Who
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.verify import MemberIdentity
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server import metrics, protocol, toml
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.untrusted import (
@@ -131,10 +131,10 @@ ALL_VOLUMES: Object = {
     "shards": {"covered": [{**SHARDS, "reason": ""}], "not_covered": [SHARDS]},
 }
 JOURNAL: Object = json.loads(
-    journal.data(
+    journal.serialize_journal(
         journal.Journal(
             *("b", "r", "2026-11-25T07:05:01Z", "ns", "pc", "data", 0, 3, None, {"size": "1Gi"}),
-            old={0: journal.Old({"uid": "u"}, "v")},
+            old={0: journal.OriginalPvc({"uid": "u"}, "v")},
             new={1: "w"},
             newest={"g": 5},
         )
@@ -191,8 +191,8 @@ def paper(said: str) -> None:
     for known in (None, (KEY[::-1],)):
         row = catalog.build_backup_row(backup, known, 1.8e9)
         if row["reason"] == "signature_unknown":
-            verify.members(backup.manifest)
-            verify.paths(manifests.find_volume_for_member(backup.manifest, 3), ("a",))
+            verify.read_member_identities(backup.manifest)
+            verify.list_identity_file_paths(manifests.find_volume_for_member(backup.manifest, 3), ("a",))
             gaps.list_warnings(backup.manifest)
 
 
@@ -239,7 +239,9 @@ READERS = {
     "a proof": Reader(text(lambda said: manifests.read_restore_test_time(said, "b", (KEY,))), "proof"),
     "a packed paper": Reader(unpacked, "paper"),
     "signing keys": Reader(manifests.parse_signing_keys, "who", (ValueError,)),
-    "a journal": Reader(note(journal.read, "pc-restore", names.JOURNAL_KEY), "journal", (ValueError,)),
+    "a journal": Reader(
+        note(journal.parse_journal, "pc-restore", names.JOURNAL_KEY), "journal", (ValueError,)
+    ),
     "an unfinished restore": Reader(
         note(names.get_unfinished_restore_backup, "pc-restore", names.JOURNAL_KEY), "journal"
     ),
@@ -252,7 +254,10 @@ READERS = {
         "asleep",
         (Refused,),
     ),
-    "an identity": Reader(text(lambda said: verify.rewritten(said, Who(1, "a"), Who(2, "b"))), "who"),
+    "an identity": Reader(
+        text(lambda said: verify.rewrite_identity_file(said, MemberIdentity(1, "a"), MemberIdentity(2, "b"))),
+        "who",
+    ),
     "a receipt": Reader(lambda said: model.parse_receipt(parse_json(said)), "journal", (ValueError,)),
     "a token": Reader(text(credential_expiry.read_token_expiry), "who"),
     "a certificate": Reader(credential_expiry.read_certificate_expiry, "who"),

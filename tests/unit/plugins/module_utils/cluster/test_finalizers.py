@@ -15,10 +15,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
     build_guard_finalizer_patch,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.model import (
-    Goal,
     Remove,
-    State,
-    remove_claim,
+    RestoreRunOptions,
+    RestoreState,
+    decide_delete_pvc,
 )
 
 from .test_verdict import claim as bound
@@ -76,5 +76,5 @@ def test_who_deletes_on_purpose_takes_it_off() -> None:
 )
 def test_a_restore_lets_a_claim_go_that_only_we_keep(going: bool, held: bool, goes: bool) -> None:
     found = replace(bound(0), terminating=going, finalizers=(GUARD_FINALIZER,) if held else ())
-    look = State(0.0, None, claims={"data-pc-0": found})
-    assert (remove_claim(look, Goal("r"), "data-pc-0", 0) == Remove("data-pc-0")) is goes
+    look = RestoreState(0.0, None, pvcs={"data-pc-0": found})
+    assert (decide_delete_pvc(look, RestoreRunOptions("r"), "data-pc-0", 0) == Remove("data-pc-0")) is goes

@@ -13,7 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.api_
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.rest import FIELD_MANAGER
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import client_access
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import clients
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import client_isolation
 
 from tests.messages import mentions
 
@@ -80,7 +80,7 @@ def test_while_a_cluster_is_restored_only_peers_and_the_api_server_get_in(client
     )
     narrow = client_access.build_block_clients_patch(policy, "b", ["10.0.0.1/32"])["spec"]["ingress"]
     assert [rule["from"] for rule in narrow] == [[PEERS, *ASKS], [*ASKS], [PEERS]]
-    assert not clients.admitted(policy, ["10.0.0.1/32"])
+    assert not client_isolation.describe_allowed_cidrs(policy, ["10.0.0.1/32"])
 
 
 def test_where_nobody_knows_the_api_server_its_way_stays_open_and_that_is_told() -> None:
@@ -88,7 +88,7 @@ def test_where_nobody_knows_the_api_server_its_way_stays_open_and_that_is_told()
     del policy["metadata"]["annotations"]  # an earlier version did not write whose addresses are whose
     narrow = client_access.build_block_clients_patch(policy, "b")["spec"]["ingress"]
     assert [rule["from"] for rule in narrow] == [[PEERS, BY_ADDRESS, *ASKS], [*ASKS]]
-    assert mentions(clients.admitted(policy, ()), "10.1.0.0/16", "10.0.0.1/32")
+    assert mentions(client_isolation.describe_allowed_cidrs(policy, ()), "10.1.0.0/16", "10.0.0.1/32")
 
 
 def test_a_policy_that_lets_everybody_in_lets_the_api_server_in_when_narrowed() -> None:
@@ -120,8 +120,10 @@ def test_other_policies_that_let_somebody_in_are_named() -> None:
     theirs = beside("theirs", {"matchLabels": {"app": "other"}}, [{}])
     closed = beside("default-deny", {}, [])
     there = [theirs, closed, beside("pc", {}, [{}]), beside("pc-restore", {}, [{}])]
-    assert clients.others(there, "pc", labels) == ""
-    assert "everybody" in clients.others([*there, beside("everybody", {}, [{}])], "pc", labels)
+    assert client_isolation.describe_other_ingress_policies(there, "pc", labels) == ""
+    assert "everybody" in client_isolation.describe_other_ingress_policies(
+        [*there, beside("everybody", {}, [{}])], "pc", labels
+    )
 
 
 def test_another_way_of_the_api_server_that_was_named_stays_open_and_no_client_does() -> None:

@@ -57,7 +57,7 @@ def begin(cluster: Cluster, operation: str) -> None:
 
 @pytest.mark.parametrize("operation", ["backup", "expand", "replace_member", "upgrade"])
 def test_nothing_else_begins_while_a_restore_is_unfinished(operation: str) -> None:
-    cluster = Cluster(journal.note(BEGUN))
+    cluster = Cluster(journal.build_unsigned_config_map(BEGUN))
     with pytest.raises(Refused) as refused:
         begin(cluster, operation)
     assert refused.value.reason == "restore_unfinished"
@@ -65,4 +65,4 @@ def test_nothing_else_begins_while_a_restore_is_unfinished(operation: str) -> No
 
 
 def test_the_restore_itself_goes_on() -> None:
-    begin(Cluster(journal.note(BEGUN)), "restore")
+    begin(Cluster(journal.build_unsigned_config_map(BEGUN)), "restore")

@@ -10,7 +10,7 @@ import typing as t
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster import names
 from ansible_collections.robustmq.placement_center.plugins.module_utils.deploy.settings import ClusterSpec
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import belongings
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import manifest_objects
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from ..restore_world import WANTED
@@ -55,12 +55,12 @@ FOREIGN = [
 
 
 def test_a_backup_has_the_set_and_what_it_stands_on() -> None:
-    assert belongings.refusals({"objects": OWN}, "pc") == []
+    assert manifest_objects.check_for_foreign_objects({"objects": OWN}, "pc") == []
 
 
 @pytest.mark.parametrize("planted", FOREIGN, ids=lambda o: f"{o['kind']} {o['metadata']['name']}")
 def test_what_no_backup_of_it_has_is_refused(planted: Object) -> None:
-    found = belongings.refusals({"objects": [*OWN, planted]}, "pc")
+    found = manifest_objects.check_for_foreign_objects({"objects": [*OWN, planted]}, "pc")
     assert [refused.reason for refused in found] == ["object_foreign"]
 
 
@@ -76,12 +76,12 @@ def test_what_no_backup_of_it_has_is_refused(planted: Object) -> None:
     ],
 )
 def test_what_is_no_object_is_refused(damage: t.Any) -> None:
-    found = belongings.refusals({"objects": [*OWN, damage]}, "pc")
+    found = manifest_objects.check_for_foreign_objects({"objects": [*OWN, damage]}, "pc")
     assert [refused.reason for refused in found] == ["object_foreign"]
 
 
 def test_it_is_made_in_the_restores_namespace_whatever_the_manifest_says() -> None:
-    made = belongings.again(obj("Service", "pc"), WANTED)
+    made = manifest_objects.prepare_for_recreation(obj("Service", "pc"), WANTED)
     assert made["metadata"]["namespace"] == WANTED.namespace
 
 
@@ -112,14 +112,18 @@ PRIVILEGED: list[tuple[Object, str]] = [
 def test_a_pod_gets_no_privilege_that_the_members_have_not(changes: Object, word: str) -> None:
     wanted = with_pod(**changes)
     for live in (None, STS):
-        (refused,) = belongings.privilege_refusals(wanted, live)
+        (refused,) = manifest_objects.check_for_added_privileges(wanted, live)
         assert refused.reason == "pod_privileged" and word in str(refused)
-    assert belongings.privilege_refusals(wanted, wanted) == []
+    assert manifest_objects.check_for_added_privileges(wanted, wanted) == []
 
 
 def test_an_ordinary_pod_has_none() -> None:
     plain = with_pod(serviceAccountName="default", hostNetwork=False, **container(privileged=False))
-    assert belongings.privilege_refusals(plain) == [] == belongings.privilege_refusals(STS)
+    assert (
+        manifest_objects.check_for_added_privileges(plain)
+        == []
+        == manifest_objects.check_for_added_privileges(STS)
+    )
 
 
 @pytest.mark.parametrize("ours, made", [(True, ["pc-headless", "pc"]), (False, ["pc-headless"])])
@@ -130,6 +134,9 @@ def test_a_service_that_was_gone_when_the_backup_was_made_is_made_with_a_set_of_
     deployed = {**STS, "metadata": {**STS["metadata"], "annotations": notes}}
     paper = {"objects": [deployed, obj("Service", "pc-headless")]}
     where = ClusterSpec("ns", "pc", 3, "cluster.local", PROFILES["contract"])
-    found = belongings.served(paper, where)
+    found = manifest_objects.add_missing_services(paper, where)
     assert [each["metadata"]["name"] for each in found["objects"] if each["kind"] == "Service"] == made
-    assert belongings.refusals(found, "pc") == [] and belongings.served(found, where) is found
+    assert (
+        manifest_objects.check_for_foreign_objects(found, "pc") == []
+        and manifest_objects.add_missing_services(found, where) is found
+    )

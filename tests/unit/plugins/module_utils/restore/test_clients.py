@@ -10,7 +10,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Forbidden
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.act import Executor
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.act import RestoreExecutor
 
 from tests.messages import are_distinct
 
@@ -29,7 +29,9 @@ def told(ingress: list[Object], policies: list[Object] | None, *servers: str) ->
     journal = SimpleNamespace(namespace="ns", name="pc", policy=policy, like={"labels": {"app": "robustmq"}})
     nobody = t.cast(t.Any, None)
     kube = t.cast(t.Any, SimpleNamespace(find=find))
-    return Executor(kube, nobody, nobody, t.cast(t.Any, journal), servers, {}).still_admitted()
+    return RestoreExecutor(
+        kube, nobody, nobody, t.cast(t.Any, journal), servers, {}
+    ).describe_remaining_client_access()
 
 
 @pytest.mark.parametrize(

@@ -20,13 +20,16 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore 
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import model
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.decide import decide
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import Journal, Old
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import (
+    Journal,
+    OriginalPvc,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.model import (
-    OPEN,
-    Goal,
-    Memory,
-    State,
-    remember,
+    POLICY_OPEN,
+    RestoreHistory,
+    RestoreRunOptions,
+    RestoreState,
+    update_history,
 )
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -36,7 +39,7 @@ from tests.unit.examples import count_examples
 
 from ..restore_world import WANTED, World
 
-GOAL = Goal("new", stable_seconds=2, step_timeout=60)
+GOAL = RestoreRunOptions("new", stable_seconds=2, step_timeout=60)
 
 Step = t.Tuple[str, int]  # noqa: UP006 evaluated
 KINDS = ("act", "act", "act", "act", "skip", "kill")
@@ -53,9 +56,9 @@ WORLDS = st.sampled_from(
 )
 
 
-def drive(world: World, goal: Goal, steps: t.Sequence[Step], limit: int = 400) -> model.Action:
+def drive(world: World, goal: RestoreRunOptions, steps: t.Sequence[Step], limit: int = 400) -> model.Action:
     """Run it: whatever the steps do to it first, then undisturbed to its end."""
-    memory, left = Memory(), list(steps)
+    memory, left = RestoreHistory(), list(steps)
     for _look in range(limit):
         look = world.look(memory)
         action = decide(look, goal)
@@ -63,12 +66,12 @@ def drive(world: World, goal: Goal, steps: t.Sequence[Step], limit: int = 400) -
             return action
         kind, cut = left.pop(0) if left else ("act", 99)
         wrote = world.act(action, cut if kind == "kill" else 99) if kind != "skip" else False
-        memory = Memory() if kind == "kill" else remember(memory, look, action, wrote)
+        memory = RestoreHistory() if kind == "kill" else update_history(memory, look, action, wrote)
     raise AssertionError(f"no end: {action}")
 
 
 def restored(world: World) -> None:
-    assert world.policy == OPEN and world.replicas == 3 and not world.tools and not world.missing
+    assert world.policy == POLICY_OPEN and world.replicas == 3 and not world.tools and not world.missing
     assert set(world.claims) == {f"data-pc-{o}" for o in range(3)}
     assert all(world.bound(n) and world.volumes[c.volume].holds == "copy" for n, c in world.claims.items())
     assert all(world.volumes[v].kept and world.volumes[v].reclaim == "Retain" for v in world.had)
@@ -78,7 +81,7 @@ def restored(world: World) -> None:
 def undone(world: World) -> None:
     for _tick in range(9):
         world.tick()
-    assert world.policy == OPEN and not world.tools and world.replicas == world.before
+    assert world.policy == POLICY_OPEN and not world.tools and world.replicas == world.before
     assert set(world.volumes) == world.had and not any(v.kept for v in world.volumes.values())
     assert all(world.bound(n) for n in world.claims) and len(world.claims) == len(world.had)
 
@@ -96,7 +99,7 @@ def test_killed_anywhere_and_run_again_it_restores(options: dict[str, t.Any], st
 def test_undone_from_anywhere_everything_is_as_it_was(
     options: dict[str, t.Any], steps: list[Step], back: list[Step], turn: int
 ) -> None:
-    world, memory, action = World(**options), Memory(), None
+    world, memory, action = World(**options), RestoreHistory(), None
     for number in range(turn):
         look = world.look(memory)
         action = decide(look, GOAL)
@@ -104,45 +107,45 @@ def test_undone_from_anywhere_everything_is_as_it_was(
         if isinstance(action, (model.Done, model.RecordAdmission)):
             break
         wrote = world.act(action, cut if kind == "kill" else 99)
-        memory = Memory() if kind == "kill" else remember(memory, look, action, wrote)
+        memory = RestoreHistory() if kind == "kill" else update_history(memory, look, action, wrote)
     if world.journal is None or world.journal.ended:
         return
-    assert drive(world, replace(GOAL, back=True), back) == model.Done("rolled_back")
+    assert drive(world, replace(GOAL, rollback=True), back) == model.Done("rolled_back")
     undone(world)
 
 
 def test_the_old_members_serve_until_every_copy_is_compared() -> None:
-    world, memory = World(), Memory()
+    world, memory = World(), RestoreHistory()
     while True:
         look = world.look(memory)
         action = decide(look, GOAL)
         if isinstance(action, (model.IsolateClients, model.Scale)):
             break
         assert world.pods == {0, 1, 2}
-        memory = remember(memory, look, action, world.act(action))
+        memory = update_history(memory, look, action, world.act(action))
     assert len(world.j.new) == 3 and isinstance(action, model.IsolateClients), (
         "clients are kept away before the members stop"
     )
 
 
 def test_somebody_who_scales_the_set_meanwhile_stops_it() -> None:
-    world, memory = World(), Memory()
+    world, memory = World(), RestoreHistory()
     while not (world.journal and world.journal.stopped and world.replicas == 0):
         look = world.look(memory)
         action = decide(look, GOAL)
-        memory = remember(memory, look, action, world.act(action))
+        memory = update_history(memory, look, action, world.act(action))
     world.replicas = 3
     held = decide(world.look(memory), GOAL)
     assert isinstance(held, Hold) and held.reasons[0].code == "scaled_back"
-    assert decide(world.look(Memory()), GOAL) == model.Scale(0), "the next run stops it again"
+    assert decide(world.look(RestoreHistory()), GOAL) == model.Scale(0), "the next run stops it again"
 
 
 def test_a_claim_that_nobody_knows_is_left_alone() -> None:
-    world, memory = World(running=False, volumes=False), Memory()
+    world, memory = World(running=False, volumes=False), RestoreHistory()
     while not (world.journal and world.journal.stopped):
         look = world.look(memory)
         action = decide(look, GOAL)
-        memory = remember(memory, look, action, world.act(action))
+        memory = update_history(memory, look, action, world.act(action))
     world.make_copy("data-pc-1", "stranger")
     held = drive(world, GOAL, [])
     assert (
@@ -161,42 +164,49 @@ def test_members_that_are_not_proven_in_time_are_held_behind_the_policy() -> Non
     world = World()
     world.ill = True
     held = drive(world, replace(GOAL, step_timeout=5), [])
-    assert isinstance(held, Hold) and held.reasons[0].code == "step_timeout" and world.policy != OPEN
+    assert isinstance(held, Hold) and held.reasons[0].code == "step_timeout" and world.policy != POLICY_OPEN
 
 
 def test_the_journal_is_read_as_it_was_written() -> None:
-    old = {0: Old({"uid": "u", "spec": {"a": 1}}, "pv-0"), 2: Old({"uid": "w", "spec": {}}, "")}
+    old = {
+        0: OriginalPvc({"uid": "u", "spec": {"a": 1}}, "pv-0"),
+        2: OriginalPvc({"uid": "w", "spec": {}}, ""),
+    }
     written = replace(
         WANTED, old=old, new={1: "pv-9"}, newest={"g": 3}, stopped=True, before=3, policy={"spec": {}}
     )
-    found: dict[str, t.Any] = restore_journal.note(written)
-    assert restore_journal.read(found) == written
+    found: dict[str, t.Any] = restore_journal.build_unsigned_config_map(written)
+    assert restore_journal.parse_journal(found) == written
     with pytest.raises(ValueError, check=lambda error: mentions(error, "backup", "template", "replicas")):
-        restore_journal.read({"data": {"journal.json": "{}"}})
+        restore_journal.parse_journal({"data": {"journal.json": "{}"}})
 
 
 def test_names_are_those_of_the_set_and_of_nobody_else() -> None:
     journal: Journal = replace(WANTED, name="x" * 52)
     assert (
-        journal.claim(1) == f"data-{'x' * 52}-1"
-        and len(journal.copy(1)) <= 63
-        and journal.copy(1) != journal.copy(2)
+        journal.member_pvc_name(1) == f"data-{'x' * 52}-1"
+        and len(journal.staging_pvc_name(1)) <= 63
+        and journal.staging_pvc_name(1) != journal.staging_pvc_name(2)
     )
 
 
 class Hollow(World):
     """Members that lack records of the backup."""
 
-    def look(self, memory: Memory) -> State:
+    def look(self, memory: RestoreHistory) -> RestoreState:
         found = super().look(memory)
-        return found if found.unproven != () else replace(found, unproven=(Reason("content_lost", "two"),))
+        return (
+            found
+            if found.verification_failures != ()
+            else replace(found, verification_failures=(Reason("content_lost", "two"),))
+        )
 
 
 def test_members_that_lack_records_are_not_waited_for_and_no_client_meets_them() -> None:
     world = Hollow()
     held = drive(world, replace(GOAL, step_timeout=100_000), [])
-    assert isinstance(held, Hold) and held.reasons[0].code == "content_lost" and world.policy != OPEN
-    assert drive(world, replace(GOAL, back=True), []) == model.Done("rolled_back")
+    assert isinstance(held, Hold) and held.reasons[0].code == "content_lost" and world.policy != POLICY_OPEN
+    assert drive(world, replace(GOAL, rollback=True), []) == model.Done("rolled_back")
     undone(world)
 
 
@@ -205,22 +215,25 @@ class Unsteady(World):
     the claim's volume away.
     """
 
-    def look(self, memory: Memory) -> State:
+    def look(self, memory: RestoreHistory) -> RestoreState:
         found = super().look(memory)
-        if found.unproven is None:
+        if found.verification_failures is None:
             return found
         codes = ("no_leader", "lagging", "member_empty", "pod_not_ready")
         return replace(
-            found, unproven=tuple(Reason(code, "now this") for code in codes[: 1 + int(self.now) % 4][-1:])
+            found,
+            verification_failures=tuple(
+                Reason(code, "now this") for code in codes[: 1 + int(self.now) % 4][-1:]
+            ),
         )
 
 
 def test_a_member_that_never_joins_ends_the_restore_in_a_hold_whatever_it_says() -> None:
     world = Unsteady()
     held = drive(world, replace(GOAL, step_timeout=20), [])
-    assert isinstance(held, Hold) and held.reasons[0].code == "step_timeout" and world.policy != OPEN
+    assert isinstance(held, Hold) and held.reasons[0].code == "step_timeout" and world.policy != POLICY_OPEN
     assert len([v for v in world.volumes if v.startswith("new-")]) == 3, "it made no further copies"
-    assert drive(world, replace(GOAL, back=True), []) == model.Done("rolled_back")
+    assert drive(world, replace(GOAL, rollback=True), []) == model.Done("rolled_back")
     undone(world)
 
 
@@ -238,23 +251,27 @@ def test_a_write_that_somebody_takes_back_ends_the_restore_in_a_hold() -> None:
 
 def test_clients_that_go_on_writing_do_not_keep_the_members_from_being_stopped() -> None:
     class Busy(World):
-        def look(self, memory: Memory) -> State:
+        def look(self, memory: RestoreHistory) -> RestoreState:
             found = super().look(memory)
-            return replace(found, newest={"g": 1000 + int(self.now)}) if found.newest else found
+            return (
+                replace(found, last_log_indexes={"g": 1000 + int(self.now)})
+                if found.last_log_indexes
+                else found
+            )
 
     world = Busy()
     assert drive(world, GOAL, []) == model.Done("done")
 
 
 def test_the_members_start_on_claims_that_are_recorded_as_theirs() -> None:
-    world, memory = World(), Memory()
+    world, memory = World(), RestoreHistory()
     while True:
         look = world.look(memory)
         action = decide(look, GOAL)
         if action == model.Scale(3):
             break
-        memory = remember(memory, look, action, world.act(action))
-    recorded = read_pvc_record(model.recorded_claims(look, world.j)) or {}
+        memory = update_history(memory, look, action, world.act(action))
+    recorded = read_pvc_record(model.build_pvc_record_annotation(look, world.j)) or {}
     assert recorded == {name: (claim.uid, claim.volume) for name, claim in world.claims.items()}
     assert {world.volumes[claim.volume].holds for claim in recorded.values()} == {"copy"}
 
@@ -262,7 +279,7 @@ def test_the_members_start_on_claims_that_are_recorded_as_theirs() -> None:
 class Unmarked(World):
     """Begun by a version that did not mark its copies."""
 
-    def look(self, memory: Memory) -> State:
+    def look(self, memory: RestoreHistory) -> RestoreState:
         for volume in self.volumes.values():
             volume.copied = False
         return super().look(memory)
@@ -272,7 +289,7 @@ def test_a_copy_that_only_the_journal_tells_of_outlives_the_way_back() -> None:
     world = Unmarked()
     world.ill = True
     assert isinstance(drive(world, replace(GOAL, step_timeout=5), []), Hold)
-    assert drive(world, replace(GOAL, back=True), []) == model.Done("rolled_back")
+    assert drive(world, replace(GOAL, rollback=True), []) == model.Done("rolled_back")
     for _tick in range(9):
         world.tick()
     copies = set(world.volumes) - world.had
@@ -283,7 +300,7 @@ def test_a_copy_that_only_the_journal_tells_of_outlives_the_way_back() -> None:
 def test_a_journal_that_calls_the_members_own_volumes_copies_deletes_none() -> None:
     world = World()
     world.journal = replace(world.begun(WANTED), old={}, new={o: f"old-{o}" for o in range(3)}, stopped=True)
-    drive(world, replace(GOAL, back=True), [])
+    drive(world, replace(GOAL, rollback=True), [])
     for _tick in range(9):
         world.tick()  # which asserts that the volumes of before are there
     assert all(world.volumes[name].reclaim == "Retain" for name in world.had)
@@ -302,16 +319,20 @@ class WorldWithUnequalCopies(World):
 @settings(max_examples=count_examples(gate=30, thorough=60))
 def test_the_members_with_the_longest_log_start_first_wherever_the_run_is_killed(how, steps) -> None:
     world = WorldWithUnequalCopies(**how)
-    assert drive(world, replace(GOAL, start_first=(1, 2)), steps) == model.Done("done")
+    assert drive(world, replace(GOAL, start_first_ordinals=(1, 2)), steps) == model.Done("done")
     restored(world)
     assert world.first == 0
 
 
 def test_undoing_a_restore_while_the_first_members_run_resets_the_ordinals() -> None:
-    world, goal, memory = WorldWithUnequalCopies(), replace(GOAL, start_first=(1, 2)), Memory()
+    world, goal, memory = (
+        WorldWithUnequalCopies(),
+        replace(GOAL, start_first_ordinals=(1, 2)),
+        RestoreHistory(),
+    )
     while world.first == 0:
         look = world.look(memory)
         action = decide(look, goal)
-        memory = remember(memory, look, action, world.act(action))
-    assert drive(world, replace(GOAL, back=True), []) == model.Done("rolled_back")
+        memory = update_history(memory, look, action, world.act(action))
+    assert drive(world, replace(GOAL, rollback=True), []) == model.Done("rolled_back")
     assert (world.first, world.replicas) == (0, 3)

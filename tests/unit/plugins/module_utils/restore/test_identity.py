@@ -10,7 +10,9 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.mover_output import HashedFile
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import verify
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.source import Filler
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.backup_source import (
+    VolumeRestorer,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from ..restore_world import WANTED
@@ -23,10 +25,13 @@ TEXT, OWN = "node_id = 2\n", "node_id = 1\n"  # the source is member 2, and ordi
 
 
 def file(text: str) -> HashedFile:
-    return HashedFile(PATH, len(text), "600", verify._digest(text))
+    return HashedFile(PATH, len(text), "600", verify._compute_sha256(text))
 
 
-WHOLE: Object = {**PAPER, "files": [{"path": PATH, "size": len(TEXT), "sha256": verify._digest(TEXT)}]}
+WHOLE: Object = {
+    **PAPER,
+    "files": [{"path": PATH, "size": len(TEXT), "sha256": verify._compute_sha256(TEXT)}],
+}
 
 
 class Kube:
@@ -67,13 +72,13 @@ def written(data: Object | None, on_volume: str) -> tuple[str, Object]:
     """What is to be written into the volume, and what the ConfigMap has then."""
     kube = Kube(data)
     parts: dict[str, t.Any] = {"kube": kube, "runner": Runner(), "say": print}
-    filler = Filler(**parts, paper=WHOLE, profile=CONTRACT)
-    found = filler._written(WANTED, 0, "i0", "claim", (PATH,), (file(on_volume),))
+    filler = VolumeRestorer(**parts, manifest=WHOLE, profile=CONTRACT)
+    found = filler._store_identity_files(WANTED, 0, "i0", "claim", (PATH,), (file(on_volume),))
     assert kube.live is not None
     return found[PATH], kube.live["data"]
 
 
-KEPT = verify.data({PATH: OWN}, {PATH: TEXT})
+KEPT = verify.build_identity_config_map_data({PATH: OWN}, {PATH: TEXT})
 
 
 @pytest.mark.parametrize(
@@ -81,9 +86,9 @@ KEPT = verify.data({PATH: OWN}, {PATH: TEXT})
     [
         (None, TEXT),
         (KEPT, OWN),
-        ({**KEPT, **verify.data({PATH: "node_id = 7\n"}, {})}, OWN),
-        (verify.data({PATH: "node_id = 7\n"}, {}), TEXT),
-        (verify.data({PATH: "node_id = 7\n"}, {PATH: "node_id = 9\n"}), TEXT),
+        ({**KEPT, **verify.build_identity_config_map_data({PATH: "node_id = 7\n"}, {})}, OWN),
+        (verify.build_identity_config_map_data({PATH: "node_id = 7\n"}, {}), TEXT),
+        (verify.build_identity_config_map_data({PATH: "node_id = 7\n"}, {PATH: "node_id = 9\n"}), TEXT),
     ],
     ids=["the first run", "the run after", "a changed text", "one without its original", "both changed"],
 )
@@ -93,5 +98,5 @@ def test_the_text_is_made_of_the_backups_own(data: Object | None, on_volume: str
 
 def test_what_was_written_and_cannot_be_proven_is_refused() -> None:
     with pytest.raises(Refused) as refused:
-        written(verify.data({PATH: OWN}, {}), OWN)
+        written(verify.build_identity_config_map_data({PATH: OWN}, {}), OWN)
     assert refused.value.reason == "identity_unknown"

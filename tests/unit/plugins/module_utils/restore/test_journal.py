@@ -15,13 +15,16 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import journal, observe, plan
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.decide import decide
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import (
-    KEPT,
-    SIGNATURE,
+    RETAINED_ANNOTATION,
+    SIGNATURE_KEY,
     Journal,
-    Old,
-    Seal,
+    JournalSigner,
+    OriginalPvc,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.model import Goal, State
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.model import (
+    RestoreRunOptions,
+    RestoreState,
+)
 
 from tests.messages import mentions
 
@@ -29,13 +32,13 @@ from ..cluster.test_verdict import LIMITS
 from ..restore_world import WANTED
 
 Object = dict[str, t.Any]
-SEAL = Seal("ns", "pc", (b"a key that is long enough", b"the one before"))
-LABELS = journal.labels("pc", WANTED.backup)
+SEAL = JournalSigner("ns", "pc", (b"a key that is long enough", b"the one before"))
+LABELS = journal.build_restore_labels("pc", WANTED.backup)
 
 
-def refused(seal: Seal, found: Object) -> str:
+def refused(seal: JournalSigner, found: Object) -> str:
     with pytest.raises(Refused) as failure:
-        seal.read(found)
+        seal.read_and_verify(found)
     return failure.value.reason
 
 
@@ -45,8 +48,8 @@ def refused(seal: Seal, found: Object) -> str:
     ids=["another namespace", "another cluster", "no backup's id"],
 )
 def test_a_journal_of_something_else_is_refused_whoever_has_signed_it(planted: Object) -> None:
-    found = SEAL.note(replace(WANTED, **planted))
-    assert refused(SEAL, found) == "journal_foreign" == refused(Seal("ns", "pc"), found)
+    found = SEAL.build_signed_config_map(replace(WANTED, **planted))
+    assert refused(SEAL, found) == "journal_foreign" == refused(JournalSigner("ns", "pc"), found)
 
 
 @pytest.mark.parametrize(
@@ -67,54 +70,60 @@ def test_a_journal_of_something_else_is_refused_whoever_has_signed_it(planted: O
     ids=str,
 )
 def test_a_journal_with_other_types_is_damaged(damage: Object) -> None:
-    found = journal.note(WANTED)
+    found = journal.build_unsigned_config_map(WANTED)
     found["data"][JOURNAL_KEY] = json.dumps({**json.loads(found["data"][JOURNAL_KEY]), **damage})
-    assert refused(Seal("ns", "pc"), found) == "journal_damaged"
+    assert refused(JournalSigner("ns", "pc"), found) == "journal_damaged"
 
 
 @pytest.mark.parametrize("text", ["", "[]", "7", "[" * 100_000, "null"], ids=lambda text: text[:4])
 def test_a_text_that_is_no_journal_is_damaged(text: str) -> None:
-    found = journal.note(WANTED)
+    found = journal.build_unsigned_config_map(WANTED)
     found["data"][JOURNAL_KEY] = text
-    assert refused(Seal("ns", "pc"), found) == "journal_damaged"
+    assert refused(JournalSigner("ns", "pc"), found) == "journal_damaged"
 
 
 def test_a_journal_that_is_signed_is_read_and_a_letter_of_it_changed_is_not() -> None:
-    found = SEAL.note(WANTED)
-    assert SEAL.read(found) == WANTED
-    older = replace(SEAL, keys=SEAL.keys[1:]).note(WANTED)
-    assert SEAL.read(older) == WANTED and older != found, "a key that is still accepted"
+    found = SEAL.build_signed_config_map(WANTED)
+    assert SEAL.read_and_verify(found) == WANTED
+    older = replace(SEAL, signing_keys=SEAL.signing_keys[1:]).build_signed_config_map(WANTED)
+    assert SEAL.read_and_verify(older) == WANTED and older != found, "a key that is still accepted"
     found["data"][JOURNAL_KEY] = found["data"][JOURNAL_KEY].replace('"stopped": false', '"stopped": true')
     assert refused(SEAL, found) == "journal_unproven"
-    found["data"][SIGNATURE] = "é"
+    found["data"][SIGNATURE_KEY] = "é"
     assert refused(SEAL, found) == "journal_unproven"
-    assert refused(replace(SEAL, accepted=found["data"][JOURNAL_KEY]), found) == "journal_unproven"
+    assert (
+        refused(replace(SEAL, accepted_unsigned_text=found["data"][JOURNAL_KEY]), found) == "journal_unproven"
+    )
 
 
 def test_a_journal_without_a_signature_is_gone_on_with_where_the_operator_says_so() -> None:
-    found = journal.note(WANTED)
+    found = journal.build_unsigned_config_map(WANTED)
     assert refused(SEAL, found) == "journal_unproven"
-    accepting = replace(SEAL, accepted=found["data"][JOURNAL_KEY])
-    assert accepting.read(found) == WANTED == Seal("ns", "pc").read(found)
-    assert refused(accepting, journal.note(replace(WANTED, back=True))) == "journal_unproven", (
-        "only that text"
-    )
-    signed = {**found, "data": {**found["data"], **accepting.data(WANTED)}}
-    assert SEAL.read(signed) == WANTED, "the first write signs it"
+    accepting = replace(SEAL, accepted_unsigned_text=found["data"][JOURNAL_KEY])
+    assert accepting.read_and_verify(found) == WANTED == JournalSigner("ns", "pc").read_and_verify(found)
+    assert (
+        refused(accepting, journal.build_unsigned_config_map(replace(WANTED, back=True)))
+        == "journal_unproven"
+    ), "only that text"
+    signed = {**found, "data": {**found["data"], **accepting.build_signed_data(WANTED)}}
+    assert SEAL.read_and_verify(signed) == WANTED, "the first write signs it"
 
 
 def test_a_journal_that_has_ended_needs_no_signature() -> None:
     over = replace(WANTED, ended="done")
-    assert SEAL.read(journal.note(over)) == over
+    assert SEAL.read_and_verify(journal.build_unsigned_config_map(over)) == over
 
 
 def test_without_a_key_an_old_signature_is_taken_off() -> None:
-    nobody = Seal("ns", "pc")
-    assert nobody.data(WANTED)[SIGNATURE] is None and SIGNATURE not in nobody.note(WANTED)["data"]
+    nobody = JournalSigner("ns", "pc")
+    assert (
+        nobody.build_signed_data(WANTED)[SIGNATURE_KEY] is None
+        and SIGNATURE_KEY not in nobody.build_signed_config_map(WANTED)["data"]
+    )
 
 
 def volume(namespace: str, claim: str, labels: Object | None = None, kept: bool = False) -> Object:
-    meta = {"name": "v", "labels": labels or {}, "annotations": {KEPT: "{}"} if kept else {}}
+    meta = {"name": "v", "labels": labels or {}, "annotations": {RETAINED_ANNOTATION: "{}"} if kept else {}}
     spec: Object = {"persistentVolumeReclaimPolicy": "Retain"}
     if claim:
         spec["claimRef"] = {"namespace": namespace, "name": claim, "uid": "u"}
@@ -128,17 +137,25 @@ VOLUMES: list[tuple[str, Object, bool, bool]] = [
     ("of a member that there is not", volume("ns", "data-pc-3"), False, False),
     ("nobody's", volume("", ""), False, False),
     ("a member's", volume("ns", "data-pc-0"), True, False),
-    ("that of a copy's claim", volume("ns", WANTED.copy(1)), True, True),
+    ("that of a copy's claim", volume("ns", WANTED.staging_pvc_name(1)), True, True),
     ("a member's that lives on a copy", volume("ns", "data-pc-0", LABELS), True, True),
     ("one that was kept", volume("ns", "data-pc-0", LABELS, kept=True), True, False),
     ("one that was kept and is somebody else's now", volume("b", "look", LABELS, kept=True), False, False),
-    ("the copy of another backup", volume("ns", "data-pc-0", journal.labels("pc", "x")), True, False),
+    (
+        "the copy of another backup",
+        volume("ns", "data-pc-0", journal.build_restore_labels("pc", "x")),
+        True,
+        False,
+    ),
 ]
 
 
 @pytest.mark.parametrize("found, ours, copy", [v[1:] for v in VOLUMES], ids=[v[0] for v in VOLUMES])
 def test_a_volume_says_itself_whose_it_is(found: Object, ours: bool, copy: bool) -> None:
-    assert (journal.owns(WANTED, found), journal.holds_copy(WANTED, found)) == (ours, copy)
+    assert (journal.is_cluster_volume(WANTED, found), journal.is_disposable_volume(WANTED, found)) == (
+        ours,
+        copy,
+    )
 
 
 class Found(t.NamedTuple):
@@ -149,7 +166,7 @@ class Kube:
     """A namespace with a journal, and the volumes of everybody."""
 
     def __init__(self, planted: Journal, volumes: t.Mapping[str, Object]) -> None:
-        self.note = journal.note(planted)
+        self.note = journal.build_unsigned_config_map(planted)
         self.volumes = [{**v, "metadata": {**v["metadata"], "name": name}} for name, v in volumes.items()]
 
     def get(self, kind: str, _name: str, _namespace: str) -> Object | None:
@@ -163,13 +180,15 @@ class Cluster:
     namespace, name = "ns", "pc"
 
 
-def look(planted: Journal, volumes: t.Mapping[str, Object]) -> State:
+def look(planted: Journal, volumes: t.Mapping[str, Object]) -> RestoreState:
     parts: dict[str, t.Any] = {"kube": Kube(planted, volumes), "observer": Cluster(), "marker": None}
-    return observe.RestoreObserver(**parts, limits=LIMITS, paper={}, seal=Seal("ns", "pc")).look()
+    return observe.RestoreObserver(
+        **parts, health_limits=LIMITS, manifest={}, signer=JournalSigner("ns", "pc")
+    ).observe()
 
 
 TEAM_B = {"pv-team-b": volume("team-b", "data-shop-0")}
-OLD = Old({"uid": "u", "spec": {}}, "pv-team-b")
+OLD = OriginalPvc({"uid": "u", "spec": {}}, "pv-team-b")
 
 
 @pytest.mark.parametrize("back", [False, True], ids=["on the way back", "already on it"])
@@ -178,7 +197,7 @@ OLD = Old({"uid": "u", "spec": {}}, "pv-team-b")
 )
 def test_a_planted_journal_moves_no_volume_of_another_team(planted: Object, back: bool) -> None:
     seen = look(replace(WANTED, stopped=True, back=back, **planted), TEAM_B)
-    held = decide(seen, Goal("new", back=True))
+    held = decide(seen, RestoreRunOptions("new", rollback=True))
     assert isinstance(held, Hold) and held.reasons[0].code == "volume_foreign"
     assert "pv-team-b" in held.reasons[0].message and not seen.volumes
 
@@ -186,11 +205,13 @@ def test_a_planted_journal_moves_no_volume_of_another_team(planted: Object, back
 def test_the_way_back_says_what_is_deleted_and_what_stays() -> None:
     mine = {
         "copy": volume("ns", "data-pc-0", LABELS),
-        "half": volume("ns", WANTED.copy(1)),
+        "half": volume("ns", WANTED.staging_pvc_name(1)),
         "live": volume("ns", "data-pc-2"),
     }
-    under_way = replace(WANTED, new={0: "copy", 2: "live"}, old={0: Old({"uid": "u", "spec": {}}, "before")})
-    lines = "\n".join(plan.rollback(look(under_way, mine), under_way))
+    under_way = replace(
+        WANTED, new={0: "copy", 2: "live"}, old={0: OriginalPvc({"uid": "u", "spec": {}}, "before")}
+    )
+    lines = "\n".join(plan.format_rollback_plan(look(under_way, mine), under_way))
     _heading, restored, *volumes = lines.splitlines()
     assert mentions(restored, "data-pc-0", "before")
     copy, half, live = (line.replace(name, "NAME", 1) for line, name in zip(volumes, mine, strict=True))

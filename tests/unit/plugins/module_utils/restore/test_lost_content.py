@@ -18,7 +18,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.restore 
     plan,
     verify,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import Seal
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import JournalSigner
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import (
     APPLIED_ENTRIES_KEY,
     RecordLists,
@@ -61,23 +61,23 @@ def test_a_restored_member_must_have_what_the_copy_had(
     held: RecordLists, applied: int, open_: int, alone: int
 ) -> None:
     for missing, nobody in ((open_, False), (alone, True)):
-        found = verify.content(paper(applied), {0: COPY, 1: held}, alone=nobody)
+        found = verify.check_for_missing_records(paper(applied), {0: COPY, 1: held}, no_writes_since=nobody)
         assert [(r.code, r.member) for r in found] == ([("content_lost", 1)] if missing else [])
         assert not missing or mentions(found[0].message, missing, 5)
 
 
 def test_a_member_that_does_not_list_its_records_is_not_proven() -> None:
-    (found,) = verify.content(paper(), {1: "it is silent"}, alone=False)
+    (found,) = verify.check_for_missing_records(paper(), {1: "it is silent"}, no_writes_since=False)
     assert (found.code, found.member) == ("content_unknown", 1) and "it is silent" in found.message
 
 
 @pytest.mark.parametrize("older", [PAPER, {**PAPER, "content": None}], ids=["before there was any", "none"])
 def test_a_manifest_without_content_is_read_and_says_so_once(older: dict[str, t.Any]) -> None:
     def lines(of: dict[str, t.Any]) -> int:
-        told = plan.plan(
+        told = plan.format_restore_plan(
             {**of, "level": 2, "method": "snapshot", "grade": "B", "created": ""}, WANTED, (), (), ""
         )
-        return sum(verify.NOT_RECORDED in line for line in told)
+        return sum(verify.CONTENT_NOT_RECORDED_MESSAGE in line for line in told)
 
     assert (manifests.read_record_digest(older), lines(older)) == ({}, 1)
     assert (set(manifests.read_record_digest(paper())), lines(paper())) == ({"w", "x"}, 0)
@@ -104,8 +104,10 @@ def restored(
     paper = {**of, "fence": {"g": 100}, "canary": {"key": "canary", "value": "b"}}
     marker = Marker()
     parts: dict[str, t.Any] = {"kube": None, "observer": Observed(), "marker": marker}
-    eye = observe.RestoreObserver(**parts, limits=LIMITS, paper=paper, seal=Seal("ns", "pc"))
-    return [r.code for r in eye._unproven(WANTED)], marker
+    eye = observe.RestoreObserver(
+        **parts, health_limits=LIMITS, manifest=paper, signer=JournalSigner("ns", "pc")
+    )
+    return [r.code for r in eye._find_verification_failures(WANTED)], marker
 
 
 def test_nothing_is_written_to_members_before_their_records_were_compared(
@@ -114,7 +116,7 @@ def test_nothing_is_written_to_members_before_their_records_were_compared(
     lost, before = restored(monkeypatch, lists(w="abc"), paper())
     assert (lost, before.written.keys()) == (["content_lost"] * 3, {"canary"})
     whole, after = restored(monkeypatch, COPY, paper())
-    assert (whole, after.written[observe.NEW_KEY]) == ([], WANTED.run)
+    assert (whole, after.written[observe.TEST_WRITE_KEY]) == ([], WANTED.run)
     older, _written = restored(monkeypatch, {}, PAPER)
     assert older == [], "a manifest that tells of none demands none"
 
@@ -124,14 +126,22 @@ def test_a_drill_demands_exactly_what_the_copy_had_and_asks_until_it_is_there(
 ) -> None:
     readings = [{**COPY, **lists(w="abcf")}] * 3 + [COPY] * 3
     monkeypatch.setattr(drill, "read_member_records", lambda *_who: readings.pop(0))
-    journal = objects.Scratch(**{f.name: getattr(WANTED, f.name) for f in fields(WANTED)})
+    journal = objects.DrillJournal(**{f.name: getattr(WANTED, f.name) for f in fields(WANTED)})
     parts: dict[str, t.Any] = dict.fromkeys(("kube", "profile", "filler", "say", "waiter"))
-    driller = drill.Driller(**parts, paper=paper(), journal=journal, limits=LIMITS, stable=1.0)
-    assert [[r.code for r in driller._lost()] for _look in range(3)] == [["content_lost"] * 3, [], []]
+    driller = drill.RestoreTester(
+        **parts, manifest=paper(), journal=journal, health_limits=LIMITS, stable_seconds=1.0
+    )
+    assert [[r.code for r in driller._check_for_missing_records()] for _look in range(3)] == [
+        ["content_lost"] * 3,
+        [],
+        [],
+    ]
 
 
 def test_a_restored_member_that_is_missing_sessions_of_the_backup_is_named() -> None:
     copy = {**COPY, "sessions": lists(s="abc")["s"], APPLIED_ENTRIES_KEY: lists(a="a")["a"]}
     with_sessions = {**PAPER, "content": commit_index.describe_copy_records("g", view(3, applied=100), copy)}
-    found = verify.content(with_sessions, {0: copy, 1: {**copy, "sessions": lists(s="a")["s"]}}, alone=True)
+    found = verify.check_for_missing_records(
+        with_sessions, {0: copy, 1: {**copy, "sessions": lists(s="a")["s"]}}, no_writes_since=True
+    )
     assert [(r.code, r.member) for r in found] == [("content_lost", 1)]

@@ -17,23 +17,23 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import client_access
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import (
-    belongings,
+    manifest_objects,
     objects,
     verify,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import Old
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import OriginalPvc
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.plan import (
-    Facts,
     RestoreOptions,
-    loss_line,
-    lost_entries,
-    manifest_refusals,
-    other_profile,
-    profile,
-    refusals,
-    retained_volumes,
+    RestoreTarget,
+    check_backup_profile,
+    check_manifest_usable,
+    check_preconditions,
+    format_lost_log_entries,
+    list_lost_log_entries,
+    list_retained_volumes,
+    resolve_profile,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.verify import Who
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.verify import MemberIdentity
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from tests.messages import are_distinct, mentions
@@ -117,7 +117,9 @@ PAPER: Object = {
     "objects": [STS, POLICY],
     "files": [],
 }
-FACTS = Facts("ns", "pc", "here", sts=STS, storage_class={"provisioner": "kubernetes.io/aws-ebs"})
+FACTS = RestoreTarget(
+    "ns", "pc", "here", statefulset=STS, storage_class={"provisioner": "kubernetes.io/aws-ebs"}
+)
 WISH = RestoreOptions(PROFILES["contract"])
 
 
@@ -141,32 +143,42 @@ QUOTA = {
     "metadata": {"name": "q"},
     "status": {"hard": {"requests.storage": "8Gi"}, "used": {"requests.storage": "3Gi"}},
 }
-CANNOT: list[tuple[str, Facts, RestoreOptions, list[str]]] = [
+CANNOT: list[tuple[str, RestoreTarget, RestoreOptions, list[str]]] = [
     ("nothing speaks against it", FACTS, WISH, []),
     ("under another name", replace(FACTS, name="other"), WISH, ["other_names"]),
     ("in another cluster", replace(FACTS, cluster_uid="there"), WISH, ["other_cluster"]),
-    ("unless that is said", replace(FACTS, cluster_uid="there"), replace(WISH, clone=True), []),
+    ("unless that is said", replace(FACTS, cluster_uid="there"), replace(WISH, allow_other_cluster=True), []),
     (
         "with another profile",
         FACTS,
         RestoreOptions(replace(PROFILES["contract"], name="v0_1")),
         ["other_profile"],
     ),
-    ("into a set of its own profile", replace(FACTS, sts=sts(**says("contract"))), WISH, []),
-    ("into a set of another profile", replace(FACTS, sts=sts(**says("v0_4"))), WISH, ["other_profile"]),
-    ("in a namespace that ends", replace(FACTS, ending=True), WISH, ["namespace_terminating"]),
-    ("into a set of five", replace(FACTS, sts=sts(spec__replicas=5)), WISH, ["replicas_differ"]),
-    ("into a set that stands still", replace(FACTS, sts=sts(spec__replicas=0)), WISH, []),
-    ("into none", replace(FACTS, sts=None), WISH, []),
+    ("into a set of its own profile", replace(FACTS, statefulset=sts(**says("contract"))), WISH, []),
+    (
+        "into a set of another profile",
+        replace(FACTS, statefulset=sts(**says("v0_4"))),
+        WISH,
+        ["other_profile"],
+    ),
+    (
+        "in a namespace that ends",
+        replace(FACTS, is_namespace_terminating=True),
+        WISH,
+        ["namespace_terminating"],
+    ),
+    ("into a set of five", replace(FACTS, statefulset=sts(spec__replicas=5)), WISH, ["replicas_differ"]),
+    ("into a set that stands still", replace(FACTS, statefulset=sts(spec__replicas=0)), WISH, []),
+    ("into none", replace(FACTS, statefulset=None), WISH, []),
     (
         "claims that go with a scale-in",
-        replace(FACTS, sts=sts(spec__persistentVolumeClaimRetentionPolicy=DELETES)),
+        replace(FACTS, statefulset=sts(spec__persistentVolumeClaimRetentionPolicy=DELETES)),
         WISH,
         ["retention_delete"],
     ),
     (
         "in the middle of an update",
-        replace(FACTS, sts=sts(status={"currentRevision": "a", "updateRevision": "b"})),
+        replace(FACTS, statefulset=sts(status={"currentRevision": "a", "updateRevision": "b"})),
         WISH,
         ["revisions_differ"],
     ),
@@ -174,7 +186,7 @@ CANNOT: list[tuple[str, Facts, RestoreOptions, list[str]]] = [
         "onto an image of another time",
         replace(
             FACTS,
-            sts=sts(
+            statefulset=sts(
                 spec__template={
                     "spec": {
                         "containers": [
@@ -190,13 +202,13 @@ CANNOT: list[tuple[str, Facts, RestoreOptions, list[str]]] = [
     ("without its class", replace(FACTS, storage_class=None), WISH, ["class_missing"]),
     ("on another driver", replace(FACTS, storage_class={"provisioner": "other"}), WISH, ["driver_differs"]),
     ("three claims too many", replace(FACTS, quotas=(QUOTA,)), WISH, ["quota_exceeded"]),
-    ("a snapshot that is gone", replace(FACTS, snapshot="it is gone"), WISH, ["snapshot_gone"]),
+    ("a snapshot that is gone", replace(FACTS, snapshot_problem="it is gone"), WISH, ["snapshot_gone"]),
 ]
 
 
 @pytest.mark.parametrize("facts, wish, codes", [row[1:] for row in CANNOT], ids=[row[0] for row in CANNOT])
-def test_what_speaks_against_it(facts: Facts, wish: RestoreOptions, codes: list[str]) -> None:
-    assert [r.reason for r in refusals(PAPER, facts, wish)] == codes
+def test_what_speaks_against_it(facts: RestoreTarget, wish: RestoreOptions, codes: list[str]) -> None:
+    assert [r.reason for r in check_preconditions(PAPER, facts, wish)] == codes
 
 
 @pytest.mark.parametrize(
@@ -210,36 +222,42 @@ def test_what_speaks_against_it(facts: Facts, wish: RestoreOptions, codes: list[
 )
 def test_the_manifest_knows_the_profile(own: str, asked: str, wanted: str, refused: list[str]) -> None:
     paper = {"cluster": {"profile": own}}
-    found = profile(paper, asked)
-    assert found.name == wanted and [r.reason for r in other_profile(paper, found)] == refused
-    assert profile({}, "auto").name == "contract", "a damaged manifest is refused for that, and not here"
+    found = resolve_profile(paper, asked)
+    assert found.name == wanted and [r.reason for r in check_backup_profile(paper, found)] == refused
+    assert resolve_profile({}, "auto").name == "contract", (
+        "a damaged manifest is refused for that, and not here"
+    )
 
 
 def test_a_repository_needs_its_secret_and_a_manifest_its_signature() -> None:
     restic = {**PAPER, "data": {"restic": {"repository": "r", "snapshot": "s"}}}
-    assert [r.reason for r in refusals(restic, replace(FACTS, secret=False), WISH)] == ["secret_missing"]
     assert [
-        r.reason for r in manifest_refusals("b", "signature_bad", replace(WISH, accept_unsigned=True))
+        r.reason for r in check_preconditions(restic, replace(FACTS, mover_secret_exists=False), WISH)
+    ] == ["secret_missing"]
+    assert [
+        r.reason for r in check_manifest_usable("b", "signature_bad", replace(WISH, accept_unsigned=True))
     ] == ["signature_bad"]
-    assert [r.reason for r in manifest_refusals("b", "signature_unknown", WISH)] == ["signature_unknown"]
+    assert [r.reason for r in check_manifest_usable("b", "signature_unknown", WISH)] == ["signature_unknown"]
     assert (
-        manifest_refusals("b", "signature_unknown", replace(WISH, accept_unsigned=True))
+        check_manifest_usable("b", "signature_unknown", replace(WISH, accept_unsigned=True))
         == []
-        == manifest_refusals("b", "", WISH)
+        == check_manifest_usable("b", "", WISH)
     )
 
 
 def test_what_is_lost_is_said_to_the_entry() -> None:
     (some,), (unknown,), (none,) = (
-        lost_entries(PAPER, {"g": 1040}),
-        lost_entries(PAPER, {}),
-        lost_entries(PAPER, {"g": 830}),
+        list_lost_log_entries(PAPER, {"g": 1040}),
+        list_lost_log_entries(PAPER, {}),
+        list_lost_log_entries(PAPER, {"g": 830}),
     )
     assert (some["first"], some["last"], some["entries"]) == (831, 1040, 210)
-    assert mentions(loss_line(some), "g", 831, 1040, 210)
+    assert mentions(format_lost_log_entries(some), "g", 831, 1040, 210)
     assert unknown["entries"] is None and none["entries"] == 0
-    assert mentions(loss_line(unknown), "g", 831) and "None" not in loss_line(unknown)
-    (fence,) = lost_entries({**PAPER, "opened": None}, {"g": 1040})
+    assert mentions(format_lost_log_entries(unknown), "g", 831) and "None" not in format_lost_log_entries(
+        unknown
+    )
+    (fence,) = list_lost_log_entries({**PAPER, "opened": None}, {"g": 1040})
     assert fence["first"] == 813, "where the copy was not opened, only the fence is certain"
 
 
@@ -250,7 +268,7 @@ def test_only_peers_and_addresses_get_in_meanwhile() -> None:
     assert client_access.build_block_clients_patch(everybody, "b")["spec"]["ingress"] == [
         {"from": [{"podSelector": POLICY["spec"]["podSelector"]}]}
     ]
-    made = belongings.again(POLICY, WANTED)
+    made = manifest_objects.prepare_for_recreation(POLICY, WANTED)
     assert client_access.is_blocking_clients(made) and not client_access.is_blocking_clients(POLICY)
     assert (
         client_access.build_unblock_clients_patch(made, {"spec": {"ingress": [{}]}})["spec"]["ingress"]
@@ -269,18 +287,21 @@ def test_only_peers_and_addresses_get_in_meanwhile() -> None:
 
 
 def test_objects_are_made_in_their_order_and_without_members() -> None:
-    assert list(belongings.described(PAPER)) == ["NetworkPolicy/pc", "StatefulSet/pc"]
-    assert belongings.again(STS, WANTED)["spec"]["replicas"] == 0 and STS["spec"]["replicas"] == 3
+    assert list(manifest_objects.index_by_kind_and_name(PAPER)) == ["NetworkPolicy/pc", "StatefulSet/pc"]
+    assert (
+        manifest_objects.prepare_for_recreation(STS, WANTED)["spec"]["replicas"] == 0
+        and STS["spec"]["replicas"] == 3
+    )
     config = {"kind": "ConfigMap", "metadata": {"name": "old-config"}}
     paper = {**PAPER, "objects": [STS, config]}
-    assert belongings.needed(paper, STS) == ["StatefulSet/pc"], (
+    assert manifest_objects.list_required_objects(paper, STS) == ["StatefulSet/pc"], (
         "a set that is there mounts another configuration"
     )
-    assert belongings.needed(paper, None) == ["ConfigMap/old-config", "StatefulSet/pc"]
+    assert manifest_objects.list_required_objects(paper, None) == ["ConfigMap/old-config", "StatefulSet/pc"]
 
 
 def test_a_claim_asks_for_as_much_as_the_copy_needs() -> None:
-    assert objects.like(PAPER, STS, "data") == {
+    assert objects.build_pvc_settings(PAPER, STS, "data") == {
         "size": "2Gi",
         "class": "ssd",
         "mode": "ReadWriteOnce",
@@ -289,7 +310,7 @@ def test_a_claim_asks_for_as_much_as_the_copy_needs() -> None:
     back = replace(
         WANTED,
         old={
-            0: Old(
+            0: OriginalPvc(
                 {
                     "uid": "u",
                     "labels": {"a": "b"},
@@ -299,41 +320,41 @@ def test_a_claim_asks_for_as_much_as_the_copy_needs() -> None:
             )
         },
     )
-    claim = objects.member_claim(back, 0, "old")
+    claim = objects.build_member_pvc(back, 0, "old")
     assert claim["spec"] == {"storageClassName": "x", "volumeName": "old"} and claim["metadata"][
         "labels"
     ] == {"a": "b"}
-    assert objects.member_claim(back, 0, "new")["spec"]["volumeName"] == "new"
-    assert [row["volume"] for row in retained_volumes(back, {"old"})] == ["old"] and retained_volumes(
-        back, set()
-    ) == []
+    assert objects.build_member_pvc(back, 0, "new")["spec"]["volumeName"] == "new"
+    assert [row["volume"] for row in list_retained_volumes(back, {"old"})] == [
+        "old"
+    ] and list_retained_volumes(back, set()) == []
 
 
 def test_a_copy_names_the_member_whose_it_is_and_keeps_its_vote() -> None:
-    who = verify.members(PAPER)
+    who = verify.read_member_identities(PAPER)
     vote = {"leader_id": {"term": 3, "node_id": 2}, "committed": True}
     text = json.dumps({"node_id": 2, "groups": {"g": {"vote": vote}}})
-    said = json.loads(verify.rewritten(text, who[2], who[3]) or "")
+    said = json.loads(verify.rewrite_identity_file(text, who[2], who[3]) or "")
     assert said == {"node_id": 3, "groups": {"g": {"vote": vote}}}, "raft's own state is never touched"
     lines = 'node_id = 2\nrpc_addr = "pc-1:1228"\n'
-    assert verify.rewritten(lines, who[2], who[3]) == 'node_id = 3\nrpc_addr = "pc-2:1228"\n'
+    assert verify.rewrite_identity_file(lines, who[2], who[3]) == 'node_id = 3\nrpc_addr = "pc-2:1228"\n'
     assert (
-        verify.rewritten('{"node_id": 1}', who[2], who[3]) is None
-        and verify.rewritten("what", who[2], Who(3, "")) is None
+        verify.rewrite_identity_file('{"node_id": 1}', who[2], who[3]) is None
+        and verify.rewrite_identity_file("what", who[2], MemberIdentity(3, "")) is None
     )
 
 
 def test_files_that_were_read_together_are_told_apart_by_their_hashes() -> None:
     texts = {"a/b": "one\n", "c": "two"}
-    rows = [{"path": p, "size": 0, "sha256": verify._digest(text)} for p, text in texts.items()]
+    rows = [{"path": p, "size": 0, "sha256": verify._compute_sha256(text)} for p, text in texts.items()]
     log = "two\n--\none\n\n--\n"
-    assert verify.separate(log, "\n--\n", {"files": rows}, ["a/b", "c"]) == texts
-    assert verify.separate("two\n--\n", "\n--\n", {"files": rows}, ["a/b", "c"]) is None
-    assert verify.data(texts, {}) == {"a.b": "one\n", "c": "two"}
+    assert verify.split_log_into_files(log, "\n--\n", {"files": rows}, ["a/b", "c"]) == texts
+    assert verify.split_log_into_files("two\n--\n", "\n--\n", {"files": rows}, ["a/b", "c"]) is None
+    assert verify.build_identity_config_map_data(texts, {}) == {"a.b": "one\n", "c": "two"}
 
 
 def test_a_member_without_the_canary_is_named() -> None:
-    (missing,) = verify.canary({"key": "k", "value": "v"}, {0: "v", 1: "", 2: "v"})
+    (missing,) = verify.check_marker_values({"key": "k", "value": "v"}, {0: "v", 1: "", 2: "v"})
     assert missing.code == "canary_missing" and missing.member == 1 and mentions(missing.message, "k", "v")
-    (silent,) = verify.canary({"key": "k", "value": "v"}, {1: None})
+    (silent,) = verify.check_marker_values({"key": "k", "value": "v"}, {1: None})
     assert silent.member == 1 and are_distinct(silent.message, missing.message)

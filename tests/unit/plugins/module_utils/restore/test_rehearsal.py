@@ -16,7 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
     Refused,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import objects, rehearsal
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import drill_dry_run, objects
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 
 from ..contract import CONTRACT_SET
@@ -24,7 +24,7 @@ from ..copies.test_jobs import MOVER
 
 Object = dict[str, t.Any]
 BACKUP = "20261125-070501-4f3a"
-JOURNAL = objects.Scratch(
+JOURNAL = objects.DrillJournal(
     backup=BACKUP,
     run="drill",
     began="2026-11-25T07:05:01Z",
@@ -60,11 +60,11 @@ class Server:
         return {} if (kind, name) == ("Secret", "there") else None
 
 
-def tried(server: Server, journal: objects.Scratch = JOURNAL, **container: t.Any) -> None:
+def tried(server: Server, journal: objects.DrillJournal = JOURNAL, **container: t.Any) -> None:
     kube = t.cast(Kube, server)
     members = copy.deepcopy(CONTRACT_SET)
     members["spec"]["template"]["spec"]["containers"][0] |= container
-    rehearsal.rehearse(kube, PAPER, PROFILES["contract"], journal, MOVER, members)
+    drill_dry_run.dry_run_drill_objects(kube, PAPER, PROFILES["contract"], journal, MOVER, members)
 
 
 def test_a_secret_that_copies_would_wait_for_is_missed_before_anything_is_copied() -> None:
@@ -84,7 +84,7 @@ def test_everything_is_tried_where_there_is_a_namespace() -> None:
 
 
 def test_in_a_prepared_namespace_each_is_tried_where_it_will_be() -> None:
-    server, journal = Server(), replace(JOURNAL, prepared="drills")
+    server, journal = Server(), replace(JOURNAL, prepared_namespace="drills")
     tried(server, journal)
     assert {space for _kind, space in server.asked} == {"prod", "drills"}
     assert {kind for kind, space in server.asked if space == "prod"} == {

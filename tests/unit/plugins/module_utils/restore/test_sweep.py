@@ -13,16 +13,18 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.backup import manifests
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import objects, sweep
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.drill import Driller
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.sweep import Drills
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import drill_cleanup, objects
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.drill import RestoreTester
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.drill_cleanup import (
+    DrillScope,
+)
 
 Object = dict[str, t.Any]
 ID = "20261125-070501-4f3a"
-SCRATCH = objects.scratch_name("pc", ID)
+SCRATCH = objects.build_scratch_namespace_name("pc", ID)
 FILLED = f"pc-b-{ID}-d0"
-OWN = objects.labels("ns", "pc")
-MADE_ANEW, PREPARED = Drills("ns", "pc"), Drills("ns", "pc", "drills")
+OWN = objects.build_drill_labels("ns", "pc")
+MADE_ANEW, PREPARED = DrillScope("ns", "pc"), DrillScope("ns", "pc", "drills")
 
 
 def thing(kind: str, namespace: str, name: str, **spec: t.Any) -> Object:
@@ -96,14 +98,14 @@ class Server:
         self.things = [o for o in self.things if o not in gone]
 
 
-def left(drills: Drills, *things: Object) -> list[str]:
-    found = sweep.leftovers(t.cast(t.Any, Server(*things)), drills)
+def left(drills: DrillScope, *things: Object) -> list[str]:
+    found = drill_cleanup.find_leftover_objects(t.cast(t.Any, Server(*things)), drills)
     return [each["metadata"]["name"] for each in found]
 
 
 @pytest.fixture(autouse=True)
 def _at_once(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(sweep, "LOOK_SECONDS", 0)
+    monkeypatch.setattr(drill_cleanup, "POLL_INTERVAL_SECONDS", 0)
 
 
 def test_only_a_namespace_that_a_drill_can_have_made_is_removed() -> None:
@@ -125,7 +127,7 @@ VOLUMES = [
 
 @pytest.mark.parametrize("drills, named, owner, labels, goes", [v[1:] for v in VOLUMES], ids=lambda _v: "")
 def test_a_volume_goes_that_a_drill_has_filled(
-    drills: Drills, named: str, owner: str, labels: t.Mapping[str, str], goes: bool
+    drills: DrillScope, named: str, owner: str, labels: t.Mapping[str, str], goes: bool
 ) -> None:
     space = thing("Namespace", "", SCRATCH)
     found = left(drills, space, claim(named, "pv"), volume("pv", owner, labels))
@@ -147,7 +149,7 @@ def test_a_prepared_namespace_stays_and_the_way_out_is_closed_until_no_copy_runs
         claim("drills/data-pc-0", "pv"),
         volume("pv", "drills/data-pc-0", OWN),
     )
-    assert len(sweep.remove(t.cast(t.Any, server), PREPARED, 5)) == 5
+    assert len(drill_cleanup.delete_leftover_objects(t.cast(t.Any, server), PREPARED, 5)) == 5
     assert [o["metadata"]["name"] for o in server.things] == ["drills"]
     assert server.done[0] == "discard pv", "while its claim still tells of it"
     assert server.done[-1] == "delete NetworkPolicy no-way-out"
@@ -155,27 +157,27 @@ def test_a_prepared_namespace_stays_and_the_way_out_is_closed_until_no_copy_runs
 
 @pytest.mark.parametrize("writes", range(4))
 def test_a_volume_that_is_handed_over_is_found_wherever_the_drill_is_killed(writes: int) -> None:
-    journal = objects.Scratch(
+    journal = objects.DrillJournal(
         ID, "drill", "", "ns", "pc", "data", 0, 1, None, {"size": "1Gi", "class": "", "mode": "x"}
     )
     filled = claim(f"ns/{FILLED}", "pv")
     server = Server(thing("Namespace", "", SCRATCH), filled, volume("pv", f"ns/{FILLED}", OWN), writes=writes)
-    parts = dict.fromkeys(f.name for f in fields(Driller) if f.name != "volumes")
-    driller = Driller(**{**parts, "kube": server, "journal": journal})  # type: ignore[arg-type]
+    parts = dict.fromkeys(f.name for f in fields(RestoreTester) if f.name != "volumes")
+    driller = RestoreTester(**{**parts, "kube": server, "journal": journal})  # type: ignore[arg-type]
     with contextlib.suppress(KeyboardInterrupt):
-        driller._move_volume(0, "pv")
+        driller._move_volume_to_member_pvc(0, "pv")
     assert len(server.done) == min(writes, 3)
-    found = sweep.leftovers(t.cast(t.Any, server), MADE_ANEW)
+    found = drill_cleanup.find_leftover_objects(t.cast(t.Any, server), MADE_ANEW)
     assert "pv" in [each["metadata"]["name"] for each in found]
 
 
 @pytest.mark.parametrize("name", ["p" * 52, "pc", "a-b-c"])
 def test_a_name_is_known_again(name: str) -> None:
-    made = objects.scratch_name(name, ID)
+    made = objects.build_scratch_namespace_name(name, ID)
     assert (
-        manifests.parse_object_name_suffix(name, made) == objects.SCRATCH
+        manifests.parse_object_name_suffix(name, made) == objects.SCRATCH_NAMESPACE_SUFFIX
         and manifests.parse_object_name_suffix("other", made) is None
     )
     assert manifests.parse_object_name_suffix(
         name, f"{made}s"
-    ) != objects.SCRATCH and not manifests.parse_object_name_suffix(name, "kube-system")
+    ) != objects.SCRATCH_NAMESPACE_SUFFIX and not manifests.parse_object_name_suffix(name, "kube-system")

@@ -13,7 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import Kube
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore import model
-from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.act import Executor
+from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.act import RestoreExecutor
 from ansible_collections.robustmq.placement_center.plugins.module_utils.restore.journal import Journal
 from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.observe import (
     parse_persistent_volume,
@@ -46,7 +46,7 @@ def discarded(kube: Volumes) -> None:
     """A restore that is undone lets go what its journal names as new."""
     look = SimpleNamespace(journal=JOURNAL, volumes={"pv-1": parse_persistent_volume(kube.live)})
     parts = t.cast(t.Any, None)
-    executor = Executor(t.cast(Kube, kube), parts, parts, JOURNAL, (), {})
+    executor = RestoreExecutor(t.cast(Kube, kube), parts, parts, JOURNAL, (), {})
     executor.act(model.Discard("pv-1"), t.cast(t.Any, look))
 
 
@@ -86,4 +86,4 @@ def test_a_restore_is_not_done_once_what_it_made_is_gone(
     live: StatefulSetView | None, ordinals: t.Iterable[int], there: bool
 ) -> None:
     claims = t.cast(t.Any, {f"data-pc-{ordinal}": None for ordinal in ordinals})
-    assert model.stands(model.State(0.0, JOURNAL, live, claims), JOURNAL) is there
+    assert model.restored_cluster_exists(model.RestoreState(0.0, JOURNAL, live, claims), JOURNAL) is there

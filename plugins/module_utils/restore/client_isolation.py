@@ -11,10 +11,12 @@ from ..cluster.names import restore_config_map_name
 from ..k8s.api_server_peers import build_api_server_peers, find_api_server_peers, get_peer_cidr
 from ..k8s.selectors import matches_selector
 from .journal import Journal
-from .journal import labels as journal_labels
+from .journal import build_restore_labels as journal_labels
 
 
-def own_policy(journal: Journal, own: t.Mapping[str, str], api_servers: t.Iterable[str]) -> Object:
+def build_temporary_network_policy(
+    journal: Journal, own: t.Mapping[str, str], api_servers: t.Iterable[str]
+) -> Object:
     """A policy for as long as the restore lasts, where the cluster has none."""
     sources = [{"podSelector": {"matchLabels": dict(own)}}, *build_api_server_peers(api_servers)]
 
@@ -36,7 +38,7 @@ def own_policy(journal: Journal, own: t.Mapping[str, str], api_servers: t.Iterab
     }
 
 
-def admitted(policy: Object, servers: t.Container[str]) -> str:
+def describe_allowed_cidrs(policy: Object, servers: t.Container[str]) -> str:
     """Who still gets in by a narrowed policy, in words: addresses of which nobody knows whose they are; empty
     where there are none.
     """
@@ -45,7 +47,9 @@ def admitted(policy: Object, servers: t.Container[str]) -> str:
     return f"whoever comes from {', '.join(unknown)}" if unknown else ""
 
 
-def others(policies: t.Iterable[Object], name: str, members: t.Mapping[str, str]) -> str:
+def describe_other_ingress_policies(
+    policies: t.Iterable[Object], name: str, members: t.Mapping[str, str]
+) -> str:
     """Other policies that let somebody in to the members, in words: what one of them allows none forbids.
 
     :param members: their labels.

@@ -22,8 +22,8 @@ from ..operation.client_access import build_block_clients_patch
 from .journal import Journal
 
 # In which they are made.
-ORDER = ("Secret", "ConfigMap", "Service", "PodDisruptionBudget", "NetworkPolicy", "StatefulSet")
-VERSIONS = {  # of all that a backup keeps
+CREATION_ORDER = ("Secret", "ConfigMap", "Service", "PodDisruptionBudget", "NetworkPolicy", "StatefulSet")
+API_VERSIONS = {  # of all that a backup keeps
     "ConfigMap": "v1",
     "Service": "v1",
     "PodDisruptionBudget": "policy/v1",
@@ -32,38 +32,44 @@ VERSIONS = {  # of all that a backup keeps
 }
 
 
-HINT = "do not restore from it: somebody has written that manifest; take another backup"
+TAMPERED_MANIFEST_HINT = "do not restore from it: somebody has written that manifest; take another backup"
 
 
-def refusals(paper: t.Mapping[str, t.Any], name: str) -> list[Refused]:
+def check_for_foreign_objects(paper: t.Mapping[str, t.Any], name: str) -> list[Refused]:
     """Objects that no backup of cluster ``name`` has."""
-    if not all(map(_shaped, paper["objects"])):
-        return [Refused("object_foreign", "its manifest has an object that is none of Kubernetes", HINT)]
+    if not all(map(_is_well_formed_object, paper["objects"])):
+        return [
+            Refused(
+                "object_foreign",
+                "its manifest has an object that is none of Kubernetes",
+                TAMPERED_MANIFEST_HINT,
+            )
+        ]
 
-    allowed = _names(paper, name)
+    allowed = _list_allowed_names_by_kind(paper, name)
     found = []
     for each in paper["objects"]:
         kind = str(each.get("kind"))
         called = str(each["metadata"].get("name"))
-        if each.get("apiVersion") != VERSIONS.get(kind) or called not in allowed.get(kind, ()):
+        if each.get("apiVersion") != API_VERSIONS.get(kind) or called not in allowed.get(kind, ()):
             text = f"its manifest would make {kind} {called}, which no backup of {name} has"
-            found.append(Refused("object_foreign", text, HINT))
+            found.append(Refused("object_foreign", text, TAMPERED_MANIFEST_HINT))
     return found
 
 
-def _shaped(wanted: t.Any) -> bool:
+def _is_well_formed_object(wanted: t.Any) -> bool:
     """Has it the parts that are asked for here?"""
     try:
         if wanted["kind"] == "StatefulSet":
-            privileges(wanted["spec"]["template"])
+            list_pod_privileges(wanted["spec"]["template"])
             find_config_references(wanted["spec"]["template"])
-            images(wanted)
+            list_container_images(wanted)
         return isinstance(wanted["metadata"], dict) and isinstance(wanted.get("spec") or {}, dict)
     except (AttributeError, KeyError, TypeError):
         return False
 
 
-def _names(paper: t.Mapping[str, t.Any], name: str) -> dict[str, set[str]]:
+def _list_allowed_names_by_kind(paper: t.Mapping[str, t.Any], name: str) -> dict[str, set[str]]:
     """Kind -> the names that a backup takes along."""
     maps = {f"{name}-config"}
     services = {name}
@@ -80,16 +86,16 @@ def _names(paper: t.Mapping[str, t.Any], name: str) -> dict[str, set[str]]:
     return {"ConfigMap": maps, "Service": services, **alone}
 
 
-def set_of(paper: t.Mapping[str, t.Any]) -> Object | None:
+def find_statefulset(paper: t.Mapping[str, t.Any]) -> Object | None:
     """The StatefulSet that the manifest has."""
     return next((o for o in paper["objects"] if o["kind"] == "StatefulSet"), None)
 
 
-def served(paper: Object, where: ClusterSpec) -> Object:
+def add_missing_services(paper: Object, where: ClusterSpec) -> Object:
     """The paper with the services of this cluster that it lacks: one that somebody had deleted before the
     backup would be missed for ever. Those of a set that was never deployed here are its owner's.
     """
-    sts = set_of(paper)
+    sts = find_statefulset(paper)
     if sts is None or names.PROFILE_ANNOTATION not in (sts["metadata"].get("annotations") or {}):
         return paper
     there = {each["metadata"]["name"] for each in paper["objects"] if each["kind"] == "Service"}
@@ -97,7 +103,7 @@ def served(paper: Object, where: ClusterSpec) -> Object:
     return {**paper, "objects": [*paper["objects"], *lacking]} if lacking else paper
 
 
-def privileges(template: Object) -> frozenset[str]:
+def list_pod_privileges(template: Object) -> frozenset[str]:
     """What pods of a template may do beyond their own containers, in words."""
     spec = template["spec"]
     found = {name for name in ("hostNetwork", "hostPID", "hostIPC") if spec.get(name)}
@@ -110,11 +116,11 @@ def privileges(template: Object) -> frozenset[str]:
 
     for kind in ("initContainers", "containers"):
         for container in spec.get(kind) or []:
-            found.update(_of_container(container))
+            found.update(_list_container_privileges(container))
     return frozenset(found)
 
 
-def _of_container(container: Object) -> t.Iterator[str]:
+def _list_container_privileges(container: Object) -> t.Iterator[str]:
     security = container.get("securityContext") or {}
     if security.get("privileged"):
         yield "a privileged container"
@@ -124,14 +130,14 @@ def _of_container(container: Object) -> t.Iterator[str]:
         yield "an unmasked /proc"
 
 
-def privilege_refusals(wanted: Object, live: Object | None = None) -> list[Refused]:
+def check_for_added_privileges(wanted: Object, live: Object | None = None) -> list[Refused]:
     """Why an object is not made: its pods would have privileges that those of the set which is there have
     not.
     """
     if wanted["kind"] != "StatefulSet":
         return []
-    had = privileges(live["spec"]["template"]) if live else frozenset()
-    more = privileges(wanted["spec"]["template"]) - had
+    had = list_pod_privileges(live["spec"]["template"]) if live else frozenset()
+    more = list_pod_privileges(wanted["spec"]["template"]) - had
     if not more:
         return []
     name = wanted["metadata"]["name"]
@@ -143,18 +149,18 @@ def privilege_refusals(wanted: Object, live: Object | None = None) -> list[Refus
     return [Refused("pod_privileged", text, hint)]
 
 
-def described(paper: t.Mapping[str, t.Any]) -> dict[str, Object]:
+def index_by_kind_and_name(paper: t.Mapping[str, t.Any]) -> dict[str, Object]:
     """kind/name -> object that the manifest has, in the order in which they are made."""
     found = {}
-    for each in sorted(paper["objects"], key=lambda wanted: ORDER.index(wanted["kind"])):
+    for each in sorted(paper["objects"], key=lambda wanted: CREATION_ORDER.index(wanted["kind"])):
         name = each["metadata"]["name"]
         found[f"{each['kind']}/{name}"] = each
     return found
 
 
-def needed(paper: t.Mapping[str, t.Any], live: Object | None) -> list[str]:
+def list_required_objects(paper: t.Mapping[str, t.Any], live: Object | None) -> list[str]:
     """Those that have to be there: all, or of ConfigMaps only those that the set which is there mounts."""
-    every = described(paper)
+    every = index_by_kind_and_name(paper)
     if live is None:
         return list(every)
     mounted = find_config_references(live["spec"]["template"])
@@ -165,14 +171,14 @@ def needed(paper: t.Mapping[str, t.Any], live: Object | None) -> list[str]:
     ]
 
 
-def images(wanted: Object) -> list[str]:
+def list_container_images(wanted: Object) -> list[str]:
     """What the pods of a set run."""
     spec = wanted["spec"]["template"]["spec"]
     every = [*(spec.get("initContainers") or []), *(spec.get("containers") or [])]
     return [str(container.get("image")) for container in every]
 
 
-def again(wanted: Object, journal: Journal, servers: t.Sequence[str] = ()) -> Object:
+def prepare_for_recreation(wanted: Object, journal: Journal, servers: t.Sequence[str] = ()) -> Object:
     """An object as it is made, in this namespace: a set without members, a policy for peers alone."""
     found = copy.deepcopy(wanted)
     found["metadata"]["namespace"] = journal.namespace

@@ -34,16 +34,16 @@ from ..progress import Progress
 from ..reasons import get_rule
 from ..server.profiles import Profile
 from ..wait import Waiter
-from . import belongings, objects, verify
+from . import manifest_objects, objects, verify
 from .journal import Journal
-from .plan import Facts
-from .verify import Who
+from .plan import RestoreTarget
+from .verify import MemberIdentity
 
-AT_ONCE = 2  # volumes
-SEPARATOR = "\n-- next file --\n"
+MAX_PARALLEL_VOLUMES = 2  # volumes
+FILE_SEPARATOR = "\n-- next file --\n"
 
 
-def find(
+def find_backup(
     job: ModuleContext, wanted: str, keys: SigningKeys | None, accept_unsigned: bool, progress: Progress
 ) -> tuple[StoredBackup, str]:
     """The backup that is meant, and the code of what is wrong with it. ``latest`` is the newest with which
@@ -55,11 +55,11 @@ def find(
     store = BackupStore(job.kube, job.namespace, job.name)
     known = store.list_backups(keys)
     if exact:
-        here = any(backup.id == wanted and not _unbelieved(backup, keys) for backup in known)
+        here = any(backup.id == wanted and not _has_untrusted_manifest(backup, keys) for backup in known)
     else:
         here = any(backup.found_in == "cluster" for backup in known)
     if job.params["repository"] and not here:
-        known = store.list_backups(keys, _reader(job, progress), wanted if exact else "")
+        known = store.list_backups(keys, _build_read_only_runner(job, progress), wanted if exact else "")
 
     tolerated = ("", "signature_unknown") if accept_unsigned else ("",)
     clone = bool(job.params.get("clone"))  # nothing here stands for another cluster's snapshots
@@ -101,22 +101,22 @@ def _mention_complete_backup(
             return
 
 
-def _unbelieved(backup: StoredBackup, keys: SigningKeys | None) -> bool:
+def _has_untrusted_manifest(backup: StoredBackup, keys: SigningKeys | None) -> bool:
     """Is its manifest no more as it was written? There may be another in the repository."""
     return get_rule(catalog.find_problem_code(backup, keys)).manifest_untrusted
 
 
-def _reader(job: ModuleContext, progress: Progress, paper: Object | None = None) -> JobRunner:
+def _build_read_only_runner(job: ModuleContext, progress: Progress, paper: Object | None = None) -> JobRunner:
     """Runs the Jobs that only read; the next backup removes what a killed one leaves."""
-    mover = mover_for(job, manifests.build_backup_labels(job.name, "info"), paper)
+    mover = build_mover(job, manifests.build_backup_labels(job.name, "info"), paper)
     return JobRunner(job.kube, mover, progress.log, Waiter(job.params["step_timeout"]))
 
 
-def mover_for(job: ModuleContext, labels: t.Mapping[str, str], paper: Object | None) -> MoverConfig:
+def build_mover(job: ModuleContext, labels: t.Mapping[str, str], paper: Object | None) -> MoverConfig:
     """Movers as the manifest would have them, if there is one: its user, and its repository unless another
     was named.
     """
-    sts = belongings.set_of(paper) if paper else None
+    sts = manifest_objects.find_statefulset(paper) if paper else None
     template = (sts or {}).get("spec", {}).get("template", {})
     if sts:  # the set may be gone, and then what is made is dressed as it was
         live = job.kube.get("StatefulSet", job.name, job.namespace)
@@ -129,17 +129,21 @@ def mover_for(job: ModuleContext, labels: t.Mapping[str, str], paper: Object | N
     return replace(mover, repository=where.get("repository", ""))
 
 
-def gather(job: ModuleContext, paper: Object, progress: Progress, going_on: bool) -> Facts:
+def read_restore_target(
+    job: ModuleContext, paper: Object, progress: Progress, going_on: bool
+) -> RestoreTarget:
     """Everything that the refusals stand on. :param going_on: a restore is under way, so what it has made is
     there already.
     """
     kube = job.kube
-    reader = _reader(job, progress, paper)
+    reader = _build_read_only_runner(job, progress, paper)
     method, _where = methods.find_method_and_location(paper)
     sts = kube.get("StatefulSet", job.name, job.namespace)
-    described = sts or belongings.set_of(paper)
+    described = sts or manifest_objects.find_statefulset(paper)
     class_name = (
-        objects.like(paper, described, find_data_pvc_template(described))["class"] if described else ""
+        objects.build_pvc_settings(paper, described, find_data_pvc_template(described))["class"]
+        if described
+        else ""
     )
     secret = not method.NEEDS_SECRET or kube.exists("Secret", reader.mover.secret_name, job.namespace)
 
@@ -151,17 +155,17 @@ def gather(job: ModuleContext, paper: Object, progress: Progress, going_on: bool
     if secret and not going_on:
         snapshot = _explain_unusable_copy(reader, job.name, paper, job.params["clone"])
 
-    return Facts(
+    return RestoreTarget(
         namespace=job.namespace,
         name=job.name,
-        ending=bool(namespace.get("metadata", {}).get("deletionTimestamp")),
+        is_namespace_terminating=bool(namespace.get("metadata", {}).get("deletionTimestamp")),
         cluster_uid=system.get("metadata", {}).get("uid", ""),
-        sts=sts,
+        statefulset=sts,
         storage_class=storage_class,
         quotas=tuple(quotas),
-        secret=secret,
-        snapshot=snapshot,
-        resuming=going_on,
+        mover_secret_exists=secret,
+        snapshot_problem=snapshot,
+        is_resuming=going_on,
     )
 
 
@@ -176,25 +180,25 @@ def _explain_unusable_copy(reader: JobRunner, name: str, paper: Object, clone: b
             return f"the copy of member {volume['source']['ordinal']}: {problem}"
         return problem
 
-    with ThreadPoolExecutor(max_workers=AT_ONCE) as pool:
+    with ThreadPoolExecutor(max_workers=MAX_PARALLEL_VOLUMES) as pool:
         return "; ".join(filter(None, pool.map(explain, manifests.list_volumes(paper))))
 
 
 @dataclass
-class Filler:
+class VolumeRestorer:
     """Fills the volumes of one restore. ``runner`` goes on with Jobs that are there; ``said`` is what its
     lines begin with.
     """
 
     kube: Kube
-    runner: JobRunner
-    paper: Object
+    job_runner: JobRunner
+    manifest: Object
     profile: Profile
-    say: t.Callable[[str], None]
-    _texts: dict[str, str] = field(default_factory=dict)
-    _lock: threading.Lock = field(default_factory=threading.Lock)
+    log: t.Callable[[str], None]
+    _identity_file_cache: dict[str, str] = field(default_factory=dict)
+    _cache_lock: threading.Lock = field(default_factory=threading.Lock)
 
-    def bring(
+    def restore_volumes(
         self,
         journal: Journal,
         ordinals: t.Sequence[int],
@@ -207,15 +211,18 @@ class Filler:
             ordinal and its volume.
         :raises Refused: a file differs, or a program failed.
         """
-        fillers = {o: replace(self, paper=manifests.find_volume_for_member(self.paper, o)) for o in ordinals}
+        fillers = {
+            o: replace(self, manifest=manifests.find_volume_for_member(self.manifest, o)) for o in ordinals
+        }
         snapshots = {}
         for ordinal, filler in fillers.items():
-            method, where = methods.find_method_and_location(filler.paper)
-            snapshots[ordinal] = method.prepare_pvc_data_source(self.runner, journal.ref, where)
+            method, where = methods.find_method_and_location(filler.manifest)
+            snapshots[ordinal] = method.prepare_pvc_data_source(self.job_runner, journal.backup_ref, where)
 
-        with ThreadPoolExecutor(max_workers=AT_ONCE) as pool:
+        with ThreadPoolExecutor(max_workers=MAX_PARALLEL_VOLUMES) as pool:
             asked = [
-                pool.submit(fillers[o]._one, journal, o, snapshots[o], places.get(o), done) for o in ordinals
+                pool.submit(fillers[o]._restore_volume, journal, o, snapshots[o], places.get(o), done)
+                for o in ordinals
             ]
             try:
                 for each in asked:
@@ -225,7 +232,7 @@ class Filler:
                     each.cancel()
                 raise
 
-    def _one(
+    def _restore_volume(
         self,
         journal: Journal,
         ordinal: int,
@@ -233,29 +240,31 @@ class Filler:
         place: Object | None,
         done: t.Callable[[int, str], None],
     ) -> None:
-        self.runner.waiter.check()
-        claim = journal.copy(ordinal)
+        self.job_runner.waiter.check()
+        claim = journal.staging_pvc_name(ordinal)
         with contextlib.suppress(Conflict):
-            self.kube.create(objects.copy_claim(journal, ordinal, snapshot))
+            self.kube.create(objects.build_staging_pvc(journal, ordinal, snapshot))
 
-        method, where = methods.find_method_and_location(self.paper)
-        method.restore_into_pvc(self.runner, journal.ref, where, f"fill{ordinal}", claim, place)
-        hashing = jobs.build_hash_task(journal.ref.object_name(f"hash{ordinal}"), claim)
-        files = self._listed(hashing._replace(affinity=place))
-        self._identified(journal, ordinal, claim, files)
+        method, where = methods.find_method_and_location(self.manifest)
+        method.restore_into_pvc(self.job_runner, journal.backup_ref, where, f"fill{ordinal}", claim, place)
+        hashing = jobs.build_hash_task(journal.backup_ref.object_name(f"hash{ordinal}"), claim)
+        files = self._hash_volume_files(hashing._replace(affinity=place))
+        self._verify_files_and_set_member_id(journal, ordinal, claim, files)
 
-        volume = self._retained(journal.namespace, claim)
-        self.say(f"{journal.claim(ordinal)}: the copy is on {volume}, {len(files)} files, each compared")
+        volume = self._retain_bound_volume(journal.namespace, claim)
+        self.log(
+            f"{journal.member_pvc_name(ordinal)}: the copy is on {volume}, {len(files)} files, each compared"
+        )
         done(ordinal, volume)
 
-        texts = self.kube.get("ConfigMap", journal.ref.object_name(f"i{ordinal}"), journal.namespace)
+        texts = self.kube.get("ConfigMap", journal.backup_ref.object_name(f"i{ordinal}"), journal.namespace)
         if texts is not None:  # not before: without it nobody could tell what was written from damage
             self.kube.delete({**texts, "kind": "ConfigMap"})
 
-    def _retained(self, namespace: str, claim: str) -> str:
+    def _retain_bound_volume(self, namespace: str, claim: str) -> str:
         """The volume of a claim, which outlives it from now on."""
         live = self.kube.get("PersistentVolumeClaim", claim, namespace) or {"spec": {}}
-        self.runner.waiter.check()
+        self.job_runner.waiter.check()
         volume = str(live["spec"].get("volumeName", ""))
         if not volume:
             raise Refused("claim_pending", f"{claim} is not bound")
@@ -263,8 +272,8 @@ class Filler:
         patch_owned_pv(self.kube, volume, build_reclaim_policy_patch("Retain"), own.__eq__)
         return volume
 
-    def _listed(self, task: MoverTask) -> tuple[HashedFile, ...]:
-        ended = self.runner.run_checked(task)
+    def _hash_volume_files(self, task: MoverTask) -> tuple[HashedFile, ...]:
+        ended = self.job_runner.run_checked(task)
         files = mover_output.parse_file_list(ended.log)
         if files is None:
             raise Refused(
@@ -275,41 +284,43 @@ class Filler:
 
     # Whose copy it is
 
-    def _identified(self, journal: Journal, ordinal: int, claim: str, files: tuple[HashedFile, ...]) -> None:
+    def _verify_files_and_set_member_id(
+        self, journal: Journal, ordinal: int, claim: str, files: tuple[HashedFile, ...]
+    ) -> None:
         """Compare with the manifest; where the server would not take another's data, name this member in it
         and compare again.
         """
-        paths = verify.paths(self.paper, self.profile.identity_files)
-        own = self.profile.member_id(ordinal) == self.paper["source"]["id"]
+        paths = verify.list_identity_file_paths(self.manifest, self.profile.identity_files)
+        own = self.profile.member_id(ordinal) == self.manifest["source"]["id"]
         if own or not paths:
-            self._agree(self.paper, files, claim)
+            self._check_files_match_manifest(self.manifest, files, claim)
             return
 
-        self._agree(self.paper, files, claim, but=paths)
-        name = journal.ref.object_name(f"i{ordinal}")
-        texts = self._written(journal, ordinal, name, claim, paths, files)
-        expected = verify.expected(self.paper, texts)
+        self._check_files_match_manifest(self.manifest, files, claim, ignored_paths=paths)
+        name = journal.backup_ref.object_name(f"i{ordinal}")
+        texts = self._store_identity_files(journal, ordinal, name, claim, paths, files)
+        expected = verify.build_expected_file_list(self.manifest, texts)
         if not manifests.list_file_differences(expected, files):
             return
 
         # A folder's time can only be set by its owner, whom a server that runs as root does not tell.
         words = ("copy", jobs.CONFIGMAP_MOUNT, jobs.DATA_MOUNT, "--ignore-times", "--no-update-dir-modtime")
-        naming = jobs.build_rclone_task(journal.ref.object_name(f"name{ordinal}"), *words, pvc=claim)
-        self.runner.run_checked(naming._replace(is_writable=True, configmap=name, configmap_paths=paths))
+        naming = jobs.build_rclone_task(journal.backup_ref.object_name(f"name{ordinal}"), *words, pvc=claim)
+        self.job_runner.run_checked(naming._replace(is_writable=True, configmap=name, configmap_paths=paths))
 
-        hashing = jobs.build_hash_task(journal.ref.object_name(f"again{ordinal}"), claim)
-        again = self._listed(hashing)
-        self._agree(expected, again, claim)
+        hashing = jobs.build_hash_task(journal.backup_ref.object_name(f"again{ordinal}"), claim)
+        again = self._hash_volume_files(hashing)
+        self._check_files_match_manifest(expected, again, claim)
 
-    def _agree(
+    def _check_files_match_manifest(
         self,
         wanted: t.Mapping[str, t.Any],
         files: t.Sequence[HashedFile],
         claim: str,
-        but: t.Collection[str] = (),
+        ignored_paths: t.Collection[str] = (),
     ) -> None:
-        rows = [row for row in wanted["files"] if row["path"] not in but]
-        found = [file for file in files if file.path not in but]
+        rows = [row for row in wanted["files"] if row["path"] not in ignored_paths]
+        found = [file for file in files if file.path not in ignored_paths]
         wrong = manifests.list_file_differences({"files": rows}, found)
 
         if not wrong:
@@ -317,7 +328,7 @@ class Filler:
         more = f" and {len(wrong) - 1} more" if len(wrong) > 1 else ""
         raise Refused("data_damaged", f"{claim} is not what was backed up: {wrong[0]}{more}")
 
-    def _written(
+    def _store_identity_files(
         self,
         journal: Journal,
         ordinal: int,
@@ -331,56 +342,64 @@ class Filler:
         their hashes, and makes the others anew.
         """
         live = self.kube.get("ConfigMap", name, journal.namespace)
-        originals = verify.originals(live.get("data") or {}, self.paper, paths) if live else None
+        originals = (
+            verify.read_original_identity_files(live.get("data") or {}, self.manifest, paths)
+            if live
+            else None
+        )
         if originals is None:
-            if live and manifests.list_file_differences(self.paper, files):
+            if live and manifests.list_file_differences(self.manifest, files):
                 text = f"{claim} is written already, and ConfigMap {name} has not what the backup had there"
                 hint = "nothing was stopped: undo it with ``pc_restore_rollback: true``, and begin again"
                 raise Refused("identity_unknown", text, hint)
-            self._agree(self.paper, files, claim)
-            originals = self._read(journal, ordinal, claim, paths)
+            self._check_files_match_manifest(self.manifest, files, claim)
+            originals = self._read_identity_files(journal, ordinal, claim, paths)
 
-        found = self._renamed(ordinal, claim, originals)
-        data = verify.data(found, originals)
+        found = self._rewrite_identity_files(ordinal, claim, originals)
+        data = verify.build_identity_config_map_data(found, originals)
         if live is not None and live.get("data") != data:
             self.kube.delete({**live, "kind": "ConfigMap"})
             live = None
         if live is None:
-            labels = dict(self.runner.mover.labels)
+            labels = dict(self.job_runner.mover.labels)
             meta = {"name": name, "namespace": journal.namespace, "labels": labels}
             self.kube.create({"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": data})
         return found
 
-    def _renamed(self, ordinal: int, claim: str, texts: t.Mapping[str, str]) -> dict[str, str]:
+    def _rewrite_identity_files(self, ordinal: int, claim: str, texts: t.Mapping[str, str]) -> dict[str, str]:
         """The backup's files, as this member's. :raises Refused: nobody knows how."""
-        who = verify.members(self.paper)
-        source_id = self.paper["source"]["id"]
-        source = who.get(source_id, Who(0, ""))
+        who = verify.read_member_identities(self.manifest)
+        source_id = self.manifest["source"]["id"]
+        source = who.get(source_id, MemberIdentity(0, ""))
         target = who.get(self.profile.member_id(ordinal))
 
         found = {}
         for path, text in texts.items():
-            own = verify.rewritten(text, source, target) if target else None
+            own = verify.rewrite_identity_file(text, source, target) if target else None
             if own is None:
                 raise Refused("identity_unknown", f"{claim}: {path} does not name member {source_id}")
             found[path] = own
         return found
 
-    def _read(self, journal: Journal, ordinal: int, claim: str, paths: tuple[str, ...]) -> dict[str, str]:
+    def _read_identity_files(
+        self, journal: Journal, ordinal: int, claim: str, paths: tuple[str, ...]
+    ) -> dict[str, str]:
         """They are the same in every copy, so one is read."""
-        with self._lock:
-            if self._texts:
-                return dict(self._texts)
+        with self._cache_lock:
+            if self._identity_file_cache:
+                return dict(self._identity_file_cache)
 
             words = ["cat", jobs.DATA_MOUNT]
             for path in paths:
                 words += ["--include", f"/{path}"]
-            words += ["--separator", SEPARATOR]
-            reading = jobs.build_rclone_task(journal.ref.object_name(f"read{ordinal}"), *words, pvc=claim)
-            ended = self.runner.run_checked(reading)
+            words += ["--separator", FILE_SEPARATOR]
+            reading = jobs.build_rclone_task(
+                journal.backup_ref.object_name(f"read{ordinal}"), *words, pvc=claim
+            )
+            ended = self.job_runner.run_checked(reading)
 
-            texts = verify.separate(ended.log, SEPARATOR, self.paper, paths)
+            texts = verify.split_log_into_files(ended.log, FILE_SEPARATOR, self.manifest, paths)
             if texts is None:
                 raise Refused("identity_unknown", f"{claim}: {', '.join(paths)} could not be read")
-            self._texts.update(texts)
-            return dict(self._texts)
+            self._identity_file_cache.update(texts)
+            return dict(self._identity_file_cache)

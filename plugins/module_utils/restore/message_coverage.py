@@ -25,12 +25,12 @@ def list_warnings(backup: Object, current_shards: t.Sequence[Shard] | None) -> l
     summary = None
     if current_shards is not None:
         summary = coverage.summarize_shard_coverage(
-            current_shards, verify.members(backup), {backup["source"]["id"]}
+            current_shards, verify.read_member_identities(backup), {backup["source"]["id"]}
         )
     return warnings + gaps.warn_about_shards(summary)
 
 
-def describe(backup: Object, warnings: t.Iterable[Reason]) -> list[str]:
+def format_plan_lines(backup: Object, warnings: t.Iterable[Reason]) -> list[str]:
     """Return the lines of the restore plan about messages and the start order."""
     lines = []
     if manifests.has_all_volumes(backup):
