@@ -206,7 +206,7 @@ SPEC: dict[str, t.Any] = {
     "ordinal": {"type": "int", "required": True},
     "discard": {"type": "str", "default": ""},
     "node_off": {"type": "str"},
-    "fill": {"type": "str", "choices": list(seed.FILLS), "default": seed.AUTO},
+    "fill": {"type": "str", "choices": list(seed.FILL_MODES), "default": seed.FILL_AUTO},
     "seed_from": {"type": "int"},
     **GATHER_SPEC,
     **SEED_SPEC,

@@ -18,8 +18,8 @@ from ..copies.seed_options import parse_discard_messages
 from ..operation.steps import Action, StepState
 from ..operation.stepwise import StepwiseOperation
 from ..replace.act import find_message_loss
-from ..replace.run import goal_of, replace_member
-from ..replace.seed import SEED
+from ..replace.run import build_replace_options, replace_member
+from ..replace.seed import FILL_SEED
 from . import fence
 
 FENCE_RISK = (
@@ -60,7 +60,7 @@ class Fence(StepwiseOperation):
 
         line = f"{look.get_pod_name(ordinal)}  has missed more than the log keeps: it gets a copy; its volume is kept"
         self.progress.log(f"plan: {line}")
-        replaced = replace_member(job, goal_of(job, ordinal, discard=True), SEED)
+        replaced = replace_member(job, build_replace_options(job, ordinal, discard_volume=True), FILL_SEED)
         lost = [step["why"] for step in replaced["plan"] if step["step"] == "discard_messages"]
         return {**replaced, "plan": [line, *lost]}
 

@@ -19,8 +19,8 @@ from ..operation.restart_costs import read_restart_costs
 from ..operation.steps import Action, Create, StepState
 from ..operation.stepwise import StepwiseOperation, is_confirmed
 from ..replace.act import find_message_loss
-from ..replace.run import goal_of, replace_member
-from ..replace.seed import SEED
+from ..replace.run import build_replace_options, replace_member
+from ..replace.seed import FILL_SEED
 from . import gather
 from .gather import Goal, Reseed
 
@@ -93,7 +93,9 @@ def gathered(job: ModuleContext, not_on: t.Sequence[int] = ()) -> Object:
     while True:
         with report_changed_on_error(changed=rounds > 0):
             if reseed is not None:
-                replaced = replace_member(job, goal_of(job, reseed, discard=True), SEED)
+                replaced = replace_member(
+                    job, build_replace_options(job, reseed, discard_volume=True), FILL_SEED
+                )
                 concerns += replaced["concerns"]
                 rounds += 1
             gathering = Gathering(job)

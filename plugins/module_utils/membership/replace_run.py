@@ -9,7 +9,7 @@ import typing as t
 from ..context import ModuleContext
 from ..errors import BadInput
 from ..replace import seed
-from ..replace.run import from_dead_node, goal_of, replace_member
+from ..replace.run import build_replace_options, replace_member, replace_member_on_dead_node
 from .gather_run import after_gathering
 
 
@@ -30,11 +30,11 @@ def run_replacement(job: ModuleContext) -> dict[str, t.Any]:
             "not_confirmed",
         )
     fill = _fill(want)
-    if fill == seed.SEED and job.profile.identity_files:
+    if fill == seed.FILL_SEED and job.profile.identity_files:
         problem = f"needs a server that starts on any member's copy, and {job.profile.name}'s does not"
         raise BadInput("fill", fill, problem, "take join, or leave it out")
-    goal = goal_of(job, want["ordinal"], bool(want["discard"]), want["seed_from"])
-    replacement = from_dead_node if want["node_off"] else replace_member
+    goal = build_replace_options(job, want["ordinal"], bool(want["discard"]), want["seed_from"])
+    replacement = replace_member_on_dead_node if want["node_off"] else replace_member
     return after_gathering(job, [goal.ordinal], lambda: replacement(job, goal, fill))
 
 
@@ -45,6 +45,6 @@ def _fill(want: t.Mapping[str, t.Any]) -> str:
         return str(want["fill"])
     if source == want["ordinal"]:
         raise BadInput("seed_from", source, "is the member that is replaced", "name another, or leave it out")
-    if want["fill"] == seed.JOIN:
+    if want["fill"] == seed.FILL_JOIN:
         raise BadInput("seed_from", source, "goes with a copy, and fill is join", "leave one of them out")
-    return seed.SEED
+    return seed.FILL_SEED

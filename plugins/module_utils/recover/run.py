@@ -36,8 +36,8 @@ from ..membership.gather_run import after_gathering
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.steps import PV_KIND, PVC_KIND, Action, StepState
 from ..operation.stepwise import StepwiseOperation, is_confirmed
-from ..replace.run import goal_of, replace_member
-from ..replace.seed import AUTO
+from ..replace.run import build_replace_options, replace_member
+from ..replace.seed import FILL_AUTO
 from ..server.shards import stores_messages
 from ..volumes import data_annotations
 from ..volumes.observe import StorageObserver
@@ -230,8 +230,10 @@ class Recovery(StepwiseOperation):
         job, kept, concerns = self.ctx, list[Object](), list[str]()
         begun = names.read_unfinished_replacement(self.observe(None).sts.annotations)
         for ordinal in sorted(self.found.lost, key=lambda each: not (begun and begun.ordinal == each)):
-            goal = replace(goal_of(job, ordinal, discard=True), discard_messages=True)
-            replaced = after_gathering(job, [ordinal], functools.partial(replace_member, job, goal, AUTO))
+            goal = replace(build_replace_options(job, ordinal, discard_volume=True), discard_messages=True)
+            replaced = after_gathering(
+                job, [ordinal], functools.partial(replace_member, job, goal, FILL_AUTO)
+            )
             kept += replaced.get("kept", [])
             concerns += replaced.get("concerns", [])
         summary = "every member has a volume, and serves"

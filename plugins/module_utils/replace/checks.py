@@ -24,25 +24,25 @@ from ..k8s.volume_commands import format_delete_pv_command
 from ..operation import raft_membership
 from ..reasons import get_rule
 from ..volumes.model import PersistentVolumeView
-from . import decide, pause, seed
-from .model import Goal, State
-from .steps import begun
+from . import decide, seed, write_pause
+from .model import ReplaceOptions, ReplaceState
+from .steps import build_initial_record
 
 
-def refusals(look: State, goal: Goal, live: Object | None) -> list[Refused]:
+def check_preconditions(look: ReplaceState, goal: ReplaceOptions, live: Object | None) -> list[Refused]:
     """Every reason against beginning, or against going on with what another run has begun; none is a go.
 
     :param live: the StatefulSet as the API server has it.
     """
-    return [Refused(reason.code, reason.message) for reason in _against(look, goal, live)]
+    return [Refused(reason.code, reason.message) for reason in _list_blockers(look, goal, live)]
 
 
-def _against(look: State, goal: Goal, live: Object | None) -> list[Reason]:
-    if look.seen.sts is None or live is None:
+def _list_blockers(look: ReplaceState, goal: ReplaceOptions, live: Object | None) -> list[Reason]:
+    if look.observation.sts is None or live is None:
         return [Reason("set_missing", "the StatefulSet does not exist")]
-    case = decide.case_of(look, goal)
+    case = decide.find_target_member(look, goal)
     if case is None:
-        known = ", ".join(str(m.ordinal) for m in look.seen.members) or "none"
+        known = ", ".join(str(m.ordinal) for m in look.observation.members) or "none"
         return [Reason("ordinal_unknown", f"there is no member {goal.ordinal}; the ordinals are {known}")]
 
     templates = [each["metadata"]["name"] for each in live["spec"].get("volumeClaimTemplates", [])]
@@ -55,42 +55,46 @@ def _against(look: State, goal: Goal, live: Object | None) -> list[Reason]:
 
     note = names.read_unfinished_replacement(case.sts.annotations)
     if note and note.ordinal != goal.ordinal:
-        return [decide.unfinished(note)]
+        return [decide.build_unfinished_reason(note)]
 
     if note and note.source is not None:  # nothing keeps anybody from bringing it back
         return []
 
     if note is None:
-        found = list(decide.blockers(look, goal, case.membership))
+        found = list(decide.list_start_blockers(look, goal, case.membership))
     else:
         against = raft_membership.find_replacement_blockers(
-            case.membership, look.seen, look.verdict, goal.limits, keeps_vote=note.by_copy
+            case.membership, look.observation, look.health, goal.health_limits, keeps_vote=note.by_copy
         )
         found = [r for r in against if not get_rule(r.code).is_transient]  # an election is waited for
         if note.by_copy:
-            found += seed.source_blockers(look, goal)
-        if note.by_copy and note.phase == PHASE_HELD and goal.file_bytes is not None:
-            found += pause.blockers(look, goal)
+            found += seed.check_requested_source(look, goal)
+        if note.by_copy and note.phase == PHASE_HELD and goal.file_copy_bytes is not None:
+            found += write_pause.list_blockers(look, goal)
     if isinstance(look.volume, Reason):
         found.append(look.volume)
     return sorted(found, key=lambda reason: reason.code != "nothing_to_replace")
 
 
-def finished(look: State, goal: Goal) -> bool:
+def is_finished(look: ReplaceState, goal: ReplaceOptions) -> bool:
     """A run before this one has done it, and the member serves."""
-    case = decide.case_of(look, goal)
-    return case is not None and not goal.discard and decide.replaced(case.membership, case.note)
+    case = decide.find_target_member(look, goal)
+    return (
+        case is not None
+        and not goal.discard_volume
+        and decide.is_already_replaced(case.membership, case.record)
+    )
 
 
-def plan(look: State, goal: Goal) -> list[Object]:
+def build_plan(look: ReplaceState, goal: ReplaceOptions) -> list[Object]:
     """The steps that are still to be taken, in their order."""
-    case = decide.case_of(look, goal)
-    if case is None or finished(look, goal):
+    case = decide.find_target_member(look, goal)
+    if case is None or is_finished(look, goal):
         return []
 
     membership = case.membership
     m = membership.member
-    note = names.read_unfinished_replacement(case.sts.annotations) or begun(m, look, goal)
+    note = names.read_unfinished_replacement(case.sts.annotations) or build_initial_record(m, look, goal)
     name = f"{case.sts.name}-{goal.ordinal}"
     voting = (
         bool(membership.voter_in_groups) or not membership.leader_statuses
@@ -99,12 +103,12 @@ def plan(look: State, goal: Goal) -> list[Object]:
 
     steps: list[Object] = []
     if note.phase == PHASE_HELD:
-        steps += _aside(m.pvc, look.volume)
+        steps += _plan_pvc_retirement(m.pvc, look.volume)
         if m.pod:
             steps.append({"step": "stop", "object": name})
         if copied:
-            steps += _pause(look, goal)
-            why = seed.against_empty(membership, look.seen, look.verdict)
+            steps += _plan_write_pause(look, goal)
+            why = seed.explain_empty_volume_risk(membership, look.observation, look.health)
             steps.append({"step": "copy", "object": name, "why": why or "it was asked for"})
         elif membership.voter_in_groups:
             steps.append({"step": "leave", "object": name, "groups": sorted(membership.voter_in_groups)})
@@ -121,8 +125,8 @@ def plan(look: State, goal: Goal) -> list[Object]:
     return steps
 
 
-def _pause(look: State, goal: Goal) -> list[Object]:
-    why = pause.planned(look, goal)
+def _plan_write_pause(look: ReplaceState, goal: ReplaceOptions) -> list[Object]:
+    why = write_pause.explain_planned_pause(look, goal)
     if why is None:
         return []
     return [
@@ -130,13 +134,13 @@ def _pause(look: State, goal: Goal) -> list[Object]:
             "step": "pause",
             "object": "writes",
             "why": why.message,
-            "seconds": round(pause.forecast(look, goal).expected, 1),
-            "bytes": goal.file_bytes,
+            "seconds": round(write_pause.estimate_pause(look, goal).expected_seconds, 1),
+            "bytes": goal.file_copy_bytes,
         }
     ]
 
 
-def _aside(claim: Pvc | None, volume: PersistentVolumeView | Reason | None) -> list[Object]:
+def _plan_pvc_retirement(claim: Pvc | None, volume: PersistentVolumeView | Reason | None) -> list[Object]:
     if claim is None:
         return []
 
@@ -150,7 +154,7 @@ def _aside(claim: Pvc | None, volume: PersistentVolumeView | Reason | None) -> l
     return steps
 
 
-def kept(note: ReplacementRecord | None, before: t.Iterable[str] = ()) -> list[Object]:
+def list_retained_volumes(note: ReplacementRecord | None, before: t.Iterable[str] = ()) -> list[Object]:
     """The volumes that stay, each with the command that removes it together with its data.
 
     :param before: what earlier replacements have left.

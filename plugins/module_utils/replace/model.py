@@ -20,71 +20,71 @@ from ..volumes.model import PersistentVolumeView
 
 
 @dataclass(frozen=True)
-class Goal(Timing):
+class ReplaceOptions(Timing):
     """Which member, and how patiently; times in seconds."""
 
     ordinal: int
-    discard: bool = False  # it is meant although the member serves
-    taken_in: bool = False  # a new member waits until it is taken in, and asks nobody
-    by_copy: bool = False  # where it begins: with a copy of a whole voter's volume, and its vote kept
-    source: int | None = None  # the ordinal of that voter; None: whoever fits best
-    cut_off_seconds: float = 0.0  # for which its leader may not find it when it is back
-    pause_seconds: int = 0  # for which writes may stand still, once
-    away_ms: int = 0  # of a member that restarts, as the profile has it
-    syncs: bool = True  # the disk of a member that serves has all that it has acknowledged
-    file_bytes: int | None = None  # to be copied file by file, at most; None: there are snapshots
+    discard_volume: bool = False  # it is meant although the member serves
+    needs_explicit_join: bool = False  # a new member waits until it is taken in, and asks nobody
+    use_seed: bool = False  # where it begins: with a copy of a whole voter's volume, and its vote kept
+    source_ordinal: int | None = None  # the ordinal of that voter; None: whoever fits best
+    reconnect_seconds: float = 0.0  # for which its leader may not find it when it is back
+    max_write_pause_seconds: int = 0  # for which writes may stand still, once
+    restart_downtime_ms: int = 0  # of a member that restarts, as the profile has it
+    server_syncs_writes: bool = True  # the disk of a member that serves has all that it has acknowledged
+    file_copy_bytes: int | None = None  # to be copied file by file, at most; None: there are snapshots
     namespace: str = ""
-    limits: HealthLimits = field(default_factory=HealthLimits)
+    health_limits: HealthLimits = field(default_factory=HealthLimits)
     discard_messages: bool = False  # the user accepts the loss of messages stored on this member
 
 
 @dataclass(frozen=True)
-class Memory:
+class RunHistory:
     """What looks before this one have left."""
 
-    roll: model.Stability = field(default_factory=model.Stability)
-    wrote: bool = False  # this run has changed something
-    refused: str = ""  # the leader's words, where it has refused the last call
-    half: str = ""  # how the join has stopped
-    half_for: float = 0.0
-    seeds: int | None = None  # how many copies there had been when this run began
+    stability: model.Stability = field(default_factory=model.Stability)
+    has_written: bool = False  # this run has changed something
+    last_call_error: str = ""  # the leader's words, where it has refused the last call
+    stalled_join_kind: str = ""  # how the join has stopped
+    stalled_join_seconds: float = 0.0
+    initial_seed_count: int | None = None  # how many copies there had been when this run began
 
 
 @dataclass(frozen=True)
-class State:
+class ReplaceState:
     """One look, judged, and the memory after it; ``volume`` stands behind the member's claim, ``seed`` is the
     one with the copy, ``hold`` the pod that keeps the copy's source from starting.
     """
 
-    seen: Observation
-    verdict: Health
+    observation: Observation
+    health: Health
     volume: PersistentVolumeView | Reason | None
-    memory: Memory = Memory()
-    seed: PersistentVolumeView | Reason | None = None
-    hold: Pod | None = None
+    history: RunHistory = RunHistory()
+    seed_volume: PersistentVolumeView | Reason | None = None
+    blocker_pod: Pod | None = None
     # Read only while the member is stopped and still has its old PVC. None: no member lists the shards.
-    placement: ShardPlacement | None = NO_SHARDS
+    shard_placement: ShardPlacement | None = NO_SHARDS
 
     @property
     def at(self) -> float | None:
         """Unix time of the observation."""
-        return self.memory.roll.observed_at
+        return self.history.stability.observed_at
 
     @property
-    def gain(self) -> model.StallTracker:
+    def stall(self) -> model.StallTracker:
         """How long nothing was gained."""
-        return self.memory.roll.stall
+        return self.history.stability.stall
 
 
 @dataclass(frozen=True)
 class WriteNote:
     """Write the note, or take it away; the controller looks at the set anew whenever it changes."""
 
-    note: ReplacementRecord | None
+    record: ReplacementRecord | None
 
 
 @dataclass(frozen=True)
-class Keep:
+class RetainVolume:
     """Let the volume outlive its claim."""
 
     name: str
@@ -95,14 +95,14 @@ class Keep:
 class AddFinalizer:
     """Have the claim stay while it is being deleted."""
 
-    claim: Pvc
+    pvc: Pvc
 
 
 @dataclass(frozen=True)
 class DeleteClaim:
     """Delete the claim: from now on no new pod can start on it."""
 
-    claim: Pvc
+    pvc: Pvc
 
 
 @dataclass(frozen=True)
@@ -113,10 +113,10 @@ class Stop:
 
 
 @dataclass(frozen=True)
-class Leave:
+class LeaveRaftGroups:
     """Have the leader take the member out of every group."""
 
-    leader: int
+    leader_id: int
 
 
 @dataclass(frozen=True)
@@ -124,18 +124,18 @@ class CopyVolume:
     """Make a volume of a whole voter's, prove it, and note it; many writes."""
 
     source: Member
-    hold_seconds: int = 0  # for which the source is stopped at most; 0: it serves on
+    max_stop_seconds: int = 0  # for which the source is stopped at most; 0: it serves on
 
 
 @dataclass(frozen=True)
-class MakePod:
+class CreatePod:
     """Make a member's pod, which the controller would not while a lower ordinal is not Ready."""
 
     ordinal: int
 
 
 @dataclass(frozen=True)
-class MakeClaim:
+class CreatePvc:
     """Make the claim that the copy waits for."""
 
 
@@ -143,7 +143,7 @@ class MakeClaim:
 class EndHold:
     """Delete the pod that holds members: they start at once."""
 
-    source: int
+    source_ordinal: int
 
 
 @dataclass(frozen=True)
@@ -155,58 +155,58 @@ class LiftFence:
 class HandOver:
     """Have the copy wait for the member's next claim."""
 
-    volume: str
-    claim: str
+    volume_name: str
+    pvc: str
 
 
 @dataclass(frozen=True)
 class DiscardCopy:
     """Remove a copy that nobody will start on, and write ``note``."""
 
-    volume: str
-    claim: str
-    note: ReplacementRecord
+    volume_name: str
+    pvc: str
+    record: ReplacementRecord
 
 
 @dataclass(frozen=True)
 class RemoveFinalizer:
     """Hold the claim no longer."""
 
-    claim: Pvc
+    pvc: Pvc
 
 
 @dataclass(frozen=True)
-class Join:
+class JoinRaftGroups:
     """Have the leader finish the member's own join; or (new) make a learner of one that no group knows."""
 
-    leader: int
+    leader_id: int
     address: str
-    new: bool = False
+    as_learner: bool = False
 
 
 @dataclass(frozen=True)
 class Done:
     """It serves from a new volume; or (undone) from the one that it had, which was never given up."""
 
-    undone: bool = False
+    was_cancelled: bool = False
 
 
 Action: t.TypeAlias = (
     WriteNote
-    | Keep
+    | RetainVolume
     | AddFinalizer
     | DeleteClaim
     | Stop
-    | Leave
+    | LeaveRaftGroups
     | CopyVolume
-    | MakePod
-    | MakeClaim
+    | CreatePod
+    | CreatePvc
     | EndHold
     | LiftFence
     | HandOver
     | DiscardCopy
     | RemoveFinalizer
-    | Join
+    | JoinRaftGroups
     | Wait
     | Hold
     | Done

@@ -16,10 +16,22 @@ from ..operation import model
 from ..operation.model import Hold
 from ..reasons import get_rule
 from ..volumes.model import PersistentVolumeView
-from .model import Action, AddFinalizer, DeleteClaim, DiscardCopy, Goal, Keep, State, Stop, WriteNote
+from .model import (
+    Action,
+    AddFinalizer,
+    DeleteClaim,
+    DiscardCopy,
+    ReplaceOptions,
+    ReplaceState,
+    RetainVolume,
+    Stop,
+    WriteNote,
+)
 
 
-def begun(m: Member, look: State, goal: Goal, before: ReplacementRecord | None = None) -> ReplacementRecord:
+def build_initial_record(
+    m: Member, look: ReplaceState, goal: ReplaceOptions, before: ReplacementRecord | None = None
+) -> ReplacementRecord:
     """The note with which a replacement begins, or begins anew with the claim that the member has now."""
     volumes = list(before.volumes) if before else []
     if m.pvc and m.pvc.volume and look.volume is not None:
@@ -31,13 +43,15 @@ def begun(m: Member, look: State, goal: Goal, before: ReplacementRecord | None =
         volumes=tuple(dict.fromkeys(volumes)),
         phase=PHASE_HELD,
         rounds=before.rounds + 1 if before else 1,
-        by_copy=goal.by_copy,
+        by_copy=goal.use_seed,
         node=m.pod.node if m.pod else "",
         seeds=before.seeds if before else 0,
     )
 
 
-def note_patch(sts: StatefulSetView, note: ReplacementRecord | None, members: t.Iterable[Member]) -> Object:
+def build_record_patch(
+    sts: StatefulSetView, note: ReplacementRecord | None, members: t.Iterable[Member]
+) -> Object:
     """The merge patch that writes the note, and records the claim from which a replaced member serves."""
     patch = names.build_replacement_patch(sts.resource_version, note)
     if note is not None and note.phase == PHASE_DONE:
@@ -47,11 +61,13 @@ def note_patch(sts: StatefulSetView, note: ReplacementRecord | None, members: t.
     return patch
 
 
-def anew(m: Member, look: State, goal: Goal, note: ReplacementRecord, why: str) -> Action:
+def retry_replacement(
+    m: Member, look: ReplaceState, goal: ReplaceOptions, note: ReplacementRecord, why: str
+) -> Action:
     """Begin with the claim that it has now, unless that was tried: each time costs a volume."""
     if note.rounds < model.MAX_PLAN_ATTEMPTS:
-        again = begun(m, look, goal, note)
-        unused = isinstance(look.seed, PersistentVolumeView) and not look.seed.pvc_uid
+        again = build_initial_record(m, look, goal, note)
+        unused = isinstance(look.seed_volume, PersistentVolumeView) and not look.seed_volume.pvc_uid
         if not unused:
             return WriteNote(again)
         claim = m.pvc.name if m.pvc else ""
@@ -63,26 +79,31 @@ def anew(m: Member, look: State, goal: Goal, note: ReplacementRecord, why: str) 
     return Hold.from_reasons(Reason("begun_anew", text, m.ordinal))
 
 
-def set_aside(claim: Pvc, look: State) -> Action | None:
+def retire_pvc(claim: Pvc, look: ReplaceState) -> Action | None:
     """Its volume stays, and no pod can start on the claim; None where that is so as far as it can be."""
     if isinstance(look.volume, Reason):
         return Hold.from_reasons(look.volume)
     if look.volume is not None and look.volume.reclaim_policy != "Retain":
-        return Keep(claim.volume, look.volume)
+        return RetainVolume(claim.volume, look.volume)
     if claim.terminating:  # a claim that somebody else has deleted takes no finalizer any more
         return None
     return DeleteClaim(claim) if REPLACING_FINALIZER in claim.finalizers else AddFinalizer(claim)
 
 
-def stop(pod: Pod, look: State, goal: Goal) -> Action:
+def stop_pod(pod: Pod, look: ReplaceState, goal: ReplaceOptions) -> Action:
     if not pod.terminating:
         return Stop(pod)
-    return patiently(look, goal, Reason("pod_terminating", f"{pod.name} is being deleted", goal.ordinal))
+    return wait_or_time_out(
+        look, goal, Reason("pod_terminating", f"{pod.name} is being deleted", goal.ordinal)
+    )
 
 
-def patiently(look: State, goal: Goal, *reasons: Reason) -> Action:
+def wait_or_time_out(look: ReplaceState, goal: ReplaceOptions, *reasons: Reason) -> Action:
     """Wait, but less long for what only another operation or somebody's decision puts right."""
     lasting_first = sorted(reasons, key=lambda r: not get_rule(r.code).needs_intervention)
-    if look.gain.stalled_seconds >= goal.stuck_timeout and get_rule(lasting_first[0].code).needs_intervention:
+    if (
+        look.stall.stalled_seconds >= goal.stuck_timeout
+        and get_rule(lasting_first[0].code).needs_intervention
+    ):
         return Hold(tuple(lasting_first))
-    return model.wait_or_time_out(look.gain, goal.step_timeout, reasons)
+    return model.wait_or_time_out(look.stall, goal.step_timeout, reasons)

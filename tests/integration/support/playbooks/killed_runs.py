@@ -94,7 +94,7 @@ def dying(died: t.Container[str]) -> t.Iterator[None]:
         return wrote
 
     def acting(operation: Replacement, action: t.Any, state: t.Any) -> bool:
-        phase = action.note.phase if isinstance(action, WriteNote) and action.note else ""
+        phase = action.record.phase if isinstance(action, WriteNote) and action.record else ""
         under_way[0] = f"{type(action).__name__} {phase}".strip()
         try:
             return act(operation, action, state)

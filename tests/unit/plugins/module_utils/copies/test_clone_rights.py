@@ -21,7 +21,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.s
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import rest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.client import ObjectList
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import State
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import ReplaceState
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import ProbeResult
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import PROFILES
 from ansible_collections.robustmq.placement_center.plugins.module_utils.wait import Waiter
@@ -112,10 +112,10 @@ def granted(file: str, *roles: str) -> set[Right]:
     return {(verb, resource) for rule in rules for resource in rule["resources"] for verb in rule["verbs"]}
 
 
-def copying() -> tuple[Recorded, VolumeCopier, State]:
+def copying() -> tuple[Recorded, VolumeCopier, ReplaceState]:
     """An API server with a cluster, who copies its volumes, and a look at it."""
     seen = hollow().look()
-    look = State(seen, evaluation.evaluate_health(seen, LIMITS), None)
+    look = ReplaceState(seen, evaluation.evaluate_health(seen, LIMITS), None)
     volumes = [m.pvc.volume for m in seen.members if m.pvc]
     template = {"metadata": {}, "spec": {"containers": [{"name": "placement-center", "image": "pc:1"}]}}
     claims = [{"metadata": {"name": "data"}, "spec": {"resources": {"requests": {"storage": "1Gi"}}}}]
@@ -143,7 +143,7 @@ def copying() -> tuple[Recorded, VolumeCopier, State]:
 
 def test_a_copy_uses_what_its_roles_grant_and_all_of_it() -> None:
     kube, copier, look = copying()
-    members = look.seen.members
+    members = look.observation.members
     note = names.ReplacementRecord(1, "c", (), PHASE_HELD, by_copy=True)
 
     assert copier.dry_run(look, members[1]) == []
@@ -175,7 +175,7 @@ NODES: list[tuple[str, Object, list[str]]] = [
 @pytest.mark.parametrize("node, reasons", [c[1:] for c in NODES], ids=[c[0] for c in NODES])
 def test_nobody_is_stopped_whose_end_nobody_would_see(node: Object, reasons: list[str]) -> None:
     kube, copier, look = copying()
-    m = look.seen.members[1]
+    m = look.observation.members[1]
     assert m.pod is not None
     kube.live["Node", m.pod.node] = node
     assert [refused.reason for refused in copier.dry_run(look, m)] == reasons

@@ -29,7 +29,7 @@ from ..cluster.test_places import Object, pod, volume
 from ..cluster.test_verdict import recorded
 from ..nodes.test_outage import around
 
-GOAL = dead_node.Goal(3, "n2", stable_seconds=5)
+GOAL = dead_node.DeadNodeOptions(3, "n2", stable_seconds=5)
 
 
 def look(
@@ -39,10 +39,10 @@ def look(
     on: str = "n2",
     going: bool = False,
     local: bool = False,
-    watched: float = dead_node.SILENCE,
+    watched: float = dead_node.REQUIRED_SILENCE_SECONDS,
     trouble: str = "",
     steady: float | None = None,
-) -> dead_node.State:
+) -> dead_node.DeadNodeState:
     """Of node n2 and member 3. :param answer: why that gives none; empty where it does."""
     places = around("abc", "012")._replace(
         volumes={3: volume(HOSTNAME_LABEL, "n2") if local else {"spec": {}}}
@@ -62,7 +62,7 @@ def look(
         stall=StallTracker(stalled_seconds=watched),
         healthy_seconds_by_ordinal={} if steady is None else {3: steady},
     )
-    return dead_node.State(seen, evaluate_health(seen, HealthLimits()), places, pod(), roll, watched)
+    return dead_node.DeadNodeState(seen, evaluate_health(seen, HealthLimits()), places, pod(), roll, watched)
 
 
 MOVED: Object = {"tainted": True, "on": "n0", "answer": ""}
@@ -77,15 +77,15 @@ CASES: dict[str, tuple[Object, t.Any]] = {
     "nobody may ask the member": ({"answer": "forbidden"}, "forbidden"),
     "the member is elsewhere": ({"on": "n0"}, "not_its_node"),
     "one look proves nothing": ({"watched": 0}, Wait),
-    "it stays silent": ({}, dead_node.Taint),
-    "the pod tolerates the taint": ({"tainted": True}, dead_node.Evict),
+    "it stays silent": ({}, dead_node.TaintNode),
+    "the pod tolerates the taint": ({"tainted": True}, dead_node.EvictPod),
     "the pod is not yet removed": ({"tainted": True, "going": True}, Wait),
-    "its volume stays behind": (STRANDED, dead_node.Done(moved=False)),
+    "its volume stays behind": (STRANDED, dead_node.Done(kept_volume=False)),
     "an autoscaler has had no time": (STRANDED | {"watched": 1}, Wait),
     "an autoscaler brings a node": (STRANDED | {"trouble": ""}, Wait),
     "its volume is on its way": ({"tainted": True, "on": "n0"}, Wait),
     "it is not yet proven": (MOVED | {"steady": 1}, Wait),
-    "it is proven": (MOVED | {"steady": 5}, dead_node.Done(moved=True)),
+    "it is proven": (MOVED | {"steady": 5}, dead_node.Done(kept_volume=True)),
 }
 
 
@@ -97,11 +97,13 @@ def test_what_is_done_next(facts: Object, expected: t.Any) -> None:
 
 def test_no_volume_is_given_up_for_a_cordon() -> None:
     state = look()
-    for node in state.around.nodes.values():
+    for node in state.topology.nodes.values():
         node["spec"]["unschedulable"] = True
-    assert dead_node.keeps_volume(state, GOAL) and dead_node.refusal(state, GOAL)
+    assert dead_node.can_keep_volume(state, GOAL) and dead_node.check_preconditions(state, GOAL)
 
 
 def test_it_goes_on_where_the_cloud_deletes_the_node_and_does_not_begin_without_one() -> None:
     state, goal = look(**MOVED, steady=5), replace(GOAL, node="deleted")
-    assert dead_node.decide(state, goal) == dead_node.Done(moved=True) and dead_node.refusal(state, goal)
+    assert dead_node.decide(state, goal) == dead_node.Done(
+        kept_volume=True
+    ) and dead_node.check_preconditions(state, goal)

@@ -46,30 +46,33 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     ignore_operation_reasons,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.checks import (
-    kept,
-    plan,
-    refusals,
+    build_plan,
+    check_preconditions,
+    list_retained_volumes,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import decide, remember
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import (
+    decide,
+    update_run_history,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
     Action,
     AddFinalizer,
     DeleteClaim,
     Done,
-    Goal,
-    Join,
-    Keep,
-    Leave,
-    Memory,
+    JoinRaftGroups,
+    LeaveRaftGroups,
     RemoveFinalizer,
-    State,
+    ReplaceOptions,
+    ReplaceState,
+    RetainVolume,
+    RunHistory,
     Stop,
     WriteNote,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.progress import (
-    Reported,
-    groups,
-    progress_lines,
+    LoggedProgress,
+    build_progress_lines,
+    summarize_raft_groups,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import (
     ProbeResult,
@@ -89,7 +92,7 @@ from ..cluster.test_verdict import pod as running
 OK = ProbeResult(True)
 WHOLE, TWO = frozenset({1, 2, 3}), frozenset({1, 3})
 LIVE = {"spec": {"volumeClaimTemplates": [{"metadata": {"name": "data"}}]}}
-GOAL = Goal(1, stable_seconds=3, step_timeout=60, stuck_timeout=5, limits=LIMITS)
+GOAL = ReplaceOptions(1, stable_seconds=3, step_timeout=60, stuck_timeout=5, health_limits=LIMITS)
 OLD = replace(bound(1), uid="old", resource_version="7", finalizers=("kubernetes.io/pvc-protection",))
 FENCED = replace(OLD, finalizers=(*OLD.finalizers, REPLACING_FINALIZER))
 GOING = replace(FENCED, terminating=True)
@@ -150,18 +153,18 @@ def seen(
 def look(
     found: Observation | None = None,
     volume: PersistentVolumeView | Reason | None = RETAINED,
-    memory: Memory | None = None,
+    memory: RunHistory | None = None,
     **other: t.Any,
-) -> State:
+) -> ReplaceState:
     found = found or seen()
-    memory = memory or Memory(model.Stability(observed_at=0.0, healthy_seconds=10.0))
-    return State(
+    memory = memory or RunHistory(model.Stability(observed_at=0.0, healthy_seconds=10.0))
+    return ReplaceState(
         found, ignore_operation_reasons(evaluation.evaluate_health(found, LIMITS)), volume, memory, **other
     )
 
 
-def waited(seconds: float, **other: t.Any) -> Memory:
-    return Memory(
+def waited(seconds: float, **other: t.Any) -> RunHistory:
+    return RunHistory(
         model.Stability(observed_at=0.0, stall=StallTracker(stalled_seconds=seconds), healthy_seconds=10.0),
         **other,
     )
@@ -195,7 +198,7 @@ def half_joined() -> Observation:
     return found
 
 
-TABLE: list[tuple[str, State, type, str]] = [
+TABLE: list[tuple[str, ReplaceState, type, str]] = [
     ("nothing there", look(replace(seen(), sts=None)), Hold, "set_missing"),
     ("no such member", look(replace(seen(), members=seen().members[:1])), Hold, "ordinal_unknown"),
     ("a lost volume: it begins", look(), WriteNote, ""),
@@ -247,7 +250,7 @@ TABLE: list[tuple[str, State, type, str]] = [
         Hold,
         "replacement_unfinished",
     ),
-    ("its volume is kept first", look(seen(note=note(PHASE_HELD)), DELETED), Keep, ""),
+    ("its volume is kept first", look(seen(note=note(PHASE_HELD)), DELETED), RetainVolume, ""),
     (
         "not if that may not be known",
         look(seen(note=note(PHASE_HELD)), Reason("forbidden", "no")),
@@ -272,10 +275,10 @@ TABLE: list[tuple[str, State, type, str]] = [
         Hold,
         "step_timeout",
     ),
-    ("then it leaves", look(seen(note=note(PHASE_HELD), **GONE)), Leave, ""),
+    ("then it leaves", look(seen(note=note(PHASE_HELD), **GONE)), LeaveRaftGroups, ""),
     (
         "a refusal is not borne for ever",
-        look(seen(note=note(PHASE_HELD), **GONE), memory=waited(61, refused="no")),
+        look(seen(note=note(PHASE_HELD), **GONE), memory=waited(61, last_call_error="no")),
         Hold,
         "step_timeout",
     ),
@@ -301,7 +304,7 @@ TABLE: list[tuple[str, State, type, str]] = [
     (
         "one that somebody deleted, and its guard keeps: it leaves at once",
         look(seen(pod=None, claim=GUARDED, note=note(PHASE_HELD))),
-        Leave,
+        LeaveRaftGroups,
         "",
     ),
     ("or its pod goes first", look(seen(claim=GUARDED, note=note(PHASE_HELD))), Stop, ""),
@@ -353,14 +356,16 @@ TABLE: list[tuple[str, State, type, str]] = [
         "it has joined, and is behind",
         look(
             seen(SERVES, **JOINED),
-            memory=Memory(model.Stability(observed_at=0.0, lagging_ordinals=frozenset({1}))),
+            memory=RunHistory(model.Stability(observed_at=0.0, lagging_ordinals=frozenset({1}))),
         ),
         Wait,
         "not_caught_up",
     ),
     (
         "it serves, but not for long",
-        look(seen(SERVES, **JOINED), memory=Memory(model.Stability(observed_at=0.0, healthy_seconds=1.0))),
+        look(
+            seen(SERVES, **JOINED), memory=RunHistory(model.Stability(observed_at=0.0, healthy_seconds=1.0))
+        ),
         Wait,
         "not_stable",
     ),
@@ -374,7 +379,12 @@ TABLE: list[tuple[str, State, type, str]] = [
     ),
     ("done once is not done for another claim", look(seen(claim=NEW, note=note(PHASE_DONE))), WriteNote, ""),
     ("half a join is given time", look(half_joined()), Wait, "member_empty"),
-    ("and then finished", look(half_joined(), memory=Memory(half="stalled", half_for=5.0)), Join, ""),
+    (
+        "and then finished",
+        look(half_joined(), memory=RunHistory(stalled_join_kind="stalled", stalled_join_seconds=5.0)),
+        JoinRaftGroups,
+        "",
+    ),
     (
         "back by itself: the claim is held no longer",
         look(seen(SERVES, running(1), FENCED, note(PHASE_HELD))),
@@ -392,25 +402,25 @@ TABLE: list[tuple[str, State, type, str]] = [
     (
         "no claim that could be held: its volume is kept first",
         look(seen(claim=replace(OLD, terminating=True), note=note(PHASE_HELD)), DELETED),
-        Keep,
+        RetainVolume,
         "",
     ),
     (
         "then it leaves before its pod goes",
         look(seen(claim=replace(OLD, terminating=True), note=note(PHASE_HELD))),
-        Leave,
+        LeaveRaftGroups,
         "",
     ),
 ]
 
 
 @pytest.mark.parametrize("found, kind, reason", [row[1:] for row in TABLE], ids=[row[0] for row in TABLE])
-def test_one_look_one_action(found: State, kind: type, reason: str) -> None:
+def test_one_look_one_action(found: ReplaceState, kind: type, reason: str) -> None:
     action = decide(found, GOAL)
     assert isinstance(action, kind) and code(action) == reason, action
 
 
-WRITTEN: list[tuple[str, State, ReplacementRecord | None]] = [
+WRITTEN: list[tuple[str, ReplaceState, ReplacementRecord | None]] = [
     ("it begins with the claim that it has", look(), note(PHASE_HELD)),
     ("it has left", look(seen(note=note(PHASE_HELD), voters=TWO, **GONE)), note(PHASE_LEFT)),
     (
@@ -439,7 +449,7 @@ WRITTEN: list[tuple[str, State, ReplacementRecord | None]] = [
 
 
 @pytest.mark.parametrize("found, wanted", [row[1:] for row in WRITTEN], ids=[row[0] for row in WRITTEN])
-def test_the_note_says_what_cannot_be_seen(found: State, wanted: ReplacementRecord | None) -> None:
+def test_the_note_says_what_cannot_be_seen(found: ReplaceState, wanted: ReplacementRecord | None) -> None:
     assert decide(found, GOAL) == WriteNote(wanted)
 
 
@@ -453,18 +463,20 @@ def test_what_the_leader_has_not_yet_settled_is_waited_for() -> None:
 
 def test_a_member_that_serves_is_replaced_only_if_it_is_meant() -> None:
     found = look(seen(SERVES, running(1)))
-    assert isinstance(decide(found, replace(GOAL, discard=True)), WriteNote)
+    assert isinstance(decide(found, replace(GOAL, discard_volume=True)), WriteNote)
     again = look(seen(SERVES, running(1), NEW, note(PHASE_DONE, "new")))
-    assert isinstance(decide(again, replace(GOAL, discard=True)), WriteNote)
+    assert isinstance(decide(again, replace(GOAL, discard_volume=True)), WriteNote)
     assert isinstance(
-        decide(look(seen(SERVES, running(1), FENCED, note(PHASE_HELD))), replace(GOAL, discard=True)),
+        decide(look(seen(SERVES, running(1), FENCED, note(PHASE_HELD))), replace(GOAL, discard_volume=True)),
         DeleteClaim,
     )
 
 
 def test_a_member_with_data_that_no_group_knows_begins_anew() -> None:
     found = seen(SERVES, voters=TWO, **JOINED)
-    assert decide(look(found, memory=Memory(half="outside", half_for=5.0)), GOAL) == WriteNote(
+    assert decide(
+        look(found, memory=RunHistory(stalled_join_kind="outside", stalled_join_seconds=5.0)), GOAL
+    ) == WriteNote(
         note(PHASE_HELD, "new")._replace(volumes=("pv-1", "pv-new"), rounds=2, node=running(1).node)
     )
 
@@ -482,14 +494,17 @@ def test_how_long_a_join_stands_still_is_remembered(mine: dict[str, RaftGroupVie
     found = replace(
         found, members=tuple(replace(m, raft=mine) if m.ordinal == 1 else m for m in found.members)
     )
-    memory = remember(Memory(), look(found), GOAL)
-    assert memory.half == now
-    later = remember(memory, look(replace(found, timestamp=4.0)), GOAL)
-    assert later.half_for == (4.0 if now else 0.0)
-    assert remember(later, look(replace(found, timestamp=8.0)), GOAL, wrote=True).half_for == 0.0
+    memory = update_run_history(RunHistory(), look(found), GOAL)
+    assert memory.stalled_join_kind == now
+    later = update_run_history(memory, look(replace(found, timestamp=4.0)), GOAL)
+    assert later.stalled_join_seconds == (4.0 if now else 0.0)
+    assert (
+        update_run_history(later, look(replace(found, timestamp=8.0)), GOAL, wrote=True).stalled_join_seconds
+        == 0.0
+    )
 
 
-CANNOT: list[tuple[str, State, dict[str, t.Any] | None, set[str]]] = [
+CANNOT: list[tuple[str, ReplaceState, dict[str, t.Any] | None, set[str]]] = [
     ("no set", look(replace(seen(), sts=None)), None, {"set_missing"}),
     ("other claim templates", look(), {"spec": {}}, {"no_claim_template"}),
     ("no such member", look(replace(seen(), members=seen().members[:1])), LIVE, {"ordinal_unknown"}),
@@ -517,28 +532,28 @@ CANNOT: list[tuple[str, State, dict[str, t.Any] | None, set[str]]] = [
 
 @pytest.mark.parametrize("found, live, wanted", [row[1:] for row in CANNOT], ids=[row[0] for row in CANNOT])
 def test_what_cannot_work_is_refused_and_all_of_it_is_told(
-    found: State, live: dict[str, t.Any] | None, wanted: set[str]
+    found: ReplaceState, live: dict[str, t.Any] | None, wanted: set[str]
 ) -> None:
-    assert {r.reason for r in refusals(found, GOAL, live)} == wanted
+    assert {r.reason for r in check_preconditions(found, GOAL, live)} == wanted
 
 
 def test_what_can_work_is_not_refused() -> None:
-    assert refusals(look(), GOAL, LIVE) == []
-    assert refusals(look(seen(SERVES, running(1), FENCED, note(PHASE_HELD))), GOAL, LIVE) == [], (
+    assert check_preconditions(look(), GOAL, LIVE) == []
+    assert check_preconditions(look(seen(SERVES, running(1), FENCED, note(PHASE_HELD))), GOAL, LIVE) == [], (
         "what was begun is gone on with"
     )
 
 
 def test_the_plan_has_the_steps_that_are_left() -> None:
-    def steps(found: State) -> list[str]:
-        return [row["step"] for row in plan(found, GOAL)]
+    def steps(found: ReplaceState) -> list[str]:
+        return [row["step"] for row in build_plan(found, GOAL)]
 
     assert steps(look(volume=DELETED)) == ["keep", "hold", "delete", "stop", "leave", "release", "join"]
     assert steps(look(seen(note=note(PHASE_HELD), **GONE))) == ["leave", "release", "join"]
     assert steps(look(seen(note=note(PHASE_LEFT), voters=TWO, **GONE))) == ["release", "join"]
     assert steps(look(seen(SERVES, **JOINED))) == ["join"]
     assert steps(look(seen(SERVES, running(1), NEW, note(PHASE_DONE, "new")))) == []
-    assert plan(look(half_joined()), GOAL) == [{"step": "join", "object": "pc-1", "groups": ["g1"]}]
+    assert build_plan(look(half_joined()), GOAL) == [{"step": "join", "object": "pc-1", "groups": ["g1"]}]
 
 
 def test_a_name_that_is_not_the_members_is_refused_before_anything_is_read() -> None:
@@ -554,19 +569,19 @@ def test_the_note_is_read_as_it_was_written() -> None:
         assert read_replacement(build_replacement_patch("7", note(phase))["metadata"]["annotations"]) == note(
             phase
         )
-    assert read_replacement({}) is None and kept(None) == []
-    (row,) = kept(note(PHASE_DONE))
+    assert read_replacement({}) is None and list_retained_volumes(None) == []
+    (row,) = list_retained_volumes(note(PHASE_DONE))
     assert row["volume"] == "pv-1" and row["remove"].startswith("kubectl patch pv pv-1 ")
 
 
 def test_a_line_for_each_step_and_for_nothing_else() -> None:
-    told, said = Reported(), list[str]()
+    told, said = LoggedProgress(), list[str]()
     story = [
         (look(), WriteNote, ["pv-1"]),
         (look(seen(note=note(PHASE_HELD))), AddFinalizer, []),
         (look(seen(claim=FENCED, note=note(PHASE_HELD))), DeleteClaim, []),
         (look(seen(claim=GOING, note=note(PHASE_HELD))), Stop, []),
-        (look(seen(note=note(PHASE_HELD), **GONE)), Leave, ["pc-0"]),
+        (look(seen(note=note(PHASE_HELD), **GONE)), LeaveRaftGroups, ["pc-0"]),
         (look(seen(note=note(PHASE_HELD), voters=TWO, **GONE)), WriteNote, ["g0 [1, 3]"]),
         (look(seen(note=note(PHASE_LEFT), voters=TWO, **GONE)), RemoveFinalizer, []),
         (look(seen(pod=None, claim=None, note=note(PHASE_LEFT), voters=TWO)), WriteNote, []),
@@ -575,16 +590,16 @@ def test_a_line_for_each_step_and_for_nothing_else() -> None:
     ]
     for found, kind, facts in story:
         action = decide(found, GOAL)
-        told, lines = progress_lines(told, found, GOAL, action)
+        told, lines = build_progress_lines(told, found, GOAL, action)
         assert isinstance(action, kind) and len(lines) == 1 and mentions(lines[0], *facts), (action, lines)
-        assert progress_lines(told, found, GOAL, action)[1] == []
+        assert build_progress_lines(told, found, GOAL, action)[1] == []
         said += lines
     assert all(line.startswith("pc-1  ") and line.endswith(", 00:00") for line in said)
     assert are_distinct(*said)
     lost = Hold((Reason("lease_lost", "another has it"),))
-    (held,) = progress_lines(told, look(), GOAL, lost)[1]
+    (held,) = build_progress_lines(told, look(), GOAL, lost)[1]
     assert mentions(held, "lease_lost", "another has it")
-    assert groups(look(half_joined()), GOAL) == [
+    assert summarize_raft_groups(look(half_joined()), GOAL) == [
         {"group": "g0", "leader": 1, "voters": [1, 2, 3], "member": "voter"},
         {"group": "g1", "leader": 1, "voters": [1, 3], "member": "none"},
     ]

@@ -31,17 +31,17 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import act, seed
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.act import Replacement
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.checks import (
-    plan,
-    refusals,
+    build_plan,
+    check_preconditions,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import (
-    Case,
-    case_of,
+    TargetMember,
     decide,
+    find_target_member,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
-    Memory,
-    State,
+    ReplaceState,
+    RunHistory,
     WriteNote,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.profiles import (
@@ -67,8 +67,8 @@ def said(seen: Observation, ordinal: int | None = None, **facts: t.Any) -> Obser
     return replace(seen, members=tuple(map(other, seen.members)))
 
 
-def judged(seen: Observation) -> State:
-    return State(seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), None)
+def judged(seen: Observation) -> ReplaceState:
+    return ReplaceState(seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), None)
 
 
 KEEPS = RaftSnapshotBehavior(SNAPSHOT_KEEPS_DELETED, 1000)
@@ -97,11 +97,11 @@ def test_a_copy_is_made_where_the_others_might_not_fill_an_empty_member(
 ) -> None:
     seen = said(Hollow([Group(leader) for leader in leaders]).look(), purged=purged)
     state = judged(replace(seen, snapshot_behavior=snapshots))
-    case = t.cast(Case, case_of(state, SEEDS))
-    assert seed.chosen(fill, case.membership, state.seen, state.verdict) is given
+    case = t.cast(TargetMember, find_target_member(state, SEEDS))
+    assert seed.should_use_seed(fill, case.membership, state.observation, state.health) is given
 
 
-MUCH = seed.LARGE
+MUCH = seed.LARGE_DATA_BYTES
 # the profile, what the rehearsal says, how much the others hold, whether a copy is made
 MADE: list[tuple[str, str, list[Refused], int | None, bool]] = [
     ("there is much, and all that a copy needs", "v0_1", [], MUCH, True),
@@ -120,31 +120,33 @@ def test_where_no_copy_can_be_made_or_is_not_worth_it_a_member_joins(
     state = judged(replace(said(hollow().look(), purged=4000), snapshot_behavior=KEEPS))
     asked: list[int] = []
 
-    def rehearse(_look: State, m: Member) -> list[Refused]:
+    def rehearse(_look: ReplaceState, m: Member) -> list[Refused]:
         asked.append(m.ordinal)
         return refusals
 
     observer = SimpleNamespace(profile=PROFILES[profile], namespace="n")
     parts = (None, observer, SimpleNamespace(rehearse=rehearse), SEEDS)
     made = Replacement(*t.cast(t.Any, parts))
-    assert [made._by_copy(state), made._by_copy(state)] == [copied, copied]
+    assert [made._should_use_seed(state), made._should_use_seed(state)] == [copied, copied]
     assert len(asked) <= 1, "it is asked for once"
 
 
 def test_a_member_whose_snapshot_never_ends_is_replaced_without_a_further_word() -> None:
     seen = replace(hollow(missing=0).look(), snapshot_behavior=KEEPS, content_comparisons=None)
-    assert [r.reason for r in refusals(judged(seen), SEEDS, LIVE)] == ["nothing_to_replace"]
+    assert [r.reason for r in check_preconditions(judged(seen), SEEDS, LIVE)] == ["nothing_to_replace"]
     stands = dict.fromkeys(("last_log", "applied", "snapshot", "purged"), 4200)
     state = judged(said(seen, TARGET - 1, **stands))
-    assert refusals(state, SEEDS, LIVE) == []
-    assert not seed.by_size(state.seen.members[TARGET - 1], state.seen, state.verdict), "that is proof enough"
+    assert check_preconditions(state, SEEDS, LIVE) == []
+    assert not seed.is_choice_size_dependent(
+        state.observation.members[TARGET - 1], state.observation, state.health
+    ), "that is proof enough"
 
 
 def test_writers_are_too_fast_sooner_where_a_returned_member_is_cut_off() -> None:
-    paced = Memory(Stability(write_rate=WriteRate(entries_per_second=(20.0,))))
-    state = replace(judged(replace(hollow().look(), snapshot_behavior=KEEPS)), memory=paced)
-    assert list(seed.blockers(state, SEEDS)) == []
-    found = seed.blockers(state, replace(SEEDS, cut_off_seconds=140))
+    paced = RunHistory(Stability(write_rate=WriteRate(entries_per_second=(20.0,))))
+    state = replace(judged(replace(hollow().look(), snapshot_behavior=KEEPS)), history=paced)
+    assert list(seed.list_blockers(state, SEEDS)) == []
+    found = seed.list_blockers(state, replace(SEEDS, reconnect_seconds=140))
     assert [reason.code for reason in found] == ["log_window"]
 
 
@@ -154,12 +156,12 @@ def test_one_that_comes_back_to_such_a_snapshot_is_given_another_copy() -> None:
     stands = dict.fromkeys(("last_log", "applied", "snapshot", "purged"), 4200)
     state = judged(said(replace(made.look(), snapshot_behavior=KEEPS), TARGET - 1, **stands))
     assert isinstance(decide(state, SEEDS), Wait), "a small one ends in a moment"
-    late = Memory(Stability(stall=StallTracker(stalled_seconds=SEEDS.stuck_timeout)))
-    action = decide(replace(state, memory=late), SEEDS)
+    late = RunHistory(Stability(stall=StallTracker(stalled_seconds=SEEDS.stuck_timeout)))
+    action = decide(replace(state, history=late), SEEDS)
     assert (
         isinstance(action, WriteNote)
-        and action.note
-        and (action.note.phase, action.note.rounds) == (PHASE_HELD, 2)
+        and action.record
+        and (action.record.phase, action.record.rounds) == (PHASE_HELD, 2)
     )
 
 
@@ -168,6 +170,12 @@ def test_whoever_goes_on_waits_for_an_election() -> None:
     note = names.ReplacementRecord(1, "c0", (), PHASE_HELD, by_copy=True)
     made = hollow(pod=None, annotations=names.build_replacement_patch("1", note)["metadata"]["annotations"])
     state = judged(said(made.look(), state="Candidate", leader=None))
-    assert refusals(state, SEEDS, LIVE) == []
-    assert [step["step"] for step in plan(state, SEEDS)] == ["hold", "delete", "copy", "release", "start"]
+    assert check_preconditions(state, SEEDS, LIVE) == []
+    assert [step["step"] for step in build_plan(state, SEEDS)] == [
+        "hold",
+        "delete",
+        "copy",
+        "release",
+        "start",
+    ]
     assert isinstance(decide(state, SEEDS), Wait)

@@ -139,7 +139,7 @@ class Raft(Hollow):
             )
 
         seen = replace(super().look(), content_comparisons={i - 1: each for i, each in found.items()})
-        if judged(seen).verdict.healthy:
+        if judged(seen).health.healthy:
             assert all(self.acknowledged <= disk.values for disk in self.disks.values()), "a false green"
         return seen
 

@@ -14,17 +14,21 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.model import Member, Pod
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import Refused
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Stability
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import checks, pause, seed
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import (
+    checks,
+    seed,
+    write_pause,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import decide
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
     Action,
     CopyVolume,
+    CreatePod,
+    CreatePvc,
     EndHold,
-    Goal,
-    MakeClaim,
-    MakePod,
-    Memory,
-    State,
+    ReplaceOptions,
+    ReplaceState,
+    RunHistory,
     WriteNote,
 )
 from hypothesis import given, settings
@@ -40,33 +44,33 @@ from .test_seed import HOLLOW, SEEDS, Hollow, hollow
 from .test_simulation import IDS, TARGET, Group, Run
 
 FAST = 300  # entries a second
-ASKS = replace(SEEDS, away_ms=2000)
-MAY = replace(ASKS, pause_seconds=30)
+ASKS = replace(SEEDS, restart_downtime_ms=2000)
+MAY = replace(ASKS, max_write_pause_seconds=30)
 HELD = names.ReplacementRecord(1, "c0", (), names.PHASE_HELD, by_copy=True)
 
 
-def writing(rate: float, made: Hollow | None = None, **seen: t.Any) -> State:
+def writing(rate: float, made: Hollow | None = None, **seen: t.Any) -> ReplaceState:
     state = judged(replace((made or hollow()).look(), **seen))
-    return replace(state, memory=Memory(Stability(write_rate=WriteRate(entries_per_second=(rate,)))))
+    return replace(state, history=RunHistory(Stability(write_rate=WriteRate(entries_per_second=(rate,)))))
 
 
 # entries a second, the goal, what else is seen -> the refusal, and words of it
-REFUSED: list[tuple[str, float, Goal, dict[str, t.Any], str, str]] = [
+REFUSED: list[tuple[str, float, ReplaceOptions, dict[str, t.Any], str, str]] = [
     ("writers are slow", 10, ASKS, {}, "", ""),
     ("they are fast", FAST, ASKS, {}, "log_window", "pc_pause_writes=20"),
     ("and may stand still", FAST, MAY, {}, "", ""),
-    ("for less than it takes", FAST, replace(ASKS, pause_seconds=5), {}, "log_window", "8 s"),
+    ("for less than it takes", FAST, replace(ASKS, max_write_pause_seconds=5), {}, "log_window", "8 s"),
     ("too fast for two that start together", 900, MAY, {}, "log_window", ""),
-    ("one of both may be cut off", 20, replace(MAY, cut_off_seconds=140), {}, "log_window", ""),
-    ("no snapshots", 0, replace(ASKS, file_bytes=600 << 20), {}, "no_snapshot_class", "18 s"),
-    ("no snapshots, and consent", 0, replace(MAY, file_bytes=600 << 20), {}, "", ""),
+    ("one of both may be cut off", 20, replace(MAY, reconnect_seconds=140), {}, "log_window", ""),
+    ("no snapshots", 0, replace(ASKS, file_copy_bytes=600 << 20), {}, "no_snapshot_class", "18 s"),
+    ("no snapshots, and consent", 0, replace(MAY, file_copy_bytes=600 << 20), {}, "", ""),
     ("nobody would find its configuration", FAST, MAY, {"missing": ("c",)}, "log_window", "ConfigMap c"),
     ("one could not come back", FAST, MAY, {"nowhere_to_go": {2: "closed"}}, "", ""),
     ("neither could", FAST, MAY, {"nowhere_to_go": {0: "shut", 2: "closed"}}, "log_window", "shut; closed"),
     (
         "the named one could not",
         FAST,
-        replace(MAY, source=2),
+        replace(MAY, source_ordinal=2),
         {"nowhere_to_go": {2: "x"}},
         "log_window",
         ": x",
@@ -78,17 +82,17 @@ REFUSED: list[tuple[str, float, Goal, dict[str, t.Any], str, str]] = [
     "rate, goal, seen, code, words", [c[1:] for c in REFUSED], ids=[c[0] for c in REFUSED]
 )
 def test_what_speaks_against_a_pause_is_said_before_anybody_stops(
-    rate: float, goal: Goal, seen: dict[str, t.Any], code: str, words: str
+    rate: float, goal: ReplaceOptions, seen: dict[str, t.Any], code: str, words: str
 ) -> None:
-    found = list(seed.blockers(writing(rate, **seen), goal))
+    found = list(seed.list_blockers(writing(rate, **seen), goal))
     assert [reason.code for reason in found] == ([code] if code else [])
     assert all(words in reason.message for reason in found)
 
 
 def test_the_seconds_that_a_refusal_names_are_enough() -> None:
-    (refusal,) = seed.blockers(writing(FAST), ASKS)
+    (refusal,) = seed.list_blockers(writing(FAST), ASKS)
     (seconds,) = re.findall(r"pc_pause_writes=(\d+)", refusal.message)
-    assert not list(seed.blockers(writing(FAST), replace(ASKS, pause_seconds=int(seconds))))
+    assert not list(seed.list_blockers(writing(FAST), replace(ASKS, max_write_pause_seconds=int(seconds))))
 
 
 @pytest.mark.parametrize(
@@ -96,15 +100,15 @@ def test_the_seconds_that_a_refusal_names_are_enough() -> None:
     [
         (10, MAY, []),
         (FAST, MAY, [8.0]),
-        (10, replace(MAY, syncs=False), [8.0]),
-        (10, replace(ASKS, syncs=False), []),
+        (10, replace(MAY, server_syncs_writes=False), [8.0]),
+        (10, replace(ASKS, server_syncs_writes=False), []),
     ],
 )
 def test_the_plan_has_a_pause_only_where_one_helps_and_is_allowed(
-    rate: int, goal: Goal, seconds: list[float]
+    rate: int, goal: ReplaceOptions, seconds: list[float]
 ) -> None:
     assert [
-        step["seconds"] for step in checks.plan(writing(rate), goal) if step["step"] == "pause"
+        step["seconds"] for step in checks.build_plan(writing(rate), goal) if step["step"] == "pause"
     ] == seconds
 
 
@@ -115,10 +119,10 @@ def test_nobody_is_stopped_who_would_come_back_on_another_revision(updated: int 
 
     made = hollow(pod=None)
     state = writing(FAST, made, members=tuple(map(revised, made.look().members)))
-    action = seed.copy(
+    action = seed.decide_copy(
         state, MAY, replace(bound(1), terminating=True, finalizers=(names.REPLACING_FINALIZER,)), HELD
     )
-    assert isinstance(action, CopyVolume) and (action.source.ordinal, action.hold_seconds) == (source, 28)
+    assert isinstance(action, CopyVolume) and (action.source.ordinal, action.max_stop_seconds) == (source, 28)
 
 
 @pytest.mark.parametrize("source", [1, 7, -1])
@@ -188,13 +192,13 @@ class Ordered(Hollow):
         return self.copy is not None or super().interlocked()
 
     def act(self, action: Action) -> None:
-        if isinstance(action, CopyVolume) and action.hold_seconds:
+        if isinstance(action, CopyVolume) and action.max_stop_seconds:
             self._copy_stopped(action)
-        elif isinstance(action, MakeClaim):
+        elif isinstance(action, CreatePvc):
             self._claim()
-        elif isinstance(action, MakePod) and action.ordinal == TARGET - 1:
+        elif isinstance(action, CreatePod) and action.ordinal == TARGET - 1:
             self._pod()
-        elif isinstance(action, MakePod):
+        elif isinstance(action, CreatePod):
             self.source_pod = True
         elif isinstance(action, EndHold):
             self.hold_ends = None
@@ -206,7 +210,7 @@ class Ordered(Hollow):
         note = t.cast(names.ReplacementRecord, names.read_replacement(self.annotations))
         super().act(WriteNote(note._replace(source=action.source.ordinal)))
         if writes > 1:
-            self.hold_ends = self.now + action.hold_seconds
+            self.hold_ends = self.now + action.max_stop_seconds
         if writes > 2:
             self.source, self.source_pod = action.source.id, writes > 3
         if writes > 4:
@@ -216,10 +220,10 @@ class Ordered(Hollow):
 class Pausing(Run):
     """One run that may stop writes."""
 
-    def _look(self, memory: Memory, wrote: bool) -> State:
+    def _look(self, memory: RunHistory, wrote: bool) -> ReplaceState:
         self.goal = MAY
         made = t.cast(Ordered, self.world)
-        return replace(super()._look(memory, wrote), seed=made.copy, hold=made.hold())
+        return replace(super()._look(memory, wrote), seed_volume=made.copy, blocker_pod=made.hold())
 
 
 def driven(made: Ordered, steps: int = 400, until: t.Callable[[], object] = lambda: False) -> str:
@@ -237,13 +241,13 @@ def test_under_fast_writers_one_copy_and_one_pause_heal_it(leader: int) -> None:
     made = Ordered([Group(leader) for _group in range(3)])
     assert driven(made) == "done"
     assert (made.missing, made.copies, made.hold_ends) == (0, 1, None)
-    assert 0 < made.still <= MAY.pause_seconds
+    assert 0 < made.still <= MAY.max_write_pause_seconds
 
 
 def test_status_says_first_that_a_member_is_held() -> None:
     made = Ordered([Group(1)])
     driven(made, until=lambda: made.source)
-    first = judged(made.look()).verdict.reasons[0]
+    first = judged(made.look()).health.reasons[0]
     assert (first.code, first.member) == ("member_held", 2)
 
 
@@ -270,15 +274,15 @@ def test_where_the_source_never_comes_back_the_copy_brings_a_majority() -> None:
 
 
 def test_a_source_is_not_stopped_whose_node_was_closed_since_it_was_chosen() -> None:
-    source = writing(0).seen.members[2]
-    assert pause.pod_to_stop(source, writing(0)) == source.pod
+    source = writing(0).observation.members[2]
+    assert write_pause.require_stoppable_source_pod(source, writing(0)) == source.pod
     with pytest.raises(Refused, match="cordoned"):
-        pause.pod_to_stop(source, writing(0, unschedulable_reasons={2: "cordoned"}))
+        write_pause.require_stoppable_source_pod(source, writing(0, unschedulable_reasons={2: "cordoned"}))
 
 
 def test_who_goes_on_without_consent_is_refused_before_the_member_stops() -> None:
     begun = hollow(annotations=names.build_replacement_patch("1", HELD)["metadata"]["annotations"])
-    refusals = checks.refusals(writing(0, begun), replace(ASKS, file_bytes=1), LIVE)
+    refusals = checks.check_preconditions(writing(0, begun), replace(ASKS, file_copy_bytes=1), LIVE)
     assert [refused.reason for refused in refusals] == ["no_snapshot_class"]
 
 
@@ -290,8 +294,8 @@ def test_a_planted_note_stops_nobody_whom_the_majority_needs() -> None:
 
 
 def test_a_pause_that_cannot_help_is_not_offered() -> None:
-    cases = [(900, MAY), (20, replace(MAY, cut_off_seconds=140)), (FAST, ASKS)]
-    too_fast, cut_off, offered = (next(iter(seed.blockers(writing(rate), goal))) for rate, goal in cases)
+    cases = [(900, MAY), (20, replace(MAY, reconnect_seconds=140)), (FAST, ASKS)]
+    too_fast, cut_off, offered = (next(iter(seed.list_blockers(writing(rate), goal))) for rate, goal in cases)
     assert "pc_pause_writes" in offered.message
     assert "pc_pause_writes" not in too_fast.message + cut_off.message
     assert too_fast.message.rpartition("; ")[2] == cut_off.message.rpartition("; ")[2]

@@ -28,10 +28,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.
     Action,
     CopyVolume,
     DiscardCopy,
-    Goal,
     HandOver,
-    Memory,
-    State,
+    ReplaceOptions,
+    ReplaceState,
+    RunHistory,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.content import RecordComparison
 from ansible_collections.robustmq.placement_center.plugins.module_utils.server.metrics import RaftGroupView
@@ -52,7 +52,7 @@ from ..cluster.test_verdict import claim as bound
 from .test_simulation import GOAL, IDS, LIMITS, TARGET, Group, Run, World
 
 HOLLOW = RaftSnapshotBehavior(SNAPSHOT_EMPTY, 1000)
-SEEDS = replace(GOAL, by_copy=True)
+SEEDS = replace(GOAL, use_seed=True)
 COPYING = 12  # seconds
 
 
@@ -121,10 +121,10 @@ class Hollow(World):
             said = note._replace(phase=PHASE_SEEDED, seed="seed", seeds=note.seeds + 1, marks=marks)
             self.annotations = names.build_replacement_patch("1", said)["metadata"]["annotations"]
         elif isinstance(action, HandOver):
-            self.copy = PersistentVolumeView("Available", "Retain", "ebs", "", pvc=action.claim)
+            self.copy = PersistentVolumeView("Available", "Retain", "ebs", "", pvc=action.pvc)
         elif isinstance(action, DiscardCopy):
             self.copy = None
-            self.annotations = names.build_replacement_patch("1", action.note)["metadata"]["annotations"]
+            self.annotations = names.build_replacement_patch("1", action.record)["metadata"]["annotations"]
         else:
             super().act(action)
 
@@ -134,10 +134,10 @@ class Seeding(Run):
 
     goal = SEEDS
 
-    def _look(self, memory: Memory, wrote: bool) -> State:
+    def _look(self, memory: RunHistory, wrote: bool) -> ReplaceState:
         self.goal = SEEDS
         found = super()._look(memory, wrote)
-        return replace(found, seed=t.cast(Hollow, self.world).copy)
+        return replace(found, seed_volume=t.cast(Hollow, self.world).copy)
 
 
 def hollow(**how: t.Any) -> Hollow:
@@ -217,8 +217,8 @@ def test_where_two_sides_disagree_a_person_decides() -> None:
             2: RecordComparison(900, 0, 700),
         },
     )
-    state = State(seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), None)
-    assert "content_surplus" in {reason.code for reason in seed.blockers(state, SEEDS)}
+    state = ReplaceState(seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), None)
+    assert "content_surplus" in {reason.code for reason in seed.list_blockers(state, SEEDS)}
 
 
 # the named source; what the members 0 and 2 hold -> why it is none
@@ -253,10 +253,12 @@ def test_a_source_is_refused_by_its_name(
 ) -> None:
     made = hollow()
     seen = replace(made.look(), content_comparisons={0: first, 1: RecordComparison(900, 5), 2: last})
-    state = State(seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), None)
-    goal = replace(SEEDS, source=source)
-    assert [reason.code for reason in seed.blockers(state, goal)] == codes
-    assert [reason.code for reason in seed.source_blockers(state, goal)] == codes, "also for who goes on"
+    state = ReplaceState(seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), None)
+    goal = replace(SEEDS, source_ordinal=source)
+    assert [reason.code for reason in seed.list_blockers(state, goal)] == codes
+    assert [reason.code for reason in seed.check_requested_source(state, goal)] == codes, (
+        "also for who goes on"
+    )
 
 
 @pytest.mark.parametrize(
@@ -277,10 +279,10 @@ def test_whoever_is_named_is_copied(source: int | None, copied: int) -> None:
     made = hollow()
     made.pod = None
     seen = made.look()
-    state = State(seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), None)
+    state = ReplaceState(seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), None)
     held = replace(bound(1), terminating=True, finalizers=(names.REPLACING_FINALIZER,))
     note = names.ReplacementRecord(1, "c", (), PHASE_HELD, by_copy=True)
-    action = seed.copy(state, replace(SEEDS, source=source), held, note)
+    action = seed.decide_copy(state, replace(SEEDS, source_ordinal=source), held, note)
     assert isinstance(action, CopyVolume) and action.source.ordinal == copied
 
 
@@ -315,8 +317,8 @@ def test_who_holds_more_than_its_leader_may_be_the_right_one(carry: str, surplus
 def test_limits_are_those_of_every_look() -> None:
     made = hollow()
     seen = made.look()
-    state = State(seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), None)
-    assert list(seed.blockers(state, Goal(1, by_copy=True))) == []
+    state = ReplaceState(seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), None)
+    assert list(seed.list_blockers(state, ReplaceOptions(1, use_seed=True))) == []
 
 
 def test_of_two_that_lack_records_the_first_is_healed_so_that_the_second_can_be() -> None:

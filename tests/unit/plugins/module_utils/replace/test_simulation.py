@@ -29,22 +29,25 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     ignore_operation_reasons,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.checks import (
-    finished,
-    refusals,
+    check_preconditions,
+    is_finished,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import decide, remember
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import (
+    decide,
+    update_run_history,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
     Action,
     AddFinalizer,
     DeleteClaim,
     Done,
-    Goal,
-    Join,
-    Keep,
-    Leave,
-    Memory,
+    JoinRaftGroups,
+    LeaveRaftGroups,
     RemoveFinalizer,
-    State,
+    ReplaceOptions,
+    ReplaceState,
+    RetainVolume,
+    RunHistory,
     Stop,
     WriteNote,
 )
@@ -65,8 +68,8 @@ from ..cluster.test_verdict import pod as running
 from .test_decide import LIMITS, LIVE, OK, SILENT, observation
 
 IDS = (1, 2, 3)
-TARGET, GOAL = 2, Goal(1, stable_seconds=2, step_timeout=40, stuck_timeout=3, limits=LIMITS)
-TAKEN_IN = replace(GOAL, taken_in=True)
+TARGET, GOAL = 2, ReplaceOptions(1, stable_seconds=2, step_timeout=40, stuck_timeout=3, health_limits=LIMITS)
+TAKEN_IN = replace(GOAL, needs_explicit_join=True)
 
 
 @dataclass
@@ -271,17 +274,19 @@ class World:
     def act(self, action: Action) -> None:
         """Carry it out; the truth must have been with it."""
         claim = t.cast(Pvc, self.claim)
-        if isinstance(action, (AddFinalizer, DeleteClaim, Stop, Leave)) or (
+        if isinstance(action, (AddFinalizer, DeleteClaim, Stop, LeaveRaftGroups)) or (
             isinstance(action, RemoveFinalizer) and claim.terminating
         ):
             assert self.interlocked(), action
         if isinstance(action, WriteNote):
             self.annotations = {
                 k: v
-                for k, v in names.build_replacement_patch("1", action.note)["metadata"]["annotations"].items()
+                for k, v in names.build_replacement_patch("1", action.record)["metadata"][
+                    "annotations"
+                ].items()
                 if v is not None
             }
-        elif isinstance(action, Keep):
+        elif isinstance(action, RetainVolume):
             self.reclaim = "Retain"
         elif isinstance(action, AddFinalizer):
             self.claim = replace(claim, finalizers=(REPLACING_FINALIZER,))
@@ -291,43 +296,43 @@ class World:
         elif isinstance(action, Stop):
             assert action.pod.uid == self.pod and action.pod.name == "pc-1"
             self.stops_at = self.now + 2
-        elif isinstance(action, Leave):
-            self.take_out(action.leader)
+        elif isinstance(action, LeaveRaftGroups):
+            self.take_out(action.leader_id)
         elif isinstance(action, RemoveFinalizer):
             self.claim = replace(claim, finalizers=())
-        elif isinstance(action, Join):
-            self.learn(action.leader) if action.new else self.admit(action.leader)
+        elif isinstance(action, JoinRaftGroups):
+            self.learn(action.leader_id) if action.as_learner else self.admit(action.leader_id)
 
 
 class Run:
     """One run of the module, in the world's time."""
 
     def __init__(self, world: World) -> None:
-        self.world, self.memory, self.wrote, self.ended = world, Memory(), False, ""
+        self.world, self.memory, self.wrote, self.ended = world, RunHistory(), False, ""
         self.goal, self.writes = TAKEN_IN if world.waits else GOAL, 0
-        first = self._look(Memory(), False)
-        if finished(first, self.goal):
+        first = self._look(RunHistory(), False)
+        if is_finished(first, self.goal):
             self.ended = "done"
-        elif refusals(first, self.goal, LIVE):
+        elif check_preconditions(first, self.goal, LIVE):
             self.ended = "refused"
 
-    def _look(self, memory: Memory, wrote: bool) -> State:
+    def _look(self, memory: RunHistory, wrote: bool) -> ReplaceState:
         seen, claim = self.world.look(), self.world.claim
         volume = (
             PersistentVolumeView("Bound", self.world.reclaim, "ebs", claim.uid, resource_version="1")
             if claim
             else None
         )
-        found = State(
+        found = ReplaceState(
             seen, ignore_operation_reasons(evaluation.evaluate_health(seen, LIMITS)), volume, memory
         )
-        return replace(found, memory=remember(memory, found, self.goal, wrote))
+        return replace(found, history=update_run_history(memory, found, self.goal, wrote))
 
     def step(self) -> None:
         if self.ended:
             return
         found = self._look(self.memory, self.wrote)
-        self.memory = found.memory
+        self.memory = found.history
         action = decide(found, self.goal)
         self.wrote = not isinstance(action, (Hold, Done)) and type(action).__name__ != "Wait"
         if isinstance(action, (Hold, Done)):

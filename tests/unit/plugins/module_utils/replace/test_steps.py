@@ -11,19 +11,22 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.pvc_findings import PvcBinding
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace import steps
 from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.decide import decide
-from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import State, WriteNote
+from ansible_collections.robustmq.placement_center.plugins.module_utils.replace.model import (
+    ReplaceState,
+    WriteNote,
+)
 
 from .test_decide import GOAL, JOINED, NEW, SERVES, look, seen
 
 BEFORE = {"data-pc-0": PvcBinding("uid-0", "pv-0"), NEW.name: PvcBinding("old", "pv-1")}
 
 
-def written(found: State) -> dict[str, str]:
+def written(found: ReplaceState) -> dict[str, str]:
     """The annotations that the next action writes."""
-    action, sts = decide(found, GOAL), found.seen.sts
+    action, sts = decide(found, GOAL), found.observation.sts
     assert isinstance(action, WriteNote) and sts is not None
     sts = replace(sts, annotations=pvc_findings.build_pvc_record_annotation({}, BEFORE))
-    patch = steps.note_patch(sts, action.note, found.seen.members)
+    patch = steps.build_record_patch(sts, action.record, found.observation.members)
     annotations: dict[str, str] = patch["metadata"]["annotations"]
     return annotations
 

@@ -132,7 +132,7 @@ def test_who_goes(seen: Observation, rate: float, goal: t.Any, expected: tuple[t
 def test_the_refusal_names_the_seconds_that_let_it_go(seen: Observation, goal: t.Any) -> None:
     said = decided(seen, FAST, goal).reasons[0].message
     assert "pc_pause_writes=3" in said
-    allowed = dataclasses.replace(goal, pause_seconds=3)
+    allowed = dataclasses.replace(goal, max_write_pause_seconds=3)
     assert isinstance(decided(seen, FAST, allowed), ReplacePod)
 
 
