@@ -24,7 +24,7 @@ from ..redact import sanitize_line
 from ..server.profiles import PROFILES
 from ..wait import Clock, StuckDetector, WaitResult, wait_until_stable
 
-Look = tuple[Observation, Health]
+ObservedHealth = tuple[Observation, Health]
 MAX_SHARDS_MEASURED = 64  # one request each; enough for the system topics
 
 
@@ -32,7 +32,7 @@ def check_health(job: ModuleContext) -> dict[str, t.Any]:
     """Look until it is healthy, hopeless or too late; report the last look."""
     want = job.params
     checks = CustomChecks(want["checks"])
-    _refuse(want)
+    _validate_params(want)
     given = want["min_free_percent"]
     least = DEFAULT_MIN_FREE_PERCENT if given is None else given
     observer = job.new_observer(
@@ -43,7 +43,7 @@ def check_health(job: ModuleContext) -> dict[str, t.Any]:
     )
     progress, version = job.progress, ""
 
-    def look() -> Look:
+    def look() -> ObservedHealth:
         nonlocal version
         seen = observer.observe()
         if given is None:
@@ -63,10 +63,10 @@ def check_health(job: ModuleContext) -> dict[str, t.Any]:
             progress.log_changes([f"waits: {r.code}: {r.message}" for r in verdict.reasons])
         return seen, verdict
 
-    def measured(last: Look, _passed: float) -> bool:
+    def measured(last: ObservedHealth, _passed: float) -> bool:
         return not cluster_verdict.is_only_waiting_for_volume_stats(*last)
 
-    stuck = StuckDetector[Look](
+    stuck = StuckDetector[ObservedHealth](
         want["wait_patience"], lambda pair: cluster_verdict.find_stuck_reason_code(pair[1])
     )
     waited = wait_until_stable(
@@ -88,7 +88,7 @@ def check_health(job: ModuleContext) -> dict[str, t.Any]:
         warnings += node_address.list_warnings(observer.profile, config, bool(single_copies))
     for warning in warnings:
         verdict = cluster_verdict.with_concern(verdict, warning)
-    return _told(waited, verdict, single_copies, broker, want)
+    return _build_result_or_fail(waited, verdict, single_copies, broker, want)
 
 
 def _find_single_copies(
@@ -106,7 +106,7 @@ def _find_single_copies(
     return [shard_loss.build_single_copy_row(loss) for loss in losses], warnings
 
 
-def _refuse(want: dict[str, t.Any]) -> None:
+def _validate_params(want: dict[str, t.Any]) -> None:
     if want["stable_seconds"] >= max(1, want["wait_timeout"]):
         hint = (
             "give ``wait_timeout`` (``pc_step_timeout``) more than ``stable_seconds`` (``pc_stable_seconds``)"
@@ -126,8 +126,8 @@ def _refuse(want: dict[str, t.Any]) -> None:
         )
 
 
-def _told(
-    waited: WaitResult[Look],
+def _build_result_or_fail(
+    waited: WaitResult[ObservedHealth],
     verdict: Health,
     single_copies: list[dict[str, t.Any]] | None,
     broker: dict[str, t.Any] | None,

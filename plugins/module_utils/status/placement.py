@@ -25,7 +25,7 @@ def check_placement(job: ModuleContext) -> dict[str, t.Any]:
         *outage.find_placement_warnings(around, live),
         *observe.check_network_policy_enforcement(job.kube, around.nodes.values()),
     )
-    outages, election_ms = _outages(job, live) if job.params["what_if"] else ([], 0)
+    outages, election_ms = _simulate_outages(job, live) if job.params["what_if"] else ([], 0)
 
     screen = [(text, "note") for text in report.format_reasons_with_hints(concerns)]
     for each in outages:
@@ -45,7 +45,7 @@ def check_placement(job: ModuleContext) -> dict[str, t.Any]:
     }
 
 
-def _outages(job: ModuleContext, live: Object) -> tuple[list[outage.OutageImpact], int]:
+def _simulate_outages(job: ModuleContext, live: Object) -> tuple[list[outage.OutageImpact], int]:
     """Those that were asked about, and the milliseconds of an election."""
     profile = job.profile_for_statefulset(live)
     observer = job.new_observer(profile)
