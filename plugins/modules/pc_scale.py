@@ -89,7 +89,9 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.copies.s
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.gather_run import (
     GATHER_SPEC,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.scale_run import scaled
+from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.scale_run import (
+    scale_cluster,
+)
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 
 SPEC: dict[str, t.Any] = {"replicas": {"type": "int"}, **GATHER_SPEC, **SEED_SPEC}
@@ -97,7 +99,7 @@ SPEC: dict[str, t.Any] = {"replicas": {"type": "int"}, **GATHER_SPEC, **SEED_SPE
 
 def main() -> None:
     """Entry point."""
-    run(scaled, SPEC)
+    run(scale_cluster, SPEC)
 
 
 if __name__ == "__main__":

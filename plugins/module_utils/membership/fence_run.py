@@ -22,13 +22,13 @@ from ..replace.run import build_replace_options, replace_member
 from ..replace.seed import FILL_SEED
 from . import fence
 
-FENCE_RISK = (
+FENCE_RISK_MESSAGE = (
     "Those shards are unavailable while the member is fenced, and lost if the member misses more than the"
     " raft log keeps and so needs a new volume."
 )
 
 
-class Fence(StepwiseOperation):
+class FenceOperation(StepwiseOperation):
     """Of one member."""
 
     operation_name = "fence"
@@ -38,21 +38,21 @@ class Fence(StepwiseOperation):
 
     def __init__(self, job: ModuleContext) -> None:
         self.ordinal: int = job.params["ordinal"]
-        self.fenced: bool = job.params["fenced"]
-        self.operation_name = "fence" if self.fenced else "unfence"
-        self.confirmed = parse_discard_messages(job)
-        self.loss = MessageLoss()
+        self.should_fence: bool = job.params["fenced"]
+        self.operation_name = "fence" if self.should_fence else "unfence"
+        self.discard_messages_ordinals = parse_discard_messages(job)
+        self.message_loss = MessageLoss()
         super().__init__(job)
 
-    def result(self) -> Object:
+    def execute(self) -> Object:
         """That of ``pc_fence``."""
         job, ordinal = self.ctx, self.ordinal
         look = self.observe_initial_state()
-        if self.fenced:
-            if fence.note_of(look) is None and (m := find_member(look.observation, ordinal)):
-                self.loss = find_message_loss(self.observer, look.observation, m)
+        if self.should_fence:
+            if fence.read_fence_record(look) is None and (m := find_member(look.observation, ordinal)):
+                self.message_loss = find_message_loss(self.observer, look.observation, m)
             self.mover = build_rclone_config(job, {}, look.statefulset["spec"]["template"]["spec"])
-            return self.run(look, fence.how_to_look(look, ordinal))
+            return self.run(look, fence.format_inspection_hint(look, ordinal))
 
         begun = names.read_unfinished_replacement(look.sts.annotations)
         if not fence.needs_seed(look, ordinal) and not (begun and begun.ordinal == ordinal):
@@ -66,21 +66,27 @@ class Fence(StepwiseOperation):
 
     def check_preconditions(self, look: StepState) -> t.Iterable[Reason]:
         """See ``fence``."""
-        yield from fence.refusals(look, self.ordinal, self.fenced)
+        yield from fence.check_preconditions(look, self.ordinal, self.should_fence)
         action = f"fence {look.get_pod_name(self.ordinal)}"
-        remark = FENCE_RISK if self.loss.only_copy_topics else ""
-        yield from shard_loss.check_confirmation(self.loss, self.ctx.name, self.confirmed, action, remark)
+        remark = FENCE_RISK_MESSAGE if self.message_loss.only_copy_topics else ""
+        yield from shard_loss.check_confirmation(
+            self.message_loss, self.ctx.name, self.discard_messages_ordinals, action, remark
+        )
 
     def describe_plan(self, look: StepState) -> list[str]:
         """See ``fence``."""
-        risk = [f"messages are at risk: {shard_loss.describe_loss(self.loss, self.ctx.name)}"]
-        return fence.plan(look, self.ordinal, self.fenced) + (risk if self.loss else [])
+        risk = [f"messages are at risk: {shard_loss.describe_loss(self.message_loss, self.ctx.name)}"]
+        return fence.build_plan(look, self.ordinal, self.should_fence) + (risk if self.message_loss else [])
 
     def choose_next_action(self, look: StepState) -> Action:
         """See ``fence``."""
-        return fence.fence(look, self.ordinal, self.mover) if self.fenced else fence.lift(look, self.ordinal)
+        return (
+            fence.decide_fence(look, self.ordinal, self.mover)
+            if self.should_fence
+            else fence.decide_unfence(look, self.ordinal)
+        )
 
 
 def set_fence(job: ModuleContext) -> Object:
     """Fence a member or lift its fence, and return the result of ``pc_fence``."""
-    return Fence(job).result()
+    return FenceOperation(job).execute()

@@ -23,22 +23,22 @@ from ..operation.model import Hold
 from ..operation.state_annotations import StoppedMemberRecord
 from ..operation.steps import Action, Create, Delete, Done, StepState
 
-HELD = f"{names.KEY_PREFIX}held"  # annotation of the pod that holds a leader
+BLOCKED_LEADER_ANNOTATION = f"{names.KEY_PREFIX}held"  # annotation of the pod that holds a leader
 # Election results are random. Three rounds are the average, and about 1 run in 10,000 needs more than this.
-ROUNDS = 24
+MAX_ELECTION_ROUNDS = 24
 # A process picks its election timeouts once, at its start, and never wins with long ones. So every third
 # round restarts the member that leads the most groups.
-TURN = 3
+MAIN_LEADER_RESTART_INTERVAL = 3
 
 
-class Goal(t.NamedTuple):
+class GatherOptions(t.NamedTuple):
     """Who may lead, and what an election costs."""
 
     costs: RestartCosts
-    not_on: frozenset[int] = frozenset()  # ordinals that are not to lead
-    absent: frozenset[int] = frozenset()  # that were not well before, and are not waited for
-    confirmed: bool = False  # all writes may stop
-    rounds: int = 0  # that there were already
+    non_leader_ordinals: frozenset[int] = frozenset()  # ordinals that are not to lead
+    unhealthy_ordinals: frozenset[int] = frozenset()  # that were not well before, and are not waited for
+    allow_write_outage: bool = False  # all writes may stop
+    completed_rounds: int = 0  # that there were already
 
 
 @dataclass(frozen=True)
@@ -48,70 +48,76 @@ class Reseed(Done):
     ordinal: int
 
 
-def hold_name(name: str) -> str:
+def format_blocker_pod_name(name: str) -> str:
     """The pod that holds a leader of this StatefulSet."""
     return f"{name}-gather-hold"
 
 
-def _hold(look: StepState) -> tuple[Object, StoppedMemberRecord] | None:
-    live = look.objects.get(("Pod", hold_name(look.sts.name)))
+def _find_blocker_pod(look: StepState) -> tuple[Object, StoppedMemberRecord] | None:
+    live = look.objects.get(("Pod", format_blocker_pod_name(look.sts.name)))
     note = (
-        state_annotations.read_record(StoppedMemberRecord, live["metadata"].get("annotations") or {}, HELD)
+        state_annotations.read_record(
+            StoppedMemberRecord, live["metadata"].get("annotations") or {}, BLOCKED_LEADER_ANNOTATION
+        )
         if live
         else None
     )
     return (live, note) if live and note else None
 
 
-def absent(look: StepState) -> frozenset[int]:
+def find_unhealthy_ordinals(look: StepState) -> frozenset[int]:
     """The members that are not well, and not by a hold."""
-    hold = _hold(look)
+    hold = _find_blocker_pod(look)
     ill = {r.member for r in look.health.reasons if r.member is not None}
     if hold:  # whoever answers beside a leader that is held may have reasons for that alone
         ill = {m.ordinal for m in look.observation.members if not m.raft} - {hold[1].ordinal}
     return frozenset(ill)
 
 
-def led(look: StepState, m: Member) -> list[str]:
+def list_groups_led_by(look: StepState, m: Member) -> list[str]:
     """The groups that a member leads."""
     return [group.name for group in look.health.groups if group.leader == m.id]
 
 
-def _round(look: StepState, goal: Goal) -> int:
-    return goal.rounds + sum(isinstance(each, Create) for each in look.completed_writes) + 1
+def _get_round_number(look: StepState, goal: GatherOptions) -> int:
+    return goal.completed_rounds + sum(isinstance(each, Create) for each in look.completed_writes) + 1
 
 
-def next_held(look: StepState, goal: Goal) -> Member | None:
+def choose_leader_to_stop(look: StepState, goal: GatherOptions) -> Member | None:
     """Who gives up its groups next; None where one leads that may."""
-    leaders = [m for m in look.observation.members if led(look, m)]
-    leaders.sort(key=lambda m: (len(led(look, m)), -m.ordinal))
-    if unwanted := [m for m in leaders if m.ordinal in goal.not_on]:
+    leaders = [m for m in look.observation.members if list_groups_led_by(look, m)]
+    leaders.sort(key=lambda m: (len(list_groups_led_by(look, m)), -m.ordinal))
+    if unwanted := [m for m in leaders if m.ordinal in goal.non_leader_ordinals]:
         return unwanted[0]
     if len(leaders) < 2:
         return None
-    return leaders[0 if _round(look, goal) % TURN else -1]
+    return leaders[0 if _get_round_number(look, goal) % MAIN_LEADER_RESTART_INTERVAL else -1]
 
 
-def _spare(look: StepState, m: Member) -> bool:
+def _has_quorum_without(look: StepState, m: Member) -> bool:
     """Does every group keep a majority without it?"""
     return any(each.is_safe for each in look.health.restart_safety if each.ordinal == m.ordinal)
 
 
-def stop_seconds(look: StepState, goal: Goal, m: Member) -> float:
+def estimate_write_outage_seconds(look: StepState, goal: GatherOptions, m: Member) -> float:
     """For how long its groups take no writes; without a majority nobody is elected before it is back."""
     costs = goal.costs
-    if _spare(look, m):
+    if _has_quorum_without(look, m):
         return costs.estimate_election_ms(len(look.observation.members) - 1) / 1000
     return (
         costs.estimate_election_ms(1) + max(costs.downtime_ms, sum(costs.election_timeout_range_ms) / 2)
     ) / 1000
 
 
-def _too_fast(look: StepState, goal: Goal, m: Member) -> bool:
+def _needs_seed_after_stop(look: StepState, goal: GatherOptions, m: Member) -> bool:
     """A member that leads every group, or that no majority does without, misses nothing meanwhile."""
-    if not _spare(look, m):
+    if not _has_quorum_without(look, m):
         return False
-    waits = stop_seconds(look, goal, m) if len(led(look, m)) < len(look.health.groups) else 0.0
+    waits = (
+        estimate_write_outage_seconds(look, goal, m)
+        if len(list_groups_led_by(look, m)) < len(look.health.groups)
+        else 0.0
+    )
     away = content.DOWNTIME_SAFETY_FACTOR * (waits + content.MEMBER_START_SECONDS)
     return (
         content.check_write_rate(
@@ -121,90 +127,96 @@ def _too_fast(look: StepState, goal: Goal, m: Member) -> bool:
     )
 
 
-def find_member_to_reseed(look: StepState, goal: Goal) -> Member | None:
+def find_member_to_reseed(look: StepState, goal: GatherOptions) -> Member | None:
     """Return the member that gets a new volume in the next round, or None if that round only restarts one."""
-    m = None if _hold(look) else next_held(look, goal)
-    return m if m and _too_fast(look, goal, m) else None
+    m = None if _find_blocker_pod(look) else choose_leader_to_stop(look, goal)
+    return m if m and _needs_seed_after_stop(look, goal, m) else None
 
 
-def refusals(look: StepState, goal: Goal) -> list[Reason]:
+def check_preconditions(look: StepState, goal: GatherOptions) -> list[Reason]:
     """Why no round begins; nothing keeps anybody from ending a hold."""
-    if _hold(look):
+    if _find_blocker_pod(look):
         return []
-    m = next_held(look, goal)
-    return list(_against(look, goal, m)) if m else steps.list_health_problems(look)
+    m = choose_leader_to_stop(look, goal)
+    return list(_check_leader_can_stop(look, goal, m)) if m else steps.list_health_problems(look)
 
 
-def _against(look: StepState, goal: Goal, m: Member) -> t.Iterator[Reason]:
-    yield from steps.list_health_problems(look, goal.absent - {m.ordinal})
+def _check_leader_can_stop(look: StepState, goal: GatherOptions, m: Member) -> t.Iterator[Reason]:
+    yield from steps.list_health_problems(look, goal.unhealthy_ordinals - {m.ordinal})
     yield from content.find_content_differences(look.observation)  # whoever lacks records may be elected
     yield from content.find_unverified_content(look.observation)
 
-    if all(other.ordinal in goal.not_on | goal.absent for other in look.observation.members):
+    if all(
+        other.ordinal in goal.non_leader_ordinals | goal.unhealthy_ordinals
+        for other in look.observation.members
+    ):
         yield Reason("too_few_voters", "no member is left that may lead")
     if why := find_restart_obstacle(m, look.observation):
         yield Reason("pause_impossible", why, m.ordinal)
-    elif not _spare(look, m) and not goal.confirmed:
-        seconds = stop_seconds(look, goal, m)
+    elif not _has_quorum_without(look, m) and not goal.allow_write_outage:
+        seconds = estimate_write_outage_seconds(look, goal, m)
         text = f"without member {m.ordinal} there is no majority: all writes stop for some {seconds:.0f} s"
         yield Reason("writes_would_stop", f"{text} in each round (pc_confirm={look.sts.name})", m.ordinal)
 
 
-def plan(look: StepState, goal: Goal) -> list[str]:
+def build_plan(look: StepState, goal: GatherOptions) -> list[str]:
     """The first round, and what it costs."""
-    if hold := _hold(look):
+    if hold := _find_blocker_pod(look):
         return [
             f"{look.get_pod_name(hold[1].ordinal)}  was held by a run before this one, which is gone on with"
         ]
-    m = next_held(look, goal)
+    m = choose_leader_to_stop(look, goal)
     if m is None:
         return []
 
-    lines = [_cost(look, goal, m)]
-    if _too_fast(look, goal, m):
+    lines = [_describe_write_outage(look, goal, m)]
+    if _needs_seed_after_stop(look, goal, m):
         lines.append("it misses more than the log keeps, and comes back on a copy; its own volume is kept")
-    rounds = f"elections are random: about 3 rounds, at most {ROUNDS}; each can stop writes to any raft group"
+    rounds = f"elections are random: about 3 rounds, at most {MAX_ELECTION_ROUNDS}; each can stop writes to any raft group"
     return [*lines, rounds]
 
 
-def _cost(look: StepState, goal: Goal, m: Member) -> str:
-    groups = ", ".join(led(look, m)) if _spare(look, m) else "all groups"
-    return f"{look.get_pod_name(m.ordinal)}  is held: no writes to {groups} for some {stop_seconds(look, goal, m):.0f} s"
+def _describe_write_outage(look: StepState, goal: GatherOptions, m: Member) -> str:
+    groups = ", ".join(list_groups_led_by(look, m)) if _has_quorum_without(look, m) else "all groups"
+    return f"{look.get_pod_name(m.ordinal)}  is held: no writes to {groups} for some {estimate_write_outage_seconds(look, goal, m):.0f} s"
 
 
-def decide(look: StepState, goal: Goal) -> Action:
+def decide(look: StepState, goal: GatherOptions) -> Action:
     """The next action."""
-    if hold := _hold(look):
-        return _holding(look, goal, *hold)
+    if hold := _find_blocker_pod(look):
+        return _decide_while_leader_blocked(look, goal, *hold)
 
-    present = [m.ordinal for m in look.observation.members if m.ordinal not in goal.absent]
+    present = [m.ordinal for m in look.observation.members if m.ordinal not in goal.unhealthy_ordinals]
     if first := steps.plan_start_after_unblocking(look, present) or steps.check_health_gate(
-        look, goal.absent
+        look, goal.unhealthy_ordinals
     ):
         return first
 
-    m = next_held(look, goal)
+    m = choose_leader_to_stop(look, goal)
     if m is None:
-        leader = next(each for each in look.observation.members if led(look, each))
+        leader = next(each for each in look.observation.members if list_groups_led_by(look, each))
         return Done(f"{look.get_pod_name(leader.ordinal)} leads every group")
-    if _round(look, goal) > ROUNDS:
+    if _get_round_number(look, goal) > MAX_ELECTION_ROUNDS:
         return Hold.from_reasons(
-            Reason("not_gathered", f"the leaders are not together after {ROUNDS} rounds")
+            Reason("not_gathered", f"the leaders are not together after {MAX_ELECTION_ROUNDS} rounds")
         )
-    if against := tuple(_against(look, goal, m)):
+    if against := tuple(_check_leader_can_stop(look, goal, m)):
         return Hold(against)
-    if _too_fast(look, goal, m):
-        return Reseed(f"round {_round(look, goal)}: {_cost(look, goal, m)}, and gets a copy", m.ordinal)
-    return _begin(look, goal, m)
+    if _needs_seed_after_stop(look, goal, m):
+        return Reseed(
+            f"round {_get_round_number(look, goal)}: {_describe_write_outage(look, goal, m)}, and gets a copy",
+            m.ordinal,
+        )
+    return _start_election_round(look, goal, m)
 
 
-def held_note(m: Member) -> StoppedMemberRecord:
+def build_blocked_member_record(m: Member) -> StoppedMemberRecord:
     """What is noted of a member before it is held."""
     marks = {name: view.last_log or 0 for name, view in (m.raft or {}).items()}
     return StoppedMemberRecord(m.ordinal, m.pod.uid if m.pod else "", marks)
 
 
-def _begin(look: StepState, goal: Goal, m: Member) -> Create:
+def _start_election_round(look: StepState, goal: GatherOptions, m: Member) -> Create:
     """The hold ends by itself, after a stop that takes all of its time and two elections; and before the
     log has passed the member by.
     """
@@ -212,10 +224,14 @@ def _begin(look: StepState, goal: Goal, m: Member) -> Create:
     seconds = grace + math.ceil(2 * goal.costs.estimate_election_ms(1) / 1000)
     if (
         content.has_incomplete_snapshots(look.observation.snapshot_behavior)
-        and _spare(look, m)
+        and _has_quorum_without(look, m)
         and any(rates := look.stability.write_rate.entries_per_second)
     ):
-        still = stop_seconds(look, goal, m) if len(led(look, m)) == len(look.health.groups) else 0.0
+        still = (
+            estimate_write_outage_seconds(look, goal, m)
+            if len(list_groups_led_by(look, m)) == len(look.health.groups)
+            else 0.0
+        )
         within = (
             still
             + look.observation.snapshot_behavior.lag_threshold_entries / max(rates)
@@ -227,15 +243,20 @@ def _begin(look: StepState, goal: Goal, m: Member) -> Create:
         look.statefulset, look.profile, [m.ordinal], t.cast(Pod, m.pod), seconds
     )
     meta = {
-        "name": hold_name(look.sts.name),
-        "annotations": {HELD: state_annotations.serialize_record(held_note(m))},
+        "name": format_blocker_pod_name(look.sts.name),
+        "annotations": {
+            BLOCKED_LEADER_ANNOTATION: state_annotations.serialize_record(build_blocked_member_record(m))
+        },
     }
     return Create(
-        f"round {_round(look, goal)}: {_cost(look, goal, m)}", build_helper_pod(look.statefulset, meta, spec)
+        f"round {_get_round_number(look, goal)}: {_describe_write_outage(look, goal, m)}",
+        build_helper_pod(look.statefulset, meta, spec),
     )
 
 
-def _holding(look: StepState, goal: Goal, live: Object, note: StoppedMemberRecord) -> Action:
+def _decide_while_leader_blocked(
+    look: StepState, goal: GatherOptions, live: Object, note: StoppedMemberRecord
+) -> Action:
     hold = views.parse_pod(live, pod_specs.BLOCKER_CONTAINER_NAME)
     m, pod, name = (
         members.find_member(look.observation, note.ordinal),
@@ -255,7 +276,7 @@ def _holding(look: StepState, goal: Goal, live: Object, note: StoppedMemberRecor
         return end
 
     if pod["metadata"]["uid"] == note.pod:
-        if not led(look, m) or any(_against(look, goal, m)):
+        if not list_groups_led_by(look, m) or any(_check_leader_can_stop(look, goal, m)):
             return end
         if hold.problem_code != "pod_config":  # its node counts the time, and still has the member's image
             return steps.wait_or_stop(
@@ -264,15 +285,17 @@ def _holding(look: StepState, goal: Goal, live: Object, note: StoppedMemberRecor
         return Delete(f"{name}  stops", pod)
 
     late = content.would_miss_log_window(look.observation, look.health, look.stability.write_rate, note.marks)
-    if pod["spec"].get("nodeName") or late or _given_up(look, goal, m):
+    if pod["spec"].get("nodeName") or late or _has_lost_leadership(look, goal, m):
         return end
     return steps.wait_or_stop(look, Reason("no_leader", f"the others are yet to elect in place of {name}"))
 
 
-def _given_up(look: StepState, goal: Goal, m: Member) -> bool:
+def _has_lost_leadership(look: StepState, goal: GatherOptions, m: Member) -> bool:
     """Have the others elected? Too few for that have at least begun a term in which it does not lead."""
     others = [
-        o.raft for o in look.observation.members if o is not m and o.raft and o.ordinal not in goal.absent
+        o.raft
+        for o in look.observation.members
+        if o is not m and o.raft and o.ordinal not in goal.unhealthy_ordinals
     ]
     if 2 * len(others) > len(look.observation.members):
         return look.can_accept_writes

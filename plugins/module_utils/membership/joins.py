@@ -28,14 +28,14 @@ from ..volumes.model import parse_persistent_volume
 from . import shard_moves
 from .shard_moves import ShardState
 
-JOIN_SECONDS = 2.0  # from the look that a join stands on until every group sends its log
+JOIN_DELAY_SECONDS = 2.0  # from the look that a join stands on until every group sends its log
 
 
-class Goal(t.NamedTuple):
+class ScaleOptions(t.NamedTuple):
     """How many members, and whether a new one starts on a copy."""
 
     replicas: int
-    by_copy: bool = False
+    use_seed: bool = False
 
 
 @dataclass(frozen=True)
@@ -43,36 +43,38 @@ class MakeSeed(WriteAction):
     """Copy a whole voter's volume, prove the copy, and note it; many writes."""
 
     source: Member
-    note: ScalingRecord
+    record: ScalingRecord
 
 
 @dataclass(frozen=True)
-class HandOver(WriteAction):
+class HandOverSeed(WriteAction):
     """Have the copy wait for the new member's claim."""
 
-    note: ScalingRecord
+    record: ScalingRecord
 
 
-def noted(look: StepState, note: ScalingRecord, line: str, more: t.Mapping[str, str] | None = None) -> Patch:
+def build_scaling_record_patch(
+    look: StepState, note: ScalingRecord, line: str, more: t.Mapping[str, str] | None = None
+) -> Patch:
     """Write the note. :param more: other annotations of the set."""
     return steps.build_statefulset_patch(
         look, line, {names.SCALING_ANNOTATION: state_annotations.serialize_record(note), **(more or {})}
     )
 
 
-def votes(look: StepState, ordinal: int) -> bool:
+def is_voter(look: StepState, ordinal: int) -> bool:
     """Has it a vote in any group, whether the set has it or not?"""
-    return look.profile.member_id(ordinal) in _voters(look)
+    return look.profile.member_id(ordinal) in _get_voter_ids(look)
 
 
-def taken(look: StepState, ordinal: int) -> t.Iterator[Reason]:
+def check_no_leftover_pvc(look: StepState, ordinal: int) -> t.Iterator[Reason]:
     """A claim that a new member would meet: nobody knows what it would remember."""
-    if look.find_pvc(ordinal) and not votes(look, ordinal):
+    if look.find_pvc(ordinal) and not is_voter(look, ordinal):
         text = f"claim {look.sts.pvc_name(ordinal)} is there already, and a new member starts on no old data"
         yield Reason("volume_left", text, ordinal)
 
 
-def led_wrongly(look: StepState, going: t.Container[int] = ()) -> t.Iterator[Reason]:
+def check_single_remaining_leader(look: StepState, going: t.Container[int] = ()) -> t.Iterator[Reason]:
     """Why nobody could be asked to change every group. :param going: ordinals that are to leave."""
     leaders = {group.leader for group in look.health.groups}
     leading = [m.ordinal for m in look.observation.members if m.id in leaders]
@@ -82,15 +84,15 @@ def led_wrongly(look: StepState, going: t.Container[int] = ()) -> t.Iterator[Rea
         yield Reason("member_leads", f"member {leading[0]} is to leave, and leads", leading[0])
 
 
-def _unled(look: StepState) -> list[Reason]:
+def _check_groups_have_leaders(look: StepState) -> list[Reason]:
     """Why it is not known who votes."""
     if look.can_accept_writes:
         return []
     return steps.list_health_problems(look) or [Reason("no_leader", "not every group has a leader")]
 
 
-def _ask(look: StepState, line: str, call: protocol.GrpcCall) -> Action:
-    if apart := list(led_wrongly(look)):
+def _request_membership_change(look: StepState, line: str, call: protocol.GrpcCall) -> Action:
+    if apart := list(check_single_remaining_leader(look)):
         return steps.wait_or_stop(look, *apart)
     return Ask(line, _find_metadata_leader(look), call)
 
@@ -102,7 +104,7 @@ def _find_metadata_leader(look: StepState) -> int:
     return next(m.ordinal for m in look.observation.members if m.id == leader)
 
 
-def _voters(look: StepState) -> set[int]:
+def _get_voter_ids(look: StepState) -> set[int]:
     """Raft ids of all that have a vote in any group."""
     return {
         i
@@ -115,42 +117,46 @@ def _voters(look: StepState) -> set[int]:
 # Joining
 
 
-def join(look: StepState, note: ScalingRecord, goal: Goal) -> Action:
+def decide_join(look: StepState, note: ScalingRecord, goal: ScaleOptions) -> Action:
     """The next action for the member that joins; one that is no longer wanted leaves again."""
     ordinal = note.joining
     claim = look.find_pvc(ordinal)
     if claim is None and note.seed:
-        return _on_seed(look, note)
+        return _bind_seed_to_pvc(look, note)
     if ordinal >= look.sts.first_ordinal + goal.replicas:
-        return _undo(look, note, "is not wanted any more")
+        return _cancel_join(look, note, "is not wanted any more")
     if claim is None:
-        return _copy(look, note) if goal.by_copy else _claim(look, ordinal)
+        return _decide_seed_copy(look, note) if goal.use_seed else _create_member_pvc(look, ordinal)
 
     volume = look.find_bound_volume(ordinal)
     if volume and names.LEFT_RAFT_ANNOTATION in (volume["metadata"].get("annotations") or {}):
-        return _undo(look, note, f"has met volume {volume['metadata']['name']} of a member that has left")
+        return _cancel_join(
+            look, note, f"has met volume {volume['metadata']['name']} of a member that has left"
+        )
 
     m = members.find_member(look.observation, ordinal)
     if m is None:
-        return _start(look, note, claim)
-    if unled := _unled(look):
+        return _start_new_member(look, note, claim)
+    if unled := _check_groups_have_leaders(look):
         return steps.wait_or_stop(look, *unled)
 
     membership = raft_membership.build_raft_membership(m, look.observation, look.health)
     if membership.voter_in_groups != membership.leader_statuses.keys():
-        return _take_in(look, note, membership)
+        return _add_to_raft_groups(look, note, membership)
     line = f"{look.get_pod_name(ordinal)}  votes in every group, and has proven itself"
-    return steps.check_health_gate(look) or noted(look, note._replace(joining=NO_ORDINAL, seed=""), line)
+    return steps.check_health_gate(look) or build_scaling_record_patch(
+        look, note._replace(joining=NO_ORDINAL, seed=""), line
+    )
 
 
-def _undo(look: StepState, note: ScalingRecord, why: str) -> Patch:
+def _cancel_join(look: StepState, note: ScalingRecord, why: str) -> Patch:
     back = note._replace(joining=NO_ORDINAL, leaving=note.joining, seed="")
-    return noted(look, back, f"{look.get_pod_name(note.joining)}  {why}")
+    return build_scaling_record_patch(look, back, f"{look.get_pod_name(note.joining)}  {why}")
 
 
-def _copy(look: StepState, note: ScalingRecord) -> Action:
+def _decide_seed_copy(look: StepState, note: ScalingRecord) -> Action:
     made = sum(
-        isinstance(each, MakeSeed) and each.note.joining == note.joining for each in look.completed_writes
+        isinstance(each, MakeSeed) and each.record.joining == note.joining for each in look.completed_writes
     )
     if made >= MAX_SEEDS_PER_RUN:
         text = f"{made} copies were too old for the log before member {note.joining} could join on one"
@@ -163,21 +169,21 @@ def _copy(look: StepState, note: ScalingRecord) -> Action:
     return steps.check_health_gate(look) or MakeSeed(line, source, note)
 
 
-def _on_seed(look: StepState, note: ScalingRecord) -> Action:
+def _bind_seed_to_pvc(look: StepState, note: ScalingRecord) -> Action:
     live = look.objects.get((steps.PV_KIND, note.seed))
     if live is None:
-        return noted(look, note._replace(seed=""), f"the copy on {note.seed} is gone")
+        return build_scaling_record_patch(look, note._replace(seed=""), f"the copy on {note.seed} is gone")
 
     volume = parse_persistent_volume(live)
     wanted = look.namespace, look.sts.pvc_name(note.joining)
     if (volume.pvc_namespace, volume.pvc) != wanted:
-        return HandOver(f"{look.get_pod_name(note.joining)}  the copy waits for its claim", note)
+        return HandOverSeed(f"{look.get_pod_name(note.joining)}  the copy waits for its claim", note)
     if volume.pvc_uid:
-        return _undo(look, note, "has lost its claim")
-    return _claim(look, note.joining, volumeName=note.seed)
+        return _cancel_join(look, note, "has lost its claim")
+    return _create_member_pvc(look, note.joining, volumeName=note.seed)
 
 
-def _claim(look: StepState, ordinal: int, **spec: str) -> Create:
+def _create_member_pvc(look: StepState, ordinal: int, **spec: str) -> Create:
     """As the controller would make it, and guarded where the others are."""
     (template,) = look.statefulset["spec"]["volumeClaimTemplates"]
     first = look.find_pvc(look.sts.first_ordinal)
@@ -189,9 +195,9 @@ def _claim(look: StepState, ordinal: int, **spec: str) -> Create:
     return Create(f"{look.get_pod_name(ordinal)}  gets its claim", {**made, "spec": {**made["spec"], **spec}})
 
 
-def _start(look: StepState, note: ScalingRecord, claim: Object) -> Action:
+def _start_new_member(look: StepState, note: ScalingRecord, claim: Object) -> Action:
     """Who starts empty, and finds no leader, founds a cluster of its own."""
-    if against := _unled(look) or list(led_wrongly(look)):
+    if against := _check_groups_have_leaders(look) or list(check_single_remaining_leader(look)):
         return steps.wait_or_stop(look, *against)
     if note.seed and claim.get("status", {}).get("phase") != "Bound":
         return steps.wait_or_stop(look, Reason("claim_pending", "the claim waits for the copy", note.joining))
@@ -200,7 +206,7 @@ def _start(look: StepState, note: ScalingRecord, claim: Object) -> Action:
     )
 
 
-def _take_in(look: StepState, note: ScalingRecord, membership: RaftMembership) -> Action:
+def _add_to_raft_groups(look: StepState, note: ScalingRecord, membership: RaftMembership) -> Action:
     """One that starts empty may join by itself, and is given time for it."""
     m, profile = membership.member, look.profile
     seeded = bool(note.seed) and m.pvc is not None and m.pvc.volume == note.seed
@@ -230,9 +236,9 @@ def _take_in(look: StepState, note: ScalingRecord, membership: RaftMembership) -
         if name not in membership.known_to_groups
     }
     if seeded and content.would_miss_log_window(
-        look.observation, look.health, look.stability.write_rate, ends, JOIN_SECONDS
+        look.observation, look.health, look.stability.write_rate, ends, JOIN_DELAY_SECONDS
     ):
-        return _undo(look, note, "has a copy that is too old for the log by now")
+        return _cancel_join(look, note, "has a copy that is too old for the log by now")
 
     address, name = (
         raft_membership.find_raft_address(membership, look.observation),
@@ -243,41 +249,43 @@ def _take_in(look: StepState, note: ScalingRecord, membership: RaftMembership) -
             Reason("peers_unknown", "raft does not know the members by their pods' names")
         )
     if profile.add_learner_path and half != JOIN_STALLED:
-        return _ask(
+        return _request_membership_change(
             look, f"{name}  is made a learner", protocol.build_add_learner_call(profile, m.id, address)
         )
-    return _ask(
-        look, f"{name}  is made a voter", protocol.build_join_call(profile, m.id, address, _voters(look))
+    return _request_membership_change(
+        look,
+        f"{name}  is made a voter",
+        protocol.build_join_call(profile, m.id, address, _get_voter_ids(look)),
     )
 
 
 # Leaving
 
 
-def leave(look: StepState, note: ScalingRecord, shards: ShardState) -> Action:
+def decide_leave(look: StepState, note: ScalingRecord, shards: ShardState) -> Action:
     """Return the next action for a leaving member: move its shards, leave raft, stop, delete its PVC."""
     ordinal, name = note.leaving, look.get_pod_name(note.leaving)
     m = members.find_member(look.observation, ordinal)
-    if unled := _unled(look):
+    if unled := _check_groups_have_leaders(look):
         return steps.wait_or_stop(look, *unled)
 
     member = look.profile.member_id(ordinal)
-    if member in _voters(look):
-        if len(_voters(look)) < raft_membership.MIN_VOTERS_FOR_REMOVAL:
-            return noted(
+    if member in _get_voter_ids(look):
+        if len(_get_voter_ids(look)) < raft_membership.MIN_VOTERS_FOR_REMOVAL:
+            return build_scaling_record_patch(
                 look, note._replace(leaving=NO_ORDINAL, joining=ordinal), f"{name}  votes already, and stays"
             )
-        if m and (against := _needed(look, m)):
+        if m and (against := _check_member_can_leave(look, m)):
             return steps.wait_or_stop(look, *against)
         if first := shard_moves.move_shards(look, shards, ordinal, _find_metadata_leader(look)):
             return first
-        return _ask(
+        return _request_membership_change(
             look,
             f"{name}  leaves every group",
-            protocol.build_leave_call(look.profile, member, _voters(look)),
+            protocol.build_leave_call(look.profile, member, _get_voter_ids(look)),
         )
 
-    if first := _mark(look, ordinal):
+    if first := _retire_volume(look, ordinal):
         return first
     if m:
         return steps.build_statefulset_patch(look, f"{name}  stops", {}, replicas=look.sts.replicas - 1)
@@ -286,13 +294,13 @@ def leave(look: StepState, note: ScalingRecord, shards: ShardState) -> Action:
     stops = steps.plan_deletion(look, look.find_pod(ordinal), f"{name}  stops")
     return (
         stops
-        or shard_moves.unregister_stopped(look, shards, ordinal, _find_metadata_leader(look))
+        or shard_moves.unregister_stopped_member(look, shards, ordinal, _find_metadata_leader(look))
         or steps.plan_pvc_deletion(look, ordinal)
-        or noted(look, gone, f"{name}  has left")
+        or build_scaling_record_patch(look, gone, f"{name}  has left")
     )
 
 
-def _needed(look: StepState, m: Member) -> list[Reason]:
+def _check_member_can_leave(look: StepState, m: Member) -> list[Reason]:
     membership = raft_membership.build_raft_membership(m, look.observation, look.health)
     against = raft_membership.find_replacement_blockers(
         membership, look.observation, look.health, look.options.health_limits
@@ -301,10 +309,10 @@ def _needed(look: StepState, m: Member) -> list[Reason]:
     lacking += filter(
         None, [content.find_ambiguous_surplus(look.observation)]
     )  # it may be the one that has it all
-    return [*lacking, *against, *led_wrongly(look, [m.ordinal])]
+    return [*lacking, *against, *check_single_remaining_leader(look, [m.ordinal])]
 
 
-def _mark(look: StepState, ordinal: int) -> Patch | None:
+def _retire_volume(look: StepState, ordinal: int) -> Patch | None:
     """Its volume outlives the claim, and no deployment or recovery takes it for a member's."""
     volume = look.find_bound_volume(ordinal)
     if volume is None:

@@ -28,51 +28,56 @@ class Configure(Patch):
     config_maps: t.Sequence[Object]
 
 
-def mounted(look: StepState) -> Object | None:
+def get_mounted_config_map(look: StepState) -> Object | None:
     """The ConfigMap that the template names."""
     return look.objects.get(("ConfigMap", look.sts.config_map))
 
 
-def listed(look: StepState) -> dict[str, str]:
+def read_configured_peers(look: StepState) -> dict[str, str]:
     """Raft id -> address of the members that it lists."""
-    return config.parse_peer_addresses(look.profile, mounted(look))
+    return config.parse_peer_addresses(look.profile, get_mounted_config_map(look))
 
 
-def addresses(look: StepState, replicas: int) -> dict[str, str]:
+def build_peer_addresses(look: StepState, replicas: int) -> dict[str, str]:
     """Raft id -> address of so many members, named as the first one is; none where it is not by its pod."""
     first = look.sts.first_ordinal
-    pod, dot, rest = listed(look).get("1", "").partition(".")
+    pod, dot, rest = read_configured_peers(look).get("1", "").partition(".")
     if pod != look.get_pod_name(first):
         return {}
     return {str(index + 1): f"{look.get_pod_name(first + index)}{dot}{rest}" for index in range(replicas)}
 
 
-def shape(look: StepState) -> str:
+def hash_template_ignoring_config(look: StepState) -> str:
     """A digest of the pod template that is the same with any configuration."""
-    return views.hash_pod_template(_mounting(look, ""))
+    return views.hash_pod_template(_build_template_with_config_map(look, ""))
 
 
-def has_shape(look: StepState, stored: str) -> bool:
+def is_template_unchanged(look: StepState, stored: str) -> bool:
     """Check whether the pod template still matches a stored result of ``shape``."""
-    return stored in (shape(look), views.hash_pod_template_legacy(_mounting(look, "")))
+    return stored in (
+        hash_template_ignoring_config(look),
+        views.hash_pod_template_legacy(_build_template_with_config_map(look, "")),
+    )
 
 
-def guarded(look: StepState, partition: int) -> Object:
+def build_partition_spec(look: StepState, partition: int) -> Object:
     """The set's field with this partition; nothing where its controller replaces no pod anyway."""
     rolls = look.sts.strategy == "RollingUpdate"
     return {"updateStrategy": {"rollingUpdate": {"partition": partition}}} if rolls else {}
 
 
-def update(look: StepState, replicas: int) -> Action | None:
+def decide_peer_list_update(look: StepState, replicas: int) -> Action | None:
     """The next step; None once the next pod of any ordinal would know so many members."""
-    sts, live = look.sts, mounted(look)
-    wanted = addresses(look, replicas)
+    sts, live = look.sts, get_mounted_config_map(look)
+    wanted = build_peer_addresses(look, replicas)
     if live is None or not wanted:
         return steps.wait_or_stop(
             look, Reason("named_missing", f"ConfigMap {sts.config_map} lists no members")
         )
-    if listed(look) != wanted:
-        return _configure(look, config.replace_peer_addresses(look.profile, live["data"], wanted), replicas)
+    if read_configured_peers(look) != wanted:
+        return _build_config_update(
+            look, config.replace_peer_addresses(look.profile, live["data"], wanted), replicas
+        )
 
     for m in members.list_outdated_members(look.observation, sts) if sts.generation_observed else ():
         if pod := look.find_pod(m.ordinal):
@@ -84,13 +89,13 @@ def update(look: StepState, replicas: int) -> Action | None:
     return None
 
 
-def _configure(look: StepState, data: t.Mapping[str, str], replicas: int) -> Configure:
+def _build_config_update(look: StepState, data: t.Mapping[str, str], replicas: int) -> Configure:
     sts = look.sts
     where = ClusterSpec(look.namespace, sts.name, replicas, "", look.profile)
     made = render.build_config_maps(where, data, versioned=sts.config_map != where.config_map_name)
 
-    template = _mounting(look, made[-1]["metadata"]["name"])
-    spec = {"template": template, **guarded(look, max(replicas, sts.replicas))}
+    template = _build_template_with_config_map(look, made[-1]["metadata"]["name"])
+    spec = {"template": template, **build_partition_spec(look, max(replicas, sts.replicas))}
     of_updates = dict.fromkeys(
         (
             names.STAGED_ANNOTATION,
@@ -103,7 +108,7 @@ def _configure(look: StepState, data: t.Mapping[str, str], replicas: int) -> Con
     return Configure(f"the configuration lists {replicas} members", look.statefulset, patch, made)
 
 
-def _mounting(look: StepState, config_map: str) -> Object:
+def _build_template_with_config_map(look: StepState, config_map: str) -> Object:
     template: Object = copy.deepcopy(look.statefulset["spec"]["template"])
     views.find_config_volume(template)["configMap"]["name"] = config_map
     return template

@@ -10,7 +10,7 @@ from ..context import ModuleContext
 from ..errors import BadInput
 from ..replace import seed
 from ..replace.run import build_replace_options, replace_member, replace_member_on_dead_node
-from .gather_run import after_gathering
+from .gather_run import run_with_gather_if_needed
 
 
 def run_replacement(job: ModuleContext) -> dict[str, t.Any]:
@@ -29,16 +29,16 @@ def run_replacement(job: ModuleContext) -> dict[str, t.Any]:
             hint_,
             "not_confirmed",
         )
-    fill = _fill(want)
+    fill = _resolve_fill_mode(want)
     if fill == seed.FILL_SEED and job.profile.identity_files:
         problem = f"needs a server that starts on any member's copy, and {job.profile.name}'s does not"
         raise BadInput("fill", fill, problem, "take join, or leave it out")
     goal = build_replace_options(job, want["ordinal"], bool(want["discard"]), want["seed_from"])
     replacement = replace_member_on_dead_node if want["node_off"] else replace_member
-    return after_gathering(job, [goal.ordinal], lambda: replacement(job, goal, fill))
+    return run_with_gather_if_needed(job, [goal.ordinal], lambda: replacement(job, goal, fill))
 
 
-def _fill(want: t.Mapping[str, t.Any]) -> str:
+def _resolve_fill_mode(want: t.Mapping[str, t.Any]) -> str:
     """What the new volume starts with. :raises BadInput: a source is named that cannot be one."""
     source = want["seed_from"]
     if source is None:

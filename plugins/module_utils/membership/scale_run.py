@@ -30,16 +30,18 @@ from ..operation.steps import PV_KIND, PVC_KIND, Action, Patch, StepState, Write
 from ..operation.stepwise import StepwiseOperation
 from ..server.profiles import SNAPSHOT_EMPTY
 from . import joins, scale
-from .gather_run import after_gathering
-from .joins import Goal, HandOver, MakeSeed
+from .gather_run import run_with_gather_if_needed
+from .joins import HandOverSeed, MakeSeed, ScaleOptions
 from .peers import Configure
 from .shard_moves import ShardState
 
-ONLY_COPY_STAYS = "The server cannot move an only copy, so those shards would stay unavailable."
-RETURNING_ID = "That copy is on the volume of an earlier member, and the new member starts without it."
+UNREPLICATED_SHARDS_MESSAGE = "The server cannot move an only copy, so those shards would stay unavailable."
+REUSED_MEMBER_ID_MESSAGE = (
+    "That copy is on the volume of an earlier member, and the new member starts without it."
+)
 
 
-class Scale(StepwiseOperation):
+class ScaleOperation(StepwiseOperation):
     """Of one cluster to so many members."""
 
     operation_name = "scale"
@@ -52,16 +54,16 @@ class Scale(StepwiseOperation):
 
     def __init__(self, job: ModuleContext, replicas: int) -> None:
         super().__init__(job)
-        self.wanted = Goal(replicas)
-        self.shards = ShardState(confirmed=parse_discard_messages(job))
-        self.loss = MessageLoss()
+        self.scale_options = ScaleOptions(replicas)
+        self.shard_state = ShardState(discard_messages_ordinals=parse_discard_messages(job))
+        self.message_loss = MessageLoss()
 
-    def result(self) -> Object:
+    def execute(self) -> Object:
         """That of ``pc_scale``."""
         look = self.observe_initial_state()
-        self.wanted = self.wanted._replace(by_copy=self._by_copy(look))
-        self.loss = self._find_message_loss(look)
-        done = self.run(look, f"{self.ctx.name} has {self.wanted.replicas} members")
+        self.scale_options = self.scale_options._replace(use_seed=self._should_use_seed(look))
+        self.message_loss = self._find_message_loss(look)
+        done = self.run(look, f"{self.ctx.name} has {self.scale_options.replicas} members")
 
         patched = [each.target for each in self.completed_writes if isinstance(each, Patch)]
         kept = [each["metadata"]["name"] for each in patched if each["kind"] == PV_KIND]
@@ -69,14 +71,22 @@ class Scale(StepwiseOperation):
 
     def _find_message_loss(self, look: StepState) -> MessageLoss:
         """Return which messages are lost by the members that have not yet begun to leave or to join."""
-        member_id, note = look.profile.member_id, scale.note_of(look)
-        going = {member_id(each): each for each in scale.going(look, self.wanted) if joins.votes(look, each)}
+        member_id, note = look.profile.member_id, scale.read_scaling_record(look)
+        going = {
+            member_id(each): each
+            for each in scale.list_ordinals_to_remove(look, self.scale_options)
+            if joins.is_voter(look, each)
+        }
         if going:
             return shard_loss.find_removal_loss(survey_shards(self.observer, look.observation, going), going)
 
         # Shards may still name the id of a member that was scaled away. The new member would lead them.
         joining = note.joining if note else None
-        coming = {member_id(each): each for each in scale.coming(look, self.wanted) if each != joining}
+        coming = {
+            member_id(each): each
+            for each in scale.list_ordinals_to_add(look, self.scale_options)
+            if each != joining
+        }
         if not coming:
             return MessageLoss()
         placement = read_placement(self.observer, look.observation)
@@ -87,20 +97,20 @@ class Scale(StepwiseOperation):
     def observe(self, before: Iteration[StepState] | None) -> StepState:
         """Observe the cluster, and the shards too while a member leaves."""
         look = super().observe(before)
-        note = scale.note_of(look)
+        note = scale.read_scaling_record(look)
         if note and note.leaving != state_annotations.NO_ORDINAL:
             placement = survey_shards(self.observer, look.observation, [look.profile.member_id(note.leaving)])
-            self.shards = self.shards._replace(placement=placement)
+            self.shard_state = self.shard_state._replace(placement=placement)
         return look
 
-    def _by_copy(self, look: StepState) -> bool:
+    def _should_use_seed(self, look: StepState) -> bool:
         """Where raft may not fill an empty volume. :raises Refused: it would not, and no copy can be made."""
-        new = scale.coming(look, self.wanted)
+        new = scale.list_ordinals_to_add(look, self.scale_options)
         hollow, purged = (
             look.observation.snapshot_behavior.completeness == SNAPSHOT_EMPTY,
             content.has_purged_log(look.observation.members),
         )
-        growing = new or scale.note_of(look)  # a copy that has grown too old is made again
+        growing = new or scale.read_scaling_record(look)  # a copy that has grown too old is made again
         if (
             not growing
             or not content.has_incomplete_snapshots(look.observation.snapshot_behavior)
@@ -118,12 +128,12 @@ class Scale(StepwiseOperation):
             None,
             CONTAINER_NOT_STARTED,
         )
-        against = self._copier(look).dry_run(look, nobody)
+        against = self._build_volume_copier(look).dry_run(look, nobody)
         if new and hollow and purged:
             raise_first(against)
         return not against or (hollow and purged)
 
-    def _copier(self, look: StepState) -> VolumeCopier:
+    def _build_volume_copier(self, look: StepState) -> VolumeCopier:
         return build_volume_copier(self.run_context, look.statefulset)
 
     def read_extra_objects(self, look: StepState) -> t.Iterator[Object | None]:
@@ -131,30 +141,36 @@ class Scale(StepwiseOperation):
         kube = self.ctx.kube
         if look.sts.config_map:
             yield kube.get("ConfigMap", look.sts.config_map, self.ctx.namespace)
-        if note := scale.note_of(look):
+        if note := scale.read_scaling_record(look):
             claim = look.find_pvc(max(note.joining, note.leaving)) or {"spec": {}}
             for name in {note.seed, claim["spec"].get("volumeName", "")} - {""}:
                 yield kube.get(PV_KIND, name)
 
     def check_preconditions(self, look: StepState) -> list[Reason]:
         """See ``scale``; and whether the namespace lets new members in."""
-        found = list(scale.refusals(look, self.wanted))
-        more = len(scale.coming(look, self.wanted))
-        if more and look.sts.has_pvc_template and not scale.note_of(look):
-            found += self._without_room(look.statefulset, more)
+        found = list(scale.check_preconditions(look, self.scale_options))
+        more = len(scale.list_ordinals_to_add(look, self.scale_options))
+        if more and look.sts.has_pvc_template and not scale.read_scaling_record(look):
+            found += self._check_admission_and_quota(look.statefulset, more)
 
-        action = f"scale to {self.wanted.replicas} members"
-        remark = (RETURNING_ID if more else ONLY_COPY_STAYS) if self.loss.only_copy_topics else ""
-        confirmed = self.shards.confirmed
-        return found + shard_loss.check_confirmation(self.loss, self.ctx.name, confirmed, action, remark)
+        action = f"scale to {self.scale_options.replicas} members"
+        remark = (
+            (REUSED_MEMBER_ID_MESSAGE if more else UNREPLICATED_SHARDS_MESSAGE)
+            if self.message_loss.only_copy_topics
+            else ""
+        )
+        confirmed = self.shard_state.discard_messages_ordinals
+        return found + shard_loss.check_confirmation(
+            self.message_loss, self.ctx.name, confirmed, action, remark
+        )
 
-    def _without_room(self, live: Object, more: int) -> t.Iterator[Reason]:
+    def _check_admission_and_quota(self, live: Object, more: int) -> t.Iterator[Reason]:
         kube = self.ctx.kube
         if words := admission_checks.find_pod_admission_error(kube, live):
             yield Reason("pod_cannot_be_created", words)
 
         claim = live["spec"]["volumeClaimTemplates"][0]["spec"]
-        size, twin = claim["resources"]["requests"]["storage"], self.wanted.by_copy
+        size, twin = claim["resources"]["requests"]["storage"], self.scale_options.use_seed
         need = {
             "pods": parse_quantity(more),
             **compute_pvc_quota_demand(claim.get("storageClassName", ""), size, more + twin),
@@ -165,29 +181,32 @@ class Scale(StepwiseOperation):
 
     def describe_plan(self, look: StepState) -> list[str]:
         """See ``scale``."""
-        return [*scale.plan(look, self.wanted), *shard_loss.format_plan_lines(self.loss, self.ctx.name)]
+        return [
+            *scale.build_plan(look, self.scale_options),
+            *shard_loss.format_plan_lines(self.message_loss, self.ctx.name),
+        ]
 
     def choose_next_action(self, look: StepState) -> Action:
         """See ``scale``."""
-        return scale.decide(look, self.wanted, self.shards)
+        return scale.decide(look, self.scale_options, self.shard_state)
 
     def apply_write(self, action: WriteAction, look: StepState) -> None:
         """Its own actions too."""
         if isinstance(action, MakeSeed):
-            made = self._copier(look).clone_running_member(
-                action.source, look, ReplacementRecord(action.note.joining)
+            made = self._build_volume_copier(look).clone_running_member(
+                action.source, look, ReplacementRecord(action.record.joining)
             )
-            retry_on_conflict(lambda: self._note_seed(action.note, made.volume))
-        elif isinstance(action, HandOver):
-            self._copier(look).reserve_volume_for_pvc(
-                action.note.seed, look.sts.pvc_name(action.note.joining)
+            retry_on_conflict(lambda: self._record_seed_volume(action.record, made.volume))
+        elif isinstance(action, HandOverSeed):
+            self._build_volume_copier(look).reserve_volume_for_pvc(
+                action.record.seed, look.sts.pvc_name(action.record.joining)
             )
         elif isinstance(action, Configure):
             for each in action.config_maps:
                 self.ctx.kube.apply(each)
         super().apply_write(action, look)
 
-    def _note_seed(self, note: state_annotations.ScalingRecord, volume: str) -> None:
+    def _record_seed_volume(self, note: state_annotations.ScalingRecord, volume: str) -> None:
         """After something that has lasted the set has another version."""
         job = self.ctx
         self.run_context.waiter.check()
@@ -206,7 +225,7 @@ class Scale(StepwiseOperation):
         self._apply_patch(live, {"metadata": {"annotations": noted}, "spec": {}})
 
 
-def scaled(job: ModuleContext) -> Object:
+def scale_cluster(job: ModuleContext) -> Object:
     """The result of ``pc_scale``. :raises PcError: it is refused, or holds."""
     asked = job.params["replicas"]
     if asked is not None:
@@ -214,4 +233,4 @@ def scaled(job: ModuleContext) -> Object:
 
     there = get_desired_ordinals(require_statefulset(job.kube, job.namespace, job.name))
     replicas = asked or require_odd_replicas(len(there))
-    return after_gathering(job, there[replicas:], lambda: Scale(job, replicas).result())
+    return run_with_gather_if_needed(job, there[replicas:], lambda: ScaleOperation(job, replicas).execute())

@@ -21,36 +21,40 @@ from ..operation.model import Hold, Wait
 from ..operation.steps import Action, Ask, StepState
 from ..server import shards
 
-RESYNC_SECONDS = 300.0  # for which a confirmed run waits for a new replica before it gives the shard up
+RESYNC_TIMEOUT_SECONDS = (
+    300.0  # for which a confirmed run waits for a new replica before it gives the shard up
+)
 
 
 class ShardState(t.NamedTuple):
     """What is known about the shards while a member leaves."""
 
     placement: ShardPlacement | None = NO_SHARDS  # None: no member lists the shards
-    confirmed: frozenset[int] = frozenset()  # the ordinals that ``pc_discard_messages`` names
+    discard_messages_ordinals: frozenset[int] = frozenset()  # the ordinals that ``pc_discard_messages`` names
 
 
 NOTHING_TO_MOVE = ShardState()
 
 
 @dataclass(frozen=True)
-class Unregister(Ask):
+class UnregisterStorageNode(Ask):
     """Remove a member from the server's storage nodes."""
 
     ordinal: int
     stopped: bool
 
 
-def _count_calls(look: StepState, ordinal: int, stopped: bool) -> int:
-    calls = [each for each in look.completed_writes if isinstance(each, Unregister)]
+def _count_unregister_calls(look: StepState, ordinal: int, stopped: bool) -> int:
+    calls = [each for each in look.completed_writes if isinstance(each, UnregisterStorageNode)]
     return sum((each.ordinal, each.stopped) == (ordinal, stopped) for each in calls)
 
 
-def _build_call(look: StepState, ordinal: int, leader: int, stopped: bool) -> Unregister:
+def _build_unregister_action(
+    look: StepState, ordinal: int, leader: int, stopped: bool
+) -> UnregisterStorageNode:
     text = "is unregistered as a storage node" if stopped else "hands its shards to other nodes"
     call = shards.build_unregister_call(look.profile.member_id(ordinal))
-    return Unregister(f"{look.get_pod_name(ordinal)}  {text}", leader, call, ordinal, stopped)
+    return UnregisterStorageNode(f"{look.get_pod_name(ordinal)}  {text}", leader, call, ordinal, stopped)
 
 
 def move_shards(look: StepState, state: ShardState, ordinal: int, leader: int) -> Action | None:
@@ -61,12 +65,12 @@ def move_shards(look: StepState, state: ShardState, ordinal: int, leader: int) -
     node, placement = look.profile.member_id(ordinal), state.placement
     loss = shard_loss.find_removal_loss(placement, {node: ordinal})
     if loss or placement is None:
-        return _wait_or_refuse(look, state, ordinal, loss)
+        return _wait_or_stop_on_message_loss(look, state, ordinal, loss)
 
     listed = [shard for shard in placement.shards if node in shard.replicas]
-    calls = _count_calls(look, ordinal, stopped=False)
+    calls = _count_unregister_calls(look, ordinal, stopped=False)
     if listed and not calls:
-        return _build_call(look, ordinal, leader, stopped=False)
+        return _build_unregister_action(look, ordinal, leader, stopped=False)
 
     # The server ignores the call for a member that is down. Such a member is in sync with nothing.
     in_use = [
@@ -77,20 +81,20 @@ def move_shards(look: StepState, state: ShardState, ordinal: int, leader: int) -
     if not in_use:
         return None
     if look.stability.stall.stalled_seconds >= (calls + 1) * max(look.options.stuck_timeout, 1):
-        return _build_call(look, ordinal, leader, stopped=False)
+        return _build_unregister_action(look, ordinal, leader, stopped=False)
     topics = shards.format_topics(shard.topic for shard in in_use)
     return steps.wait_or_stop(
         look, Reason("messages_at_risk", f"member {ordinal} still stores {topics}", ordinal)
     )
 
 
-def _wait_or_refuse(
+def _wait_or_stop_on_message_loss(
     look: StepState, state: ShardState, ordinal: int, loss: shard_loss.MessageLoss
 ) -> Wait | Hold | None:
     """Wait while the loss may still go away. Then stop, or return None if the user has confirmed the loss."""
     name, node, waited = look.sts.name, look.profile.member_id(ordinal), look.stability.stall.stalled_seconds
     refusals = shard_loss.check_confirmation(
-        loss, name, state.confirmed, f"remove {look.get_pod_name(ordinal)}"
+        loss, name, state.discard_messages_ordinals, f"remove {look.get_pod_name(ordinal)}"
     )
 
     if state.placement is None:
@@ -101,7 +105,7 @@ def _wait_or_refuse(
         and state.placement.nodes_with_good_copy(shard) == {node}
         for shard in state.placement.shards
     ):
-        timeout_seconds = look.options.step_timeout if refusals else RESYNC_SECONDS
+        timeout_seconds = look.options.step_timeout if refusals else RESYNC_TIMEOUT_SECONDS
     else:
         timeout_seconds = 0.0
 
@@ -110,15 +114,17 @@ def _wait_or_refuse(
     return Hold(tuple(refusals)) if refusals else None
 
 
-def unregister_stopped(look: StepState, state: ShardState, ordinal: int, leader: int) -> Unregister | None:
+def unregister_stopped_member(
+    look: StepState, state: ShardState, ordinal: int, leader: int
+) -> UnregisterStorageNode | None:
     """Return the call that keeps new shards off a member that has stopped, or None if no call is due.
 
     A running member registers again within seconds. It would be given shards until its heartbeat times out,
     which by default is never. The server ignores the call for an unknown node, so every run may send it once.
     """
-    if not shards.stores_messages(look.profile) or _count_calls(look, ordinal, stopped=True):
+    if not shards.stores_messages(look.profile) or _count_unregister_calls(look, ordinal, stopped=True):
         return None
     loss = shard_loss.find_removal_loss(state.placement, {look.profile.member_id(ordinal): ordinal})
-    if loss and ordinal not in state.confirmed:
+    if loss and ordinal not in state.discard_messages_ordinals:
         return None
-    return _build_call(look, ordinal, leader, stopped=True)
+    return _build_unregister_action(look, ordinal, leader, stopped=True)

@@ -18,65 +18,65 @@ from ..operation import client_access, state_annotations, steps
 from ..operation.model import Hold
 from ..operation.state_annotations import HibernationRecord
 from ..operation.steps import Action, Done, Patch, StepState
-from .gather import led
+from .gather import list_groups_led_by
 
 
-def note_of(look: StepState) -> HibernationRecord | None:
+def read_hibernation_record(look: StepState) -> HibernationRecord | None:
     """What the members were when they stopped."""
     return state_annotations.read_record(
         HibernationRecord, look.sts.annotations, names.HIBERNATION_ANNOTATION
     )
 
 
-def begun(look: StepState) -> HibernationRecord | None:
+def find_active_hibernation(look: StepState) -> HibernationRecord | None:
     """The same, unless somebody has started all of them since, and they serve."""
-    note = note_of(look)
+    note = read_hibernation_record(look)
     return None if note and look.sts.replicas == len(note.volumes) and look.health.healthy else note
 
 
-def ordinals_from(first: int, replicas: int) -> Object:
+def build_ordinal_range_spec(first: int, replicas: int) -> Object:
     """The fields by which a set has these ordinals."""
     return {"replicas": replicas, "ordinals": {"start": first} if first else None}
 
 
-def _running(look: StepState, note: HibernationRecord) -> dict[int, Object]:
+def _get_remaining_pods(look: StepState, note: HibernationRecord) -> dict[int, Object]:
     return {ordinal: pod for ordinal in note.ordinals if (pod := look.find_pod(ordinal))}
 
 
-def _last(look: StepState) -> int:
-    return max(look.observation.members, key=lambda m: len(led(look, m))).ordinal
+def _choose_last_ordinal_to_stop(look: StepState) -> int:
+    return max(look.observation.members, key=lambda m: len(list_groups_led_by(look, m))).ordinal
 
 
-def hibernate_refusals(look: StepState) -> t.Iterator[Reason]:
+def check_hibernate_preconditions(look: StepState) -> t.Iterator[Reason]:
     """Why it does not stop: only what is whole can be proven when it wakes."""
     yield from pvc_findings.check_retention_policy(
         when for when in look.sts.pvc_deletion_triggers if when == "scaled in"
     )
-    if begun(look) is None:
+    if find_active_hibernation(look) is None:
         yield from steps.list_health_problems(look)
         yield from (Reason(each.reason, str(each)) for each in check_no_update_in_progress(look.observation))
 
 
-def hibernate_plan(look: StepState) -> list[str]:
+def build_hibernate_plan(look: StepState) -> list[str]:
     """Who stops when."""
-    note = begun(look)
-    if note and not look.sts.replicas and not _running(look, note):
+    note = find_active_hibernation(look)
+    if note and not look.sts.replicas and not _get_remaining_pods(look, note):
         return []
-    last = look.get_pod_name(note.leader if note else _last(look))
+    last = look.get_pod_name(note.leader if note else _choose_last_ordinal_to_stop(look))
     return [f"{look.sts.name} stops, and serves nobody until it wakes", f"the followers first, then {last}"]
 
 
-def hibernate(look: StepState) -> Action:
+def decide_hibernate(look: StepState) -> Action:
     """The next action."""
-    sts, note = look.sts, begun(look)
+    sts, note = look.sts, find_active_hibernation(look)
     if note is None and (shut := steps.check_health_gate(look)):
         return shut
-    if against := tuple(hibernate_refusals(look)):
+    if against := tuple(check_hibernate_preconditions(look)):
         return Hold(against)
 
     if note is None or sts.replicas > 1:
-        note = note or _as_it_is(look)
-        alone = ordinals_from(note.leader, min(1, sts.replicas - 1))
+        note = note or _build_hibernation_record(look)
+        alone = build_ordinal_range_spec(note.leader, min(1, sts.replicas - 1))
         line = "each member's term and index are noted; the followers stop"
         return steps.build_statefulset_patch(
             look, line, {names.HIBERNATION_ANNOTATION: state_annotations.serialize_record(note)}, **alone
@@ -84,22 +84,24 @@ def hibernate(look: StepState) -> Action:
     if not sts.generation_observed:
         return steps.wait_or_stop(look, Reason("set_not_observed", "the controller is yet to let them go"))
 
-    stopping = [pod for o, pod in _running(look, note).items() if o != note.leader or not sts.replicas]
+    stopping = [
+        pod for o, pod in _get_remaining_pods(look, note).items() if o != note.leader or not sts.replicas
+    ]
     if stopping:
         pod = min(stopping, key=names.is_pvc_terminating)
         return t.cast(Action, steps.plan_deletion(look, pod, f"{pod['metadata']['name']}  stops"))
     if sts.replicas:
         return steps.build_statefulset_patch(
-            look, f"{look.get_pod_name(note.leader)}  stops", {}, **ordinals_from(note.first, 0)
+            look, f"{look.get_pod_name(note.leader)}  stops", {}, **build_ordinal_range_spec(note.first, 0)
         )
     return Done(f"{sts.name} is asleep")
 
 
-def _as_it_is(look: StepState) -> HibernationRecord:
+def _build_hibernation_record(look: StepState) -> HibernationRecord:
     said = [m.raft or {} for m in look.observation.members]
     return HibernationRecord(
         first=look.sts.first_ordinal,
-        leader=_last(look),
+        leader=_choose_last_ordinal_to_stop(look),
         template=look.sts.template_hash,
         volumes=[m.pvc.volume if m.pvc else "" for m in look.observation.members],
         terms=[{name: view.term or 0 for name, view in each.items()} for each in said],
@@ -110,22 +112,22 @@ def _as_it_is(look: StepState) -> HibernationRecord:
 # Waking
 
 
-def policy(look: StepState) -> Object | None:
+def get_network_policy(look: StepState) -> Object | None:
     """The members' network policy."""
     return look.objects.get(("NetworkPolicy", look.sts.name))
 
 
-def admit(look: StepState) -> Patch | None:
+def restore_client_access(look: StepState) -> Patch | None:
     """Let clients in again, where they are kept away."""
-    live = policy(look)
+    live = get_network_policy(look)
     if live is None or not client_access.is_blocking_clients(live):
         return None
     return Patch("clients are let in", live, client_access.build_unblock_clients_patch(live, {}))
 
 
-def wake_refusals(look: StepState) -> t.Iterator[Reason]:
+def check_wake_preconditions(look: StepState) -> t.Iterator[Reason]:
     """Why it is not the cluster that has stopped."""
-    note = note_of(look)
+    note = read_hibernation_record(look)
     if note is None:
         yield from steps.list_health_problems(look)
         return
@@ -151,45 +153,45 @@ def wake_refusals(look: StepState) -> t.Iterator[Reason]:
             yield Reason("volume_changed", text, ordinal)
 
 
-def wake_plan(look: StepState) -> list[str]:
+def build_wake_plan(look: StepState) -> list[str]:
     """Who starts, and who is kept away meanwhile."""
-    note = note_of(look)
+    note = read_hibernation_record(look)
     if note is None:
         return []
     away = "clients are kept away until all are there and compared"
-    if policy(look) is None:
+    if get_network_policy(look) is None:
         away = "there is no network policy: clients get in before all are proven"
     return [f"{look.sts.name} wakes: {len(note.volumes)} members start in their order", away]
 
 
-def wake(look: StepState, servers: t.Sequence[str]) -> Action:
+def decide_wake(look: StepState, servers: t.Sequence[str]) -> Action:
     """The next action. :param servers: where the API server comes from."""
-    sts, note = look.sts, note_of(look)
+    sts, note = look.sts, read_hibernation_record(look)
     if note is None:
         return Done(f"{sts.name} is awake: {sts.replicas} members, each with all that it had")
-    if against := tuple(wake_refusals(look)):
+    if against := tuple(check_wake_preconditions(look)):
         return Hold(against)
 
     if [m.ordinal for m in look.observation.members] != list(note.ordinals):
-        live = policy(look)
+        live = get_network_policy(look)
         if live and not client_access.is_blocking_clients(live):
             return Patch(
                 "clients are kept away", live, client_access.build_block_clients_patch(live, "wake", servers)
             )
         return steps.build_statefulset_patch(
-            look, "the members start", {}, **ordinals_from(note.first, len(note.volumes))
+            look, "the members start", {}, **build_ordinal_range_spec(note.first, len(note.volumes))
         )
 
     if first := steps.plan_next_pod_creation(look, note.ordinals) or steps.check_health_gate(look):
         return first
-    if behind := list(_behind(look, note)):
+    if behind := list(_check_no_raft_entries_lost(look, note)):
         return steps.wait_or_stop(look, *behind)
-    return admit(look) or steps.build_statefulset_patch(
+    return restore_client_access(look) or steps.build_statefulset_patch(
         look, "it is noted as awake", {names.HIBERNATION_ANNOTATION: None}
     )
 
 
-def _behind(look: StepState, note: HibernationRecord) -> t.Iterator[Reason]:
+def _check_no_raft_entries_lost(look: StepState, note: HibernationRecord) -> t.Iterator[Reason]:
     """Members that agree may all have lost the same."""
     for m, terms, applied in zip(look.observation.members, note.terms, note.applied):
         for name, view in (m.raft or {}).items():

@@ -15,32 +15,35 @@ from ..operation.stepwise import StepwiseOperation
 from . import sleep
 
 
-class Hibernation(StepwiseOperation):
+class HibernateOperation(StepwiseOperation):
     """Stops all members."""
 
     operation_name = "hibernate"
     ignored_reason_codes = ("asleep",)
     required_permissions = (("patch", "StatefulSet"), ("delete", "Pod"))
 
-    def result(self) -> Object:
+    def execute(self) -> Object:
         """That of ``pc_hibernate``."""
         look = self.observe_initial_state()
-        return {**self.run(look, f"{self.ctx.name} is asleep"), "served": sleep.begun(look) is None}
+        return {
+            **self.run(look, f"{self.ctx.name} is asleep"),
+            "served": sleep.find_active_hibernation(look) is None,
+        }
 
     def check_preconditions(self, look: StepState) -> t.Iterable[Reason]:
         """See ``sleep``."""
-        return sleep.hibernate_refusals(look)
+        return sleep.check_hibernate_preconditions(look)
 
     def describe_plan(self, look: StepState) -> list[str]:
         """See ``sleep``."""
-        return sleep.hibernate_plan(look)
+        return sleep.build_hibernate_plan(look)
 
     def choose_next_action(self, look: StepState) -> Action:
         """See ``sleep``."""
-        return sleep.hibernate(look)
+        return sleep.decide_hibernate(look)
 
 
-class Waking(StepwiseOperation):
+class WakeOperation(StepwiseOperation):
     """Starts them again."""
 
     operation_name = "wake"
@@ -49,9 +52,9 @@ class Waking(StepwiseOperation):
 
     def __init__(self, job: ModuleContext) -> None:
         super().__init__(job)
-        self._servers = list_api_server_cidrs_if_allowed(job.kube) or ()
+        self._api_server_addresses = list_api_server_cidrs_if_allowed(job.kube) or ()
 
-    def result(self) -> Object:
+    def execute(self) -> Object:
         """That of ``pc_hibernate``."""
         return self.run(self.observe_initial_state(), f"{self.ctx.name} is awake")
 
@@ -61,17 +64,19 @@ class Waking(StepwiseOperation):
 
     def check_preconditions(self, look: StepState) -> t.Iterable[Reason]:
         """See ``sleep``."""
-        return sleep.wake_refusals(look)
+        return sleep.check_wake_preconditions(look)
 
     def describe_plan(self, look: StepState) -> list[str]:
         """See ``sleep``."""
-        return sleep.wake_plan(look)
+        return sleep.build_wake_plan(look)
 
     def choose_next_action(self, look: StepState) -> Action:
         """See ``sleep``."""
-        return sleep.wake(look, self._servers)
+        return sleep.decide_wake(look, self._api_server_addresses)
 
 
 def hibernate_or_wake(job: ModuleContext) -> Object:
     """Stop or start all members, and return the result of ``pc_hibernate``."""
-    return Hibernation(job).result() if job.params["state"] == "asleep" else Waking(job).result()
+    return (
+        HibernateOperation(job).execute() if job.params["state"] == "asleep" else WakeOperation(job).execute()
+    )

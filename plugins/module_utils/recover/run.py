@@ -32,7 +32,7 @@ from ..k8s.volume_commands import format_unbind_pv_command
 from ..k8s.volume_specs import build_reserve_for_pvc_patch
 from ..k8s.volumes import ClaimRef, make_claim_ref_matcher, patch_owned_pv
 from ..membership import peers
-from ..membership.gather_run import after_gathering
+from ..membership.gather_run import run_with_gather_if_needed
 from ..operation.lease import check_for_unfinished_restore
 from ..operation.steps import PV_KIND, PVC_KIND, Action, StepState
 from ..operation.stepwise import StepwiseOperation, is_confirmed
@@ -231,7 +231,7 @@ class Recovery(StepwiseOperation):
         begun = names.read_unfinished_replacement(self.observe(None).sts.annotations)
         for ordinal in sorted(self.found.lost, key=lambda each: not (begun and begun.ordinal == each)):
             goal = replace(build_replace_options(job, ordinal, discard_volume=True), discard_messages=True)
-            replaced = after_gathering(
+            replaced = run_with_gather_if_needed(
                 job, [ordinal], functools.partial(replace_member, job, goal, FILL_AUTO)
             )
             kept += replaced.get("kept", [])
@@ -246,7 +246,7 @@ class Recovery(StepwiseOperation):
         store = BackupStore(job.kube, job.namespace, job.name)
         keys = store.read_signing_keys(job.params["signing_key_file"])
         maker = build_backup_run(self.run_context, SNAPSHOT, store, keys)
-        examiner = Examiner(maker, look, peers.listed(look))
+        examiner = Examiner(maker, look, peers.read_configured_peers(look))
         for ordinal in left:
             examiner.rehearse(ordinal)
 

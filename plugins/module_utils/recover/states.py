@@ -44,12 +44,12 @@ class Damage(t.NamedTuple):
 
 def ordinals(look: StepState, asked: int | None) -> range:
     """Those that the cluster has, however its set is scaled now. :param asked: how many a person says."""
-    if note := sleep.note_of(look):
+    if note := sleep.read_hibernation_record(look):
         return note.ordinals
     count = (
         asked
         or data_annotations.infer_member_count(look.sts.name, look.statefulset, look.pvcs)
-        or len(peers.listed(look))
+        or len(peers.read_configured_peers(look))
     )
     return range(look.profile.first_ordinal, look.profile.first_ordinal + count)
 
@@ -188,7 +188,7 @@ def refusals(look: StepState, found: Damage) -> t.Iterator[Reason]:
     if "scaled in" in look.sts.pvc_deletion_triggers and (_stops_all(look, found) or not found.majority):
         yield from pvc_findings.check_retention_policy(["scaled in"])
 
-    count, listed = len(found.ordinals), len(peers.listed(look))
+    count, listed = len(found.ordinals), len(peers.read_configured_peers(look))
     if not found.survivors:
         yield Reason("no_survivor", "no member has its volume any more")
     if look.sts.replicas > count or listed not in (0, count):
@@ -223,7 +223,7 @@ def _of_too_few(look: StepState, found: Damage) -> t.Iterator[Reason]:
     if serves(look, found):
         text = f"members {list(found.lost)} have lost their volumes, and yet all groups take writes"
         yield Reason("quorum_lives", text)
-    if not peers.listed(look):
+    if not peers.read_configured_peers(look):
         yield Reason("peers_unknown", f"ConfigMap {look.sts.config_map} lists no members")
     if look.sts.current_revision != look.sts.update_revision:
         yield Reason("revisions_differ", "an update is under way: nobody knows on which revision they start")
@@ -251,7 +251,7 @@ def plan(look: StepState, found: Damage) -> list[str]:
         too_few = f"too few are left to elect: it goes on from a copy of one of {found.survivors}"
         return [*lines, f"{too_few}, which may lack the last writes"] if lines else []
 
-    if sleep.admit(look):
+    if sleep.restore_client_access(look):
         lines.append("clients are let in again")
     for ordinal, why in found.lost.items():
         lines.append(f"{look.get_pod_name(ordinal)}  gets a new volume: {why}")
@@ -276,7 +276,7 @@ def decide(look: StepState, found: Damage, named: t.Container[int]) -> Action:
 
     if _stops_all(look, found):
         return steps.build_statefulset_patch(
-            look, "all members stop", {}, **sleep.ordinals_from(found.ordinals.start, 0)
+            look, "all members stop", {}, **sleep.build_ordinal_range_spec(found.ordinals.start, 0)
         )
     for ordinal in found.released:
         if first := _bind(look, ordinal):
@@ -288,7 +288,11 @@ def decide(look: StepState, found: Damage, named: t.Container[int]) -> Action:
     for ordinal in found.lost:
         if not (note and note.ordinal == ordinal) and (aside := _set_aside(look, ordinal)):
             return aside
-    return _start(look, found) or sleep.admit(look) or Done("a majority has elected, and takes writes")
+    return (
+        _start(look, found)
+        or sleep.restore_client_access(look)
+        or Done("a majority has elected, and takes writes")
+    )
 
 
 def _claim(look: StepState, ordinal: int, **meta: t.Any) -> Object:
@@ -363,7 +367,7 @@ def _start(look: StepState, found: Damage) -> Action | None:
     if [m.ordinal for m in look.observation.members] != list(
         every
     ) or names.HIBERNATION_ANNOTATION in look.sts.annotations:
-        size = sleep.ordinals_from(every.start, len(every))
+        size = sleep.build_ordinal_range_spec(every.start, len(every))
         return steps.build_statefulset_patch(
             look, f"the set has {len(every)} members again", {names.HIBERNATION_ANNOTATION: None}, **size
         )

@@ -78,11 +78,15 @@ def test_a_cluster_that_hibernated_on_1_33_wakes():
         1, 2, stored, ["pv-1", "pv-2", "pv-3"], [{}] * 3, [{"data_0": 5000}] * 3
     )
     assert "foreign_change" not in describe(
-        sleep.wake(look(noted={names.HIBERNATION_ANNOTATION: state_annotations.serialize_record(asleep)}), ())
+        sleep.decide_wake(
+            look(noted={names.HIBERNATION_ANNOTATION: state_annotations.serialize_record(asleep)}), ()
+        )
     )
 
 
 def test_scaling_that_began_on_1_33_continues():
     state = look()
-    assert peers.has_shape(state, stored_by_earlier_release(on_1_33(state.statefulset["spec"]["template"])))
-    assert not peers.has_shape(state, STORED[0])
+    assert peers.is_template_unchanged(
+        state, stored_by_earlier_release(on_1_33(state.statefulset["spec"]["template"]))
+    )
+    assert not peers.is_template_unchanged(state, STORED[0])

@@ -33,8 +33,8 @@ from tests.messages import mentions
 
 from ..membership.looks import PROFILE, describe, look, silent, thing
 
-GOAL = gather.Goal(RestartCosts(2500, PROFILE.election_timeout_range_ms))
-TWO = GOAL._replace(absent=frozenset({3}))
+GOAL = gather.GatherOptions(RestartCosts(2500, PROFILE.election_timeout_range_ms))
+TWO = GOAL._replace(unhealthy_ordinals=frozenset({3}))
 
 
 @pytest.mark.parametrize(
@@ -42,23 +42,27 @@ TWO = GOAL._replace(absent=frozenset({3}))
     [
         (look(), GOAL, "Done"),
         (look(leaders="112"), GOAL, "Create pc-gather-hold ordinal=2"),
-        (look(leaders="112"), GOAL._replace(rounds=2), "Create pc-gather-hold ordinal=1"),
-        (look(leaders="112"), GOAL._replace(rounds=gather.ROUNDS), "Hold not_gathered"),
-        (look(), GOAL._replace(not_on=frozenset({1})), "Create pc-gather-hold ordinal=1"),
+        (look(leaders="112"), GOAL._replace(completed_rounds=2), "Create pc-gather-hold ordinal=1"),
+        (
+            look(leaders="112"),
+            GOAL._replace(completed_rounds=gather.MAX_ELECTION_ROUNDS),
+            "Hold not_gathered",
+        ),
+        (look(), GOAL._replace(non_leader_ordinals=frozenset({1})), "Create pc-gather-hold ordinal=1"),
         (look(leaders="112", rate=30), GOAL, "Reseed ordinal=2"),
         (look(leaders="112", instead=[silent(3)]), TWO, "Hold writes_would_stop"),
-        (look(leaders="112", instead=[silent(3)]), TWO._replace(confirmed=True), "Create ordinal=2"),
+        (look(leaders="112", instead=[silent(3)]), TWO._replace(allow_write_outage=True), "Create ordinal=2"),
         (look(leaders="112", content={3: RecordComparison(9, missing=1)}), TWO, "Hold content_missing"),
         (look(leaders="112", unschedulable_reasons={2: "cordoned"}), GOAL, "Hold pause_impossible"),
     ],
 )
-def test_who_is_held(seen: StepState, goal: gather.Goal, facts: str) -> None:
+def test_who_is_held(seen: StepState, goal: gather.GatherOptions, facts: str) -> None:
     assert describe(gather.decide(seen, goal)) >= set(facts.split())
 
 
 @functools.cache
 def choose_held(leaders: str, rounds: int) -> str | None:
-    member = gather.next_held(look(leaders=leaders), GOAL._replace(rounds=rounds))
+    member = gather.choose_leader_to_stop(look(leaders=leaders), GOAL._replace(completed_rounds=rounds))
     return member and str(member.ordinal)
 
 
@@ -66,7 +70,7 @@ def count_rounds(chance: random.Random) -> int:
     """Simulate a gathering. The shortest election timeout wins, and only a restart changes a timeout."""
     timeouts = {member: [chance.random() for _group in range(3)] for member in "123"}
     leaders, rounds = chance.choice(["112", "121", "233", "123"]), 0
-    while held := choose_held(leaders, rounds % gather.TURN):
+    while held := choose_held(leaders, rounds % gather.MAIN_LEADER_RESTART_INTERVAL):
         del timeouts[held]
         winners = [min(timeouts, key=lambda member, g=group: timeouts[member][g]) for group in range(3)]
         leaders = "".join(new if old == held else old for old, new in zip(leaders, winners, strict=True))
@@ -80,14 +84,14 @@ def test_the_limit_on_rounds_almost_never_stops_a_gathering() -> None:
     needed = [count_rounds(chance) for _run in range(20_000)]
     assert round(statistics.mean(needed)) == 3
     assert round(100 * statistics.mean(rounds > 9 for rounds in needed)) == 3
-    assert statistics.mean(rounds > gather.ROUNDS for rounds in needed) < 1 / 3000
+    assert statistics.mean(rounds > gather.MAX_ELECTION_ROUNDS for rounds in needed) < 1 / 3000
 
 
 def test_gathering_names_the_member_and_how_long_its_groups_take_no_writes() -> None:
     assert mentions(gather.decide(look(), GOAL).summary, "pc-1")
     assert mentions(gather.decide(look(leaders="112"), GOAL).description, "pc-2", "data_0", 33)
     no_majority = gather.decide(
-        look(leaders="112", instead=[silent(3)]), TWO._replace(confirmed=True)
+        look(leaders="112", instead=[silent(3)]), TWO._replace(allow_write_outage=True)
     ).description
     assert mentions(no_majority, "pc-2", 50) and "data_0" not in no_majority, "every group stops"
 
@@ -112,7 +116,9 @@ def test_a_hold_that_nobody_ends_ends_within_the_log(rate: float) -> None:
 
 def test_members_that_are_all_down_are_not_called_gathered() -> None:
     seen = look(instead=map(silent, (1, 2, 3)))
-    assert gather.refusals(seen, GOAL._replace(absent=gather.absent(seen)))
+    assert gather.check_preconditions(
+        seen, GOAL._replace(unhealthy_ordinals=gather.find_unhealthy_ordinals(seen))
+    )
 
 
 def asleep(applied: int = 5000, **more: t.Any) -> dict[str, str]:
@@ -126,7 +132,7 @@ def asleep(applied: int = 5000, **more: t.Any) -> dict[str, str]:
     "noted", [{}, asleep(applied=7, leader=1)], ids=["first", "somebody has started them"]
 )
 def test_the_leader_stops_last_and_what_is_noted_is_of_now(noted: dict[str, str]) -> None:
-    action = sleep.hibernate(look(leaders="232", noted=noted))
+    action = sleep.decide_hibernate(look(leaders="232", noted=noted))
     assert isinstance(action, steps.Patch) and action.patch["spec"] == {
         "replicas": 1,
         "ordinals": {"start": 2},
@@ -146,7 +152,7 @@ def test_the_leader_stops_last_and_what_is_noted_is_of_now(noted: dict[str, str]
     ],
 )
 def test_only_the_cluster_that_has_stopped_wakes(seen: StepState, facts: str) -> None:
-    assert describe(sleep.wake(seen, ())) >= set(facts.split())
+    assert describe(sleep.decide_wake(seen, ())) >= set(facts.split())
 
 
 def fenced(end: int, *others: Member, gone: str = "") -> StepState:
@@ -172,10 +178,10 @@ def fenced(end: int, *others: Member, gone: str = "") -> StepState:
 def test_a_member_that_the_log_may_have_passed_does_not_start_on_its_own_volume(
     seen: StepState, facts: str
 ) -> None:
-    assert describe(fence.lift(seen, 2)) >= set(facts.split())
+    assert describe(fence.decide_unfence(seen, 2)) >= set(facts.split())
 
 
 def test_one_that_is_ill_is_fenced_and_no_other_beside_it() -> None:
     seen = look(instead=[silent(2)])
-    assert not list(fence.refusals(seen, 2, True))
-    assert "would_break_quorum" in {reason.code for reason in fence.refusals(seen, 3, True)}
+    assert not list(fence.check_preconditions(seen, 2, True))
+    assert "would_break_quorum" in {reason.code for reason in fence.check_preconditions(seen, 3, True)}

@@ -18,7 +18,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.membersh
     scale,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.shard_moves import (
-    Unregister,
+    UnregisterStorageNode,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation import state_annotations
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import StepState
@@ -37,7 +37,7 @@ from ..membership.looks import PROFILE, describe, look, objects, silent, well
 def noted(**fields: t.Any) -> dict[str, str]:
     return {
         names.SCALING_ANNOTATION: state_annotations.serialize_record(
-            state_annotations.ScalingRecord(0, peers.shape(look()), **fields)
+            state_annotations.ScalingRecord(0, peers.hash_template_ignoring_config(look()), **fields)
         )
     }
 
@@ -53,7 +53,7 @@ def marked(i: int) -> list[Object]:
 
 SEEDED, LEAVES = noted(joining=4, seed="pv-4"), noted(leaving=5)
 JOIN_UNDONE = "Patch StatefulSet joining=-1 leaving=4 seed="
-UNREGISTERED = Unregister("", 1, build_unregister_call(5), 5, stopped=True)
+UNREGISTERED = UnregisterStorageNode("", 1, build_unregister_call(5), 5, stopped=True)
 NEXT: dict[str, tuple[StepState, int, str]] = {
     "it begins with a note": (look(), 5, "Patch StatefulSet joining=-1 leaving=-1 partition=5"),
     "not while one is ill": (look(instead=[silent(2)]), 5, "Wait pod_not_ready"),
@@ -131,18 +131,18 @@ NEXT: dict[str, tuple[StepState, int, str]] = {
 @pytest.mark.parametrize("case", NEXT)
 def test_the_next_action(case: str) -> None:
     seen, replicas, facts = NEXT[case]
-    assert describe(scale.decide(seen, joins.Goal(replicas, by_copy=True))) >= set(facts.split())
+    assert describe(scale.decide(seen, joins.ScaleOptions(replicas, use_seed=True))) >= set(facts.split())
 
 
 def test_each_cause_of_an_undone_join_has_its_own_progress_line() -> None:
     cases = [(seen, replicas) for seen, replicas, facts in NEXT.values() if facts == JOIN_UNDONE]
     assert are_distinct(
-        *(scale.decide(seen, joins.Goal(size, by_copy=True)).description for seen, size in cases)
+        *(scale.decide(seen, joins.ScaleOptions(size, use_seed=True)).description for seen, size in cases)
     )
 
 
 def test_the_new_configuration_lists_every_future_member() -> None:
-    action = scale.decide(look(noted=noted()), joins.Goal(5, by_copy=True))
+    action = scale.decide(look(noted=noted()), joins.ScaleOptions(5, use_seed=True))
     config = action.config_maps[-1]["data"][PROFILE.config_file]
     assert [f"pc-{ordinal}." in config for ordinal in range(1, 7)] == [True] * 5 + [False]
 
@@ -160,7 +160,9 @@ def test_the_new_configuration_lists_every_future_member() -> None:
     ],
 )
 def test_what_is_refused(seen: StepState, replicas: int, code: str) -> None:
-    assert {reason.code for reason in scale.refusals(seen, joins.Goal(replicas, by_copy=True))} == {code}
+    assert {
+        reason.code for reason in scale.check_preconditions(seen, joins.ScaleOptions(replicas, use_seed=True))
+    } == {code}
 
 
 @given(
@@ -172,4 +174,4 @@ def test_a_note_with_a_value_of_another_kind_is_not_followed(field: str, value: 
     with pytest.raises(
         Refused, check=lambda error: error.reason == "note_damaged", match=names.SCALING_ANNOTATION
     ):
-        scale.decide(look(noted={names.SCALING_ANNOTATION: text}), joins.Goal(3))
+        scale.decide(look(noted={names.SCALING_ANNOTATION: text}), joins.ScaleOptions(3))

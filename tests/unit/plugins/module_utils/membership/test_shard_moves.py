@@ -13,7 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership import joins, scale
 from ansible_collections.robustmq.placement_center.plugins.module_utils.membership.shard_moves import (
     ShardState,
-    Unregister,
+    UnregisterStorageNode,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import Hold, Wait
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.steps import Action, Ask
@@ -26,14 +26,14 @@ from ..cluster.test_shard_loss import shard
 from .looks import look
 from .test_scale import LEAVES, marked
 
-CALLED = (Unregister("", 1, build_unregister_call(5), 5, stopped=False),)
+CALLED = (UnregisterStorageNode("", 1, build_unregister_call(5), 5, stopped=False),)
 CATCHING_UP = shard("a", 5, replicas=(5, 2))
 # The shard (None: no listing), whether confirmed, whether already called, seconds waited, the next action.
 CASES: dict[str, tuple[Shard | None, bool, bool, float, type]] = {
     "no shard on the member": (shard("a", 1, 2), False, False, 0, Ask),
-    "a replicated shard is moved": (shard("a", 5, 1), False, False, 0, Unregister),
+    "a replicated shard is moved": (shard("a", 5, 1), False, False, 0, UnregisterStorageNode),
     "the move is awaited": (shard("a", 5, 1), False, True, 0, Wait),
-    "the call is repeated": (shard("a", 5, 1), False, True, 31, Unregister),
+    "the call is repeated": (shard("a", 5, 1), False, True, 31, UnregisterStorageNode),
     "a member that is down stays listed": (shard("a", 1, replicas=(1, 5)), False, True, 0, Ask),
     "an only copy stops the run": (shard("a", 5), False, False, 0, Hold),
     "a confirmed only copy is left in place": (shard("a", 5), True, False, 0, Ask),
@@ -50,26 +50,30 @@ def test_the_action_before_a_member_leaves(case: str) -> None:
     one, confirmed, called, waited, expected = CASES[case]
     state = ShardState(ShardPlacement([one]) if one else None, frozenset([5] * confirmed))
     observed = replace(look(5, noted=LEAVES, waited=waited), completed_writes=CALLED if called else ())
-    action = scale.decide(observed, joins.Goal(3), state)
+    action = scale.decide(observed, joins.ScaleOptions(3), state)
     assert action.__class__ is expected
     if isinstance(action, (Wait, Hold)):
         assert action.reasons[0].code == "messages_at_risk"
 
 
-def decide_after_stop(written: tuple[Unregister, ...], *shards: Shard, confirmed: bool = False) -> Action:
+def decide_after_stop(
+    written: tuple[UnregisterStorageNode, ...], *shards: Shard, confirmed: bool = False
+) -> Action:
     stopped = replace(look(4, noted=LEAVES, more=marked(5), gone=["pc-5"]), completed_writes=written)
     return scale.decide(
-        stopped, joins.Goal(3), ShardState(ShardPlacement(shards), frozenset([5] * confirmed))
+        stopped, joins.ScaleOptions(3), ShardState(ShardPlacement(shards), frozenset([5] * confirmed))
     )
 
 
 @pytest.mark.parametrize("written", [CALLED, ()], ids=["the same run", "a later run, or no shards"])
-def test_a_stopped_member_is_unregistered_once(written: tuple[Unregister, ...]) -> None:
+def test_a_stopped_member_is_unregistered_once(written: tuple[UnregisterStorageNode, ...]) -> None:
     call = decide_after_stop(written)
-    assert isinstance(call, Unregister) and call.stopped and call.call.body == b"\0\0\0\0\x02\x18\x05"
-    assert not isinstance(decide_after_stop((*written, call)), Unregister)
+    assert (
+        isinstance(call, UnregisterStorageNode) and call.stopped and call.call.body == b"\0\0\0\0\x02\x18\x05"
+    )
+    assert not isinstance(decide_after_stop((*written, call)), UnregisterStorageNode)
 
 
 def test_a_stopped_member_with_an_only_copy_is_unregistered_only_if_the_loss_was_confirmed() -> None:
-    assert not isinstance(decide_after_stop(CALLED, shard("a", 5)), Unregister)
-    assert isinstance(decide_after_stop((), shard("a", 5), confirmed=True), Unregister)
+    assert not isinstance(decide_after_stop(CALLED, shard("a", 5)), UnregisterStorageNode)
+    assert isinstance(decide_after_stop((), shard("a", 5), confirmed=True), UnregisterStorageNode)

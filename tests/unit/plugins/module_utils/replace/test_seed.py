@@ -268,10 +268,10 @@ def test_a_source_is_refused_by_its_name(
 def test_a_named_source_means_a_copy(fill: str, source: int | None, meant: str) -> None:
     want = {"fill": fill, "seed_from": source, "ordinal": 1}
     if meant:
-        assert replace_run._fill(want) == meant
+        assert replace_run._resolve_fill_mode(want) == meant
         return
     with pytest.raises(BadInput, match="seed_from"):
-        replace_run._fill(want)
+        replace_run._resolve_fill_mode(want)
 
 
 @pytest.mark.parametrize("source, copied", [(None, 2), (0, 0), (2, 2)])
