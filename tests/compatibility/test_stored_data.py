@@ -251,7 +251,7 @@ def test_a_pvc_records_the_image_that_wrote_its_data(step, image):
 )
 def test_the_statefulset_that_an_interrupted_expansion_has_to_create_again(release, uid):
     (config_map,) = load(release, "expand", "ConfigMap", "-recreate")
-    deleted_uid, statefulset, field_managers = plan.read(config_map)
+    deleted_uid, statefulset, field_managers = plan.parse_recreation_configmap(config_map)
     assert deleted_uid == uid
     assert statefulset["spec"]["volumeClaimTemplates"][0]["spec"]["resources"]["requests"]["storage"] == "2Gi"
     assert field_managers

@@ -23,58 +23,66 @@ from ..timing import Timing
 from ..volumes import findings
 from ..volumes.model import PvcTemplate, StorageObservation
 
-FRESH_SECONDS = 60  # a warning that is older may be of an attempt before this one
-KUBELET_SECONDS = 180  # within which a kubelet has tried to grow a file system that is mounted
-FULL_PERCENT = 5  # a member with less free may be ill of it, and growth is the cure
-SMALL, GROWING, FAILED, UNMEASURED, GROWN = "small", "growing", "failed", "unmeasured", "grown"
+MAX_WARNING_AGE_SECONDS = 60  # a warning that is older may be of an attempt before this one
+KUBELET_RESIZE_WAIT_SECONDS = 180  # within which a kubelet has tried to grow a file system that is mounted
+NEARLY_FULL_FREE_PERCENT = 5  # a member with less free may be ill of it, and growth is the cure
+RESIZE_NEEDED, RESIZE_IN_PROGRESS, RESIZE_FAILED, RESIZE_UNVERIFIED, RESIZE_COMPLETE = (
+    "small",
+    "growing",
+    "failed",
+    "unmeasured",
+    "grown",
+)
 
 
 @dataclass(frozen=True)
-class Goal(Timing):
+class ExpandOptions(Timing):
     """How large, and how patiently; times in seconds."""
 
     size: str
-    measure: bool = True  # the kubelet's own figure is asked for, else the claim's status is believed
-    restarted: frozenset[int] = frozenset()  # ordinals, by this run, so that their file systems grow
+    measure_filesystem: bool = (
+        True  # the kubelet's own figure is asked for, else the claim's status is believed
+    )
+    restarted_ordinals: frozenset[int] = frozenset()  # ordinals, by this run, so that their file systems grow
 
 
 @dataclass(frozen=True)
-class Memory:
+class ExpandHistory:
     """What looks before this one have left."""
 
-    at: float | None = None
+    observed_at: float | None = None
     # claim -> bytes of its file system before it was asked to grow
-    before: t.Mapping[str, int] = field(default_factory=dict)
-    gain: model.StallTracker = field(default_factory=model.StallTracker)  # how long nothing was gained
-    failed_for: float = 0.0
-    healthy_for: float = 0.0
-    wrote: bool = False
+    original_filesystem_bytes: t.Mapping[str, int] = field(default_factory=dict)
+    stall: model.StallTracker = field(default_factory=model.StallTracker)  # how long nothing was gained
+    failing_seconds: float = 0.0
+    healthy_seconds: float = 0.0
+    has_written: bool = False
 
 
 @dataclass(frozen=True)
-class State:
+class ExpandState:
     """One look at claims and members, and the memory after it."""
 
-    claims: StorageObservation
-    seen: Observation
-    verdict: Health
-    memory: Memory = Memory()
+    storage: StorageObservation
+    observation: Observation
+    health: Health
+    history: ExpandHistory = ExpandHistory()
 
     @property
     def at(self) -> float | None:
         """Unix time of the observation."""
-        return self.memory.at
+        return self.history.observed_at
 
 
 @dataclass(frozen=True)
-class Ask:
+class RequestResize:
     """Ask for the new size of one claim."""
 
-    claim: Pvc
+    pvc: Pvc
 
 
 @dataclass(frozen=True)
-class Recreate:
+class RecreateStatefulSet:
     """All claims have grown: bring the claim template up to date."""
 
 
@@ -83,48 +91,48 @@ class Done:
     """Every claim, its file system and the template have the size."""
 
 
-Action: t.TypeAlias = Ask | Recreate | Wait | Hold | Done
+Action: t.TypeAlias = RequestResize | RecreateStatefulSet | Wait | Hold | Done
 
 
-def decide(look: State, goal: Goal) -> Action:
+def decide(look: ExpandState, goal: ExpandOptions) -> Action:
     """The next action; a write only as long as writes gain anything."""
-    action = _next(look, goal)
-    if isinstance(action, (Ask, Recreate)):
-        return model.check_for_stall(look.memory.gain, goal.step_timeout + goal.stable_seconds) or action
+    action = _choose_next_action(look, goal)
+    if isinstance(action, (RequestResize, RecreateStatefulSet)):
+        return model.check_for_stall(look.history.stall, goal.step_timeout + goal.stable_seconds) or action
     return action
 
 
-def _next(look: State, goal: Goal) -> Action:
-    template = chosen(look.claims)
+def _choose_next_action(look: ExpandState, goal: ExpandOptions) -> Action:
+    template = find_data_pvc_template(look.storage)
     if template is None:
         return Hold((Reason("set_missing", "the StatefulSet, or its claim template, does not exist"),))
 
     todo = []
-    for claim in ordered(look.claims):
-        where = place(claim, look, goal)
-        if where in (GROWING, FAILED, UNMEASURED):
-            return _under_way(claim, where, look, goal)
-        if where == SMALL:
+    for claim in list_pvcs_in_resize_order(look.storage):
+        where = get_resize_status(claim, look, goal)
+        if where in (RESIZE_IN_PROGRESS, RESIZE_FAILED, RESIZE_UNVERIFIED):
+            return _decide_during_resize(claim, where, look, goal)
+        if where == RESIZE_NEEDED:
             todo.append(claim)
     stale = parse_quantity(template.size) != parse_quantity(goal.size)
-    if not (todo or stale or look.memory.wrote):
+    if not (todo or stale or look.history.has_written):
         return Done()
 
-    against = blockers(look)
+    against = find_expansion_blockers(look)
     if against:
-        return _patiently(against, look, goal)
-    healthy_for = look.memory.healthy_for
+        return _wait_or_time_out(against, look, goal)
+    healthy_for = look.history.healthy_seconds
     if healthy_for < goal.stable_seconds:
         return model.wait_for_stable_window(
-            look.memory.gain, goal.step_timeout, healthy_for, goal.stable_seconds
+            look.history.stall, goal.step_timeout, healthy_for, goal.stable_seconds
         )
 
     if todo:
-        return Ask(todo[0])
-    return Recreate() if stale else Done()
+        return RequestResize(todo[0])
+    return RecreateStatefulSet() if stale else Done()
 
 
-def chosen(seen: StorageObservation) -> PvcTemplate | None:
+def find_data_pvc_template(seen: StorageObservation) -> PvcTemplate | None:
     """The template whose claims grow: the one with the members' data."""
     if seen.sts is None:
         return None
@@ -132,78 +140,80 @@ def chosen(seen: StorageObservation) -> PvcTemplate | None:
     return next((each for each in seen.sts.pvc_templates if each.name == data), None)
 
 
-def expected(seen: StorageObservation) -> list[str]:
+def list_expected_pvc_names(seen: StorageObservation) -> list[str]:
     """The names of the claims that are to have the size."""
-    template = chosen(seen)
+    template = find_data_pvc_template(seen)
     slots = findings.list_expected_pvcs(seen.sts) if seen.sts else []
     return [slot.pvc for slot in slots if slot.template == template]
 
 
-def whole(seen: StorageObservation) -> bool:
+def has_all_pvcs(seen: StorageObservation) -> bool:
     """Are they all there? Of one that is not, or of no member at all, nobody can say that it has grown."""
-    names = expected(seen)
+    names = list_expected_pvc_names(seen)
     return bool(names) and all(name in seen.pvcs for name in names)
 
 
-def ordered(seen: StorageObservation) -> list[Pvc]:
+def list_pvcs_in_resize_order(seen: StorageObservation) -> list[Pvc]:
     """The claims that grow, those first whose volume is full, then the highest ordinal."""
-    names = expected(seen)
+    names = list_expected_pvc_names(seen)
     mine = [seen.pvcs[name] for name in names if name in seen.pvcs]
-    ill = full(seen)
+    ill = find_ordinals_with_full_volumes(seen)
     return sorted(mine, key=lambda c: (c.ordinal not in ill, -c.ordinal))
 
 
-def full(seen: StorageObservation) -> set[int]:
+def find_ordinals_with_full_volumes(seen: StorageObservation) -> set[int]:
     """Ordinals whose volume has hardly anything free."""
     return {
         c.ordinal
         for c in seen.pvcs.values()
-        if isinstance(c.usage, VolumeUsage) and c.usage.free_percent < FULL_PERCENT
+        if isinstance(c.usage, VolumeUsage) and c.usage.free_percent < NEARLY_FULL_FREE_PERCENT
     }
 
 
-def blockers(look: State) -> tuple[Reason, ...]:
+def find_expansion_blockers(look: ExpandState) -> tuple[Reason, ...]:
     """What speaks against going on; not what a full volume does to its member, since growth is the cure."""
-    ill = full(look.claims)
-    if 2 * len(ill) > len(expected(look.claims)):  # nobody is well before a majority has room again
-        return tuple(r for r in look.verdict.reasons if r.code == "split_brain")
+    ill = find_ordinals_with_full_volumes(look.storage)
+    if 2 * len(ill) > len(
+        list_expected_pvc_names(look.storage)
+    ):  # nobody is well before a majority has room again
+        return tuple(r for r in look.health.reasons if r.code == "split_brain")
     return tuple(
         r
-        for r in look.verdict.reasons
+        for r in look.health.reasons
         if r.code != "claim_resizing" and (r.member is None or r.member not in ill)
     )
 
 
-def place(claim: Pvc, look: State, goal: Goal) -> str:
+def get_resize_status(claim: Pvc, look: ExpandState, goal: ExpandOptions) -> str:
     """How far a claim is."""
     if parse_quantity(claim.requested_size) != parse_quantity(goal.size):
-        return SMALL
-    now = look.claims.observed_at
+        return RESIZE_NEEDED
+    now = look.storage.observed_at
     codes = {reason.code for reason in check_resize(claim)}
     if codes:
-        failed = "resize_failed" in codes or _warned(claim, now)
-        return FAILED if failed else GROWING
+        failed = "resize_failed" in codes or _has_recent_resize_warning(claim, now)
+        return RESIZE_FAILED if failed else RESIZE_IN_PROGRESS
 
-    believed = not goal.measure or any(check_space_measurable(mark_usage_unavailable(claim, now)))
-    return GROWN if believed or _measured(claim, look) else UNMEASURED
+    believed = not goal.measure_filesystem or any(check_space_measurable(mark_usage_unavailable(claim, now)))
+    return RESIZE_COMPLETE if believed or _has_filesystem_grown(claim, look) else RESIZE_UNVERIFIED
 
 
-def _warned(claim: Pvc, now: float) -> bool:
+def _has_recent_resize_warning(claim: Pvc, now: float) -> bool:
     """A driver that says it may yet succeed leaves no condition on the claim, only a warning at each
     attempt.
     """
     if claim.resize_status.startswith("Node") or "FileSystemResizePending" in claim.conditions:
         return False  # the volume has grown since; a node's failure is a condition
-    lately = claim.event_timestamp is not None and now - claim.event_timestamp <= FRESH_SECONDS
+    lately = claim.event_timestamp is not None and now - claim.event_timestamp <= MAX_WARNING_AGE_SECONDS
     return lately and claim.event_message.startswith(("VolumeResizeFailed", "FileSystemResizeFailed"))
 
 
-def _measured(claim: Pvc, look: State) -> bool:
+def _has_filesystem_grown(claim: Pvc, look: ExpandState) -> bool:
     """Has the file system itself the size? It keeps a part for itself, the same before and after as far as is
     known.
     """
     used = claim.usage
-    before = look.memory.before.get(claim.name)
+    before = look.history.original_filesystem_bytes.get(claim.name)
     if not isinstance(used, VolumeUsage):
         return False
     size = parse_quantity(claim.requested_size)
@@ -212,31 +222,33 @@ def _measured(claim: Pvc, look: State) -> bool:
     return used.capacity_bytes > before and used.capacity_bytes >= size * 85 / 100
 
 
-def _under_way(claim: Pvc, where: str, look: State, goal: Goal) -> Action:
-    if where == UNMEASURED:
-        return _patiently((_unmeasured(claim),), look, goal)
+def _decide_during_resize(claim: Pvc, where: str, look: ExpandState, goal: ExpandOptions) -> Action:
+    if where == RESIZE_UNVERIFIED:
+        return _wait_or_time_out((_build_unverified_size_reason(claim),), look, goal)
 
-    if needs_remount_to_resize(claim) and claim.ordinal not in goal.restarted:
-        return _mounted(claim, look, goal)
+    if needs_remount_to_resize(claim) and claim.ordinal not in goal.restarted_ordinals:
+        return _wait_for_online_resize(claim, look, goal)
 
     reasons = tuple(check_resize(claim))
-    if where == FAILED:
+    if where == RESIZE_FAILED:
         reasons = tuple(replace(r, code="resize_failed") for r in reasons)
-        if look.memory.failed_for >= goal.stuck_timeout:
+        if look.history.failing_seconds >= goal.stuck_timeout:
             return Hold(reasons)
-    return _patiently(reasons, look, goal)
+    return _wait_or_time_out(reasons, look, goal)
 
 
-def _mounted(claim: Pvc, look: State, goal: Goal) -> Wait | Hold:
+def _wait_for_online_resize(claim: Pvc, look: ExpandState, goal: ExpandOptions) -> Wait | Hold:
     """Its node is given time to grow the file system under the member."""
     begun = claim.resize_status == "NodeResizeInProgress"
-    if look.memory.gain.stalled_seconds < max(goal.stuck_timeout, 0 if begun else KUBELET_SECONDS):
-        return _patiently(tuple(check_resize(claim)), look, goal)
+    if look.history.stall.stalled_seconds < max(
+        goal.stuck_timeout, 0 if begun else KUBELET_RESIZE_WAIT_SECONDS
+    ):
+        return _wait_or_time_out(tuple(check_resize(claim)), look, goal)
     text = f"the file system of {claim.name} does not grow while it is mounted"
     return Hold.from_reasons(Reason("resize_offline", text, claim.ordinal), *check_resize(claim))
 
 
-def _unmeasured(claim: Pvc) -> Reason:
+def _build_unverified_size_reason(claim: Pvc) -> Reason:
     """It has grown, and its file system is not known to have."""
     used = claim.usage
     code, has = "resize_pending", "not measured yet"
@@ -247,51 +259,55 @@ def _unmeasured(claim: Pvc) -> Reason:
     return Reason(code, f"{claim.name} has {claim.capacity}; its file system: {has}", claim.ordinal)
 
 
-def _patiently(reasons: tuple[Reason, ...], look: State, goal: Goal) -> Wait | Hold:
-    return model.wait_or_time_out(look.memory.gain, goal.step_timeout, reasons)
+def _wait_or_time_out(reasons: tuple[Reason, ...], look: ExpandState, goal: ExpandOptions) -> Wait | Hold:
+    return model.wait_or_time_out(look.history.stall, goal.step_timeout, reasons)
 
 
-def remember(before: Memory, look: State, goal: Goal, wrote: bool = False) -> Memory:
+def update_history(
+    before: ExpandHistory, look: ExpandState, goal: ExpandOptions, wrote: bool = False
+) -> ExpandHistory:
     """The memory after a look; ``wrote`` is whether something was written since the one before."""
-    now = look.claims.observed_at
-    passed = 0.0 if before.at is None else now - before.at
+    now = look.storage.observed_at
+    passed = 0.0 if before.observed_at is None else now - before.observed_at
 
-    claims = ordered(look.claims)
-    places = {c.name: place(c, look, goal) for c in claims}
-    failing = FAILED in places.values()
-    sizes = dict(before.before)
+    claims = list_pvcs_in_resize_order(look.storage)
+    places = {c.name: get_resize_status(c, look, goal) for c in claims}
+    failing = RESIZE_FAILED in places.values()
+    sizes = dict(before.original_filesystem_bytes)
     for claim in claims:
-        if places[claim.name] == SMALL and isinstance(claim.usage, VolumeUsage):
+        if places[claim.name] == RESIZE_NEEDED and isinstance(claim.usage, VolumeUsage):
             sizes[claim.name] = claim.usage.capacity_bytes
 
-    well = not blockers(look)
-    healthy_for = model.extend_observed_duration(before.healthy_for, passed) if well and not wrote else 0.0
+    well = not find_expansion_blockers(look)
+    healthy_for = (
+        model.extend_observed_duration(before.healthy_seconds, passed) if well and not wrote else 0.0
+    )
     stable = healthy_for >= goal.stable_seconds if well else None
-    facts = _facts(look, goal, places, stable)
-    return Memory(
-        at=now,
-        before=sizes,
-        gain=model.update_stall_tracker(before.gain, facts, passed, wrote),
-        failed_for=before.failed_for + passed if failing else 0.0,
-        healthy_for=healthy_for,
-        wrote=before.wrote or wrote,
+    facts = _list_progress_facts(look, goal, places, stable)
+    return ExpandHistory(
+        observed_at=now,
+        original_filesystem_bytes=sizes,
+        stall=model.update_stall_tracker(before.stall, facts, passed, wrote),
+        failing_seconds=before.failing_seconds + passed if failing else 0.0,
+        healthy_seconds=healthy_for,
+        has_written=before.has_written or wrote,
     )
 
 
-def _facts(
-    look: State, goal: Goal, places: t.Mapping[str, str], stable: bool | None
+def _list_progress_facts(
+    look: ExpandState, goal: ExpandOptions, places: t.Mapping[str, str], stable: bool | None
 ) -> t.Iterator[model.ProgressFact]:
     """How far the growth is. :param stable: the stable window has passed; None where something speaks against
     the members.
     """
-    template = chosen(look.claims)
+    template = find_data_pvc_template(look.storage)
     done = (
-        sum(where == GROWN for where in places.values()),
+        sum(where == RESIZE_COMPLETE for where in places.values()),
         template is not None and parse_quantity(template.size) == parse_quantity(goal.size),
     )
     yield "grown", done
     if stable is not None:
         yield "well", done, stable
 
-    for claim in ordered(look.claims):
+    for claim in list_pvcs_in_resize_order(look.storage):
         yield "claim", claim.name, places[claim.name], claim.resize_status, claim.capacity

@@ -30,43 +30,43 @@ from ..untrusted import has_typed_keys, parse_json, parse_json_object
 from ..volumes import findings, model
 from ..volumes.model import StorageObservation
 from .decide import (
-    FAILED,
-    GROWN,
-    SMALL,
-    UNMEASURED,
+    RESIZE_COMPLETE,
+    RESIZE_FAILED,
+    RESIZE_NEEDED,
+    RESIZE_UNVERIFIED,
     Action,
-    Ask,
-    Goal,
-    State,
-    blockers,
-    chosen,
-    ordered,
-    place,
+    ExpandOptions,
+    ExpandState,
+    RequestResize,
+    find_data_pvc_template,
+    find_expansion_blockers,
+    get_resize_status,
+    list_pvcs_in_resize_order,
 )
 
 
-def refusals(look: State, goal: Goal, quotas: t.Sequence[Object]) -> list[Refused]:
+def check_preconditions(look: ExpandState, goal: ExpandOptions, quotas: t.Sequence[Object]) -> list[Refused]:
     """Every reason against it; none is a go."""
-    seen = look.claims
+    seen = look.storage
     against = findings.evaluate_pvcs(seen, 0).reasons
-    if seen.sts is None or chosen(seen) is None:
+    if seen.sts is None or find_data_pvc_template(seen) is None:
         return [Refused(f.code, f.message) for f in against if f.code in ("set_missing", "no_claim_template")]
 
     incurable = [f for f in against if not get_rule(f.code).fixed_by_expansion]
     return [
-        *_shrink(seen, goal),
+        *_check_no_shrinking(seen, goal),
         *(Refused(f.code, f.message) for f in incurable),
-        *_classes(look, goal),
-        *_quota(look, goal, quotas),
-        *_retention(seen),
-        *_rolling(look),
-        *_unhealthy(look),
+        *_check_storage_classes(look, goal),
+        *_check_storage_quota(look, goal, quotas),
+        *_check_pvc_retention_policy(seen),
+        *_check_no_rolling_update(look),
+        *_check_cluster_health(look),
     ]
 
 
-def plan(look: State, goal: Goal) -> list[Object]:
+def build_resize_plan(look: ExpandState, goal: ExpandOptions) -> list[Object]:
     """The claims in the order in which they grow, those that have the size already left out."""
-    mine = [(c, place(c, look, goal)) for c in ordered(look.claims)]
+    mine = [(c, get_resize_status(c, look, goal)) for c in list_pvcs_in_resize_order(look.storage)]
     return [
         {
             "claim": c.name,
@@ -76,11 +76,11 @@ def plan(look: State, goal: Goal) -> list[Object]:
             "now": p,
         }
         for c, p in mine
-        if p != GROWN
+        if p != RESIZE_COMPLETE
     ]
 
 
-def _shrink(seen: StorageObservation, goal: Goal) -> t.Iterator[Refused]:
+def _check_no_shrinking(seen: StorageObservation, goal: ExpandOptions) -> t.Iterator[Refused]:
     """A claim never gets smaller; only what was asked for in vain may be taken back, as far as what it
     has.
     """
@@ -88,11 +88,11 @@ def _shrink(seen: StorageObservation, goal: Goal) -> t.Iterator[Refused]:
         f"claims never shrink: ask for more than they have, or restore a backup into a cluster of {goal.size}"
     )
     want = parse_quantity(goal.size)
-    template = chosen(seen)
+    template = find_data_pvc_template(seen)
     if template is not None and parse_quantity(template.size) > want:
         yield Refused("claim_shrink", f"the claim template has {template.size}, {goal.size} is smaller", hint)
 
-    for claim in ordered(seen):
+    for claim in list_pvcs_in_resize_order(seen):
         failed = any(f.code == "resize_failed" for f in check_resize(claim))
         has = claim.capacity if failed and claim.capacity else claim.requested_size
         asked_in_vain = failed and parse_quantity(claim.requested_size) > want
@@ -101,18 +101,22 @@ def _shrink(seen: StorageObservation, goal: Goal) -> t.Iterator[Refused]:
             yield Refused("claim_shrink", f"{claim.name} has {has}, {goal.size} is not more", hint)
 
 
-def _small(look: State, goal: Goal) -> list[Pvc]:
-    return [c for c in ordered(look.claims) if place(c, look, goal) == SMALL]
+def _list_pvcs_to_resize(look: ExpandState, goal: ExpandOptions) -> list[Pvc]:
+    return [
+        c
+        for c in list_pvcs_in_resize_order(look.storage)
+        if get_resize_status(c, look, goal) == RESIZE_NEEDED
+    ]
 
 
-def _classes(look: State, goal: Goal) -> t.Iterator[Refused]:
-    by_class = {claim.storage_class or "": claim for claim in _small(look, goal)}
+def _check_storage_classes(look: ExpandState, goal: ExpandOptions) -> t.Iterator[Refused]:
+    by_class = {claim.storage_class or "": claim for claim in _list_pvcs_to_resize(look, goal)}
     for name, claim in sorted(by_class.items()):
-        expandable = model.can_expand(claim, look.claims)
+        expandable = model.can_expand(claim, look.storage)
         if expandable is None:
             continue  # why it is unknown is among the claims' own reasons
 
-        if name and look.claims.storage_classes.get(name) is None:
+        if name and look.storage.storage_classes.get(name) is None:
             yield Refused(
                 "class_missing",
                 f"StorageClass {name} does not exist: its claims cannot grow",
@@ -126,9 +130,11 @@ def _classes(look: State, goal: Goal) -> t.Iterator[Refused]:
             yield Refused("not_expandable", text, hint)
 
 
-def _quota(look: State, goal: Goal, quotas: t.Sequence[Object]) -> t.Iterator[Refused]:
+def _check_storage_quota(
+    look: ExpandState, goal: ExpandOptions, quotas: t.Sequence[Object]
+) -> t.Iterator[Refused]:
     need: QuotaDemand = {}
-    for claim in _small(look, goal):
+    for claim in _list_pvcs_to_resize(look, goal):
         more = parse_quantity(goal.size) - parse_quantity(claim.requested_size)
         if more <= 0:  # it was asked for before
             continue
@@ -137,11 +143,11 @@ def _quota(look: State, goal: Goal, quotas: t.Sequence[Object]) -> t.Iterator[Re
             need[resource] = need.get(resource, Fraction(0)) + more
 
     for short, more in find_exceeded_quotas(quotas, need):
-        text = f"{short}, the growth needs {_bytes(more)} more"
+        text = f"{short}, the growth needs {_format_storage_quantity(more)} more"
         yield Refused("quota_exceeded", text, "raise the quota, or ask for less")
 
 
-def _bytes(number: Fraction) -> str:
+def _format_storage_quantity(number: Fraction) -> str:
     whole = int(number)
     for power, unit in ((3, "Gi"), (2, "Mi"), (1, "Ki")):
         if whole % 1024**power == 0:
@@ -149,7 +155,7 @@ def _bytes(number: Fraction) -> str:
     return str(whole)
 
 
-def _retention(seen: StorageObservation) -> t.Iterator[Refused]:
+def _check_pvc_retention_policy(seen: StorageObservation) -> t.Iterator[Refused]:
     if seen.sts is not None and "deleted" in seen.sts.deletes_pvcs_when:
         text = (
             "the StatefulSet deletes its claims when it is deleted, and a larger claim template takes a new"
@@ -160,19 +166,19 @@ def _retention(seen: StorageObservation) -> t.Iterator[Refused]:
         )
 
 
-def _rolling(look: State) -> t.Iterator[Refused]:
+def _check_no_rolling_update(look: ExpandState) -> t.Iterator[Refused]:
     """A set that is made again has forgotten where an update came from."""
-    sts = look.seen.sts
+    sts = look.observation.sts
     if sts is None:
         return
-    old = [m.ordinal for m in look.seen.members if m.pod and m.pod.revision != sts.update_revision]
+    old = [m.ordinal for m in look.observation.members if m.pod and m.pod.revision != sts.update_revision]
     if old:
         text = f"an update is under way: members {', '.join(map(str, old))} are not on the newest revision"
         yield Refused("revisions_differ", text)
 
 
-def _unhealthy(look: State) -> t.Iterator[Refused]:
-    for reason in blockers(look)[:1]:
+def _check_cluster_health(look: ExpandState) -> t.Iterator[Refused]:
+    for reason in find_expansion_blockers(look)[:1]:
         yield Refused(
             reason.code,
             f"the cluster is not healthy: {reason.code}: {reason.message}",
@@ -181,7 +187,7 @@ def _unhealthy(look: State) -> t.Iterator[Refused]:
 
 
 # Kubernetes' own words for how far it is.
-STEPS = {
+RESIZE_STATUS_DESCRIPTIONS = {
     "": "asked of the driver",
     "ControllerResizeInProgress": "the driver grows the volume",
     "NodeResizePending": "the volume has grown, the node is next",
@@ -189,59 +195,61 @@ STEPS = {
 }
 
 
-def progress_lines(
-    told: dict[str, str], look: State, goal: Goal, action: Action, asked: t.Mapping[str, float]
+def build_progress_lines(
+    told: dict[str, str], look: ExpandState, goal: ExpandOptions, action: Action, asked: t.Mapping[str, float]
 ) -> tuple[dict[str, str], list[str]]:
     """The lines to say now, and what has been said after them: claim -> how far it is."""
     now = dict(told)
     lines = []
-    for claim in ordered(look.claims):
+    for claim in list_pvcs_in_resize_order(look.storage):
         name = claim.name
-        if isinstance(action, Ask) and action.claim.name == name:
+        if isinstance(action, RequestResize) and action.pvc.name == name:
             phase, text = "asked", "asked for"
         else:
-            phase, text = _phase(claim, look, goal)
+            phase, text = _describe_resize_phase(claim, look, goal)
         now[name] = phase
 
-        at_rest = name not in told and phase in (SMALL, GROWN)
+        at_rest = name not in told and phase in (RESIZE_NEEDED, RESIZE_COMPLETE)
         if at_rest or phase == told.get(name):
             continue
-        passed = int(look.claims.observed_at - asked[name]) if name in asked else 0
+        passed = int(look.storage.observed_at - asked[name]) if name in asked else 0
         minutes, seconds = divmod(passed, 60)
-        lines.append(f"{name}  {_size(claim, goal)}  {text}, {minutes:02}:{seconds:02}")
+        lines.append(f"{name}  {_format_size_change(claim, goal)}  {text}, {minutes:02}:{seconds:02}")
 
-    whole = _whole(action)
+    whole = _format_wait_or_stop_line(action)
     if whole and whole != told.get(""):
         lines.append(whole)
     now[""] = whole
     return now, lines
 
 
-def _size(claim: Pvc, goal: Goal) -> str:
+def _format_size_change(claim: Pvc, goal: ExpandOptions) -> str:
     if claim.capacity == goal.size:
         return goal.size
     return f"{claim.capacity or '?'} -> {goal.size}"
 
 
-def _phase(claim: Pvc, look: State, goal: Goal) -> tuple[str, str]:
+def _describe_resize_phase(claim: Pvc, look: ExpandState, goal: ExpandOptions) -> tuple[str, str]:
     """A stable word for where a claim is, and the same for people."""
-    where = place(claim, look, goal)
-    if where == SMALL:
+    where = get_resize_status(claim, look, goal)
+    if where == RESIZE_NEEDED:
         return where, "to be grown"
-    if where == FAILED:
+    if where == RESIZE_FAILED:
         said = "; ".join(f.message for f in check_resize(claim))
         return where, f"fails: {said}"
 
     used = claim.usage
     has = f"{used.capacity_bytes / 2**30:.2f}Gi" if isinstance(used, VolumeUsage) else "not measured"
-    if where == UNMEASURED:
+    if where == RESIZE_UNVERIFIED:
         return where, f"grown; its file system: {has}, to be measured"
-    if where == GROWN:
-        return where, f"has the size; its file system: {has}" if goal.measure else "has the size"
-    return f"{where} {claim.resize_status}", STEPS.get(claim.resize_status, claim.resize_status)
+    if where == RESIZE_COMPLETE:
+        return where, f"has the size; its file system: {has}" if goal.measure_filesystem else "has the size"
+    return f"{where} {claim.resize_status}", RESIZE_STATUS_DESCRIPTIONS.get(
+        claim.resize_status, claim.resize_status
+    )
 
 
-def _whole(action: Action) -> str:
+def _format_wait_or_stop_line(action: Action) -> str:
     """Why nothing is done now, where no claim's own line says it."""
     if not isinstance(action, (Hold, Wait)):
         return ""
@@ -252,12 +260,14 @@ def _whole(action: Action) -> str:
     return "" if "expand" in get_rule(first.code).silent_in_operations else f"waits: {text}"
 
 
-REPAIR = "look at who may write ConfigMaps here; deploy and expand go on once the note is as it was, or gone"
-NOTHING: tuple[t.Any, ...] = (None, {}, [])  # a template with these values is the same as without them
-KEPT = ("name", "namespace", "labels", "annotations", "finalizers", "ownerReferences")
+INVALID_CONFIGMAP_HINT = (
+    "look at who may write ConfigMaps here; deploy and expand go on once the note is as it was, or gone"
+)
+EMPTY_VALUES: tuple[t.Any, ...] = (None, {}, [])  # a template with these values is the same as without them
+PRESERVED_METADATA_KEYS = ("name", "namespace", "labels", "annotations", "finalizers", "ownerReferences")
 
 
-def again(live: Object, template: str, size: str) -> Object:
+def build_resized_statefulset(live: Object, template: str, size: str) -> Object:
     """The set as it is to be made: all of it but what the API server keeps for itself, and one claim
     template's size.
     """
@@ -268,7 +278,9 @@ def again(live: Object, template: str, size: str) -> Object:
         if each["metadata"]["name"] == template:
             each["spec"]["resources"]["requests"]["storage"] = size
 
-    meta = {key: copy.deepcopy(value) for key, value in live["metadata"].items() if key in KEPT}
+    meta = {
+        key: copy.deepcopy(value) for key, value in live["metadata"].items() if key in PRESERVED_METADATA_KEYS
+    }
     return {
         "apiVersion": "apps/v1",
         "kind": "StatefulSet",
@@ -277,7 +289,7 @@ def again(live: Object, template: str, size: str) -> Object:
     }
 
 
-def trial(wanted: Object) -> Object:
+def build_dry_run_statefulset(wanted: Object) -> Object:
     """The same under a name that is free, for a rehearsal while the set is still there."""
     return {
         **wanted,
@@ -285,7 +297,7 @@ def trial(wanted: Object) -> Object:
     }
 
 
-def note(live: Object, wanted: Object) -> Object:
+def build_recreation_configmap(live: Object, wanted: Object) -> Object:
     """The ConfigMap."""
     meta = live["metadata"]
     return {
@@ -296,15 +308,23 @@ def note(live: Object, wanted: Object) -> Object:
             "namespace": meta["namespace"],
             "labels": build_selector_labels(meta["name"]),
         },
-        "data": {"uid": meta["uid"], "set": json.dumps(wanted), "managers": json.dumps(_managers(live))},
+        "data": {
+            "uid": meta["uid"],
+            "set": json.dumps(wanted),
+            "managers": json.dumps(_list_field_managers(live)),
+        },
     }
 
 
-_DEFAULTS: Object = {"replicas": 1, "ordinals": {}, "persistentVolumeClaimRetentionPolicy": {}}
-_SHAPE = {key: type(value) for key, value in _DEFAULTS.items()}
+_STATEFULSET_SPEC_DEFAULTS: Object = {
+    "replicas": 1,
+    "ordinals": {},
+    "persistentVolumeClaimRetentionPolicy": {},
+}
+_STATEFULSET_SPEC_TYPES = {key: type(value) for key, value in _STATEFULSET_SPEC_DEFAULTS.items()}
 
 
-def read(found: Object) -> tuple[str, Object, list[Object]]:
+def parse_recreation_configmap(found: Object) -> tuple[str, Object, list[Object]]:
     """UID of the set that was to be deleted, the set to make, and who managed its fields.
 
     :raises Refused: it is no such note; whoever may edit it makes nothing else by it.
@@ -315,23 +335,29 @@ def read(found: Object) -> tuple[str, Object, list[Object]]:
         uid = data["uid"]
         wanted = parse_json_object(data["set"])
         managers = parse_json(data["managers"])
-        spec = {**_DEFAULTS, **wanted["spec"]}
-        whole = has_typed_keys(data, {"uid": str}) and has_typed_keys(spec, {"template": dict} | _SHAPE)
+        spec = {**_STATEFULSET_SPEC_DEFAULTS, **wanted["spec"]}
+        whole = has_typed_keys(data, {"uid": str}) and has_typed_keys(
+            spec, {"template": dict} | _STATEFULSET_SPEC_TYPES
+        )
         if not (whole and isinstance(spec["ordinals"].get("start", 0), int) and isinstance(managers, list)):
             raise ValueError("a part has another type")
         kind = (wanted["apiVersion"], wanted["kind"])
         namespace = wanted["metadata"]["namespace"]
         its_note = recreate_config_map_name(wanted["metadata"]["name"])
     except (KeyError, TypeError, ValueError) as exc:
-        raise Refused("recreate_pending", f"ConfigMap {meta['name']} cannot be read: {exc}", REPAIR) from exc
+        raise Refused(
+            "recreate_pending", f"ConfigMap {meta['name']} cannot be read: {exc}", INVALID_CONFIGMAP_HINT
+        ) from exc
 
     if (kind, namespace, its_note) != (("apps/v1", "StatefulSet"), meta["namespace"], meta["name"]):
         text = f"ConfigMap {meta['name']} is to make something else than its StatefulSet"
-        raise Refused("recreate_pending", text, REPAIR)
+        raise Refused("recreate_pending", text, INVALID_CONFIGMAP_HINT)
     return uid, wanted, managers
 
 
-def doubts(wanted: Object, revisions: t.Iterable[Object], pods: t.Iterable[Object]) -> str:
+def describe_statefulset_mismatch(
+    wanted: Object, revisions: t.Iterable[Object], pods: t.Iterable[Object]
+) -> str:
     """Why a noted set is not the one that was deleted, in words; empty where nothing speaks against it.
 
     Whoever may edit a ConfigMap starts no pod and deletes no claim by it: the newest revision, and the pods
@@ -342,8 +368,8 @@ def doubts(wanted: Object, revisions: t.Iterable[Object], pods: t.Iterable[Objec
     own = re.compile(re.escape(name) + "-[a-z0-9]+")
     mine = [each for each in revisions if own.fullmatch(each["metadata"]["name"])]
     newest = max(mine, key=lambda each: int(each.get("revision", 0)), default=None)
-    if newest is None or drop_fields_with_values(spec["template"], NOTHING) != drop_fields_with_values(
-        get_revision_template(newest), NOTHING
+    if newest is None or drop_fields_with_values(spec["template"], EMPTY_VALUES) != drop_fields_with_values(
+        get_revision_template(newest), EMPTY_VALUES
     ):
         return "its pod template is not the one that the members had"
 
@@ -360,18 +386,18 @@ def doubts(wanted: Object, revisions: t.Iterable[Object], pods: t.Iterable[Objec
     return ""
 
 
-def _managers(live: Object) -> list[Object]:
+def _list_field_managers(live: Object) -> list[Object]:
     """Who has set which field; the status' fields are the controller's to set again."""
     return [m for m in live["metadata"].get("managedFields", []) if not m.get("subresource")]
 
 
-def fresh(live: Object) -> bool:
+def is_newly_recreated(live: Object) -> bool:
     """Was it just made by us, so that its fields have to be given back to those who had set them?"""
-    writers = {(m.get("manager"), m.get("operation")) for m in _managers(live)}
+    writers = {(m.get("manager"), m.get("operation")) for m in _list_field_managers(live)}
     return writers <= {(FIELD_MANAGER, "Update")}
 
 
-def given_back(live: Object, managers: list[Object]) -> Object:
+def build_managed_fields_patch(live: Object, managers: list[Object]) -> Object:
     """The patch that says again who has set which field: a later deployment takes away only what is its
     own.
     """

@@ -210,7 +210,9 @@ class Recovery(StepwiseOperation):
             return _handed_on(job, [line], "rollback")
 
         claims = StorageObserver(job.kube, job.namespace, job.name).observe()
-        if (full := sorted(decide.full(claims))) and (template := decide.chosen(claims)):
+        if (full := sorted(decide.find_ordinals_with_full_volumes(claims))) and (
+            template := decide.find_data_pvc_template(claims)
+        ):
             text = f"the volumes of members {full} are full"
             if parse_quantity(
                 option_validation.validate_size("size", job.params["size"] or template.size)

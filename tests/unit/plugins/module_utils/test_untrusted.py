@@ -227,7 +227,7 @@ class Reader(t.NamedTuple):
     refuses: tuple[type[Exception], ...] = ()
 
 
-SET_AGAIN = note(plan.read, names.recreate_config_map_name("pc"), "set")
+SET_AGAIN = note(plan.parse_recreation_configmap, names.recreate_config_map_name("pc"), "set")
 READERS = {
     "groups": Reader(answers, "groups"),
     "health": Reader(lambda said: metrics.parse_readiness_reply(200, said), "health"),

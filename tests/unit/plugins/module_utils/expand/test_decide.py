@@ -19,24 +19,24 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster.
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.expand.decide import (
     Action,
-    Ask,
     Done,
-    Goal,
-    Memory,
-    Recreate,
-    State,
+    ExpandHistory,
+    ExpandOptions,
+    ExpandState,
+    RecreateStatefulSet,
+    RequestResize,
     decide,
-    ordered,
-    remember,
-    whole,
+    has_all_pvcs,
+    list_pvcs_in_resize_order,
+    update_history,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.expand.plan import (
-    STEPS as RESIZE_STEPS,
+    RESIZE_STATUS_DESCRIPTIONS as RESIZE_STEPS,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.expand.plan import (
-    plan,
-    progress_lines,
-    refusals,
+    build_progress_lines,
+    build_resize_plan,
+    check_preconditions,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.operation.model import (
     MAX_STALLED_WRITES,
@@ -56,11 +56,11 @@ from tests.messages import mentions
 from ..volumes.test_findings import DATA, NOW, OWNER, claim, facts, without
 
 GIB = 1 << 30
-GOAL = Goal("2Gi", stable_seconds=3, step_timeout=60, stuck_timeout=5)
+GOAL = ExpandOptions("2Gi", stable_seconds=3, step_timeout=60, stuck_timeout=5)
 SET = StatefulSetView("pc", "set", 3, 0, True, 0, "r1", "r1", "image")
 SEEN = Observation(0.0, 1, 1, SET, ())
 WELL = Health(True, (), (), ())
-STEADY = Memory(at=0.0, healthy_for=10.0)
+STEADY = ExpandHistory(observed_at=0.0, healthy_seconds=10.0)
 NEW = replace(OWNER, pvc_templates=(replace(DATA, size="2Gi"),))
 
 
@@ -75,8 +75,10 @@ def measured(seen: StorageObservation, *ordinals: int) -> StorageObservation:
     return replace(seen, pvcs={**seen.pvcs, **found})
 
 
-def look(seen: StorageObservation, memory: Memory = STEADY, verdict: Health = WELL, **other: t.Any) -> State:
-    return State(seen, SEEN, verdict, memory, **other)
+def look(
+    seen: StorageObservation, memory: ExpandHistory = STEADY, verdict: Health = WELL, **other: t.Any
+) -> ExpandState:
+    return ExpandState(seen, SEEN, verdict, memory, **other)
 
 
 def ill(*reasons: Reason) -> Health:
@@ -84,7 +86,7 @@ def ill(*reasons: Reason) -> Health:
 
 
 def asked(action: Action) -> int | None:
-    return action.claim.ordinal if isinstance(action, Ask) else None
+    return action.pvc.ordinal if isinstance(action, RequestResize) else None
 
 
 def code(action: Action) -> str:
@@ -114,17 +116,17 @@ WARNED = claim(
     ],
 )
 def test_claims_that_are_not_there_have_not_grown(seen: StorageObservation, is_so: bool) -> None:
-    assert whole(seen) is is_so
+    assert has_all_pvcs(seen) is is_so
 
 
-TABLE: list[tuple[str, State, type, str]] = [
+TABLE: list[tuple[str, ExpandState, type, str]] = [
     ("nothing there", look(facts(sts=None)), Hold, "set_missing"),
-    ("the first is asked", look(facts()), Ask, ""),
-    ("the next is asked once the first has grown", look(ONE), Ask, ""),
+    ("the first is asked", look(facts()), RequestResize, ""),
+    ("the next is asked once the first has grown", look(ONE), RequestResize, ""),
     ("a growth is waited for", look(PENDING), Wait, "resize_pending"),
     (
         "not for ever",
-        look(PENDING, replace(STEADY, gain=StallTracker(stalled_seconds=61))),
+        look(PENDING, replace(STEADY, stall=StallTracker(stalled_seconds=61))),
         Hold,
         "step_timeout",
     ),
@@ -132,13 +134,13 @@ TABLE: list[tuple[str, State, type, str]] = [
     (
         "where nobody may measure it the claim is believed",
         look(facts(grown(2, usage=Reason("forbidden", "no")))),
-        Ask,
+        RequestResize,
         "",
     ),
     (
         "and where its driver tells no kubelet",
         look(facts(grown(2, usage=None, mounts=(PvcMount("pc-2", "node", 2, "2020-01-01T00:00:00Z"),)))),
-        Ask,
+        RequestResize,
         "",
     ),
     (
@@ -148,34 +150,34 @@ TABLE: list[tuple[str, State, type, str]] = [
         "unreachable",
     ),
     ("a failure is borne a while", look(BROKEN), Wait, "resize_failed"),
-    ("and then held for", look(BROKEN, replace(STEADY, failed_for=5)), Hold, "resize_failed"),
+    ("and then held for", look(BROKEN, replace(STEADY, failing_seconds=5)), Hold, "resize_failed"),
     (
         "a warning alone is a failure too",
-        look(facts(WARNED), replace(STEADY, failed_for=5)),
+        look(facts(WARNED), replace(STEADY, failing_seconds=5)),
         Hold,
         "resize_failed",
     ),
     (
         "one of a driver that has succeeded since is none",
-        look(facts(replace(WARNED, resize_status="NodeResizePending")), replace(STEADY, failed_for=5)),
+        look(facts(replace(WARNED, resize_status="NodeResizePending")), replace(STEADY, failing_seconds=5)),
         Wait,
         "resize_pending",
     ),
     (
         "an old warning is none",
-        look(facts(replace(WARNED, event_timestamp=NOW - 100)), replace(STEADY, failed_for=5)),
+        look(facts(replace(WARNED, event_timestamp=NOW - 100)), replace(STEADY, failing_seconds=5)),
         Wait,
         "resize_pending",
     ),
     ("an ill cluster bars the next", look(ONE, verdict=ill(Reason("no_leader", "none"))), Wait, "no_leader"),
     (
         "not for ever either",
-        look(ONE, replace(STEADY, gain=StallTracker(stalled_seconds=61)), ill(Reason("no_leader", "none"))),
+        look(ONE, replace(STEADY, stall=StallTracker(stalled_seconds=61)), ill(Reason("no_leader", "none"))),
         Hold,
         "step_timeout",
     ),
-    ("well, but not for long", look(ONE, replace(STEADY, healthy_for=1)), Wait, "not_stable"),
-    ("the template comes last", look(ALL), Recreate, ""),
+    ("well, but not for long", look(ONE, replace(STEADY, healthy_seconds=1)), Wait, "not_stable"),
+    ("the template comes last", look(ALL), RecreateStatefulSet, ""),
     ("all is done", look(replace(ALL, sts=NEW)), Done, ""),
     (
         "done, and nothing asked of the cluster's health",
@@ -185,7 +187,7 @@ TABLE: list[tuple[str, State, type, str]] = [
     ),
     (
         "after a write the end is proven",
-        look(replace(ALL, sts=NEW), replace(STEADY, wrote=True), ill(Reason("pod_missing", "p", 1))),
+        look(replace(ALL, sts=NEW), replace(STEADY, has_written=True), ill(Reason("pod_missing", "p", 1))),
         Wait,
         "pod_missing",
     ),
@@ -193,7 +195,7 @@ TABLE: list[tuple[str, State, type, str]] = [
 
 
 @pytest.mark.parametrize("seen, kind, reason", [row[1:] for row in TABLE], ids=[row[0] for row in TABLE])
-def test_one_look_one_action(seen: State, kind: type, reason: str) -> None:
+def test_one_look_one_action(seen: ExpandState, kind: type, reason: str) -> None:
     action = decide(seen, GOAL)
     assert isinstance(action, kind) and code(action) == reason, action
 
@@ -207,10 +209,10 @@ def test_the_highest_ordinal_goes_first_and_a_full_volume_before_it() -> None:
 
 
 def test_without_measuring_the_claims_status_is_believed() -> None:
-    assert asked(decide(look(facts(grown(2))), replace(GOAL, measure=False))) == 1
+    assert asked(decide(look(facts(grown(2))), replace(GOAL, measure_filesystem=False))) == 1
 
 
-CANNOT: list[tuple[str, State, str, str]] = [
+CANNOT: list[tuple[str, ExpandState, str, str]] = [
     ("no set", look(facts(sts=None)), "2Gi", "set_missing"),
     ("smaller than the template", look(facts()), "512Mi", "claim_shrink"),
     ("smaller than a claim", look(facts(grown(1))), "1536Mi", "claim_shrink"),
@@ -249,23 +251,23 @@ def quota(hard: str, used: str = "3Gi", resource: str = "requests.storage") -> d
 
 
 @pytest.mark.parametrize("seen, size, reason", [row[1:] for row in CANNOT], ids=[row[0] for row in CANNOT])
-def test_what_cannot_work_is_refused(seen: State, size: str, reason: str) -> None:
-    assert reason in [r.reason for r in refusals(seen, replace(GOAL, size=size), [])]
+def test_what_cannot_work_is_refused(seen: ExpandState, size: str, reason: str) -> None:
+    assert reason in [r.reason for r in check_preconditions(seen, replace(GOAL, size=size), [])]
 
 
 def test_what_can_work_is_not_refused() -> None:
-    assert refusals(look(facts()), GOAL, [quota("6Gi")]) == []
-    assert refusals(look(BROKEN), replace(GOAL, size="1536Mi"), []) == [], (
+    assert check_preconditions(look(facts()), GOAL, [quota("6Gi")]) == []
+    assert check_preconditions(look(BROKEN), replace(GOAL, size="1536Mi"), []) == [], (
         "a failed growth may be asked for with less"
     )
-    assert refusals(look(PENDING, verdict=ill(Reason("claim_resizing", "grows", 2))), GOAL, []) == [], (
-        "what was begun is gone on with"
-    )
+    assert (
+        check_preconditions(look(PENDING, verdict=ill(Reason("claim_resizing", "grows", 2))), GOAL, []) == []
+    ), "what was begun is gone on with"
 
 
 @pytest.mark.parametrize("resource", ["requests.storage", "ssd.storageclass.storage.k8s.io/requests.storage"])
 def test_a_quota_without_room_is_refused_with_what_is_missing(resource: str) -> None:
-    (refused,) = refusals(look(facts()), GOAL, [quota("5Gi", resource=resource)])
+    (refused,) = check_preconditions(look(facts()), GOAL, [quota("5Gi", resource=resource)])
     assert refused.reason == "quota_exceeded" and mentions(refused, "q", resource, "5Gi")
     assert str(refused).count("3Gi") == 2, "3Gi are used, and 3Gi more are needed"
 
@@ -275,7 +277,7 @@ def test_every_refusal_is_told() -> None:
         facts(storage_classes={"ssd": StorageClassView("ebs", False, True)}),
         verdict=ill(Reason("lagging", "behind", 1)),
     )
-    assert {r.reason for r in refusals(seen, GOAL, [quota("3Gi")])} == {
+    assert {r.reason for r in check_preconditions(seen, GOAL, [quota("3Gi")])} == {
         "not_expandable",
         "lagging",
         "quota_exceeded",
@@ -283,12 +285,15 @@ def test_every_refusal_is_told() -> None:
 
 
 def test_the_plan_names_what_is_to_grow_in_its_order() -> None:
-    assert [(row["ordinal"], row["now"]) for row in plan(look(ONE), GOAL)] == [(1, "small"), (0, "small")]
+    assert [(row["ordinal"], row["now"]) for row in build_resize_plan(look(ONE), GOAL)] == [
+        (1, "small"),
+        (0, "small"),
+    ]
 
 
 def test_a_line_for_each_change_of_a_claim_and_for_nothing_else() -> None:
     seen = look(facts())
-    told, lines = progress_lines({}, seen, GOAL, decide(seen, GOAL), {})
+    told, lines = build_progress_lines({}, seen, GOAL, decide(seen, GOAL), {})
     (line,) = lines
     assert line.startswith("data-pc-2  1Gi -> 2Gi  ") and line.endswith(", 00:00")
     for after, words in (
@@ -296,12 +301,12 @@ def test_a_line_for_each_change_of_a_claim_and_for_nothing_else() -> None:
         (facts(grown(2)), "1.00Gi"),
         (ONE, "2.00Gi"),
     ):
-        seen = look(replace(after, observed_at=seen.claims.observed_at + 61))
-        told, lines = progress_lines(
-            told, seen, GOAL, Wait((Reason("not_stable", "s"),)), {"data-pc-2": seen.claims.observed_at - 61}
+        seen = look(replace(after, observed_at=seen.storage.observed_at + 61))
+        told, lines = build_progress_lines(
+            told, seen, GOAL, Wait((Reason("not_stable", "s"),)), {"data-pc-2": seen.storage.observed_at - 61}
         )
         assert len(lines) == 1 and words in lines[0] and lines[0].endswith("01:01"), lines
-        assert progress_lines(told, seen, GOAL, Wait((Reason("not_stable", "s"),)), {})[1] == []
+        assert build_progress_lines(told, seen, GOAL, Wait((Reason("not_stable", "s"),)), {})[1] == []
 
 
 STEPS = st.lists(
@@ -319,29 +324,29 @@ def test_whatever_happens_one_claim_grows_at_a_time_and_the_template_last(
     """A small world: claims that were asked for grow, fail and are measured in any order, while the cluster
     falls ill and mends.
     """
-    seen, memory, verdict, wrote = facts(), Memory(), WELL, False
+    seen, memory, verdict, wrote = facts(), ExpandHistory(), WELL, False
     for what, ordinal in steps:
         seen = replace(_happens(what, ordinal, seen), observed_at=seen.observed_at + 2)
         verdict = {"sick": ill(Reason("no_leader", "none")), "well": WELL}.get(what, verdict)
         now = look(seen, memory, verdict)
-        memory = remember(memory, now, GOAL, wrote)
-        now = replace(now, memory=memory)
+        memory = update_history(memory, now, GOAL, wrote)
+        now = replace(now, history=memory)
         action = decide(now, GOAL)
         under_way = [
             c
-            for c in ordered(seen)
+            for c in list_pvcs_in_resize_order(seen)
             if c.requested_size == "2Gi" and not (c.capacity == "2Gi" and _fs(c) == 2 * GIB)
         ]
         assert len(under_way) <= 1
-        wrote = isinstance(action, (Ask, Recreate))
-        if isinstance(action, Ask):
-            assert verdict.healthy and not under_way and action.claim.requested_size == "1Gi"
+        wrote = isinstance(action, (RequestResize, RecreateStatefulSet))
+        if isinstance(action, RequestResize):
+            assert verdict.healthy and not under_way and action.pvc.requested_size == "1Gi"
             seen = replace(
-                seen, pvcs={**seen.pvcs, action.claim.name: replace(action.claim, requested_size="2Gi")}
+                seen, pvcs={**seen.pvcs, action.pvc.name: replace(action.pvc, requested_size="2Gi")}
             )
-        if isinstance(action, (Recreate, Done)):
-            assert all(_fs(c) == 2 * GIB for c in ordered(seen))
-        if isinstance(action, Recreate):
+        if isinstance(action, (RecreateStatefulSet, Done)):
+            assert all(_fs(c) == 2 * GIB for c in list_pvcs_in_resize_order(seen))
+        if isinstance(action, RecreateStatefulSet):
             assert verdict.healthy
             seen = replace(seen, sts=NEW)
 
@@ -372,7 +377,7 @@ def test_a_growth_that_gains_nothing_ends_in_a_hold(how: str) -> None:
     """Somebody takes back what is written, the driver says something else at every look, or the members come
     and go.
     """
-    seen, memory, wrote, writes, action = facts(), Memory(), False, 0, t.cast(Action, Done())
+    seen, memory, wrote, writes, action = facts(), ExpandHistory(), False, 0, t.cast(Action, Done())
     if how == "template_undone":
         seen = ALL
     for turn in range(400):
@@ -388,15 +393,15 @@ def test_a_growth_that_gains_nothing_ends_in_a_hold(how: str) -> None:
             )
         verdict = ill(Reason(UNREST[turn % 3], "now this")) if how == "restless" and turn % 2 else WELL
         now = look(seen, memory, verdict)
-        memory = remember(memory, now, GOAL, wrote)
-        action = decide(replace(now, memory=memory), GOAL)
+        memory = update_history(memory, now, GOAL, wrote)
+        action = decide(replace(now, history=memory), GOAL)
         if isinstance(action, Hold):
             break
-        wrote = isinstance(action, (Ask, Recreate))
+        wrote = isinstance(action, (RequestResize, RecreateStatefulSet))
         writes += wrote
-        if isinstance(action, Ask) and how != "shrunk_again":
+        if isinstance(action, RequestResize) and how != "shrunk_again":
             seen = replace(
-                seen, pvcs={**seen.pvcs, action.claim.name: replace(action.claim, requested_size="2Gi")}
+                seen, pvcs={**seen.pvcs, action.pvc.name: replace(action.pvc, requested_size="2Gi")}
             )
     assert isinstance(action, Hold) and action.reasons[0].code in ("step_timeout", "no_progress"), action
     assert writes <= MAX_STALLED_WRITES + 1

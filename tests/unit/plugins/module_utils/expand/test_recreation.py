@@ -54,7 +54,7 @@ LIVE: dict[str, t.Any] = {
 
 def test_only_one_templates_size_differs() -> None:
     before = copy.deepcopy(LIVE)
-    made = plan.again(LIVE, "data", "2Gi")
+    made = plan.build_resized_statefulset(LIVE, "data", "2Gi")
     assert (
         before == LIVE
         and "status" not in made
@@ -64,12 +64,15 @@ def test_only_one_templates_size_differs() -> None:
     assert data == {"metadata": {"name": "data"}, "spec": {"resources": {"requests": {"storage": "2Gi"}}}}
     assert other["spec"]["resources"]["requests"]["storage"] == "1Gi"
     assert made["spec"] == {"template": LIVE["spec"]["template"]}
-    assert plan.trial(made)["metadata"]["name"] == "pc-recreate" and made["metadata"]["name"] == "pc"
+    assert (
+        plan.build_dry_run_statefulset(made)["metadata"]["name"] == "pc-recreate"
+        and made["metadata"]["name"] == "pc"
+    )
 
 
 def test_the_note_gives_back_what_it_was_given() -> None:
-    made = plan.again(LIVE, "data", "2Gi")
-    uid, wanted, managers = plan.read(plan.note(LIVE, made))
+    made = plan.build_resized_statefulset(LIVE, "data", "2Gi")
+    uid, wanted, managers = plan.parse_recreation_configmap(plan.build_recreation_configmap(LIVE, made))
     assert (uid, wanted) == ("old", made)
     assert [m["manager"] for m in managers] == ["robustmq.placement_center", "kubectl-edit"], (
         "the status is the controller's to say again"
@@ -79,9 +82,9 @@ def test_the_note_gives_back_what_it_was_given() -> None:
 def test_fields_are_given_back_only_on_a_set_that_was_just_made() -> None:
     own = {"manager": "robustmq.placement_center", "operation": "Update"}
     status = {"manager": "kube-controller-manager", "operation": "Update", "subresource": "status"}
-    assert plan.fresh({"metadata": {"managedFields": [own, status]}})
-    assert not plan.fresh(LIVE)
-    assert plan.given_back({"metadata": {"resourceVersion": "9"}}, [own])["metadata"] == {
+    assert plan.is_newly_recreated({"metadata": {"managedFields": [own, status]}})
+    assert not plan.is_newly_recreated(LIVE)
+    assert plan.build_managed_fields_patch({"metadata": {"resourceVersion": "9"}}, [own])["metadata"] == {
         "resourceVersion": "9",
         "managedFields": [own],
     }
@@ -111,7 +114,7 @@ def _changed(field: str, value: t.Any) -> dict[str, t.Any]:
 
 
 def test_a_note_makes_its_own_set() -> None:
-    uid, wanted, managers = plan.read(_changed("kind", "StatefulSet"))
+    uid, wanted, managers = plan.parse_recreation_configmap(_changed("kind", "StatefulSet"))
     assert (uid, wanted["metadata"]["name"], managers) == ("u", "pc", [])
 
 
@@ -130,7 +133,7 @@ def test_a_note_makes_its_own_set() -> None:
 )
 def test_a_note_that_was_edited_makes_nothing(field: str, value: str) -> None:
     with pytest.raises(Refused) as refused:
-        plan.read(_changed(field, value))
+        plan.parse_recreation_configmap(_changed(field, value))
     assert refused.value.reason == "recreate_pending"
 
 
@@ -178,9 +181,11 @@ def test_a_noted_set_is_made_only_where_it_is_the_one_that_the_members_had(
     changes: dict[str, t.Any], revisions: list[dict[str, t.Any]], pods: list[dict[str, t.Any]], word: str
 ) -> None:
     noted = {**NOTED, "spec": {**NOTED["spec"], **changes}}
-    doubt = plan.doubts(noted, revisions, pods)
+    doubt = plan.describe_statefulset_mismatch(noted, revisions, pods)
     assert bool(doubt) == bool(word)
     if word == "Delete":
-        assert are_distinct(doubt, plan.doubts(noted, [], pods)), "the template is not the cause"
+        assert are_distinct(doubt, plan.describe_statefulset_mismatch(noted, [], pods)), (
+            "the template is not the cause"
+        )
     else:
         assert word in doubt

@@ -82,7 +82,7 @@ def run(cluster: Cluster, closes: bool = True) -> list[str]:
     """An operation that writes; what it says."""
     said: list[str] = []
     job = t.cast(t.Any, SimpleNamespace(kube=cluster, namespace="ns", name="pc"))
-    job.progress = SimpleNamespace(say=said.append)
+    job.progress = SimpleNamespace(log=said.append)
     with RunContext(job, "restart", blocks_evictions=closes) as lease:
         lease.take_lease()
         if disruption_budget.PDB_KIND in cluster.kept and cluster.writable:

@@ -44,7 +44,7 @@ class Cluster:
 
 def begin(cluster: Cluster, operation: str) -> None:
     job = t.cast(t.Any, SimpleNamespace(kube=cluster, namespace="ns", name="pc"))
-    job.progress = SimpleNamespace(say=print)
+    job.progress = SimpleNamespace(log=print)
     with RunContext(job, operation) as lease:
         try:
             lease.take_lease()
