@@ -124,7 +124,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.membersh
     GATHER_SPEC,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
-from ansible_collections.robustmq.placement_center.plugins.module_utils.recover.run import recovered
+from ansible_collections.robustmq.placement_center.plugins.module_utils.recover.run import recover_cluster
 
 SPEC: dict[str, t.Any] = {
     "lost": {"type": "list", "elements": "int", "default": []},
@@ -139,7 +139,7 @@ SPEC: dict[str, t.Any] = {
 
 def main() -> None:
     """Entry point."""
-    run(recovered, SPEC)
+    run(recover_cluster, SPEC)
 
 
 if __name__ == "__main__":

@@ -31,38 +31,38 @@ from . import survivors
 from .survivors import Survivor
 
 
-class Examined(t.NamedTuple):
+class ExaminedSurvivor(t.NamedTuple):
     """A survivor, and the snapshot of it that was opened."""
 
     survivor: Survivor
     member: Member
-    taken: ReadySnapshot
-    like: Object  # its claim, as a manifest tells it
+    snapshot: ReadySnapshot
+    source_pvc_info: Object  # its claim, as a manifest tells it
 
 
 @dataclass(frozen=True)
-class Examiner:
+class SurvivorExaminer:
     """Of one cluster's volumes; ``peers`` are raft id -> address, as its configuration has them."""
 
-    maker: BackupRun
-    look: StepState
-    peers: t.Mapping[str, str]
+    backup_run: BackupRun
+    state: StepState
+    peer_addresses: t.Mapping[str, str]
 
-    def rehearse(self, ordinal: int) -> str:
+    def dry_run(self, ordinal: int) -> str:
         """The snapshot class for a volume. :raises Refused: there is none, or a newer server wrote it."""
-        look = self.look
+        look = self.state
         if note := data_annotations.read_data_annotation(t.cast(Object, look.find_pvc(ordinal))):
             raise_first(
                 list(versions.check_version_change(look.profile, [note.image], look.sts.image, False, False))
             )
         volume = look.find_bound_volume(ordinal)
         driver = parse_persistent_volume(volume).driver if volume else ""
-        return self.maker.snapshots.choose_snapshot_class(driver, self.maker.snapshot_class)
+        return self.backup_run.snapshots.choose_snapshot_class(driver, self.backup_run.snapshot_class)
 
-    def examine(self, ordinal: int) -> Examined:
+    def snapshot_and_inspect(self, ordinal: int) -> ExaminedSurvivor:
         """:raises Refused: it cannot be copied or opened, or is of another cluster."""
-        maker, look = self.maker, self.look
-        m = self._member(ordinal)
+        maker, look = self.backup_run, self.state
+        m = self._find_or_build_member(ordinal)
         claim = t.cast(Pvc, m.pvc)
 
         settling = (
@@ -75,41 +75,41 @@ class Examiner:
         ):
             name = maker.ref.object_name(f"s{ordinal}")
             taken = maker.snapshots.create_and_wait_until_ready(
-                name, claim.name, self.rehearse(ordinal), maker.ref.labels
+                name, claim.name, self.dry_run(ordinal), maker.ref.labels
             )
 
         like = plan.describe_source_pvc(m, claim, taken.driver, taken.handle)
-        survivor = self._opened(
+        survivor = self._inspect_volume_copy(
             ordinal, maker.create_temporary_pvc(f"twin{ordinal}", like, taken.name, taken.restore_size_bytes)
         )
-        if why := survivors.foreign(survivor, self.peers):
+        if why := survivors.describe_membership_mismatch(survivor, self.peer_addresses):
             raise Refused("survivor_foreign", f"the volume of member {ordinal} is not this cluster's: {why}")
 
         for group, view in (m.raft or {}).items():
-            copied = survivor.groups.get(group)
+            copied = survivor.raft_groups.get(group)
             if copied is None or (copied.last_log or 0) < (view.applied or 0):
                 raise Refused("copy_short", f"{group}: the copy lacks what member {ordinal} has applied")
-        return Examined(survivor, m, taken, like)
+        return ExaminedSurvivor(survivor, m, taken, like)
 
-    def _member(self, ordinal: int) -> Member:
+    def _find_or_build_member(self, ordinal: int) -> Member:
         """Also one that the set does not have now."""
-        look = self.look
+        look = self.state
         claim = views.parse_pvc(t.cast(Object, look.find_pvc(ordinal)), ordinal)
         silent = CONTAINER_NOT_STARTED, CONTAINER_NOT_STARTED, None, CONTAINER_NOT_STARTED
         stopped = Member(ordinal, look.profile.member_id(ordinal), None, claim, *silent)
         return members.find_member(look.observation, ordinal) or stopped
 
-    def _opened(self, ordinal: int, claim: str) -> Survivor:
-        maker, observer = self.maker, self.maker.raft_monitor.observer
+    def _inspect_volume_copy(self, ordinal: int, claim: str) -> Survivor:
+        maker, observer = self.backup_run, self.backup_run.raft_monitor.observer
         listed: list[RecordLists | str] = []
 
         def ask(pod: str) -> None:
             listed.append(read_member_records(maker.kube, observer.namespace, pod, observer.profile))
 
         opener = CopyVerifier(observer, maker.ref.labels, maker.waiter)
-        known = {"": {"nodes": self.peers}}
+        known = {"": {"nodes": self.peer_addresses}}
         said = opener.run_server_on_copy(
-            self.look.statefulset, ordinal, claim, maker.ref.object_name(f"open{ordinal}"), known, ask
+            self.state.statefulset, ordinal, claim, maker.ref.object_name(f"open{ordinal}"), known, ask
         )
         maker.delete_temporary_pvc(claim)
         if isinstance(said, str):
@@ -120,18 +120,18 @@ class Examiner:
         (records,) = listed
         return Survivor(ordinal, said, None if isinstance(records, str) else build_record_digest(records))
 
-    def keep(self, examined: Examined, every: range) -> str:
+    def save_as_backup(self, examined: ExaminedSurvivor, every: range) -> str:
         """Make a signed backup of it; returns its id. :param every: the cluster's ordinals."""
-        maker, (survivor, m, taken, like) = self.maker, examined
+        maker, (survivor, m, taken, like) = self.backup_run, examined
         untouched = maker.create_temporary_pvc("source", like, taken.name, taken.restore_size_bytes)
         files = maker.list_and_check_files(untouched, None)
         data = maker.store_copy(CopySource(untouched, files, like["claim"], volume_snapshot=taken))
 
-        ends = {name: view.last_log or 0 for name, view in survivor.groups.items()}
-        then = self.look.observation, self.look.health
-        live = self.look.statefulset
+        ends = {name: view.last_log or 0 for name, view in survivor.raft_groups.items()}
+        then = self.state.observation, self.state.health
+        live = self.state.statefulset
         whole = {**live, "spec": {**live["spec"], "replicas": len(every), "ordinals": {"start": every.start}}}
-        facts = {"data": data, "source": like, **self._facts(survivor)}
+        facts = {"data": data, "source": like, **self._build_manifest_fields(survivor)}
         paper = build_manifest(maker, whole, CopyContext(m, ends, then, then, taken), files, facts)
 
         maker.signing_keys = maker.signing_keys or maker.store.create_signing_key()
@@ -141,20 +141,20 @@ class Examiner:
         maker.store.write_manifest(paper, seal, finished=True)
         return maker.id
 
-    def _facts(self, survivor: Survivor) -> Object:
+    def _build_manifest_fields(self, survivor: Survivor) -> Object:
         """What a manifest has of leaders elsewhere; nobody could write a canary."""
-        group = self.look.profile.kv_raft_group
-        view, groups = survivor.groups[group], survivors.group_facts(survivor)
+        group = self.state.profile.kv_raft_group
+        view, groups = survivor.raft_groups[group], survivors.build_manifest_groups(survivor)
         held = {
             "group": group,
             "unapplied": commit_index.count_unapplied_entries(view, view.last_log or 0),
-            "records": survivor.records,
+            "records": survivor.record_digest,
         }
         return {
             SURVIVOR_KEY: survivor.ordinal,
-            "opened": commit_index.describe_copy_raft_state(survivor.groups),
+            "opened": commit_index.describe_copy_raft_state(survivor.raft_groups),
             "groups": groups,
             "after": groups,
             "canary": None,
-            "content": None if survivor.records is None else held,
+            "content": None if survivor.record_digest is None else held,
         }

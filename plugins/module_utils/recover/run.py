@@ -41,15 +41,17 @@ from ..replace.seed import FILL_AUTO
 from ..server.shards import stores_messages
 from ..volumes import data_annotations
 from ..volumes.observe import StorageObserver
-from . import states, survivors
-from .examine import Examiner
-from .states import Damage
+from . import diagnosis, survivors
+from .diagnosis import VolumeDamage
+from .examine import SurvivorExaminer
 
-SNAPSHOT = BackupOptions("snapshot", "snapshot", allow_grade_c=False, ordinal=None, allow_small=True)
-NOTHING_FOLLOWS: Object = {"then": [], "id": "", "entries": []}
+SURVIVOR_BACKUP_OPTIONS = BackupOptions(
+    "snapshot", "snapshot", allow_grade_c=False, ordinal=None, allow_small=True
+)
+RESULT_DEFAULTS: Object = {"then": [], "id": "", "entries": []}
 
 
-def recovered(job: ModuleContext) -> Object:
+def recover_cluster(job: ModuleContext) -> Object:
     """The result of ``pc_recover``. :raises PcError: it is refused, or holds."""
     if job.params["replicas"] is not None:
         settings.require_odd_replicas(job.params["replicas"])
@@ -58,28 +60,30 @@ def recovered(job: ModuleContext) -> Object:
 
     # Without the word it is a plan, for which copies may be opened.
     looking = replace(job, check_mode=not is_confirmed(job) or job.check_mode)
-    if backup := _being_restored(looking):
-        done = _handed_on(
+    if backup := _find_unfinished_survivor_restore(looking):
+        done = _report_plan_and_next_playbooks(
             looking, [f"the restore of a survivor's copy, {backup}, goes on"], "restore", id=backup
         )
     elif not looking.kube.exists("StatefulSet", job.name, job.namespace):
-        done = _without_set(looking)
+        done = _recover_without_statefulset(looking)
     else:
-        done = Recovery(looking).result(may_copy=not job.check_mode)
+        done = Recovery(looking).recover(may_copy=not job.check_mode)
 
     if looking.check_mode and done["plan"]:
         summary = f"nothing was changed; to do it, type pc_confirm={job.name}"
         job.progress.log(summary)
         done |= {"changed": job.check_mode, "state": "planned", "summary": summary, "then": []}
-    return {**NOTHING_FOLLOWS, **done}
+    return {**RESULT_DEFAULTS, **done}
 
 
-def _handed_on(job: ModuleContext, plan: list[str], *then: str, **facts: t.Any) -> Object:
+def _report_plan_and_next_playbooks(
+    job: ModuleContext, plan: list[str], *then: str, **facts: t.Any
+) -> Object:
     job.progress.log_changes([f"plan: {line}" for line in plan])
     return {"changed": False, "state": "done", "summary": plan[0], "plan": plan, "then": list(then), **facts}
 
 
-def _being_restored(job: ModuleContext) -> str:
+def _find_unfinished_survivor_restore(job: ModuleContext) -> str:
     """The survivor's copy whose restore has not ended. :raises Refused: that of another backup has not."""
     backup = names.get_unfinished_restore_backup(
         job.kube.get("ConfigMap", names.restore_config_map_name(job.name), job.namespace)
@@ -90,7 +94,7 @@ def _being_restored(job: ModuleContext) -> str:
     return backup
 
 
-def _without_set(job: ModuleContext) -> Object:
+def _recover_without_statefulset(job: ModuleContext) -> Object:
     """Volumes whose claims are gone wait for new ones, and a deployment meets them."""
     kube = job.kube
     claims = {each["metadata"]["name"]: each for each in kube.list_objects(PVC_KIND, job.namespace).items}
@@ -98,7 +102,7 @@ def _without_set(job: ModuleContext) -> Object:
     where = settings.ClusterSpec(job.namespace, job.name, count or settings.DEFAULT_REPLICAS, "", job.profile)
     volumes = kube.list_objects(PV_KIND).items
     left = leftover_volumes.find_leftover_volumes(where, claims, volumes)
-    raise_first(list(_ambiguous(where, claims, volumes, counted=bool(count))))
+    raise_first(list(_check_for_ambiguous_volumes(where, claims, volumes, is_member_count_known=bool(count))))
 
     waiting = {claim: each._replace(awaits_new_pvc=True) for claim, each in left.items()}
     if not any(
@@ -123,17 +127,20 @@ def _without_set(job: ModuleContext) -> Object:
         patch_owned_pv(
             kube, volume, patch, make_claim_ref_matcher(ClaimRef(job.namespace, claim)), job.check_mode
         )
-    return _handed_on(job, plan, "deploy", changed=bool(freed))
+    return _report_plan_and_next_playbooks(job, plan, "deploy", changed=bool(freed))
 
 
-def _ambiguous(
-    where: settings.ClusterSpec, claims: t.Container[str], volumes: t.Sequence[Object], counted: bool
+def _check_for_ambiguous_volumes(
+    where: settings.ClusterSpec,
+    claims: t.Container[str],
+    volumes: t.Sequence[Object],
+    is_member_count_known: bool,
 ) -> t.Iterator[Refused]:
     """Without a set nothing records which volumes the members had last, or how many members there were."""
     newest = leftover_volumes.find_leftover_volumes(where, claims, volumes)
     taken = {each.pv_name for each in newest.values()}
     others = [each for each in volumes if each["metadata"]["name"] not in taken]
-    one_more = replace(where, replicas=where.replicas + (not counted))
+    one_more = replace(where, replicas=where.replicas + (not is_member_count_known))
 
     for claim, older in leftover_volumes.find_leftover_volumes(one_more, claims, others).items():
         if claim not in newest:
@@ -154,39 +161,47 @@ class Recovery(StepwiseOperation):
         *((verb, kind) for verb in ("create", "delete") for kind in (PVC_KIND, "Pod")),
         *(("patch", kind) for kind in ("StatefulSet", PVC_KIND, PV_KIND)),
     )
-    found: Damage
-    message_lines: t.Sequence[str] = ()
+    damage: VolumeDamage
+    message_loss_lines: t.Sequence[str] = ()
 
-    def result(self, may_copy: bool) -> Object:
+    def recover(self, may_copy: bool) -> Object:
         """A module's. :param may_copy: copies may be made and opened, also for a plan."""
         want = self.ctx.params
         look = self.observe_initial_state()
-        every = states.ordinals(look, want["replicas"])
+        every = diagnosis.find_member_ordinals(look, want["replicas"])
         if unknown := sorted(set(want["lost"]) - set(every)):
             hint = f"name some of {list(every)} in ``pc_lost``"
             raise Refused("ordinal_unknown", f"there is no member {unknown[0]}", hint)
 
-        found = self.found = states.damage(look, every, want["lost"])
+        found = self.damage = diagnosis.assess_damage(look, every, want["lost"])
         raise_first([Refused(r.code, r.message) for r in self.check_preconditions(look)])
-        if not found.lost and not found.released and (other := self._with_all_volumes(look)):
+        if (
+            not found.lost_members
+            and not found.released_volumes
+            and (other := self._diagnose_without_volume_loss(look))
+        ):
             return other
 
-        if not found.majority and not self.describe_plan(look):
+        if not found.has_majority and not self.describe_plan(look):
             with self.run_context:
-                return self._from_survivor(look, may_copy)
+                return self._recover_from_survivor(look, may_copy)
 
-        if found.majority:
-            self.message_lines = self._describe_message_loss(look, found.lost, hands_over=True)
+        if found.has_majority:
+            self.message_loss_lines = self._describe_message_loss(
+                look, found.lost_members, shards_can_fail_over=True
+            )
         done = self.run(look, "every member has its volume, and serves")
         if self.ctx.check_mode:
             return done
         with report_changed_on_error(changed=done["changed"]):
-            rest = self._replaced() if found.majority else Recovery(self.ctx).result(may_copy)
+            rest = (
+                self._replace_lost_members() if found.has_majority else Recovery(self.ctx).recover(may_copy)
+            )
         concerns = [*done["concerns"], *rest.get("concerns", ())]
         return {**done, **rest, "concerns": concerns, "changed": done["changed"] or bool(rest)}
 
     def _describe_message_loss(
-        self, look: StepState, ordinals: t.Collection[int], hands_over: bool
+        self, look: StepState, ordinals: t.Collection[int], shards_can_fail_over: bool
     ) -> list[str]:
         """Return the plan's line about the messages that are lost with these members' volumes, or nothing.
 
@@ -195,19 +210,21 @@ class Recovery(StepwiseOperation):
         if not ordinals:
             return []
         nodes = {look.profile.member_id(ordinal): ordinal for ordinal in ordinals}
-        placement = survey_shards(self.observer, look.observation, nodes, distrusted=self.found.lost)
+        placement = survey_shards(self.observer, look.observation, nodes, distrusted=self.damage.lost_members)
         # A member that already runs on an empty volume may have made its followers truncate.
         stopped = not any(m.raft for m in look.observation.members if m.ordinal in ordinals)
         has_failover = has_shard_failover(self.ctx.kube, look.profile, self.ctx.namespace, self.ctx.name)
-        loss = shard_loss.find_replacement_loss(placement, nodes, hands_over and stopped and has_failover)
+        loss = shard_loss.find_replacement_loss(
+            placement, nodes, shards_can_fail_over and stopped and has_failover
+        )
         return shard_loss.format_plan_lines(loss, self.ctx.name)
 
-    def _with_all_volumes(self, look: StepState) -> Object | None:
+    def _diagnose_without_volume_loss(self, look: StepState) -> Object | None:
         """What is wrong where no volume is lost; None: nothing, or members have no pods."""
         job = self.ctx
-        if states.rolled_past(look) and look.observation.members:
+        if diagnosis.has_unchecked_rollout(look) and look.observation.members:
             line = "a template was rolled out past the gates: the members go back to the one before"
-            return _handed_on(job, [line], "rollback")
+            return _report_plan_and_next_playbooks(job, [line], "rollback")
 
         claims = StorageObserver(job.kube, job.namespace, job.name).observe()
         if (full := sorted(decide.find_ordinals_with_full_volumes(claims))) and (
@@ -218,7 +235,9 @@ class Recovery(StepwiseOperation):
                 option_validation.validate_size("size", job.params["size"] or template.size)
             ) <= parse_quantity(template.size):
                 raise Refused("volume_full", text, f"name more than {template.size}: ``pc_storage_size``")
-            return _handed_on(job, [f"{text}: all grow to {job.params['size']}"], "expand")
+            return _report_plan_and_next_playbooks(
+                job, [f"{text}: all grow to {job.params['size']}"], "expand"
+            )
 
         if look.health.reasons and not self.describe_plan(look):
             first = look.health.reasons[0]
@@ -227,11 +246,13 @@ class Recovery(StepwiseOperation):
             )
         return None
 
-    def _replaced(self) -> Object:
+    def _replace_lost_members(self) -> Object:
         """Each lost member's new volume; one that was begun first."""
         job, kept, concerns = self.ctx, list[Object](), list[str]()
         begun = names.read_unfinished_replacement(self.observe(None).sts.annotations)
-        for ordinal in sorted(self.found.lost, key=lambda each: not (begun and begun.ordinal == each)):
+        for ordinal in sorted(
+            self.damage.lost_members, key=lambda each: not (begun and begun.ordinal == each)
+        ):
             goal = replace(build_replace_options(job, ordinal, discard_volume=True), discard_messages=True)
             replaced = run_with_gather_if_needed(
                 job, [ordinal], functools.partial(replace_member, job, goal, FILL_AUTO)
@@ -239,26 +260,30 @@ class Recovery(StepwiseOperation):
             kept += replaced.get("kept", [])
             concerns += replaced.get("concerns", [])
         summary = "every member has a volume, and serves"
-        return {"kept": kept, "concerns": concerns, "summary": summary} if self.found.lost else {}
+        return {"kept": kept, "concerns": concerns, "summary": summary} if self.damage.lost_members else {}
 
-    def _from_survivor(self, look: StepState, may_copy: bool) -> Object:
+    def _recover_from_survivor(self, look: StepState, may_copy: bool) -> Object:
         """Too few volumes are left to elect."""
-        job, found = self.ctx, self.found
-        left = self._candidates()
+        job, found = self.ctx, self.damage
+        left = self._list_candidate_survivors()
         store = BackupStore(job.kube, job.namespace, job.name)
         keys = store.read_signing_keys(job.params["signing_key_file"])
-        maker = build_backup_run(self.run_context, SNAPSHOT, store, keys)
-        examiner = Examiner(maker, look, peers.read_configured_peers(look))
+        maker = build_backup_run(self.run_context, SURVIVOR_BACKUP_OPTIONS, store, keys)
+        examiner = SurvivorExaminer(maker, look, peers.read_configured_peers(look))
         for ordinal in left:
-            examiner.rehearse(ordinal)
+            examiner.dry_run(ordinal)
 
-        plan = [f"{len(found.survivors)} of {len(found.ordinals)} volumes are there: too few to elect"]
-        plan += [f"{look.get_pod_name(ordinal)}  {why}" for ordinal, why in found.lost.items()]
+        plan = [
+            f"{len(found.surviving_ordinals)} of {len(found.ordinals)} volumes are there: too few to elect"
+        ]
+        plan += [f"{look.get_pod_name(ordinal)}  {why}" for ordinal, why in found.lost_members.items()]
         way = "a survivor's copy is rehearsed apart, then goes to every member; volumes of before are kept"
         if not may_copy:
             overwritten = [each for each in found.ordinals if [each] != left]  # any survivor may be chosen
-            plan += self._describe_message_loss(look, overwritten, hands_over=False)
-            return _handed_on(job, [*plan, way, "without --check it opens copies, and tells what is lost"])
+            plan += self._describe_message_loss(look, overwritten, shards_can_fail_over=False)
+            return _report_plan_and_next_playbooks(
+                job, [*plan, way, "without --check it opens copies, and tells what is lost"]
+            )
 
         self.run_context.take_lease()
         maker.snapshots.delete_with_storage(store.list_leftover_objects(keys))
@@ -271,23 +296,33 @@ class Recovery(StepwiseOperation):
             None,
         )
         try:
-            examined = {ordinal: examiner.examine(ordinal) for ordinal in left}
+            examined = {ordinal: examiner.snapshot_and_inspect(ordinal) for ordinal in left}
             all_of = [each.survivor for each in examined.values()]
             named = job.params["survivor"] is not None
-            best = all_of[0] if named else survivors.choose(all_of, backup, look.profile)
-            plan += [*map(survivors.found, all_of), *survivors.lines(best, backup, look.profile), way]
+            best = all_of[0] if named else survivors.choose_most_complete(all_of, backup, look.profile)
+            plan += [
+                *map(survivors.describe_survivor, all_of),
+                *survivors.format_plan_lines(best, backup, look.profile),
+                way,
+            ]
             overwritten = [each for each in found.ordinals if each != best.ordinal]
-            plan += self._describe_message_loss(look, overwritten, hands_over=False)
-            done = _handed_on(job, plan, "drill", "restore", entries=survivors.entries(best, backup))
+            plan += self._describe_message_loss(look, overwritten, shards_can_fail_over=False)
+            done = _report_plan_and_next_playbooks(
+                job, plan, "drill", "restore", entries=survivors.summarize_log_indexes(best, backup)
+            )
             if job.check_mode:
                 return done
-            return {**done, "changed": True, "id": examiner.keep(examined[best.ordinal], found.ordinals)}
+            return {
+                **done,
+                "changed": True,
+                "id": examiner.save_as_backup(examined[best.ordinal], found.ordinals),
+            }
         finally:
             maker.delete_temporary_objects()
 
-    def _candidates(self) -> list[int]:
+    def _list_candidate_survivors(self) -> list[int]:
         """Whose volumes are opened. :raises Refused: one is named that has none."""
-        left, named = self.found.survivors, self.ctx.params["survivor"]
+        left, named = self.damage.surviving_ordinals, self.ctx.params["survivor"]
         if named is not None and named not in left:
             raise Refused(
                 "ordinal_unknown", f"member {named} is no survivor", f"name one of {left}: ``pc_survivor``"
@@ -298,7 +333,10 @@ class Recovery(StepwiseOperation):
         """Every volume that a member has or had, the configuration, and the network policy."""
         kube, sts = self.ctx.kube, look.sts
         claims = names.filter_cluster_pvcs(look.pvcs, sts.name, look.statefulset, ())
-        named = {*states.recorded(look).values(), *(each["spec"].get("volumeName") for each in claims)}
+        named = {
+            *diagnosis.read_recorded_volumes(look).values(),
+            *(each["spec"].get("volumeName") for each in claims),
+        }
         yield from (kube.get(PV_KIND, name) for name in named if name)
         yield kube.get("NetworkPolicy", sts.name, self.ctx.namespace)
         if sts.config_map:
@@ -306,12 +344,12 @@ class Recovery(StepwiseOperation):
 
     def check_preconditions(self, look: StepState) -> t.Iterable[Reason]:
         """See ``states``."""
-        return states.refusals(look, self.found)
+        return diagnosis.check_preconditions(look, self.damage)
 
     def describe_plan(self, look: StepState) -> list[str]:
         """See ``states``."""
-        return [*states.plan(look, self.found), *self.message_lines]
+        return [*diagnosis.format_plan_lines(look, self.damage), *self.message_loss_lines]
 
     def choose_next_action(self, look: StepState) -> Action:
         """See ``states``."""
-        return states.decide(look, self.found, self.ctx.params["lost"])
+        return diagnosis.decide(look, self.damage, self.ctx.params["lost"])

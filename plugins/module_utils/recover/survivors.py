@@ -23,18 +23,18 @@ class Survivor(t.NamedTuple):
     """What the server finds in the copy of a member's volume."""
 
     ordinal: int
-    groups: t.Mapping[str, RaftGroupView]
-    records: RecordDigest | None  # None: it does not list them
+    raft_groups: t.Mapping[str, RaftGroupView]
+    record_digest: RecordDigest | None  # None: it does not list them
 
     @property
-    def listed(self) -> int:
+    def record_count(self) -> int:
         """How many records it lists."""
-        return count_records_in_digest(self.records or {})
+        return count_records_in_digest(self.record_digest or {})
 
 
-def foreign(survivor: Survivor, peers: t.Mapping[str, str]) -> str:
+def describe_membership_mismatch(survivor: Survivor, peers: t.Mapping[str, str]) -> str:
     """Why it is no member of this cluster, in words. :param peers: raft id -> address, as configured."""
-    for name, view in sorted(survivor.groups.items()):
+    for name, view in sorted(survivor.raft_groups.items()):
         if view.last_log is None or len(view.voters) != 1:
             return f"{name} has no log, or no settled voters"
         known = {str(voter): view.nodes.get(voter, "") for voter in view.voters[0]}
@@ -43,7 +43,7 @@ def foreign(survivor: Survivor, peers: t.Mapping[str, str]) -> str:
     return ""
 
 
-def _reaches(one: RaftGroupView, other: RaftGroupView) -> bool:
+def _has_all_log_entries_of(one: RaftGroupView, other: RaftGroupView) -> bool:
     """Has it all that the other one has? A longer log may be a deposed leader's, and no server tells in
     which term entries were written that it has not applied.
     """
@@ -53,39 +53,45 @@ def _reaches(one: RaftGroupView, other: RaftGroupView) -> bool:
     return (one.last_log or 0) >= (other.last_log or 0) and not older
 
 
-def _covers(one: Survivor, other: Survivor, group: str) -> bool:
-    if one.groups.keys() != other.groups.keys():
+def _has_all_data_of(one: Survivor, other: Survivor, group: str) -> bool:
+    if one.raft_groups.keys() != other.raft_groups.keys():
         return False
-    if not all(_reaches(view, other.groups[name]) for name, view in one.groups.items()):
+    if not all(
+        _has_all_log_entries_of(view, other.raft_groups[name]) for name, view in one.raft_groups.items()
+    ):
         return False
-    if one.records is None or other.records is None:
+    if one.record_digest is None or other.record_digest is None:
         return True
 
-    apart = abs((one.groups[group].applied or 0) - (other.groups[group].applied or 0))
-    theirs = {initial: told for initial, told in other.records.items() if initial != INTERNAL_KEY_PREFIX}
-    return count_missing_keys(theirs, one.records, no_writes_since=not apart) <= apart
+    apart = abs((one.raft_groups[group].applied or 0) - (other.raft_groups[group].applied or 0))
+    theirs = {
+        initial: told for initial, told in other.record_digest.items() if initial != INTERNAL_KEY_PREFIX
+    }
+    return count_missing_keys(theirs, one.record_digest, no_writes_since=not apart) <= apart
 
 
-def choose(survivors: t.Sequence[Survivor], backup: Object | None, profile: Profile) -> Survivor:
+def choose_most_complete(
+    survivors: t.Sequence[Survivor], backup: Object | None, profile: Profile
+) -> Survivor:
     """The one that has all that any has. :param backup: the manifest of the newest that counts.
 
     :raises Refused: none has, or it is worse than that backup.
     """
     group = profile.kv_raft_group
-    complete = [one for one in survivors if all(_covers(one, other, group) for other in survivors)]
+    complete = [one for one in survivors if all(_has_all_data_of(one, other, group) for other in survivors)]
     # Equal logs do not mean equal sessions and offsets: a snapshot install may have skipped some.
-    best = max(complete, key=lambda one: one.listed, default=None)
+    best = max(complete, key=lambda one: one.record_count, default=None)
     if best is None:
-        told = "; ".join(map(found, survivors))
+        told = "; ".join(map(describe_survivor, survivors))
         raise Refused("two_histories", f"no survivor has all that the others have: {told}")
 
-    if why := _worse(best, backup, profile):
+    if why := _describe_missing_data(best, backup, profile):
         raise Refused("survivor_lacks", f"member {best.ordinal} {why}")
     return best
 
 
-def _worse(survivor: Survivor, backup: Object | None, profile: Profile) -> str:
-    for name, view in sorted(survivor.groups.items()):
+def _describe_missing_data(survivor: Survivor, backup: Object | None, profile: Profile) -> str:
+    for name, view in sorted(survivor.raft_groups.items()):
         if profile.raft_snapshots.completeness == SNAPSHOT_EMPTY and has_installed_leader_snapshot(
             view, profile.raft_snapshots
         ):
@@ -93,26 +99,26 @@ def _worse(survivor: Survivor, backup: Object | None, profile: Profile) -> str:
         if backup and (view.last_log or 0) < (fence := backup["fence"].get(name, 0)):
             return f"ends at entry {view.last_log} of {name}, and backup {backup['id']} has {fence}"
 
-    if not backup or survivor.records is None or not read_record_digest(backup):
+    if not backup or survivor.record_digest is None or not read_record_digest(backup):
         return ""
     # Each entry between the two deletes one record at most.
     then = backup["opened"][profile.kv_raft_group]["applied"] or 0
-    between = abs((survivor.groups[profile.kv_raft_group].applied or 0) - then)
-    missing = count_missing_keys(read_record_digest(backup), survivor.records, no_writes_since=False)
+    between = abs((survivor.raft_groups[profile.kv_raft_group].applied or 0) - then)
+    missing = count_missing_keys(read_record_digest(backup), survivor.record_digest, no_writes_since=False)
     return f"lacks {missing} or more records of backup {backup['id']}" if missing > between else ""
 
 
-def found(survivor: Survivor) -> str:
+def describe_survivor(survivor: Survivor) -> str:
     """What is on its volume, for people."""
     logs = "; ".join(
         f"{name} term {view.applied_term}, applied {view.applied}, log to {view.last_log}"
-        for name, view in sorted(survivor.groups.items())
+        for name, view in sorted(survivor.raft_groups.items())
     )
-    records = "records unknown" if survivor.records is None else f"{survivor.listed} records"
+    records = "records unknown" if survivor.record_digest is None else f"{survivor.record_count} records"
     return f"member {survivor.ordinal}: {logs}; {records}"
 
 
-def entries(survivor: Survivor, backup: Object | None) -> list[Object]:
+def summarize_log_indexes(survivor: Survivor, backup: Object | None) -> list[Object]:
     """For each group: up to which entry all was committed, and where its log and the backup's end."""
     return [
         {
@@ -121,16 +127,16 @@ def entries(survivor: Survivor, backup: Object | None) -> list[Object]:
             "last": view.last_log or 0,
             "backup": backup["fence"].get(name, 0) if backup else None,
         }
-        for name, view in sorted(survivor.groups.items())
+        for name, view in sorted(survivor.raft_groups.items())
     ]
 
 
-def lines(survivor: Survivor, backup: Object | None, profile: Profile) -> list[str]:
+def format_plan_lines(survivor: Survivor, backup: Object | None, profile: Profile) -> list[str]:
     """What going on from it keeps and loses."""
     told = [f"the cluster goes on from member {survivor.ordinal}" + ("" if backup else "; no backup counts")]
-    if why := _worse(survivor, backup, profile):
+    if why := _describe_missing_data(survivor, backup, profile):
         told.append(f"it was named, although it {why}")
-    for row in entries(survivor, backup):
+    for row in summarize_log_indexes(survivor, backup):
         committed, last = row["committed"], row["last"]
         parts = [f"entries to {committed} were committed"]
         if last > committed:
@@ -142,7 +148,7 @@ def lines(survivor: Survivor, backup: Object | None, profile: Profile) -> list[s
     return told
 
 
-def group_facts(survivor: Survivor) -> Object:
+def build_manifest_groups(survivor: Survivor) -> Object:
     """Every group as a manifest tells it. A copy that runs alone raises its term: that of its log counts."""
     return {
         name: {
@@ -154,5 +160,5 @@ def group_facts(survivor: Survivor) -> Object:
             "nodes": {str(number): address for number, address in sorted(view.nodes.items())},
             "members": {},
         }
-        for name, view in sorted(survivor.groups.items())
+        for name, view in sorted(survivor.raft_groups.items())
     }

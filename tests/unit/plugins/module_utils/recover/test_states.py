@@ -13,7 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.operatio
     PVC_KIND,
     StepState,
 )
-from ansible_collections.robustmq.placement_center.plugins.module_utils.recover import states
+from ansible_collections.robustmq.placement_center.plugins.module_utils.recover import diagnosis
 
 from tests.messages import mentions
 
@@ -80,18 +80,20 @@ CASES: dict[str, tuple[StepState, list[int], list[int], list[int], str]] = {
 @pytest.mark.parametrize("case", CASES)
 def test_what_is_lost_and_done_first(case: str) -> None:
     seen, named, lost, released, facts = CASES[case]
-    found = states.damage(seen, EVERY, named)
-    assert (list(found.lost), list(found.released)) == (lost, released)
-    assert describe(states.decide(seen, found, named)) >= set(facts.split())
+    found = diagnosis.assess_damage(seen, EVERY, named)
+    assert (list(found.lost_members), list(found.released_volumes)) == (lost, released)
+    assert describe(diagnosis.decide(seen, found, named)) >= set(facts.split())
 
 
 def test_a_number_from_before_a_scale_makes_no_members() -> None:
     seen = look(noted=RECORD)
-    action = states.decide(seen, states.damage(seen, states.ordinals(seen, 5), []), [])
+    action = diagnosis.decide(
+        seen, diagnosis.assess_damage(seen, diagnosis.find_member_ordinals(seen, 5), []), []
+    )
     assert describe(action) == {"Hold", "replicas_changed"}
 
 
 def test_a_plan_that_only_binds_volumes_tells_of_the_loss_that_follows() -> None:
     seen = down(gone=["data-pc-3"])
-    binding, loss = states.plan(seen, states.damage(seen, EVERY, [1, 2]))
+    binding, loss = diagnosis.format_plan_lines(seen, diagnosis.assess_damage(seen, EVERY, [1, 2]))
     assert mentions(binding, "pc-3", "pv-3") and mentions(loss, [3])

@@ -43,7 +43,7 @@ def left(ordinal: int, applied: int, last: int = 0, records: int = 50, **more: t
 )
 def test_who_is_chosen(found: list[Survivor], chosen: int | str) -> None:
     try:
-        assert survivors.choose(found, BACKUP, PROFILE).ordinal == chosen
+        assert survivors.choose_most_complete(found, BACKUP, PROFILE).ordinal == chosen
     except Refused as refused:
         assert refused.reason == chosen
 
@@ -52,7 +52,7 @@ def test_who_is_chosen(found: list[Survivor], chosen: int | str) -> None:
 def test_nothing_that_a_survivor_has_is_told_as_lost(logs: list[tuple[int, int]]) -> None:
     found = [left(1, applied, applied + tail) for applied, tail in logs]
     try:
-        (row,) = survivors.entries(survivors.choose(found, None, PROFILE), None)
+        (row,) = survivors.summarize_log_indexes(survivors.choose_most_complete(found, None, PROFILE), None)
     except Refused:
         assert any(tail for _applied, tail in logs)
     else:
@@ -61,6 +61,6 @@ def test_nothing_that_a_survivor_has_is_told_as_lost(logs: list[tuple[int, int]]
 
 def test_a_volume_with_other_voters_is_another_clusters() -> None:
     ours = {str(i): address for i, address in addresses(3).items()}
-    assert not survivors.foreign(left(1, 9), ours)
-    assert survivors.foreign(left(1, 9, voters=1), ours)
-    assert survivors.foreign(left(1, 9), ours | {"2": "elsewhere:1228"})
+    assert not survivors.describe_membership_mismatch(left(1, 9), ours)
+    assert survivors.describe_membership_mismatch(left(1, 9, voters=1), ours)
+    assert survivors.describe_membership_mismatch(left(1, 9), ours | {"2": "elsewhere:1228"})

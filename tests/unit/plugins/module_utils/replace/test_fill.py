@@ -125,7 +125,7 @@ def test_where_no_copy_can_be_made_or_is_not_worth_it_a_member_joins(
         return refusals
 
     observer = SimpleNamespace(profile=PROFILES[profile], namespace="n")
-    parts = (None, observer, SimpleNamespace(rehearse=rehearse), SEEDS)
+    parts = (None, observer, SimpleNamespace(dry_run=rehearse), SEEDS)
     made = Replacement(*t.cast(t.Any, parts))
     assert [made._should_use_seed(state), made._should_use_seed(state)] == [copied, copied]
     assert len(asked) <= 1, "it is asked for once"
