@@ -11,7 +11,7 @@ from testbed import paths
 from tools.progress import ToolError, log_progress, run_quietly
 
 
-def install(names_file: Path) -> None:
+def install_packages(names_file: Path) -> None:
     """Install every package in the file with apt-get.
 
     :raises ToolError: the user is not root, or apt-get is missing. The message lists the packages.

@@ -17,7 +17,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from tools import reason_page, reference
-from tools.environment import COLLECTION, ROOT, collections_folder
+from tools.environment import COLLECTION, ROOT, ensure_collections_folder
 from tools.progress import ToolError, log_progress, run_quietly
 
 CONFIG_FOLDER = ROOT / "tools" / "docsite"
@@ -121,7 +121,7 @@ def build_lint_command() -> list[str]:
 
     antsibull-docs needs a path of the form ``ansible_collections/NAMESPACE/NAME``.
     """
-    collection_path = collections_folder() / "ansible_collections" / Path(*COLLECTION.split("."))
+    collection_path = ensure_collections_folder() / "ansible_collections" / Path(*COLLECTION.split("."))
     return ["antsibull-docs", "lint-collection-docs", "--plugin-docs", str(collection_path)]
 
 

@@ -81,7 +81,7 @@ def build_shell_variables(folder: Path) -> dict[str, str]:
         "K8S_AUTH_KUBECONFIG": kubeconfig,
         # openshift-client looks for `oc`; kubectl accepts the same subcommands.
         "OPENSHIFT_CLIENT_PYTHON_DEFAULT_OC_PATH": str(paths.BIN / "kubectl"),
-        "ANSIBLE_COLLECTIONS_PATH": str(collections_folder()),
+        "ANSIBLE_COLLECTIONS_PATH": str(ensure_collections_folder()),
         # Modules need the environment's libraries, so discovery would find the wrong Python.
         "ANSIBLE_PYTHON_INTERPRETER": str(folder / "bin" / "python"),
         # Container images often set this, and every Ansible run would then compile the plugins again.
@@ -99,7 +99,7 @@ def list_checkout_files() -> list[str]:
     return sorted(name for name in listed.split("\0") if (ROOT / name).is_file())
 
 
-def collections_folder() -> Path:
+def ensure_collections_folder() -> Path:
     """Return a folder for ANSIBLE_COLLECTIONS_PATH that contains a link to this checkout."""
     key = hashlib.sha256(str(ROOT).encode()).hexdigest()[:12]
     folder = paths.CACHE / "collections" / key
@@ -124,7 +124,7 @@ def ensure_pinned_environment(python: Interpreter, pins: Path, parent_folder: Pa
     key = hashlib.sha256(pins.read_bytes() + python.version.encode()).hexdigest()[:12]
     folder = parent_folder / f"{python.version}-{key}"
     if not (folder / COMPLETE_MARKER).exists():
-        with only_one(folder):
+        with lock_folder(folder):
             if not (folder / COMPLETE_MARKER).exists():
                 create_environment(python, pins, folder)
     os.utime(folder)
@@ -135,7 +135,7 @@ def find_python(find: Callable[[], Interpreter | None]) -> Interpreter:
     """Return the Python that ``find`` selects. If there is none, install Debian's packages and try again."""
     python = find()
     if python is None:
-        apt.install(REQUIREMENTS / "debian-packages.txt")
+        apt.install_packages(REQUIREMENTS / "debian-packages.txt")
         python = find()
     if python is None:
         raise ToolError(
@@ -151,7 +151,7 @@ def choose_requirements_file(python: Interpreter) -> Path:
 
 
 @contextmanager
-def only_one(folder: Path) -> Iterator[None]:
+def lock_folder(folder: Path) -> Iterator[None]:
     """Hold an exclusive file lock for a folder while the block runs. Other processes wait for the lock."""
     folder.parent.mkdir(parents=True, exist_ok=True)
     with open(folder.parent / f".{folder.name}.lock", "w") as lock:

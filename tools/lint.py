@@ -8,7 +8,7 @@ import subprocess
 import sys
 import time
 
-from tools.environment import COLLECTION, ROOT, collections_folder
+from tools.environment import COLLECTION, ROOT, ensure_collections_folder
 from tools.progress import log_progress
 
 # Plugins import each other by their collection's name, so mypy runs in the collections folder.
@@ -24,7 +24,7 @@ LINTERS: list[tuple[str, list[str], str]] = [
             "-p",
             f"ansible_collections.{COLLECTION}.plugins",
         ],
-        str(collections_folder()),
+        str(ensure_collections_folder()),
     ),
     ("mypy, tools and testbed", ["mypy", "tools", "testbed"], str(ROOT)),
     ("yamllint", ["yamllint", "--strict", "."], str(ROOT)),

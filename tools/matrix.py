@@ -32,14 +32,16 @@ ANSIBLE_RELEASES_FILE = REQUIREMENTS / "matrix-collections.txt"
 class Row(NamedTuple):
     """One tested combination of ansible-core, Python, and the oldest or newest dependencies."""
 
-    core: str
-    minor: int  # the N of Python 3.N
-    newest: bool  # True for the newest kubernetes.core and Kubernetes client, False for the oldest
+    ansible_core: str
+    python_minor: int  # the N of Python 3.N
+    has_newest_dependencies: (
+        bool  # True for the newest kubernetes.core and Kubernetes client, False for the oldest
+    )
 
     @property
     def requirements_name(self) -> str:
         """The name of the row's pinned requirements file, without a suffix."""
-        return f"matrix-{self.core}"
+        return f"matrix-{self.ansible_core}"
 
 
 ROWS = (Row("2.19", 11, False), Row("2.20", 12, True), Row("2.21", 13, True), Row("2.22", 13, True))
@@ -47,18 +49,18 @@ ROWS = (Row("2.19", 11, False), Row("2.20", 12, True), Row("2.21", 13, True), Ro
 
 def main(requested: Sequence[str]) -> int:
     """Test the requested rows, or all rows, even after a failure. Return how many failed."""
-    if unknown := set(requested) - {row.core for row in ROWS}:
+    if unknown := set(requested) - {row.ansible_core for row in ROWS}:
         raise ToolError(
             f"Unknown ansible-core version {', '.join(sorted(unknown))}."
-            f" Choose from {', '.join(row.core for row in ROWS)}."
+            f" Choose from {', '.join(row.ansible_core for row in ROWS)}."
         )
     shutil.rmtree(package.BUILD, ignore_errors=True)
     package.BUILD.mkdir(parents=True)
-    archive = package.build(package.BUILD)
+    archive = package.build_archive(package.BUILD)
     failed = [
-        row.core
+        row.ansible_core
         for row in ROWS
-        if (not requested or row.core in requested) and not run_and_report_row(row, archive)
+        if (not requested or row.ansible_core in requested) and not run_and_report_row(row, archive)
     ]
     log_progress(f"FAILED: {', '.join(failed)}" if failed else "all rows passed")
     return len(failed)
@@ -70,7 +72,7 @@ def run_and_report_row(row: Row, archive: Path) -> bool:
     try:
         versions = run_row(row, archive)
     except ToolError as problem:
-        log_progress(f"FAILED ansible-core {row.core}: {problem}")
+        log_progress(f"FAILED ansible-core {row.ansible_core}: {problem}")
         return False
     log_progress(f"ok     {versions} ({time.monotonic() - started:.0f} s)")
     return True
@@ -78,12 +80,14 @@ def run_and_report_row(row: Row, archive: Path) -> bool:
 
 def run_row(row: Row, archive: Path) -> str:
     """Install and check the archive, and run the plugins' unit tests. Return the versions used."""
-    python = interpreters.find_by_minor(row.minor)
+    python = interpreters.find_by_minor(row.python_minor)
     if python is None:
-        raise ToolError(f"Cannot find Python 3.{row.minor}.")
+        raise ToolError(f"Cannot find Python 3.{row.python_minor}.")
     pins_file = REQUIREMENTS / f"{row.requirements_name}.txt"
-    folder = environment.ensure_pinned_environment(python, pins_file, CACHE_FOLDER / row.core)
-    dependency_folder = fetch_kubernetes_core(list(read_ansible_releases())[-1 if row.newest else 0], folder)
+    folder = environment.ensure_pinned_environment(python, pins_file, CACHE_FOLDER / row.ansible_core)
+    dependency_folder = fetch_kubernetes_core(
+        list(read_ansible_releases())[-1 if row.has_newest_dependencies else 0], folder
+    )
     with tempfile.TemporaryDirectory() as scratch:
         env = {**os.environ, **environment.build_venv_variables(folder), "HOME": scratch}
         env["ANSIBLE_PYTHON_INTERPRETER"] = str(folder / "bin" / "python")
@@ -100,7 +104,7 @@ def run_row(row: Row, archive: Path) -> str:
 
 def run_unit_tests(folder: Path, collections: Path, env: dict[str, str], row: Row) -> None:
     """Run the plugins' unit tests and the contract test against the installed collection."""
-    description = f"unit tests under ansible-core {row.core}"
+    description = f"unit tests under ansible-core {row.ansible_core}"
     log_progress(description)
     env = {**env, "ANSIBLE_COLLECTIONS_PATH": str(collections)}
     command = [
@@ -116,7 +120,7 @@ def run_unit_tests(folder: Path, collections: Path, env: dict[str, str], row: Ro
         "tests/unit/plugins",
         "tests/unit/test_contract.py",
     ]
-    run_quietly(command, description, package.BUILD / f"unit-{row.core}.log", ROOT, env)
+    run_quietly(command, description, package.BUILD / f"unit-{row.ansible_core}.log", ROOT, env)
 
 
 def read_ansible_releases() -> dict[str, str]:

@@ -51,7 +51,7 @@ IMPORTER_SETTINGS = {
     "check_changelog": "True",
     "offline_ansible_lint": "True",
 }
-EXAMPLE = re.compile(r"^```yaml\n(.*?)^```$", re.MULTILINE | re.DOTALL)
+YAML_EXAMPLE_PATTERN = re.compile(r"^```yaml\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 FAILING_LOG_LEVELS = ("WARNING", "ERROR", "CRITICAL")
 
 
@@ -59,8 +59,8 @@ def main() -> None:
     """Build and check the archive. Stop at the first step that fails."""
     shutil.rmtree(BUILD, ignore_errors=True)
     BUILD.mkdir(parents=True)
-    archive = build(BUILD)
-    if unexpected := strangers(shipped(archive)):
+    archive = build_archive(BUILD)
+    if unexpected := find_unexpected_files(list_archive_files(archive)):
         raise ToolError(f"The archive contains files that must not be shipped: {', '.join(unexpected)}.")
     run_galaxy_importer(archive)
     with tempfile.TemporaryDirectory() as scratch:
@@ -69,7 +69,7 @@ def main() -> None:
     log_progress(f"{archive.relative_to(ROOT)} ({archive.stat().st_size // 1024} KiB)")
 
 
-def build(folder: Path) -> Path:
+def build_archive(folder: Path) -> Path:
     """Build the collection archive in a folder, and return its path."""
     command = ["ansible-galaxy", "collection", "build", str(ROOT), "--output-path", str(folder)]
     process = subprocess.run(command, capture_output=True, text=True, check=False)
@@ -79,13 +79,13 @@ def build(folder: Path) -> Path:
     return archive
 
 
-def shipped(archive: Path) -> list[str]:
+def list_archive_files(archive: Path) -> list[str]:
     """Return the names of the files in the archive."""
     with tarfile.open(archive) as tar:
         return [member.name for member in tar.getmembers() if member.isfile()]
 
 
-def strangers(list_qualified_names: Iterable[str]) -> list[str]:
+def find_unexpected_files(list_qualified_names: Iterable[str]) -> list[str]:
     """Return the files that must not be shipped: development files, caches and hidden files."""
     return [name for name in list_qualified_names if _is_unexpected(name.split("/"))]
 
@@ -178,7 +178,7 @@ def write_role_examples(collections: Path, folder: Path) -> list[str]:
     """Write the example playbook of each role's README to a file, and return the paths."""
     example_paths = []
     for readme in sorted(collections.glob("ansible_collections/robustmq/placement_center/roles/*/README.md")):
-        (text,) = EXAMPLE.findall(readme.read_text())
+        (text,) = YAML_EXAMPLE_PATTERN.findall(readme.read_text())
         path = folder / f"{readme.parent.name}.yml"
         path.write_text(text)
         example_paths.append(str(path))

@@ -34,7 +34,7 @@ def main(requested: list[str]) -> None:
         "python312": interpreters.find_newest,
         "package": oldest,
         **{
-            row.requirements_name: functools.partial(interpreters.find_by_minor, row.minor)
+            row.requirements_name: functools.partial(interpreters.find_by_minor, row.python_minor)
             for row in matrix.ROWS
         },
     }

@@ -39,7 +39,7 @@ class ServerSelection:
     next_release: str
 
 
-def choose(server: Path, next_path: Path | None) -> ServerSelection:
+def validate_servers(server: Path, next_path: Path | None) -> ServerSelection:
     """Validate the server and the optional upgrade target, without changing the cluster.
 
     :raises Failure: a path cannot be used. The message is one line.
@@ -67,7 +67,7 @@ def choose(server: Path, next_path: Path | None) -> ServerSelection:
     return ServerSelection(current, release, target, next_release)
 
 
-def load(selection: ServerSelection) -> Server:
+def import_images(selection: ServerSelection) -> Server:
     """Import the images of the server and its upgrade target into the test cluster."""
     image = real_images.import_image(selection.server, selection.release)
     next_image = (
@@ -118,10 +118,10 @@ def main() -> int:
         print(NO_SERVER_MESSAGE)
         return 0
     try:
-        selection = choose(Path(server_path), Path(next_path) if next_path else None)
+        selection = validate_servers(Path(server_path), Path(next_path) if next_path else None)
         if not options.running:
             cluster.up()
-        server = load(selection)
+        server = import_images(selection)
     except Failure as error:
         print(f"real: {error}", file=sys.stderr)
         return 2

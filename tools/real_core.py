@@ -68,7 +68,7 @@ def main() -> int:
         return 0
     was_running = is_cluster_running()
     try:
-        selections = [real.choose(server, next_path) for server, next_path in pairs]
+        selections = [real.validate_servers(server, next_path) for server, next_path in pairs]
         cluster.up()
         outcomes = [
             _run_core_tests(
@@ -92,7 +92,7 @@ def _run_core_tests(selection: real.ServerSelection, timeout_seconds: float) -> 
     """Test one server, and return a summary line and the exit code."""
     started = time.monotonic()
     print(f"\n=== real servers: {selection.release}", flush=True)
-    server = real.load(selection)
+    server = real.import_images(selection)
     code = real.run_tests(server, [], True, timeout_seconds)
     outcome = {0: "passed", real.TIMEOUT_EXIT_CODE: "FAILED: timed out"}.get(code, f"FAILED ({code})")
     return f"{selection.release} {outcome} in {format_duration(time.monotonic() - started)}", code

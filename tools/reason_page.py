@@ -25,12 +25,12 @@ ENTRY = re.compile(
 def update_page() -> None:
     """Rewrite the page of reason codes if it differs from the table."""
     page = PAGE.read_text()
-    updated = replace_next_steps(page, next_steps())
+    updated = replace_next_steps(page, read_next_steps())
     if updated != page:
         PAGE.write_text(updated)
 
 
-def next_steps() -> dict[str, str]:
+def read_next_steps() -> dict[str, str]:
     """Map each reason code that has a hint to that hint, without importing the collection."""
     rules = runpy.run_path(str(REASONS_FILE))["RULES"]
     return {code: rule.next for code, rule in rules.items() if rule.next}

@@ -16,7 +16,7 @@ from typing import Any, NamedTuple
 import yaml
 
 from tools.environment import ROOT
-from tools.role_options import ROLES, defaults, module_options, options
+from tools.role_options import ROLES, read_module_options, read_role_defaults, read_role_options
 
 PAGES = ROOT / "docs/docsite/rst"
 VARIABLES_HEADING = "\n## Variables\n"
@@ -25,10 +25,12 @@ SHARED_PREFIX = "pc_shared_"  # marks the intermediate variables in names.yml
 VARIABLE = re.compile(r"(?<![\w.])pc_\w+")
 
 # Variables that the plays or names.yml read directly, or that are combined into one role variable.
-RUNNING = "deploy, upgrade, backup, restore, drill, replace_member, scale, gather, hibernate, fence, recover"
-MAKING = f"{RUNNING}, rollback, restart, drain, expand, wake"
-BY_HAND = {
-    "pc_annotations": ("{}", MAKING, "Annotations of everything that is made."),
+POD_CREATING_PLAYBOOKS = (
+    "deploy, upgrade, backup, restore, drill, replace_member, scale, gather, hibernate, fence, recover"
+)
+OBJECT_CREATING_PLAYBOOKS = f"{POD_CREATING_PLAYBOOKS}, rollback, restart, drain, expand, wake"
+STATIC_VARIABLE_ROWS = {
+    "pc_annotations": ("{}", OBJECT_CREATING_PLAYBOOKS, "Annotations of everything that is made."),
     "pc_context": (
         "the current one",
         "all",
@@ -47,12 +49,12 @@ BY_HAND = {
     "pc_kubeconfig": ("from the environment", "all", "The kubeconfig that says which Kubernetes."),
     "pc_labels": (
         "{}",
-        MAKING,
+        OBJECT_CREATING_PLAYBOOKS,
         "Labels of everything that is made, as a policy may want them; without it the set's own.",
     ),
     "pc_node_selector": (
         "{}",
-        RUNNING,
+        POD_CREATING_PLAYBOOKS,
         "Node labels that the members need, and other pods that are made; else these have the members'.",
     ),
     "pc_own_variables": (
@@ -62,12 +64,12 @@ BY_HAND = {
     ),
     "pc_priority_class": (
         "",
-        RUNNING,
+        POD_CREATING_PLAYBOOKS,
         "Priority class of the members, and of other pods that are made; else these have the members'.",
     ),
     "pc_pull_secrets": (
         "[]",
-        RUNNING,
+        POD_CREATING_PLAYBOOKS,
         "Names of secrets to pull images with, the members' and all others; these have the members' too.",
     ),
     "pc_serial": (
@@ -82,7 +84,7 @@ BY_HAND = {
     ),
     "pc_tolerations": (
         "[]",
-        RUNNING,
+        POD_CREATING_PLAYBOOKS,
         "Tolerations of the members, and of every other pod that is made; these have the members' too.",
     ),
 }
@@ -124,11 +126,11 @@ class Meaning(NamedTuple):
 
 def write_generated_files() -> None:
     """Write every generated file."""
-    for path, text in texts().items():
+    for path, text in render_generated_files().items():
         path.write_text(text)
 
 
-def texts() -> dict[Path, str]:
+def render_generated_files() -> dict[Path, str]:
     """Map the path of each generated file to its expected content."""
     return {
         **{ROOT / f"roles/{role}/README.md": render_readme(role) for role in ROLES},
@@ -140,11 +142,11 @@ def texts() -> dict[Path, str]:
 def render_readme(role: str) -> str:
     """Return a role's README: the existing introduction, followed by a generated table of its variables."""
     introduction = (ROOT / f"roles/{role}/README.md").read_text().partition(VARIABLES_HEADING)[0]
-    role_defaults = defaults(role)
+    role_defaults = read_role_defaults(role)
     rows = "".join(
         f"| `{name}` | {format_as_code(format_readme_default(role_defaults.get(name)), '`')}"
         f" | {convert_to_markdown(format_description(option))} |\n"
-        for name, option in options(role).items()
+        for name, option in read_role_options(role).items()
     )
     return f"{introduction}{VARIABLES_HEADING}\n| variable | default | meaning |\n|---|---|---|\n{rows}"
 
@@ -157,7 +159,8 @@ def render_variables_page() -> str:
         for row in build_variable_rows(name, meanings)
     ]
     static_rows = [
-        (f"``{name}``", format_as_code(default, "``"), *rest) for name, (default, *rest) in BY_HAND.items()
+        (f"``{name}``", format_as_code(default, "``"), *rest)
+        for name, (default, *rest) in STATIC_VARIABLE_ROWS.items()
     ]
     return (
         PAGE_HEADER
@@ -177,13 +180,14 @@ def collect_variable_meanings() -> dict[str, dict[Meaning, list[str]]]:
     expressions: dict[str, str] = yaml.safe_load((ROOT / "playbooks/vars/names.yml").read_text())
     meanings: dict[str, dict[Meaning, list[str]]] = {}
     for role in ROLES:
-        role_defaults = defaults(role)
-        for role_variable, option in options(role).items():
+        role_defaults = read_role_defaults(role)
+        for role_variable, option in read_role_options(role).items():
             meaning = Meaning(
                 format_default(role_defaults.get(role_variable)), convert_to_rst(format_description(option))
             )
             for variable in sorted(
-                behind(str(expressions.get(role_variable, "")), expressions) - BY_HAND.keys()
+                find_input_variables(str(expressions.get(role_variable, "")), expressions)
+                - STATIC_VARIABLE_ROWS.keys()
             ):
                 if role_variable.endswith("_rest_partition"):
                     continue  # this is derived from pc_replicas and pc_guard
@@ -193,11 +197,15 @@ def collect_variable_meanings() -> dict[str, dict[Meaning, list[str]]]:
     return meanings
 
 
-def behind(expression: str, expressions: Mapping[str, Any]) -> set[str]:
+def find_input_variables(expression: str, expressions: Mapping[str, Any]) -> set[str]:
     """Return the user-facing variables that a Jinja expression depends on, directly or indirectly."""
     variables: set[str] = set()
     for name in VARIABLE.findall(expression):
-        variables |= behind(str(expressions[name]), expressions) if name.startswith(SHARED_PREFIX) else {name}
+        variables |= (
+            find_input_variables(str(expressions[name]), expressions)
+            if name.startswith(SHARED_PREFIX)
+            else {name}
+        )
     return variables
 
 
@@ -207,7 +215,7 @@ def render_options_page() -> str:
     for path in sorted((ROOT / "plugins/modules").glob("pc_*.py")):
         if path.stem in ("pc_summary", "pc_variables"):
             continue  # an action plugin; it shares no option with the modules
-        for row in build_option_rows(module_options(path.stem)):
+        for row in build_option_rows(read_module_options(path.stem)):
             modules_by_row.setdefault(row, []).append(f"``{path.stem}``")
     rows = [(*row, ", ".join(modules)) for row, modules in sorted(modules_by_row.items())]
     return (

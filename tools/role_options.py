@@ -26,32 +26,34 @@ sys.path[:0] = filter(None, os.environ.get("ANSIBLE_COLLECTIONS_PATH", "").split
 
 def read_argument_spec(role: str) -> dict[str, Any]:
     """Return the role's argument specification, with its descriptions and ``options``."""
-    document = load(f"roles/{role}/meta/argument_specs.yml")
+    document = load_yaml(f"roles/{role}/meta/argument_specs.yml")
     spec: dict[str, Any] = document["argument_specs"]["main"]
     return spec
 
 
-def defaults(role: str) -> dict[str, Any]:
+def read_role_defaults(role: str) -> dict[str, Any]:
     """Map each role variable to its effective default. Variables without a default are omitted."""
-    module_defaults = {name: option.get("default") for name, option in handed_on(role).items()}
-    role_defaults = {name: option.get("default") for name, option in options(role).items()}
+    module_defaults = {
+        name: option.get("default") for name, option in find_pass_through_options(role).items()
+    }
+    role_defaults = {name: option.get("default") for name, option in read_role_options(role).items()}
     merged = {
         name: module_defaults.get(name) if value is None else value for name, value in role_defaults.items()
     }
     return {name: value for name, value in merged.items() if value is not None}
 
 
-def options(role: str) -> dict[str, Any]:
+def read_role_options(role: str) -> dict[str, Any]:
     """Map each role variable to its entry in the argument specification."""
     role_options: dict[str, Any] = read_argument_spec(role)["options"]
     return role_options
 
 
-def handed_on(role: str) -> dict[str, dict[str, Any]]:
+def find_pass_through_options(role: str) -> dict[str, dict[str, Any]]:
     """Map each role variable that is passed unchanged to a module to the spec of that module option."""
     passed_options: dict[str, dict[str, Any]] = {}
-    for module, arguments in calls(role):
-        option_specs = module_options(module)
+    for module, arguments in list_module_calls(role):
+        option_specs = read_module_options(module)
         passed_options |= match_variables_to_options(arguments, option_specs)
         for option, value in arguments.items():
             if isinstance(value, Mapping):
@@ -67,7 +69,7 @@ def match_variables_to_options(
     return {match[1]: option_specs[option] for option, match in matches.items() if match}
 
 
-def calls(role: str) -> Iterator[tuple[str, dict[str, Any]]]:
+def list_module_calls(role: str) -> Iterator[tuple[str, dict[str, Any]]]:
     """Yield the name and arguments of each call to one of the collection's modules in a role.
 
     References to variables in vars/main.yml are replaced by their values.
@@ -93,13 +95,13 @@ def walk_tasks(tasks: list[dict[str, Any]]) -> Iterator[dict[str, Any]]:
             yield from walk_tasks(task.get(part, []))
 
 
-def module_options(name: str) -> dict[str, Any]:
+def read_module_options(name: str) -> dict[str, Any]:
     """Return a module's argument spec, including the shared cluster options."""
     plugins = f"ansible_collections.{COLLECTION}.plugins"
     shared = importlib.import_module(f"{plugins}.module_utils.module").CLUSTER_SPEC
     return {**shared, **importlib.import_module(f"{plugins}.modules.{name}").SPEC}
 
 
-def load(path: str) -> Any:
+def load_yaml(path: str) -> Any:
     """Parse a YAML file whose path is relative to the collection's root."""
     return yaml.safe_load((ROOT / path).read_text())

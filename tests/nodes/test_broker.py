@@ -30,7 +30,7 @@ def members(nodes: None, cluster: Cluster) -> Real:
     """Three members of the real server, on volumes that can move between nodes."""
     path = os.environ.get("SERVER")
     assert path, "no real server is given: make nodes SERVER=PATH"
-    server = real.load(real.choose(pathlib.Path(path), None))
+    server = real.import_images(real.validate_servers(pathlib.Path(path), None))
     server.only("v0_4", "its broker is another program")
     made = Real.of(server, cluster.namespace)
     cluster.profile, cluster.ordinals = made.profile, made.ordinals

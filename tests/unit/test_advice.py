@@ -24,7 +24,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
 
 from tools import reason_page, reference
-from tools.role_options import ROLES, calls, load, module_options, options
+from tools.role_options import ROLES, list_module_calls, load_yaml, read_module_options, read_role_options
 
 from .said import UNKNOWN, Said, everything_said
 
@@ -73,7 +73,7 @@ SETTING = re.compile(r"(?<![\w.])(\w+)(?:: |=)(?=([^\s,;)`]+))")
 def options_of_modules() -> dict[str, dict[str, t.Any]]:
     """By name, an option's specification; one that is within another as well."""
     found: dict[str, dict[str, t.Any]] = {}
-    todo = [module_options(module) for module in sorted(MODULES - {"pc_summary", "pc_variables"})]
+    todo = [read_module_options(module) for module in sorted(MODULES - {"pc_summary", "pc_variables"})]
     while todo:
         known = todo.pop()
         found = {**known, **found}
@@ -83,18 +83,18 @@ def options_of_modules() -> dict[str, dict[str, t.Any]]:
 
 def variables_of_options() -> dict[str, set[str]]:
     """By option of a module, the variables by which a playbook's user gives it."""
-    mapped = load("playbooks/vars/names.yml")
+    mapped = load_yaml("playbooks/vars/names.yml")
     found: dict[str, set[str]] = {}
     for role in ROLES:
-        own = options(role).keys()
-        todo = [given for _module, given in calls(role)]
+        own = read_role_options(role).keys()
+        todo = [given for _module, given in list_module_calls(role)]
         while todo:
             for option, value in todo.pop().items():
                 if isinstance(value, dict):
                     todo.append(value)
                 else:
                     for name in own & re.findall(r"\w+", str(value)):
-                        behind = reference.behind(str(mapped.get(name, "")), mapped)
+                        behind = reference.find_input_variables(str(mapped.get(name, "")), mapped)
                         found.setdefault(option, set()).update(behind)
     return found
 
@@ -113,7 +113,7 @@ CHOICES = {str(choice) for option in OPTIONS.values() for choice in option.get("
 KNOWN = {
     *OPTIONS,
     *VARIABLES,
-    *reference.BY_HAND,
+    *reference.STATIC_VARIABLE_ROWS,
     *CHOICES,
     *PROBE_PRESETS,
     *MODULES,
@@ -137,7 +137,7 @@ def of_each(texts: t.Iterable[Said]) -> t.Any:
     return pytest.mark.parametrize("said", texts, ids=lambda said: f"{said.place}: {said.words[:50]}")
 
 
-NEXT_STEPS = reason_page.next_steps()
+NEXT_STEPS = reason_page.read_next_steps()
 BY_HAND = [  # what to do about the codes of which the table has no next step
     Said(reason_page.PAGE.name, entry["step"])
     for entry in reason_page.ENTRY.finditer(reason_page.PAGE.read_text())

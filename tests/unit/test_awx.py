@@ -19,7 +19,7 @@ from awxkit import yaml_file  # it imports distutils, which setuptools brings al
 from awxkit.api.pages.api import ApiV2
 from dateutil.rrule import rrulestr
 
-from tools.role_options import ROLES, handed_on, options
+from tools.role_options import ROLES, find_pass_through_options, read_role_options
 
 from .awx import BASE, KINDS, OTHERS, Server
 from .test_names import EXPRESSIONS, VARIABLES, depends, values
@@ -228,7 +228,7 @@ def known(playbook: str) -> list[str]:
 CHOICES: dict[str, set[str]] = {
     name: set(option["choices"])
     for role in ROLES
-    for name, option in [*handed_on(role).items(), *options(role).items()]
+    for name, option in [*find_pass_through_options(role).items(), *read_role_options(role).items()]
     if option.get("choices")
 }
 QUESTIONS = [

@@ -16,12 +16,12 @@ ROOT = Path(__file__).resolve().parents[2]
 @pytest.fixture(scope="module")
 def shipped(tmp_path_factory: pytest.TempPathFactory) -> list[str]:
     """Build the collection; return the files in the archive."""
-    return package.shipped(package.build(tmp_path_factory.mktemp("build")))
+    return package.list_archive_files(package.build_archive(tmp_path_factory.mktemp("build")))
 
 
 def test_only_what_a_user_needs(shipped: list[str]) -> None:
     """Anything new at the top level is shipped knowingly, or named in galaxy.yml's build_ignore."""
-    assert package.strangers(shipped) == []
+    assert package.find_unexpected_files(shipped) == []
 
 
 @pytest.mark.parametrize(
@@ -39,7 +39,7 @@ def test_only_what_a_user_needs(shipped: list[str]) -> None:
 )
 def test_what_belongs_to_the_workshop_is_strange(name: str) -> None:
     """The look at the archive would see it."""
-    assert package.strangers(["README.md", name]) == [name]
+    assert package.find_unexpected_files(["README.md", name]) == [name]
 
 
 def test_modules_roles_and_playbooks_are_in(shipped: list[str]) -> None:

@@ -32,7 +32,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s.perm
 )
 
 from tools.interface import merge_options
-from tools.package import EXAMPLE
+from tools.package import YAML_EXAMPLE_PATTERN
 
 ROOT = pathlib.Path(__file__).parents[2]
 AT_HOME = {"pc_summary", "pc_variables"}  # action plugins that ask no cluster
@@ -119,7 +119,7 @@ def test_a_roles_readme_names_every_variable(role: str) -> None:
 
 @pytest.mark.parametrize("role", ROLES)
 def test_a_roles_example_is_a_whole_playbook_that_its_specification_takes(role: str) -> None:
-    (text,) = EXAMPLE.findall((ROOT / f"roles/{role}/README.md").read_text())
+    (text,) = YAML_EXAMPLE_PATTERN.findall((ROOT / f"roles/{role}/README.md").read_text())
     (play,) = yaml.safe_load(text)
     (used,) = play.pop("roles")
     assert (

@@ -84,4 +84,7 @@ def test_what_is_tried_lies_within_the_bounds() -> None:
 def test_the_rows_of_the_matrix_are_on_the_page() -> None:
     table = PAGE.partition("Supported together")[2]
     rows = re.findall(r"^   \* - (2\.\d+)\n     - 3\.(\d+)\n     - (oldest|newest)$", table, re.MULTILINE)
-    assert rows == [(row.core, str(row.minor), "newest" if row.newest else "oldest") for row in matrix.ROWS]
+    assert rows == [
+        (row.ansible_core, str(row.python_minor), "newest" if row.has_newest_dependencies else "oldest")
+        for row in matrix.ROWS
+    ]

@@ -17,7 +17,7 @@ from ansible_collections.robustmq.placement_center.plugins.plugin_utils import v
 
 from tests.documented import PAGES, ROOT, RST, commands
 from tools import reference
-from tools.role_options import module_options
+from tools.role_options import read_module_options
 
 from .plugins.module_utils.cluster.test_verdict import LIMITS, recorded
 
@@ -25,7 +25,7 @@ PLAYBOOKS = {p.stem for p in (ROOT / "playbooks").glob("*.yml")}
 READ = checking.find_known_variables(p.read_text() for p in (ROOT / "playbooks").rglob("*.yml"))
 MODULES = {p.stem for p in (ROOT / "plugins/modules").glob("pc_*.py")}
 VARIABLES = {name for name in READ if not name.startswith(checking.INTERNAL_PREFIX)}
-GENERATED = reference.texts()
+GENERATED = reference.render_generated_files()
 RUNBOOKS = [RST / f"{name}.rst" for name in sorted(PLAYBOOKS)]
 SCREENS = [("screen-whole", "whole-leaders-split"), ("screen-leaderless", "leader-dead-3s")]
 
@@ -90,7 +90,9 @@ def test_the_commands_come_first_in_the_readme() -> None:
 
 def test_every_option_of_a_module_is_on_the_page_of_options() -> None:
     named = re.findall(r"^   \* - ``([\w.]+)``$", (RST / "options.rst").read_text(), re.MULTILINE)
-    known = {name for module in MODULES - {"pc_summary", "pc_variables"} for name in module_options(module)}
+    known = {
+        name for module in MODULES - {"pc_summary", "pc_variables"} for name in read_module_options(module)
+    }
     assert known <= set(named)
 
 

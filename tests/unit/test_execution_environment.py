@@ -13,7 +13,7 @@ import typing as t
 
 import yaml
 
-from tools.environment import collections_folder
+from tools.environment import ensure_collections_folder
 
 ROOT = pathlib.Path(__file__).parents[2]
 DEFINITION = ROOT / "docs/awx/execution-environment.yml"
@@ -31,7 +31,9 @@ def build(*words: str, folder: pathlib.Path) -> str:
 
 
 def test_it_finds_what_the_collection_needs(tmp_path: pathlib.Path) -> None:
-    told: dict[str, t.Any] = yaml.safe_load(build("introspect", str(collections_folder()), folder=tmp_path))
+    told: dict[str, t.Any] = yaml.safe_load(
+        build("introspect", str(ensure_collections_folder()), folder=tmp_path)
+    )
     wanted = [
         line
         for line in (ROOT / "meta/ee-requirements.txt").read_text().splitlines()

@@ -22,11 +22,11 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.splitter import parse_kv
 from ansible.template import Templar, trust_as_template
 
-from tools.role_options import ROLES, defaults, options
+from tools.role_options import ROLES, read_role_defaults, read_role_options
 
 ROOT = pathlib.Path(__file__).parents[2]
 FIRST = yaml.safe_load((ROOT / "playbooks/tasks/first.yml").read_text())
-DEFAULTS = {name: value for role in ROLES for name, value in defaults(role).items()}
+DEFAULTS = {name: value for role in ROLES for name, value in read_role_defaults(role).items()}
 NAMES: dict[str, t.Any] = yaml.safe_load((ROOT / "playbooks/vars/names.yml").read_text())
 BESIDE = {
     "storage_options": "the class",
@@ -167,7 +167,7 @@ OF_PLAYS = {
     "pc_labels": "dict",
     "pc_annotations": "dict",
 }
-SPECIFIED = {name: option for role in ROLES for name, option in options(role).items()}
+SPECIFIED = {name: option for role in ROLES for name, option in read_role_options(role).items()}
 
 
 def samples(variable: str) -> list[t.Any]:

@@ -11,7 +11,7 @@ import uuid
 
 from tests.integration.support.cluster import NAME, Cluster, Object
 from tests.integration.support.playbooks.health_rows import whole
-from tools.environment import only_one
+from tools.environment import lock_folder
 
 # Contains the namespace while the cluster exists and is idle. All pytest workers use the same file.
 IDLE = pathlib.Path(__file__).parents[3] / "tests/output/shared-cluster"
@@ -24,7 +24,7 @@ def borrow(has_failed: t.Callable[[Cluster], bool]) -> t.Iterator[Cluster]:
     The next test gets a new cluster if this one failed or was killed. A test that changes the StatefulSet
     fails, because it needs a cluster of its own.
     """
-    with only_one(IDLE), contextlib.ExitStack() as cleanup:
+    with lock_folder(IDLE), contextlib.ExitStack() as cleanup:
         cluster = _take_idle() or Cluster(f"shared-{uuid.uuid4().hex[:6]}")
         cleanup.callback(cluster.remove)
         if not cluster.find("statefulset", NAME):
@@ -41,7 +41,7 @@ def borrow(has_failed: t.Callable[[Cluster], bool]) -> t.Iterator[Cluster]:
 
 def remove() -> None:
     """Delete the cluster if there is one."""
-    with only_one(IDLE):
+    with lock_folder(IDLE):
         if cluster := _take_idle():
             cluster.remove()
 

@@ -130,14 +130,14 @@ def test_unusable_server_file_is_rejected_with_a_one_line_error(tmp_path: Path) 
 def test_upgrade_target_needs_the_same_generation_and_a_different_release(tmp_path: Path) -> None:
     first = write_oci_archive(tmp_path, BROKER.binary)
     with pytest.raises(Failure, match="profiles differ"):
-        real.choose(first, write_docker_archive(tmp_path, CENTER.binary))
+        real.validate_servers(first, write_docker_archive(tmp_path, CENTER.binary))
     (tmp_path / "other").mkdir()
     other = write_oci_archive(tmp_path / "other", BROKER.binary, "more")
     with pytest.raises(Failure, match=r"named as release v0\.4\.11"):
-        real.choose(first, other)
-    assert real.choose(first, first).next is None
+        real.validate_servers(first, other)
+    assert real.validate_servers(first, first).next is None
     nameless = write_oci_archive(tmp_path / "other", BROKER.binary, "more", name="robustmq:latest")
-    assert real.choose(first, nameless).next_release == "v0.4.12-next"
+    assert real.validate_servers(first, nameless).next_release == "v0.4.12-next"
 
 
 def test_servers_are_searched_in_the_users_cache() -> None:

@@ -31,11 +31,13 @@ Health
 
 def test_reason_code_page_is_up_to_date() -> None:
     page = reason_page.PAGE.read_text()
-    assert reason_page.replace_next_steps(page, reason_page.next_steps()) == page, "run: make docs"
+    assert reason_page.replace_next_steps(page, reason_page.read_next_steps()) == page, "run: make docs"
 
 
 def test_next_steps_match_the_imported_reason_table() -> None:
-    assert reason_page.next_steps() == {code: rule.next for code, rule in reasons.RULES.items() if rule.next}
+    assert reason_page.read_next_steps() == {
+        code: rule.next for code, rule in reasons.RULES.items() if rule.next
+    }
 
 
 def test_only_the_what_to_do_line_of_a_listed_code_is_replaced() -> None:

@@ -27,16 +27,21 @@ def parse_major_minor(version: str) -> tuple[int, ...]:
     return tuple(int(part) for part in re.findall(r"\d+", version)[:2])
 
 
-@pytest.mark.parametrize("row", matrix.ROWS, ids=[row.core for row in matrix.ROWS])
+@pytest.mark.parametrize("row", matrix.ROWS, ids=[row.ansible_core for row in matrix.ROWS])
 def test_row_pins_its_ansible_core_and_uses_a_supported_python(row: matrix.Row) -> None:
-    assert read_row_version(row, "ansible-core").startswith(f"{row.core}.")
-    assert interpreters.OLDEST_MINOR <= row.minor <= interpreters.NEWEST_MINOR
+    assert read_row_version(row, "ansible-core").startswith(f"{row.ansible_core}.")
+    assert interpreters.OLDEST_MINOR <= row.python_minor <= interpreters.NEWEST_MINOR
 
 
 def test_required_ansible_core_is_the_oldest_tested_version() -> None:
-    assert yaml.safe_load((ROOT / "meta/runtime.yml").read_text())["requires_ansible"] == f">={OLDEST.core}.0"
+    assert (
+        yaml.safe_load((ROOT / "meta/runtime.yml").read_text())["requires_ansible"]
+        == f">={OLDEST.ansible_core}.0"
+    )
     for path in ROOT.glob("roles/*/meta/main.yml"):
-        assert yaml.safe_load(path.read_text())["galaxy_info"]["min_ansible_version"] == OLDEST.core, path
+        assert (
+            yaml.safe_load(path.read_text())["galaxy_info"]["min_ansible_version"] == OLDEST.ansible_core
+        ), path
 
 
 def test_required_kubernetes_core_is_the_oldest_tested_version() -> None:
@@ -61,11 +66,14 @@ def test_documented_client_and_python_are_the_oldest_tested_versions() -> None:
     )
     assert parse_major_minor(required) == parse_major_minor(client)
     assert f"kubernetes >= {client}" in (ROOT / "plugins/doc_fragments/attributes.py").read_text()
-    assert f"python >= 3.{OLDEST.minor}" in (ROOT / "plugins/doc_fragments/attributes.py").read_text()
-    assert f"need Python 3.{OLDEST.minor} or newer" in (ROOT / "plugins/module_utils/compat.py").read_text()
+    assert f"python >= 3.{OLDEST.python_minor}" in (ROOT / "plugins/doc_fragments/attributes.py").read_text()
+    assert (
+        f"need Python 3.{OLDEST.python_minor} or newer"
+        in (ROOT / "plugins/module_utils/compat.py").read_text()
+    )
     assert (
         yaml.safe_load((ROOT / "tests/config.yml").read_text())["modules"]["python_requires"]
-        == f">=3.{OLDEST.minor}"
+        == f">=3.{OLDEST.python_minor}"
     )
 
 
@@ -76,9 +84,9 @@ def test_newest_rows_use_the_same_versions_as_the_main_environment() -> None:
         == f"ansible=={matrix.read_pinned_version(main_pins, 'ansible')}"
     )
     for row in matrix.ROWS:
-        assert not row.newest or read_row_version(row, "kubernetes") == matrix.read_pinned_version(
-            main_pins, "kubernetes"
-        )
+        assert not row.has_newest_dependencies or read_row_version(
+            row, "kubernetes"
+        ) == matrix.read_pinned_version(main_pins, "kubernetes")
 
 
 def test_gate_runs_package_but_not_matrix() -> None:

@@ -44,7 +44,7 @@ def program() -> str:
     with open(paths.CACHE / "browser.lock", "w") as lock:  # tests run side by side
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not shutil.which("chromium"):
-            apt.install(PACKAGES)
+            apt.install_packages(PACKAGES)
     found = shutil.which("chromium")
     assert found, "chromium is not there"
     return found
