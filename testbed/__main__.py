@@ -7,7 +7,7 @@ import argparse
 import sys
 
 from testbed import artifacts, cleanup, cluster, conda, images, paths, programs, status, topology
-from testbed.progress import Failure, say
+from testbed.progress import CommandError, log_progress
 from testbed.settings import ZONES
 
 
@@ -15,7 +15,7 @@ def _build_parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="python3 -m testbed", description="Manage the test cluster.")
     commands = parser.add_subparsers(dest="command", required=True, metavar="COMMAND")
     up = commands.add_parser("up", help="start the cluster, or repair it if it is already running")
-    versions = conda.kubernetes_versions()
+    versions = conda.list_kubernetes_versions()
     cluster_type = up.add_mutually_exclusive_group()
     cluster_type.add_argument("--nodes", type=int, choices=range(1, len(ZONES) + 1))
     cluster_type.add_argument(
@@ -28,7 +28,7 @@ def _build_parser() -> argparse.ArgumentParser:
         "stop", help="stop a node or one of its components until the next `up` (multi-node only)"
     )
     stop.add_argument("node", help="the node name, for example node-2")
-    stop.add_argument("part", nargs="?", choices=cluster.STOPS, default="all")
+    stop.add_argument("part", nargs="?", choices=cluster.STOP_ACTIONS, default="all")
     commands.add_parser("down", help="delete the cluster and keep the cached binaries")
     commands.add_parser("build", help="build the binaries without starting the cluster")
     commands.add_parser("kubeconfig", help="print the path of the administrator's kubeconfig")
@@ -43,11 +43,11 @@ def _build_parser() -> argparse.ArgumentParser:
 
 def _run_up_command(options: argparse.Namespace) -> None:
     if options.kubernetes:
-        cluster.up(binaries=programs.older(options.kubernetes))
+        cluster.ensure_running(binaries=programs.ensure_binaries_for_version(options.kubernetes))
     elif options.minimal:
-        cluster.up(binaries=programs.ensure_minimal_binaries())
+        cluster.ensure_running(binaries=programs.ensure_minimal_binaries())
     else:
-        cluster.up(options.nodes or 1)
+        cluster.ensure_running(options.nodes or 1)
 
 
 def _run_command(options: argparse.Namespace) -> None:
@@ -57,26 +57,26 @@ def _run_command(options: argparse.Namespace) -> None:
         case "upgrade":
             cluster.upgrade_control_plane(options.version)
         case "stop":
-            cluster.STOPS[options.part](topology.named(options.node))
+            cluster.STOP_ACTIONS[options.part](topology.find_node(options.node))
         case "down":
-            with cluster.alone():
-                cleanup.down()
-            say("the cluster is deleted")
+            with cluster.lock_testbed():
+                cleanup.tear_down()
+            log_progress("the cluster is deleted")
         case "build":
-            artifacts.ensure()
+            artifacts.ensure_built()
         case "kubeconfig":
             print(paths.ADMIN_KUBECONFIG)
         case "status":
             status.print_resource_usage(options.seconds)
         case "load-image":
-            images.import_by_name_or_path(options.image, artifacts.ensure(artifacts.IMAGE_ARTIFACTS))
+            images.import_by_name_or_path(options.image, artifacts.ensure_built(artifacts.IMAGE_ARTIFACTS))
 
 
 def main() -> int:
     """Run one command and return its exit code. Print an expected error without a traceback."""
     try:
         _run_command(_build_parser().parse_args())
-    except Failure as error:
+    except CommandError as error:
         print(f"testbed: {error}", file=sys.stderr)
         return 1
     except KeyboardInterrupt:

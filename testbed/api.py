@@ -11,7 +11,7 @@ import ssl
 import typing as t
 
 from testbed import paths
-from testbed.progress import Failure
+from testbed.progress import CommandError
 from testbed.settings import API_PORT, BRIDGE_ADDRESS
 
 _TIMEOUT_SECONDS = 5
@@ -21,7 +21,7 @@ def decode_kubeconfig_field(kubeconfig: str, key: str) -> bytes:
     """Return the decoded value of a base64 field in a kubeconfig that kubeadm wrote."""
     match = re.search(rf"^\s*{key}: (\S+)$", kubeconfig, re.MULTILINE)
     if not match:
-        raise Failure(f"The kubeconfig has no field {key}.")
+        raise CommandError(f"The kubeconfig has no field {key}.")
     return base64.b64decode(match[1])
 
 
@@ -76,4 +76,4 @@ class ApiClient:
         """Create or update the object at ``path`` by server-side apply of a YAML or JSON manifest."""
         status, text = self.request("PATCH", f"{path}?fieldManager=testbed&force=true", manifest)
         if status not in (http.HTTPStatus.OK, http.HTTPStatus.CREATED):
-            raise Failure(f"The API server rejected the object {path}: {text}")
+            raise CommandError(f"The API server rejected the object {path}: {text}")

@@ -17,7 +17,7 @@ from pathlib import Path
 from testbed import paths
 from testbed.building import run_build
 from testbed.processes import run_command
-from testbed.progress import Failure, say
+from testbed.progress import CommandError, log_progress
 from testbed.settings import KUBERNETES_VERSION, RCLONE_VERSION, RESTIC_VERSION
 
 _CACHED_BUILDS_TO_KEEP = 2
@@ -163,8 +163,8 @@ MULTI_NODE_ARTIFACTS = (
         _go_build_command("github.com/kubernetes-csi/external-attacher/v4/cmd/csi-attacher"),
     ),
 )
-_CARGO_TARGET = paths.CACHE / "cargo-target"
-MEMBER = Artifact(
+_CARGO_TARGET = paths.CACHE_DIR / "cargo-target"
+REFERENCE_MEMBER = Artifact(
     "reference-member",
     "the reference member (once, about 15 min)",
     "member",
@@ -174,21 +174,21 @@ MEMBER = Artifact(
 )
 # The demo puts no load on its members, so it can use this build. A separate target directory keeps the build
 # from overwriting the optimized object files.
-_UNOPTIMIZED_TARGET = paths.CACHE / "cargo-target-unoptimized"
+_UNOPTIMIZED_TARGET = paths.CACHE_DIR / "cargo-target-unoptimized"
 UNOPTIMIZED_MEMBER = Artifact(
     "unoptimized-member",
     "the reference member, unoptimized (once, about 6 min)",
     "member",
-    (*MEMBER.command, "--config", "profile.release.opt-level=0"),
+    (*REFERENCE_MEMBER.command, "--config", "profile.release.opt-level=0"),
     env={"CARGO_TARGET_DIR": str(_UNOPTIMIZED_TARGET)},
     output_path=_UNOPTIMIZED_TARGET / "x86_64-unknown-linux-gnu" / "release" / "reference-member",
 )
 # These binaries are packed into images and run in pods.
-IMAGE_ARTIFACTS = (MEMBER, RESTIC, RCLONE)
+IMAGE_ARTIFACTS = (REFERENCE_MEMBER, RESTIC, RCLONE)
 # The slowest builds come first, so that the fast ones run in parallel with them.
 DEFAULT_ARTIFACTS = (
     KUBE,
-    MEMBER,
+    REFERENCE_MEMBER,
     RESTIC,
     CSI_PROVISIONER,
     RCLONE,
@@ -219,7 +219,7 @@ def list_source_files(folder: Path, only: Iterable[str] = ()) -> list[Path]:
     return sorted(sources)
 
 
-def content_key(folder: Path, files: Iterable[Path], *extra_inputs: str) -> str:
+def compute_content_key(folder: Path, files: Iterable[Path], *extra_inputs: str) -> str:
     """Return a short cache key: a hash of the file names, the file contents and ``extra_inputs``."""
     digest = sha256(repr(extra_inputs).encode())
     for path in files:
@@ -235,7 +235,7 @@ def _read_compiler_version(tool: str) -> str:
             "go": "Go 1.26 or newer (https://go.dev/dl)",
             "cargo": "Rust 1.95 or newer (https://rustup.rs)",
         }
-        raise Failure(f"{tool} is not installed. The testbed needs {requirements[tool]}.")
+        raise CommandError(f"{tool} is not installed. The testbed needs {requirements[tool]}.")
     return run_command([tool, "version"] if tool == "go" else [tool, "--version"])
 
 
@@ -243,8 +243,8 @@ def compute_cache_path(artifact: Artifact) -> Path:
     """Return the artifact's path in the cache, even if the artifact is not built yet."""
     files = list_source_files(artifact.source_dir, artifact.key_files)
     build_inputs = (_read_compiler_version(artifact.compiler), *artifact.command, repr(sorted(artifact.env)))
-    key = content_key(artifact.source_dir, files, *build_inputs)
-    return paths.CACHE / f"{artifact.name}-{key}" / artifact.name
+    key = compute_content_key(artifact.source_dir, files, *build_inputs)
+    return paths.CACHE_DIR / f"{artifact.name}-{key}" / artifact.name
 
 
 def is_cached(artifact: Artifact) -> bool:
@@ -252,7 +252,7 @@ def is_cached(artifact: Artifact) -> bool:
     return compute_cache_path(artifact).exists()
 
 
-def ensure(artifacts: Iterable[Artifact] = DEFAULT_ARTIFACTS) -> dict[str, Path]:
+def ensure_built(artifacts: Iterable[Artifact] = DEFAULT_ARTIFACTS) -> dict[str, Path]:
     """Build the artifacts that are not cached, two at a time, and return all paths by artifact name."""
     requested = [(artifact, compute_cache_path(artifact)) for artifact in artifacts]
     missing = [(artifact, binary) for artifact, binary in requested if not binary.exists()]
@@ -267,8 +267,8 @@ def ensure(artifacts: Iterable[Artifact] = DEFAULT_ARTIFACTS) -> dict[str, Path]
 
 def _build_into_cache(artifact: Artifact, binary: Path) -> None:
     """Build in a temporary directory and rename it, so that a killed build leaves no partial binary."""
-    paths.CACHE.mkdir(parents=True, exist_ok=True)
-    staging_dir = Path(tempfile.mkdtemp(prefix=f".partial-{artifact.name}-", dir=paths.CACHE))
+    paths.CACHE_DIR.mkdir(parents=True, exist_ok=True)
+    staging_dir = Path(tempfile.mkdtemp(prefix=f".partial-{artifact.name}-", dir=paths.CACHE_DIR))
     try:
         output = staging_dir / artifact.name
         command = [str(output) if word == "@OUT@" else word for word in artifact.command]
@@ -278,16 +278,16 @@ def _build_into_cache(artifact: Artifact, binary: Path) -> None:
         staging_dir.chmod(0o755)
         if not binary.exists():
             staging_dir.rename(binary.parent)
-        say(f"built {artifact.name} in {seconds:.0f} s")
+        log_progress(f"built {artifact.name} in {seconds:.0f} s")
     finally:
         shutil.rmtree(staging_dir, ignore_errors=True)
 
 
 def _prune_cache(name: str) -> None:
     """Delete all but the newest cached builds of an artifact, and partial builds older than a day."""
-    builds = [path for path in paths.CACHE.glob(f"{name}-*") if len(path.name) == len(name) + 17]
+    builds = [path for path in paths.CACHE_DIR.glob(f"{name}-*") if len(path.name) == len(name) + 17]
     for old in sorted(builds, key=lambda path: path.stat().st_mtime, reverse=True)[_CACHED_BUILDS_TO_KEEP:]:
         shutil.rmtree(old, ignore_errors=True)
-    for partial in paths.CACHE.glob(f".partial-{name}-*"):
+    for partial in paths.CACHE_DIR.glob(f".partial-{name}-*"):
         if time.time() - partial.stat().st_mtime > _PARTIAL_BUILD_MAX_AGE_SECONDS:
             shutil.rmtree(partial, ignore_errors=True)

@@ -11,7 +11,7 @@ from collections import deque
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from testbed.progress import Failure, format_duration, say
+from testbed.progress import CommandError, format_duration, log_progress
 
 _PROGRESS_INTERVAL_SECONDS = 10
 _ERROR_TAIL_LINES = 15
@@ -42,7 +42,7 @@ class _BuildOutputReader(threading.Thread):
 def run_build(title: str, command: Sequence[str], folder: Path, env: Mapping[str, str]) -> float:
     """Run a build in ``folder`` and return its duration in seconds. Show its output only if it fails."""
     start_time = time.monotonic()
-    say(f"building {title}")
+    log_progress(f"building {title}")
     with subprocess.Popen(
         command,
         cwd=folder,
@@ -57,10 +57,10 @@ def run_build(title: str, command: Sequence[str], folder: Path, env: Mapping[str
         while reader.is_alive():
             reader.join(_PROGRESS_INTERVAL_SECONDS)
             if reader.is_alive():
-                say(
+                log_progress(
                     f"building {title} ... {format_duration(time.monotonic() - start_time)},"
                     f" {reader.package_count} packages"
                 )
     if process.returncode:
-        raise Failure(f"Building {title} failed:\n{''.join(reader.last_lines)}")
+        raise CommandError(f"Building {title} failed:\n{''.join(reader.last_lines)}")
     return time.monotonic() - start_time

@@ -9,7 +9,7 @@ from pathlib import Path
 from testbed import kubernetes, paths
 from testbed.processes import run_command
 from testbed.settings import API_PORT, BRIDGE_ADDRESS, DNS_DOMAIN, HOST_NODE_NAME, POD_SUBNET, SERVICE_SUBNET
-from testbed.topology import MACHINE, Node
+from testbed.topology import HOST_NODE, Node
 
 _FIRST_MINOR_WITH_V1BETA4 = 31
 
@@ -27,7 +27,7 @@ def _render_kubeadm_config(kube: Path) -> str:
 apiVersion: kubeadm.k8s.io/{api}
 kind: InitConfiguration
 localAPIEndpoint: {{advertiseAddress: {BRIDGE_ADDRESS}, bindPort: {API_PORT}}}
-nodeRegistration: {{name: {HOST_NODE_NAME}, criSocket: "unix://{MACHINE.containerd_socket}", taints: []}}
+nodeRegistration: {{name: {HOST_NODE_NAME}, criSocket: "unix://{HOST_NODE.containerd_socket}", taints: []}}
 ---
 apiVersion: kubeadm.k8s.io/{api}
 kind: ClusterConfiguration
@@ -45,7 +45,7 @@ def create(kube: Path, nodes: Iterable[Node]) -> None:
     phase = [*kubeadm, "init", "phase"]
     run_command([*phase, "certs", "all", "--config", config])
     run_command([*phase, "kubeconfig", "all", "--config", config, "--kubeconfig-dir", paths.CONFIG_DIR])
-    for node in set(nodes) - {MACHINE}:
+    for node in set(nodes) - {HOST_NODE}:
         identity_flags = [f"--client-name=system:node:{node.name}", "--org=system:nodes"]
         kubeconfig = run_command([*kubeadm, "kubeconfig", "user", "--config", config, *identity_flags])
         paths.write_config(node.prefix_name("kubelet.conf"), kubeconfig)

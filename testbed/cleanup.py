@@ -12,7 +12,7 @@ from pathlib import Path
 
 from testbed import cgroups, network, paths
 from testbed.processes import kill_all, run_command
-from testbed.progress import Failure
+from testbed.progress import CommandError
 
 
 def parse_mounts(text: str, root: Path, device_prefix: str = "") -> list[str]:
@@ -32,7 +32,7 @@ def _unescape_mount_point(point: str) -> str:
     return re.sub(r"\\([0-7]{3})", lambda match: chr(int(match[1], 8)), point)
 
 
-def down() -> None:
+def tear_down() -> None:
     """Remove the testbed's processes, mounts, loop devices, network, cgroups and files."""
     kill_all()
     _unfreeze_volumes()
@@ -49,7 +49,7 @@ def _unfreeze_volumes() -> None:
     """Unfreeze volumes whose snapshot was interrupted. A frozen filesystem outlives its last unmount."""
     for point in parse_mounts(Path("/proc/self/mounts").read_text(), paths.STATE_DIR, "/dev/loop"):
         # fsfreeze fails if the filesystem is not frozen, which is the usual case.
-        with contextlib.suppress(Failure):
+        with contextlib.suppress(CommandError):
             run_command(["fsfreeze", "--unfreeze", point])
 
 
@@ -58,7 +58,7 @@ def unmount_below(folder: Path) -> None:
     for point in parse_mounts(Path("/proc/self/mounts").read_text(), folder):
         try:
             run_command(["umount", point])
-        except Failure:
+        except CommandError:
             run_command(["umount", "--lazy", point])
 
 

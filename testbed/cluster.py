@@ -34,8 +34,8 @@ from testbed import (
     volumes,
 )
 from testbed.api import ApiClient
-from testbed.processes import Daemon, kill, running_pid, start
-from testbed.progress import Failure, say, wait_for
+from testbed.processes import Daemon, find_running_pid, kill_daemon, start_daemon
+from testbed.progress import CommandError, log_progress, wait_for
 from testbed.settings import (
     API_PORT,
     BRIDGE_ADDRESS,
@@ -44,7 +44,7 @@ from testbed.settings import (
     ETCD_PORT,
     SCHEDULER_PORT,
 )
-from testbed.topology import MACHINE, Node
+from testbed.topology import HOST_NODE, Node
 
 _START_TIMEOUT_SECONDS = 60
 _NODE_UNAVAILABLE_TAINTS = ("node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable")
@@ -52,10 +52,10 @@ Binaries = Mapping[str, Path]
 
 
 @contextmanager
-def alone() -> Iterator[None]:
+def lock_testbed() -> Iterator[None]:
     """Take a host-wide lock, so that only one command from any checkout changes the testbed at a time."""
     if os.geteuid() != 0:
-        raise Failure("The testbed must run as root, because it creates mounts, a bridge and cgroups.")
+        raise CommandError("The testbed must run as root, because it creates mounts, a bridge and cgroups.")
     paths.STATE_DIR.parent.mkdir(parents=True, exist_ok=True)
     folder = os.open(paths.STATE_DIR.parent, os.O_RDONLY)
     try:
@@ -74,7 +74,7 @@ def list_daemons(binaries: Binaries, nodes: Sequence[Node]) -> list[Daemon]:
     for cluster_node in nodes:
         daemons += [
             node.configure_containerd(cluster_node),
-            node.kubelet(cluster_node, kube),
+            node.configure_kubelet(cluster_node, kube),
             node.configure_kube_proxy(cluster_node, proxy),
         ]
         if multi_node:
@@ -109,7 +109,7 @@ def _read_stored_fingerprint() -> str | None:
         return None
 
 
-def up(node_count: int = 1, binaries: Binaries | None = None) -> None:
+def ensure_running(node_count: int = 1, binaries: Binaries | None = None) -> None:
     """Ensure that a healthy cluster with ``node_count`` nodes is running and matches this checkout.
 
     :param binaries: a set of binaries from the ``programs`` module; None selects the complete cluster.
@@ -118,16 +118,16 @@ def up(node_count: int = 1, binaries: Binaries | None = None) -> None:
     binaries = binaries or programs.ensure_all_binaries(node_count)
     nodes = topology.build_nodes(node_count)
     desired_fingerprint = compute_fingerprint(binaries, node_count)
-    with alone():
+    with lock_testbed():
         if not _try_reuse_cluster(binaries, nodes, desired_fingerprint):
-            cleanup.down()
+            cleanup.tear_down()
             _create_cluster(binaries, nodes)
             paths.FINGERPRINT_FILE.write_text(json.dumps({"fingerprint": desired_fingerprint}))
-        for cluster_node in set(nodes) - {MACHINE}:
-            start(node.build_firewall_daemon(cluster_node, binaries["policies"]))
-        images.load(images.build_all_specs(binaries))
-    say(f"Kubernetes {kubernetes.read_version(binaries['kube'])} is running")
-    say(f"ready: export KUBECONFIG={paths.ADMIN_KUBECONFIG}; kubectl is {paths.BIN}/kubectl")
+        for cluster_node in set(nodes) - {HOST_NODE}:
+            start_daemon(node.build_firewall_daemon(cluster_node, binaries["policies"]))
+        images.import_missing(images.build_all_specs(binaries))
+    log_progress(f"Kubernetes {kubernetes.read_version(binaries['kube'])} is running")
+    log_progress(f"ready: export KUBECONFIG={paths.ADMIN_KUBECONFIG}; kubectl is {paths.BIN_DIR}/kubectl")
 
 
 def upgrade_control_plane(version: str) -> None:
@@ -136,12 +136,12 @@ def upgrade_control_plane(version: str) -> None:
     etcd, kubelet, kube-proxy and the pods keep running. The next ``up`` creates a new cluster.
     """
     kube = conda.install_kubernetes(version)
-    with alone():
+    with lock_testbed():
         server_version = ApiClient().get("/version") if paths.SYSTEM_KUBECONFIG.exists() else None
         if server_version is None:
-            raise Failure("No cluster is running. Start one with `up --kubernetes VERSION`.")
+            raise CommandError("No cluster is running. Start one with `up --kubernetes VERSION`.")
         if int(server_version["minor"]) + 1 != kubernetes.read_minor_version(kube):
-            raise Failure(
+            raise CommandError(
                 f"Cannot upgrade the control plane from {server_version['gitVersion']} to {version}:"
                 " Kubernetes supports only an upgrade to the next minor version."
             )
@@ -149,18 +149,18 @@ def upgrade_control_plane(version: str) -> None:
         paths.FINGERPRINT_FILE.unlink(missing_ok=True)
         _etcd, *replaced = control_plane.list_daemons(kube)
         for daemon in reversed(replaced):
-            kill(daemon)
+            kill_daemon(daemon)
         api = _start_control_plane(kube)
         for daemon in replaced:
-            start(daemon)
+            start_daemon(daemon)
         for port in (CONTROLLER_MANAGER_PORT, SCHEDULER_PORT):
             wait_for(
                 f"the control plane's port {port}",
                 _build_listen_check(("127.0.0.1", port)),
                 _START_TIMEOUT_SECONDS,
             )
-        _wait_until_healthy(api, topology.present())
-    say(f"the control plane runs Kubernetes {kubernetes.read_version(kube)}")
+        _wait_until_healthy(api, topology.list_current_nodes())
+    log_progress(f"the control plane runs Kubernetes {kubernetes.read_version(kube)}")
 
 
 def _try_reuse_cluster(binaries: Binaries, nodes: Sequence[Node], desired_fingerprint: str) -> bool:
@@ -172,16 +172,18 @@ def _try_reuse_cluster(binaries: Binaries, nodes: Sequence[Node], desired_finger
     if stored_fingerprint is None:
         return False
     if stored_fingerprint != desired_fingerprint:
-        say("recreating the cluster: its node count, binaries or testbed code differ from this checkout")
+        log_progress(
+            "recreating the cluster: its node count, binaries or testbed code differ from this checkout"
+        )
         return False
     daemons = list_daemons(binaries, nodes)
-    if not any(running_pid(daemon) for daemon in daemons):
-        say("recreating the cluster: none of its daemons is running")
+    if not any(find_running_pid(daemon) for daemon in daemons):
+        log_progress("recreating the cluster: none of its daemons is running")
         return False
     _start_nodes(nodes)
     for daemon in daemons:
-        if start(daemon):
-            say(f"restarted {daemon.name}")
+        if start_daemon(daemon):
+            log_progress(f"restarted {daemon.name}")
     _wait_until_healthy(ApiClient(), nodes)
     return True
 
@@ -190,10 +192,10 @@ def _start_nodes(nodes: Sequence[Node]) -> None:
     """Set up the network of each node and start its containerd, unless that is already done."""
     network.create(nodes)
     for cluster_node in nodes:
-        if cluster_node != MACHINE:
+        if cluster_node != HOST_NODE:
             power.start_node(cluster_node, nodes)
         network.write_cni_config(cluster_node)
-        start(node.configure_containerd(cluster_node))
+        start_daemon(node.configure_containerd(cluster_node))
     for cluster_node in nodes:
         wait_for(
             "containerd", _build_listen_check(str(cluster_node.containerd_socket)), _START_TIMEOUT_SECONDS
@@ -205,8 +207,8 @@ def _create_cluster(binaries: Binaries, nodes: Sequence[Node]) -> None:
     kube = binaries["kube"]
     paths.create_state_dirs()
     for name in ("kube", "kubectl"):
-        (paths.BIN / name).symlink_to(binaries[name])
-    node.redirect_pod_logs(MACHINE, kube)
+        (paths.BIN_DIR / name).symlink_to(binaries[name])
+    node.redirect_pod_logs(HOST_NODE, kube)
     cgroups.create()
     multi_node = len(nodes) > 1
     if multi_node:
@@ -216,12 +218,12 @@ def _create_cluster(binaries: Binaries, nodes: Sequence[Node]) -> None:
 
     with ThreadPoolExecutor() as pool:
         image_import = pool.submit(
-            lambda: images.load(
+            lambda: images.import_missing(
                 [images.build_pause_spec(binaries["pause"]), *images.build_all_specs(binaries)]
             )
         )
         certificates.create(kube, nodes)
-        say("created the certificates")
+        log_progress("created the certificates")
         api = _start_control_plane(kube)
         image_import.result()
     addons.apply_objects(api)
@@ -229,8 +231,8 @@ def _create_cluster(binaries: Binaries, nodes: Sequence[Node]) -> None:
         addons.apply_kube_router_placeholder(api)
     volumes.apply_objects(api, binaries, multi_node)
     for daemon in list_daemons(binaries, nodes):
-        start(daemon)
-    say("started all daemons")
+        start_daemon(daemon)
+    log_progress("started all daemons")
     if volumes.has_snapshots(binaries):
         wait_for("the snapshot CRDs", lambda: volumes.apply_snapshot_classes(api), _START_TIMEOUT_SECONDS)
     _wait_until_healthy(api, nodes)
@@ -239,13 +241,13 @@ def _create_cluster(binaries: Binaries, nodes: Sequence[Node]) -> None:
 def _start_control_plane(kube: Path) -> ApiClient:
     """Start etcd and the API server, wait until the API server is ready, and return a client."""
     etcd, apiserver, *_ = control_plane.list_daemons(kube)
-    start(etcd)
+    start_daemon(etcd)
     wait_for("etcd", _build_listen_check(("127.0.0.1", ETCD_PORT)), _START_TIMEOUT_SECONDS)
-    start(apiserver)
+    start_daemon(apiserver)
     wait_for("the API server's port", _build_listen_check((BRIDGE_ADDRESS, API_PORT)), _START_TIMEOUT_SECONDS)
     api = ApiClient()
     wait_for("the API server", api.is_ready, _START_TIMEOUT_SECONDS)
-    say("the API server is ready")
+    log_progress("the API server is ready")
     return api
 
 
@@ -269,7 +271,7 @@ def _wait_until_healthy(api: ApiClient, nodes: Sequence[Node]) -> None:
         lambda: all(_is_node_ready(api, n.name) for n in nodes),
         _START_TIMEOUT_SECONDS,
     )
-    say("all nodes are Ready")
+    log_progress("all nodes are Ready")
     wait_for(
         "the CSI drivers to register",
         lambda: all(_has_all_csi_drivers(api, n.name) for n in nodes),
@@ -278,7 +280,7 @@ def _wait_until_healthy(api: ApiClient, nodes: Sequence[Node]) -> None:
     wait_for("the cluster's DNS", addons.is_dns_working, _START_TIMEOUT_SECONDS)
     account = "/api/v1/namespaces/default/serviceaccounts/default"
     wait_for("the default ServiceAccount", lambda: api.get(account) is not None, _START_TIMEOUT_SECONDS)
-    say("DNS works and the CSI drivers are registered")
+    log_progress("DNS works and the CSI drivers are registered")
 
 
 def _is_node_ready(api: ApiClient, name: str) -> bool:
@@ -299,11 +301,11 @@ def _has_all_csi_drivers(api: ApiClient, name: str) -> bool:
 
 def stop_kubelet(cluster_node: Node) -> None:
     """Kill a node's kubelet. The node's pods keep running."""
-    kill(node.kubelet(cluster_node, (paths.BIN / "kube").resolve()))
+    kill_daemon(node.configure_kubelet(cluster_node, (paths.BIN_DIR / "kube").resolve()))
 
 
 # The parts of a node that `stop` can stop in a multi-node cluster. `up` starts them again.
-STOPS: dict[str, Callable[[Node], None]] = {
+STOP_ACTIONS: dict[str, Callable[[Node], None]] = {
     "all": power.stop_node,
     "kubelet": stop_kubelet,
     "network": network.detach_from_bridge,

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from testbed import paths
 from testbed.processes import run_command
-from testbed.progress import Failure, say
+from testbed.progress import CommandError, log_progress
 
 _CHANNEL = "conda-forge"
 _KUBERNETES_PACKAGES = ("kubernetes-client", "kubernetes-node", "kubernetes-server")
@@ -48,7 +48,7 @@ def _read_pins() -> list[Package]:
     return [Package(*words) for line in lines if (words := line.partition("#")[0].split())]
 
 
-def kubernetes_versions() -> list[str]:
+def list_kubernetes_versions() -> list[str]:
     """Return the pinned minor versions of Kubernetes, oldest first."""
     versions = {pin.minor_version for pin in _read_pins() if pin.name == "kubernetes-server"}
     return sorted(versions, key=lambda version: [int(number) for number in version.split(".")])
@@ -63,9 +63,11 @@ def install_kubernetes(version: str) -> Path:
     """Install a minor version of Kubernetes and etcd in one folder, and return the path of its kubectl."""
     pins = _read_pins()
     packages = [pin for pin in pins if pin.name in _KUBERNETES_PACKAGES and pin.minor_version == version]
-    if version not in kubernetes_versions():
-        available = ", ".join(kubernetes_versions())
-        raise Failure(f"Kubernetes {version} is not pinned in conda-packages.txt. Choose one of {available}.")
+    if version not in list_kubernetes_versions():
+        available = ", ".join(list_kubernetes_versions())
+        raise CommandError(
+            f"Kubernetes {version} is not pinned in conda-packages.txt. Choose one of {available}."
+        )
     packages += [pin for pin in pins if pin.name == "etcd"]
     return _ensure_downloaded(f"kubernetes-{version}", packages, _KUBERNETES_PROGRAMS) / "kubectl"
 
@@ -87,13 +89,13 @@ def install_coredns() -> Path:
 def _ensure_downloaded(name: str, packages: Sequence[Package], programs: Sequence[str]) -> Path:
     """Return the cache folder that contains the programs. An interrupted download leaves no such folder."""
     key = sha256(repr((packages, programs)).encode()).hexdigest()[:16]
-    folder = paths.CACHE / _CHANNEL / f"{name}-{key}"
+    folder = paths.CACHE_DIR / _CHANNEL / f"{name}-{key}"
     if folder.exists():
         return folder
     if not has_micromamba():
-        raise Failure(f"Cannot download {name} from {_CHANNEL}: micromamba is not on the PATH.")
+        raise CommandError(f"Cannot download {name} from {_CHANNEL}: micromamba is not on the PATH.")
 
-    say(f"downloading {name} from {_CHANNEL} (once)")
+    log_progress(f"downloading {name} from {_CHANNEL} (once)")
     folder.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(prefix=".partial-", dir=folder.parent) as temporary:
         prefix, staged = Path(temporary, "prefix"), Path(temporary, "programs")
@@ -130,7 +132,7 @@ def verify_checksums(packages: Sequence[Package], prefix: Path) -> None:
         record = prefix / "conda-meta" / f"{package.name}-{package.version}-{package.build}.json"
         installed = json.loads(record.read_text()).get("sha256")
         if installed != package.sha256:
-            raise Failure(
+            raise CommandError(
                 f"{package.name} {package.version} from {_CHANNEL} has the SHA-256 {installed}, but"
                 f" conda-packages.txt pins {package.sha256}. The package was discarded."
             )

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from testbed import oci, topology
 from testbed.processes import run_command
-from testbed.progress import Failure, say
+from testbed.progress import CommandError, log_progress
 from testbed.settings import PAUSE_IMAGE, RCLONE_VERSION, RESTIC_VERSION
 
 _MEMBER_BINARY_PATH = "robustmq/libs/placement-center"
@@ -73,11 +73,11 @@ def _build_member_layer(binary: Path) -> bytes:
     return oci.pack_layer(files, {_BROKER_BINARY_PATH: "placement-center"}, {_WORKING_DIR: _USER_ID})
 
 
-def _build_release_spec(release: Release, binary: Path) -> oci.Spec:
+def _build_release_spec(release: Release, binary: Path) -> oci.ImageSpec:
     env = {"REFERENCE_VERSION": release.version, "REFERENCE_SHAPE": release.shape}
     if release.fault:
         env["REFERENCE_FAULT"] = release.fault
-    return oci.Spec(
+    return oci.ImageSpec(
         release.name,
         _build_member_layer(binary),
         (release.entrypoint,),
@@ -87,39 +87,39 @@ def _build_release_spec(release: Release, binary: Path) -> oci.Spec:
     )
 
 
-def build_pause_spec(binary: Path) -> oci.Spec:
+def build_pause_spec(binary: Path) -> oci.ImageSpec:
     """Return the spec of the pause image, whose container keeps a pod's namespaces open."""
-    return oci.Spec(PAUSE_IMAGE, oci.pack_layer({"pause": binary.read_bytes()}, {}), ("/pause",))
+    return oci.ImageSpec(PAUSE_IMAGE, oci.pack_layer({"pause": binary.read_bytes()}, {}), ("/pause",))
 
 
-def release_specs(binary: Path) -> list[oci.Spec]:
+def build_release_specs(binary: Path) -> list[oci.ImageSpec]:
     """Return the image spec of every release that the reference member simulates."""
     return [_build_release_spec(release, binary) for release in RELEASES]
 
 
-def host_programs(*programs: str) -> dict[str, bytes]:
+def read_host_binaries(*programs: str) -> dict[str, bytes]:
     """Return the contents of host binaries and their shared libraries, keyed by path in the image."""
     libraries = re.findall(r"(/\S+) \(0x", run_command(["ldd", *programs]))
     return {path.lstrip("/"): Path(path).read_bytes() for path in (*programs, *libraries)}
 
 
-def build_backup_tool_specs(restic: Path, rclone: Path) -> list[oci.Spec]:
+def build_backup_tool_specs(restic: Path, rclone: Path) -> list[oci.ImageSpec]:
     """Return the specs of the restic and rclone images. Like the published images, they include a shell."""
-    shell = host_programs("/bin/sh", "/bin/sync", "/bin/sleep")
+    shell = read_host_binaries("/bin/sh", "/bin/sync", "/bin/sleep")
     programs = {
         f"docker.io/restic/restic:{RESTIC_VERSION}": ("usr/bin/restic", restic),
         f"docker.io/rclone/rclone:{RCLONE_VERSION}": ("usr/local/bin/rclone", rclone),
     }
     return [
-        oci.Spec(name, oci.pack_layer({path: binary.read_bytes(), **shell}, {}), (f"/{path}",))
+        oci.ImageSpec(name, oci.pack_layer({path: binary.read_bytes(), **shell}, {}), (f"/{path}",))
         for name, (path, binary) in programs.items()
     ]
 
 
-def build_all_specs(binaries: Mapping[str, Path]) -> list[oci.Spec]:
+def build_all_specs(binaries: Mapping[str, Path]) -> list[oci.ImageSpec]:
     """Return the specs of all images that tests use. A minimal cluster has no restic or rclone image."""
     tools = build_backup_tool_specs(binaries["restic"], binaries["rclone"]) if "restic" in binaries else []
-    return [*release_specs(binaries["reference-member"]), *tools]
+    return [*build_release_specs(binaries["reference-member"]), *tools]
 
 
 def run_ctr_on_node(node: topology.Node, *args: str, stdin: bytes | None = None) -> str:
@@ -127,32 +127,34 @@ def run_ctr_on_node(node: topology.Node, *args: str, stdin: bytes | None = None)
     return run_command(["ctr", f"--address={node.containerd_socket}", "--namespace=k8s.io", *args], stdin)
 
 
-def ctr(*args: str, stdin: bytes | None = None) -> str:
+def run_ctr(*args: str, stdin: bytes | None = None) -> str:
     """Run the same `ctr` command on every node and return the output from the first node."""
     with ThreadPoolExecutor() as pool:
-        first, *_others = pool.map(lambda node: run_ctr_on_node(node, *args, stdin=stdin), topology.present())
+        first, *_others = pool.map(
+            lambda node: run_ctr_on_node(node, *args, stdin=stdin), topology.list_current_nodes()
+        )
     return first
 
 
-def parse_listing(text: str) -> dict[str, str]:
+def parse_image_digests(text: str) -> dict[str, str]:
     """Parse the output of `ctr images ls` and return the digests by image name."""
     rows = [line.split() for line in text.splitlines()[1:]]
     return {row[0]: row[2] for row in rows if len(row) > 2}
 
 
-def load(specs: Iterable[oci.Spec]) -> None:
+def import_missing(specs: Iterable[oci.ImageSpec]) -> None:
     """Import the images that containerd does not have, or has with a different digest."""
-    current_digests = parse_listing(ctr("images", "ls"))
-    missing = [spec for spec in specs if current_digests.get(spec.name) != oci.digest(spec)]
+    current_digests = parse_image_digests(run_ctr("images", "ls"))
+    missing = [spec for spec in specs if current_digests.get(spec.name) != oci.compute_image_digest(spec)]
     if missing:
-        ctr("images", "import", "-", stdin=oci.pack(missing))
-        say(f"imported {len(missing)} images")
+        run_ctr("images", "import", "-", stdin=oci.pack_archive(missing))
+        log_progress(f"imported {len(missing)} images")
 
 
 def import_by_name_or_path(name_or_path: str, binaries: Mapping[str, Path]) -> None:
     """Import an image archive by its path, or a testbed image by its full or short name."""
     if Path(name_or_path).is_file():
-        say(ctr("images", "import", name_or_path).strip())
+        log_progress(run_ctr("images", "import", name_or_path).strip())
         return
     available_specs = build_all_specs(binaries)
     specs = [
@@ -162,5 +164,7 @@ def import_by_name_or_path(name_or_path: str, binaries: Mapping[str, Path]) -> N
     ]
     if not specs:
         known = ", ".join(spec.name for spec in available_specs)
-        raise Failure(f"Cannot load {name_or_path}: it is neither a file nor one of these images: {known}.")
-    load(specs)
+        raise CommandError(
+            f"Cannot load {name_or_path}: it is neither a file nor one of these images: {known}."
+        )
+    import_missing(specs)

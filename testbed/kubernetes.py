@@ -12,7 +12,7 @@ from functools import cache
 from pathlib import Path
 
 from testbed.processes import run_command
-from testbed.progress import Failure
+from testbed.progress import CommandError
 
 _SINGLE_BINARY = "kube"
 
@@ -28,7 +28,7 @@ def read_version(kube: Path) -> str:
     output = run_command([*build_command(kube, "kubeadm"), "version", "--output=short"])
     match = re.match(r"v(\d+\.\d+\.\d+)", output)
     if not match:
-        raise Failure(f"Cannot read the Kubernetes version of {kube}. kubeadm printed: {output}")
+        raise CommandError(f"Cannot read the Kubernetes version of {kube}. kubeadm printed: {output}")
     return match[1]
 
 

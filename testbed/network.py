@@ -9,9 +9,9 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from testbed.processes import run_command
-from testbed.progress import Failure
+from testbed.progress import CommandError
 from testbed.settings import BRIDGE_ADDRESS, BRIDGE_NAME, FIRST_POD_ADDRESS, SERVICE_SUBNET
-from testbed.topology import MACHINE, Node
+from testbed.topology import HOST_NODE, Node
 
 
 def _has_link(link: str) -> bool:
@@ -27,13 +27,13 @@ def create(nodes: Sequence[Node]) -> None:
         # A bridge without a fixed MAC address uses a port's address, and changes it when that port is
         # removed.
         run_command(
-            ["ip", "link", "add", BRIDGE_NAME, "address", _format_mac_address(MACHINE), "type", "bridge"]
+            ["ip", "link", "add", BRIDGE_NAME, "address", _format_mac_address(HOST_NODE), "type", "bridge"]
         )
         run_command(["ip", "address", "add", f"{BRIDGE_ADDRESS}/24", "dev", BRIDGE_NAME])
         run_command(["ip", "link", "set", BRIDGE_NAME, "up"])
-        next_hop = ["dev", BRIDGE_NAME] if MACHINE in nodes else ["via", nodes[0].address]
+        next_hop = ["dev", BRIDGE_NAME] if HOST_NODE in nodes else ["via", nodes[0].address]
         run_command(["ip", "route", "add", SERVICE_SUBNET, *next_hop])
-        for node in set(nodes) - {MACHINE}:
+        for node in set(nodes) - {HOST_NODE}:
             run_command(["ip", "route", "add", node.pod_subnet, "via", node.address])
     Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
 
@@ -51,7 +51,7 @@ def write_cni_config(node: Node) -> None:
     """
     plugin: dict[str, object] = {"type": "ptp"}
     addresses = {"subnet": node.pod_subnet}
-    if node == MACHINE:
+    if node == HOST_NODE:
         # Hairpin mode lets a pod reach itself through its Service.
         plugin = {"type": "bridge", "bridge": BRIDGE_NAME, "hairpinMode": True}
         addresses |= {"rangeStart": FIRST_POD_ADDRESS, "gateway": BRIDGE_ADDRESS}
@@ -116,7 +116,7 @@ def _remove_link(name: str) -> None:
     """Delete a network link. Ignore a link that was already removed with its network namespace."""
     try:
         run_command(["ip", "link", "delete", name])
-    except Failure:
+    except CommandError:
         if _has_link(name):
             raise
 

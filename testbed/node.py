@@ -7,7 +7,7 @@ from pathlib import Path
 
 from testbed import kubernetes, paths
 from testbed.processes import INFREQUENT_GC_ENV, Daemon
-from testbed.progress import Failure
+from testbed.progress import CommandError
 from testbed.settings import (
     DNS_DOMAIN,
     DNS_SERVICE_IP,
@@ -16,10 +16,10 @@ from testbed.settings import (
     PAUSE_IMAGE,
     PROXY_HEALTH_PORT,
     PROXY_METRICS_PORT,
-    REGISTRY,
+    REGISTRY_ADDRESS,
     SERVICE_SUBNET,
 )
-from testbed.topology import MACHINE, Node
+from testbed.topology import HOST_NODE, Node
 
 _FIRST_MINOR_WITH_POD_LOGS_DIR = 30
 
@@ -47,7 +47,7 @@ disabled_plugins = ["io.containerd.snapshotter.v1.btrfs", "io.containerd.snapsho
   [plugins."io.containerd.grpc.v1.cri".cni]
     bin_dir = "/usr/lib/cni"
     conf_dir = "{node.run_dir}/cni.d"
-  [plugins."io.containerd.grpc.v1.cri".registry.configs."{REGISTRY}".tls]
+  [plugins."io.containerd.grpc.v1.cri".registry.configs."{REGISTRY_ADDRESS}".tls]
     ca_file = "{paths.REGISTRY_CERTIFICATE}"
 """
 
@@ -108,7 +108,7 @@ def _render_kube_proxy_config(node: Node) -> str:
 apiVersion: kubeproxy.config.k8s.io/v1alpha1
 kind: KubeProxyConfiguration
 mode: nftables
-nftables: {{masqueradeAll: {str(node == MACHINE).lower()}}}
+nftables: {{masqueradeAll: {str(node == HOST_NODE).lower()}}}
 clientConnection: {{kubeconfig: {paths.SYSTEM_KUBECONFIG}}}
 clusterCIDR: {node.pod_subnet}
 hostnameOverride: {node.name}
@@ -125,7 +125,7 @@ def configure_containerd(node: Node) -> Daemon:
     return node.build_daemon("containerd", command, INFREQUENT_GC_ENV)
 
 
-def kubelet(node: Node, kube: Path) -> Daemon:
+def configure_kubelet(node: Node, kube: Path) -> Daemon:
     """Write the kubelet configuration and return the daemon."""
     settings = _render_kubelet_config(node) + _render_versioned_kubelet_config(
         node, kubernetes.read_minor_version(kube)
@@ -137,7 +137,7 @@ def kubelet(node: Node, kube: Path) -> Daemon:
         f"--kubeconfig={paths.CONFIG_DIR / node.prefix_name('kubelet.conf')}",
         f"--hostname-override={node.name}",
         f"--node-ip={node.address}",
-        f"--root-dir={node.kubelet}",
+        f"--root-dir={node.kubelet_dir}",
         f"--cert-dir={paths.PKI_DIR / node.prefix_name('kubelet')}",
     ]  # fmt: skip
     return node.build_daemon("kubelet", command, INFREQUENT_GC_ENV)
@@ -148,7 +148,7 @@ def redirect_pod_logs(node: Node, kube: Path) -> None:
     if kubernetes.read_minor_version(kube) >= _FIRST_MINOR_WITH_POD_LOGS_DIR:
         return
     if paths.FIXED_POD_LOGS.exists():
-        raise Failure(
+        raise CommandError(
             f"The kubelet of Kubernetes {kubernetes.read_version(kube)} would delete the logs of other pods"
             f" in {paths.FIXED_POD_LOGS}. Move that directory elsewhere, or choose a newer version."
         )

@@ -18,7 +18,7 @@ _INDEX_MEDIA_TYPE = "application/vnd.oci.image.index.v1+json"
 
 
 @dataclass(frozen=True)
-class Spec:
+class ImageSpec:
     """A single-layer container image: its full name, its layer and its runtime settings."""
 
     name: str
@@ -88,7 +88,7 @@ def _build_descriptor(media_type: str, content: bytes) -> dict[str, t.Any]:
     return {"mediaType": media_type, "digest": _compute_digest(content), "size": len(content)}
 
 
-def _build_image_config(spec: Spec) -> bytes:
+def _build_image_config(spec: ImageSpec) -> bytes:
     runtime: dict[str, t.Any] = {
         "Entrypoint": list(spec.entrypoint),
         "Env": [f"{k}={v}" for k, v in sorted(spec.env.items())],
@@ -101,7 +101,7 @@ def _build_image_config(spec: Spec) -> bytes:
     return _encode_json({"architecture": "amd64", "os": "linux", "config": runtime, "rootfs": rootfs})
 
 
-def build_manifest(spec: Spec) -> bytes:
+def build_manifest(spec: ImageSpec) -> bytes:
     """Return the image manifest, whose digest identifies the image."""
     return _encode_json(
         {
@@ -113,12 +113,12 @@ def build_manifest(spec: Spec) -> bytes:
     )
 
 
-def digest(spec: Spec) -> str:
+def compute_image_digest(spec: ImageSpec) -> str:
     """Return the digest that a container runtime reports for the image."""
     return _compute_digest(build_manifest(spec))
 
 
-def pack(specs: list[Spec]) -> bytes:
+def pack_archive(specs: list[ImageSpec]) -> bytes:
     """Return one OCI archive of the images. A shared layer is stored once."""
     blobs: dict[str, bytes] = {}
     entries = []

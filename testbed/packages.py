@@ -7,7 +7,7 @@ import shutil
 
 from testbed import paths
 from testbed.processes import run_command
-from testbed.progress import Failure, say
+from testbed.progress import CommandError, log_progress
 
 
 def parse_package_list(text: str) -> dict[str, str]:
@@ -26,8 +26,8 @@ def install_missing() -> None:
     if not missing:
         return
     if shutil.which("apt-get") is None:
-        raise Failure(f"apt-get is not available. Install these packages manually: {' '.join(missing)}")
-    say(f"installing Debian packages: {' '.join(missing)}")
+        raise CommandError(f"apt-get is not available. Install these packages manually: {' '.join(missing)}")
+    log_progress(f"installing Debian packages: {' '.join(missing)}")
     run_command(["apt-get", "update", "-qq"])
     run_command(
         [

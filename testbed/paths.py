@@ -8,9 +8,9 @@ from pathlib import Path
 
 TESTBED_DIR = Path(__file__).resolve().parent
 STATE_DIR = Path(os.environ.get("PC_TESTBED_STATE", "/var/lib/robustmq-testbed")).resolve()
-CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "robustmq-placement-center"
+CACHE_DIR = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "robustmq-placement-center"
 
-BIN = STATE_DIR / "bin"
+BIN_DIR = STATE_DIR / "bin"
 CONFIG_DIR = STATE_DIR / "config"
 LOGS_DIR = STATE_DIR / "logs"
 PKI_DIR = STATE_DIR / "pki"
@@ -41,5 +41,5 @@ def write_config(name: str, content: str) -> Path:
 def create_state_dirs() -> None:
     """Create the state directory and its subdirectories. Other users cannot access them."""
     STATE_DIR.mkdir(mode=0o700, parents=True, exist_ok=True)
-    for folder in (BIN, CONFIG_DIR, LOGS_DIR, PKI_DIR, RUN_DIR, PID_FILES_DIR):
+    for folder in (BIN_DIR, CONFIG_DIR, LOGS_DIR, PKI_DIR, RUN_DIR, PID_FILES_DIR):
         folder.mkdir(exist_ok=True)

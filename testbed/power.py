@@ -10,7 +10,7 @@ import shutil
 from collections.abc import Sequence
 
 from testbed import cgroups, cleanup, network, paths
-from testbed.processes import Daemon, kill_all, run_command, running_pid, start
+from testbed.processes import Daemon, find_running_pid, kill_all, run_command, start_daemon
 from testbed.progress import wait_for
 from testbed.topology import Node
 
@@ -47,11 +47,11 @@ def start_node(node: Node, nodes: Sequence[Node]) -> None:
     )
     # An earlier run may have been killed after it started the node but before it set up the network.
     network_ready_marker = node.run_dir / "wired"
-    if not running_pid(init) or not network_ready_marker.exists():
+    if not find_running_pid(init) or not network_ready_marker.exists():
         stop_node(node)
         node.run_dir.mkdir(parents=True)
         cgroups.create(node.cgroup)
-        start(init)
+        start_daemon(init)
         wait_for(f"the namespaces of {node.name}", node.namespaces_link.exists, timeout_seconds=20)
         network.set_up_node_network(node, int(node.namespaces_link.readlink().parent.name), nodes)
         network_ready_marker.touch()

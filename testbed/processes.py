@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from testbed import cgroups, paths
-from testbed.progress import Failure, wait_for
+from testbed.progress import CommandError, wait_for
 from testbed.settings import CGROUP
 
 # Makes busy Go daemons collect garbage less often. They use about three times the memory and less CPU.
@@ -64,7 +64,7 @@ def read_stat(pid: int) -> ProcessStat | None:
     return None if stat.state in "ZX" else stat
 
 
-def running_pid(daemon: Daemon) -> int | None:
+def find_running_pid(daemon: Daemon) -> int | None:
     """Return the daemon's PID, or None if the process that the testbed started is not running."""
     try:
         record = json.loads(daemon.pid_file.read_text())
@@ -74,9 +74,9 @@ def running_pid(daemon: Daemon) -> int | None:
     return record["pid"] if stat and stat.start_ticks == record["start_ticks"] else None
 
 
-def start(daemon: Daemon) -> bool:
+def start_daemon(daemon: Daemon) -> bool:
     """Start the daemon and return True. Return False if the daemon is already running."""
-    if running_pid(daemon):
+    if find_running_pid(daemon):
         return False
     enter_groups = "".join(
         f"echo $$ > {procs} && " for procs in cgroups.list_daemon_procs_files(daemon.cgroup)
@@ -93,16 +93,16 @@ def start(daemon: Daemon) -> bool:
         )
     stat = read_stat(process.pid)
     if stat is None:
-        raise Failure(f"{daemon.name} exited immediately after it started. See {daemon.log_file}.")
+        raise CommandError(f"{daemon.name} exited immediately after it started. See {daemon.log_file}.")
     daemon.pid_file.write_text(json.dumps({"pid": process.pid, "start_ticks": stat.start_ticks}))
     return True
 
 
-def kill(daemon: Daemon) -> None:
+def kill_daemon(daemon: Daemon) -> None:
     """Kill the daemon if it is running, and wait until it exits."""
-    if pid := running_pid(daemon):
+    if pid := find_running_pid(daemon):
         os.kill(pid, signal.SIGKILL)
-        wait_for(f"{daemon.name} to exit", lambda: running_pid(daemon) is None, timeout_seconds=20)
+        wait_for(f"{daemon.name} to exit", lambda: find_running_pid(daemon) is None, timeout_seconds=20)
 
 
 def kill_all(cgroup: str = CGROUP) -> None:
@@ -129,5 +129,5 @@ def run_command(command: Sequence[str | Path], stdin: bytes | None = None) -> st
     result = subprocess.run([str(word) for word in command], input=stdin, capture_output=True, check=False)
     if result.returncode:
         error_output = (result.stderr or result.stdout).decode(errors="replace").strip()
-        raise Failure(f"{' '.join(map(str, command[:4]))} failed: {error_output}")
+        raise CommandError(f"{' '.join(map(str, command[:4]))} failed: {error_output}")
     return result.stdout.decode()

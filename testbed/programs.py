@@ -9,7 +9,7 @@ Each function builds or downloads the missing binaries and returns all paths by 
 from pathlib import Path
 
 from testbed import artifacts, conda
-from testbed.progress import Failure, say
+from testbed.progress import CommandError, log_progress
 
 _DOWNLOADABLE_ARTIFACTS = (artifacts.KUBE, artifacts.COREDNS, artifacts.KUBECTL)
 _MINIMAL_ARTIFACTS = (artifacts.CSI_PROVISIONER, artifacts.CSI_DRIVER, artifacts.PAUSE)
@@ -20,17 +20,17 @@ _KUBE_PROXY_VERSION_OVERRIDES = {"1.29": "1.31"}
 
 def ensure_all_binaries(node_count: int = 1) -> dict[str, Path]:
     """Return all binaries, compiled from source."""
-    return artifacts.ensure(
+    return artifacts.ensure_built(
         artifacts.DEFAULT_ARTIFACTS + (artifacts.MULTI_NODE_ARTIFACTS if node_count > 1 else ())
     )
 
 
-def older(version: str) -> dict[str, Path]:
+def ensure_binaries_for_version(version: str) -> dict[str, Path]:
     """Return the binaries for a single-node cluster, with Kubernetes and CoreDNS from conda-forge."""
     downloaded = _download(version)
     if version in _KUBE_PROXY_VERSION_OVERRIDES:
         downloaded["kube-proxy"] = conda.install_kube_proxy(_KUBE_PROXY_VERSION_OVERRIDES[version])
-    return downloaded | artifacts.ensure(
+    return downloaded | artifacts.ensure_built(
         artifact for artifact in artifacts.DEFAULT_ARTIFACTS if artifact not in _DOWNLOADABLE_ARTIFACTS
     )
 
@@ -45,9 +45,15 @@ def ensure_minimal_binaries() -> dict[str, Path]:
         return ensure_all_binaries()
 
     downloaded = {} if all(map(artifacts.is_cached, _DOWNLOADABLE_ARTIFACTS)) else _try_download()
-    member = artifacts.MEMBER if artifacts.is_cached(artifacts.MEMBER) else artifacts.UNOPTIMIZED_MEMBER
-    built = artifacts.ensure([member, *(() if downloaded else _DOWNLOADABLE_ARTIFACTS), *_MINIMAL_ARTIFACTS])
-    built[artifacts.MEMBER.name] = built.pop(member.name)
+    member = (
+        artifacts.REFERENCE_MEMBER
+        if artifacts.is_cached(artifacts.REFERENCE_MEMBER)
+        else artifacts.UNOPTIMIZED_MEMBER
+    )
+    built = artifacts.ensure_built(
+        [member, *(() if downloaded else _DOWNLOADABLE_ARTIFACTS), *_MINIMAL_ARTIFACTS]
+    )
+    built[artifacts.REFERENCE_MEMBER.name] = built.pop(member.name)
     return downloaded | built
 
 
@@ -63,7 +69,7 @@ def _download(version: str) -> dict[str, Path]:
 def _try_download() -> dict[str, Path]:
     """Download the newest pinned Kubernetes and CoreDNS. Return an empty dict if the download fails."""
     try:
-        return _download(conda.kubernetes_versions()[-1])
-    except Failure as error:
-        say(f"compiling Kubernetes, which is slower, because the download failed: {error}")
+        return _download(conda.list_kubernetes_versions()[-1])
+    except CommandError as error:
+        log_progress(f"compiling Kubernetes, which is slower, because the download failed: {error}")
         return {}

@@ -11,7 +11,7 @@ from testbed import paths
 _START_TIME = time.monotonic()
 
 
-class Failure(Exception):
+class CommandError(Exception):
     """An expected error. The command line prints its message without a traceback."""
 
 
@@ -20,7 +20,7 @@ def format_duration(seconds: float) -> str:
     return f"{int(seconds) // 60:02d}:{int(seconds) % 60:02d}"
 
 
-def say(text: str) -> None:
+def log_progress(text: str) -> None:
     """Print a progress line, prefixed with the seconds since the command started."""
     print(f"[{time.monotonic() - _START_TIME:6.1f}s] {text}", flush=True)
 
@@ -36,7 +36,7 @@ def wait_for(
     deadline = time.monotonic() + timeout_seconds
     while not condition():
         if time.monotonic() > deadline:
-            raise Failure(
+            raise CommandError(
                 f"Timed out after {timeout_seconds:.0f} s waiting for {description}."
                 f" See the logs in {paths.LOGS_DIR}."
             )

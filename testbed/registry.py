@@ -9,7 +9,7 @@ from pathlib import Path
 
 from testbed import artifacts, images, oci, paths, topology
 from testbed.processes import Daemon, run_command
-from testbed.settings import BRIDGE_ADDRESS, REGISTRY
+from testbed.settings import BRIDGE_ADDRESS, REGISTRY_ADDRESS
 
 USER, PASSWORD = "tester", "only-for-tests"
 _PASSWORD_HASH = "$2b$04$mFkzuIiBg2C.qzQ86fJ3p.vd9uhRkaNNkvDrpAusU7JVSat7IMyVO"  # the hash of PASSWORD
@@ -33,7 +33,7 @@ def configure_daemon(binary: Path) -> Daemon:
         "storage": {"filesystem": {"rootdirectory": str(paths.STATE_DIR / "registry")}},
         "auth": {"htpasswd": {"realm": "testbed", "path": str(passwords)}},
         "http": {
-            "addr": REGISTRY,
+            "addr": REGISTRY_ADDRESS,
             "tls": {"certificate": str(paths.REGISTRY_CERTIFICATE), "key": str(_TLS_KEY_FILE)},
         },
     }
@@ -41,7 +41,7 @@ def configure_daemon(binary: Path) -> Daemon:
     return Daemon("registry", [str(binary), "serve", str(config_file)], {"OTEL_TRACES_EXPORTER": "none"})
 
 
-def push(image: str, project: str) -> str:
+def push_private_copy(image: str, project: str) -> str:
     """Push a modified copy of a testbed image to the registry and return the copy's name.
 
     The copy has a different digest. Once a kubelet has pulled an image with credentials, it requires
@@ -49,15 +49,15 @@ def push(image: str, project: str) -> str:
     """
     (public,) = (
         spec
-        for spec in images.build_all_specs(artifacts.ensure(artifacts.IMAGE_ARTIFACTS))
+        for spec in images.build_all_specs(artifacts.ensure_built(artifacts.IMAGE_ARTIFACTS))
         if spec.name == image
     )
-    name = f"{REGISTRY}/{project}/{image.rpartition('/')[2]}"
+    name = f"{REGISTRY_ADDRESS}/{project}/{image.rpartition('/')[2]}"
     private = replace(public, name=name, env={**public.env, "PROJECT": project})
 
-    node = topology.present()[0]
+    node = topology.list_current_nodes()[0]
     auth_flags = [f"--user={USER}:{PASSWORD}", f"--tlscacert={paths.REGISTRY_CERTIFICATE}"]
-    images.run_ctr_on_node(node, "images", "import", "-", stdin=oci.pack([private]))
+    images.run_ctr_on_node(node, "images", "import", "-", stdin=oci.pack_archive([private]))
     images.run_ctr_on_node(node, "images", "push", *auth_flags, name)
     images.run_ctr_on_node(node, "images", "remove", name)
     return name

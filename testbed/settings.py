@@ -30,7 +30,7 @@ PROXY_METRICS_PORT = 20249
 PROXY_HEALTH_PORT = 20256
 CONTROLLER_MANAGER_PORT = 20257
 SCHEDULER_PORT = 20259
-REGISTRY = f"{BRIDGE_ADDRESS}:15000"
+REGISTRY_ADDRESS = f"{BRIDGE_ADDRESS}:15000"
 
 # The first driver simulates the cloud driver that the collection's default StorageClass uses.
 CSI_DRIVERS = ("ebs.csi.aws.com", "loop.csi.testbed")

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from testbed import cgroups, paths
 from testbed.processes import read_stat
-from testbed.progress import Failure
+from testbed.progress import CommandError
 
 _TICKS_PER_SECOND = os.sysconf("SC_CLK_TCK")
 _PAGE_SIZE_BYTES = os.sysconf("SC_PAGE_SIZE")
@@ -31,7 +31,7 @@ def print_resource_usage(seconds: float) -> None:
     """Print the memory and CPU usage of each process, measured over ``seconds``, and the totals."""
     before = {pid: stat for pid in cgroups.list_pids() if (stat := read_stat(pid))}
     if not before:
-        raise Failure("The testbed is not running.")
+        raise CommandError("The testbed is not running.")
     time.sleep(seconds)
     rows = []
     for pid, old in before.items():

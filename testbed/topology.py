@@ -10,7 +10,7 @@ from pathlib import Path
 
 from testbed import paths
 from testbed.processes import Daemon
-from testbed.progress import Failure
+from testbed.progress import CommandError
 from testbed.settings import BRIDGE_ADDRESS, CGROUP, HOST_NODE_NAME, POD_SUBNET, ZONES
 
 
@@ -56,7 +56,7 @@ class Node:
         return self.state_dir / "run"
 
     @property
-    def kubelet(self) -> Path:
+    def kubelet_dir(self) -> Path:
         """The kubelet's root directory."""
         return self.state_dir / "kubelet"
 
@@ -89,27 +89,27 @@ class Node:
         return Daemon(self.prefix_name(name), self.wrap_command(command), env, self.cgroup)
 
 
-MACHINE = Node(0)
+HOST_NODE = Node(0)
 
 
 def build_nodes(count: int) -> list[Node]:
     """Return the nodes of a cluster that has ``count`` nodes."""
-    return [MACHINE] if count == 1 else [Node(number + 1) for number in range(count)]
+    return [HOST_NODE] if count == 1 else [Node(number + 1) for number in range(count)]
 
 
-def present() -> list[Node]:
+def list_current_nodes() -> list[Node]:
     """Return the nodes of the existing cluster, or only the host if there is no multi-node cluster."""
-    return [node for node in build_nodes(len(ZONES)) if node.state_dir.exists()] or [MACHINE]
+    return [node for node in build_nodes(len(ZONES)) if node.state_dir.exists()] or [HOST_NODE]
 
 
-def named(name: str) -> Node:
+def find_node(name: str) -> Node:
     """Return the node with this name in a multi-node cluster.
 
     :raises CommandError: the cluster has no such node.
     """
-    nodes_by_name = {node.name: node for node in present() if node != MACHINE}
+    nodes_by_name = {node.name: node for node in list_current_nodes() if node != HOST_NODE}
     if name not in nodes_by_name:
-        raise Failure(
+        raise CommandError(
             f"Node {name} was not found. Nodes: {', '.join(nodes_by_name) or 'none (run `up --nodes 3`)'}."
         )
     return nodes_by_name[name]

@@ -12,7 +12,7 @@ from testbed import paths
 from testbed.api import ApiClient
 from testbed.processes import Daemon
 from testbed.settings import CSI_DRIVERS, SNAPSHOT_CLASSES
-from testbed.topology import MACHINE, Node
+from testbed.topology import HOST_NODE, Node
 
 _LOW_MEMORY_GO_ENV = {"GOGC": "60", "GOMEMLIMIT": "60MiB"}
 # Without this flag, the snapshot daemons wait 30 seconds at startup for the group snapshot CRDs, which are
@@ -62,12 +62,12 @@ def apply_snapshot_classes(api: ApiClient) -> bool:
 
 
 def _csi_socket_path(node: Node, name: str) -> Path:
-    return node.kubelet / "plugins" / name / "csi.sock"
+    return node.kubelet_dir / "plugins" / name / "csi.sock"
 
 
 def build_driver_daemons(node: Node, binary: Path, multi_node: bool) -> list[Daemon]:
     """Return a node's CSI driver daemons. The host's drivers also provision the volumes of all nodes."""
-    registration = node.kubelet / "plugins_registry"
+    registration = node.kubelet_dir / "plugins_registry"
     registration.mkdir(parents=True, exist_ok=True)
     daemons = []
     for name in CSI_DRIVERS:
@@ -107,9 +107,9 @@ def build_host_daemons(binaries: Mapping[str, Path], multi_node: bool) -> list[D
             _DISABLE_GROUP_SNAPSHOTS_FLAG,
         ]
         host_daemons.append(Daemon("snapshot-controller", controller_command, _LOW_MEMORY_GO_ENV))
-    host_daemons += build_driver_daemons(MACHINE, binaries["csi-driver"], multi_node)
+    host_daemons += build_driver_daemons(HOST_NODE, binaries["csi-driver"], multi_node)
     for name in CSI_DRIVERS:
-        common = [f"--csi-address=unix://{_csi_socket_path(MACHINE, name)}", *flags, "--timeout=60s"]
+        common = [f"--csi-address=unix://{_csi_socket_path(HOST_NODE, name)}", *flags, "--timeout=60s"]
         host_daemons += [
             Daemon(f"{program}-{name}", [str(binaries[program]), *common, *sidecar_flags], _LOW_MEMORY_GO_ENV)
             for program, sidecar_flags in sidecars.items()

@@ -23,8 +23,8 @@ def install_packages(names_file: Path) -> None:
             f"Cannot install packages without root and apt-get. Install these yourself: {' '.join(names)}"
         )
     log_progress(f"installing from Debian: {' '.join(names)}")
-    paths.CACHE.mkdir(parents=True, exist_ok=True)
-    log_file = paths.CACHE / "apt.log"
+    paths.CACHE_DIR.mkdir(parents=True, exist_ok=True)
+    log_file = paths.CACHE_DIR / "apt.log"
     run_quietly(["apt-get", "update"], "updating the package lists", log_file)
     apt = ["env", "DEBIAN_FRONTEND=noninteractive", "apt-get"]
     run_quietly(

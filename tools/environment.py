@@ -28,7 +28,7 @@ from tools.progress import ToolError, log_progress, run_quietly
 ROOT = Path(__file__).resolve().parent.parent
 COLLECTION = "robustmq.placement_center"
 REQUIREMENTS = ROOT / "requirements"
-ENVIRONMENTS = paths.CACHE / "python"
+ENVIRONMENTS = paths.CACHE_DIR / "python"
 IN_USE_SECONDS = 6 * 3600  # longer than any run; each run first updates its environment's mtime
 KEEP_ENVIRONMENTS = 2
 PYTHON_FINDERS = {"run": interpreters.find_newest, "oldest": interpreters.find_oldest}  # by subcommand
@@ -72,7 +72,11 @@ def build_venv_variables(folder: Path) -> dict[str, str]:
 
 def build_shell_variables(folder: Path) -> dict[str, str]:
     """Return the variables that give a shell the Python environment, the collection and the test cluster."""
-    search_path = [str(folder / "bin"), str(paths.BIN), *os.environ.get("PATH", os.defpath).split(os.pathsep)]
+    search_path = [
+        str(folder / "bin"),
+        str(paths.BIN_DIR),
+        *os.environ.get("PATH", os.defpath).split(os.pathsep),
+    ]
     kubeconfig = str(paths.ADMIN_KUBECONFIG)
     return {
         "PATH": os.pathsep.join(dict.fromkeys(search_path)),
@@ -80,7 +84,7 @@ def build_shell_variables(folder: Path) -> dict[str, str]:
         "KUBECONFIG": kubeconfig,
         "K8S_AUTH_KUBECONFIG": kubeconfig,
         # openshift-client looks for `oc`; kubectl accepts the same subcommands.
-        "OPENSHIFT_CLIENT_PYTHON_DEFAULT_OC_PATH": str(paths.BIN / "kubectl"),
+        "OPENSHIFT_CLIENT_PYTHON_DEFAULT_OC_PATH": str(paths.BIN_DIR / "kubectl"),
         "ANSIBLE_COLLECTIONS_PATH": str(ensure_collections_folder()),
         # Modules need the environment's libraries, so discovery would find the wrong Python.
         "ANSIBLE_PYTHON_INTERPRETER": str(folder / "bin" / "python"),
@@ -102,7 +106,7 @@ def list_checkout_files() -> list[str]:
 def ensure_collections_folder() -> Path:
     """Return a folder for ANSIBLE_COLLECTIONS_PATH that contains a link to this checkout."""
     key = hashlib.sha256(str(ROOT).encode()).hexdigest()[:12]
-    folder = paths.CACHE / "collections" / key
+    folder = paths.CACHE_DIR / "collections" / key
     link = folder / "ansible_collections" / Path(*COLLECTION.split("."))
     link.parent.mkdir(parents=True, exist_ok=True)
     with suppress(FileExistsError):  # from an earlier run, or from a stage that runs at the same time

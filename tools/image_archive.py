@@ -10,7 +10,7 @@ import typing as t
 from dataclasses import dataclass
 from pathlib import Path
 
-from testbed.progress import Failure
+from testbed.progress import CommandError
 
 _NAME_ANNOTATION = "io.containerd.image.name"
 _TAG_ANNOTATION = "org.opencontainers.image.ref.name"
@@ -35,11 +35,11 @@ def inspect_archive(archive: Path, binaries: t.Sequence[str]) -> ArchiveContents
             name, layers = _read_name_and_layers(tar, archive)
             file_paths = {path for layer in layers for path in _list_layer_paths(tar, layer, archive)}
     except (tarfile.TarError, KeyError, ValueError):
-        raise Failure(f"{archive} is neither a Linux binary nor a complete image archive.") from None
+        raise CommandError(f"{archive} is neither a Linux binary nor a complete image archive.") from None
     for binary in binaries:
         if binary in file_paths:
             return ArchiveContents(binary, name.rpartition(":")[2])
-    raise Failure(
+    raise CommandError(
         f"The image in {archive} contains none of {', '.join(f'/{binary}' for binary in binaries)}."
     )
 
@@ -57,12 +57,14 @@ def _read_name_and_layers(tar: tarfile.TarFile, archive: Path) -> tuple[str, lis
     if "manifest.json" in names:
         entry = _require_single_image(_read_json(tar, "manifest.json"), archive)
         return (entry.get("RepoTags") or [""])[0], entry["Layers"]
-    raise Failure(f"{archive} is not an image archive: it has neither index.json nor manifest.json.")
+    raise CommandError(f"{archive} is not an image archive: it has neither index.json nor manifest.json.")
 
 
 def _require_single_image(entries: t.Any, archive: Path) -> Object:
     if len(entries) != 1:
-        raise Failure(f"{archive} contains {len(entries)} images. Use an archive with exactly one image.")
+        raise CommandError(
+            f"{archive} contains {len(entries)} images. Use an archive with exactly one image."
+        )
     return t.cast(Object, entries[0])
 
 
@@ -96,7 +98,7 @@ def _list_layer_paths(tar: tarfile.TarFile, layer: str, archive: Path) -> t.Iter
             for member in files:
                 yield member.name.removeprefix("./").lstrip("/")
     except tarfile.ReadError:
-        raise Failure(f"A layer in {archive} uses an unsupported compression. Use gzip.") from None
+        raise CommandError(f"A layer in {archive} uses an unsupported compression. Use gzip.") from None
 
 
 def copy_with_image_name(archive: Path, destination: Path, name: str) -> str:

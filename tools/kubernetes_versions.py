@@ -14,7 +14,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 from testbed import conda, programs
-from testbed.progress import Failure
+from testbed.progress import CommandError
 from tools.environment import ROOT
 from tools.progress import log_progress
 from tools.stages import PASSED, Result, format_table
@@ -67,21 +67,21 @@ def _run_test(name: str) -> Result:
 
 def main(arguments: Sequence[str]) -> int:
     """Return 0 if every step of every run has passed."""
-    available_runs = [*conda.kubernetes_versions(), CONTROL_PLANE_UPGRADE]
+    available_runs = [*conda.list_kubernetes_versions(), CONTROL_PLANE_UPGRADE]
     parser = argparse.ArgumentParser(prog="python -m tools.kubernetes_versions", description=__doc__)
     parser.add_argument("runs", nargs="*", metavar="VERSION", help=f"default: {' '.join(DEFAULT_RUNS)}")
     runs = parser.parse_args(arguments).runs or DEFAULT_RUNS
     if unknown := [name for name in runs if name not in available_runs]:
         parser.error(f"unknown version {', '.join(unknown)}; choose from {', '.join(available_runs)}")
     if not conda.has_micromamba():
-        raise Failure(
+        raise CommandError(
             "Cannot test older Kubernetes versions: they come from conda-forge, and micromamba is not on the"
             " PATH. Install micromamba and run again."
         )
 
     # Download and build before the tests start, because pytest would hide the progress.
     for version in sorted({version for name in runs for version in name.split("-")}):
-        programs.older(version)
+        programs.ensure_binaries_for_version(version)
     try:
         results = [_run_test(name) for name in runs]
     finally:
@@ -93,5 +93,5 @@ def main(arguments: Sequence[str]) -> int:
 if __name__ == "__main__":
     try:
         sys.exit(main(sys.argv[1:]))
-    except Failure as failure:
+    except CommandError as failure:
         sys.exit(f"kubernetes: {failure}")

@@ -24,7 +24,7 @@ from tools import environment, interpreters, package
 from tools.environment import REQUIREMENTS, ROOT
 from tools.progress import ToolError, log_progress, run_quietly
 
-CACHE_FOLDER = paths.CACHE / "matrix"
+CACHE_FOLDER = paths.CACHE_DIR / "matrix"
 # Pins the releases of the package ansible that contain the oldest and newest supported kubernetes.core.
 ANSIBLE_RELEASES_FILE = REQUIREMENTS / "matrix-collections.txt"
 

@@ -101,7 +101,7 @@ def run_galaxy_importer(archive: Path) -> None:
     folder = environment.ensure_pinned_environment(
         environment.find_python(interpreters.find_oldest),
         REQUIREMENTS / "package.txt",
-        paths.CACHE / "python-package",
+        paths.CACHE_DIR / "python-package",
     )
     with tempfile.TemporaryDirectory() as scratch:
         settings = configparser.ConfigParser()

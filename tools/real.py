@@ -15,7 +15,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from testbed import cluster
-from testbed.progress import Failure
+from testbed.progress import CommandError
 from tests.real.support.servers import Server, told
 from tools import real_images
 from tools.environment import ROOT
@@ -52,7 +52,7 @@ def validate_servers(server: Path, next_path: Path | None) -> ServerSelection:
         return ServerSelection(current, release, None, "")
     target = real_images.inspect_server_file(next_path)
     if target.generation != current.generation:
-        raise Failure(
+        raise CommandError(
             f"Cannot upgrade from {server} (profile {current.generation.profile}) to {next_path} (profile"
             f" {target.generation.profile}): the profiles differ."
         )
@@ -60,7 +60,7 @@ def validate_servers(server: Path, next_path: Path | None) -> ServerSelection:
         return ServerSelection(current, release, None, "")
     next_release = target.release or real_images.format_next_release(release)
     if next_release == release:
-        raise Failure(
+        raise CommandError(
             f"{next_path} and {server} differ, but both are named as release {release}. Put the correct"
             " release number in the name of each file or its folder."
         )
@@ -120,9 +120,9 @@ def main() -> int:
     try:
         selection = validate_servers(Path(server_path), Path(next_path) if next_path else None)
         if not options.running:
-            cluster.up()
+            cluster.ensure_running()
         server = import_images(selection)
-    except Failure as error:
+    except CommandError as error:
         print(f"real: {error}", file=sys.stderr)
         return 2
     return run_tests(server, options.words, options.core)

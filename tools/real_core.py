@@ -14,12 +14,12 @@ import time
 from pathlib import Path
 
 from testbed import cleanup, cluster, paths
-from testbed.progress import Failure
+from testbed.progress import CommandError
 from tools import real
 from tools.progress import format_duration
 from tools.stages import is_cluster_running
 
-SERVERS_FOLDER = paths.CACHE / "servers"
+SERVERS_FOLDER = paths.CACHE_DIR / "servers"
 # Each server, and the optional release that the tests upgrade it to.
 SERVERS = {"broker-server-v0.4.11": "broker-server-next", "placement-center-v0.1.28": ""}
 SUFFIXES = ("", ".xz", ".tar")  # a binary, a compressed binary, an image archive
@@ -69,7 +69,7 @@ def main() -> int:
     was_running = is_cluster_running()
     try:
         selections = [real.validate_servers(server, next_path) for server, next_path in pairs]
-        cluster.up()
+        cluster.ensure_running()
         outcomes = [
             _run_core_tests(
                 selection,
@@ -77,7 +77,7 @@ def main() -> int:
             )
             for selection in selections
         ]
-    except Failure as error:
+    except CommandError as error:
         print(f"\n=== real servers: FAILED: {error}", flush=True)
         return 1
     finally:
@@ -99,8 +99,8 @@ def _run_core_tests(selection: real.ServerSelection, timeout_seconds: float) -> 
 
 
 def _remove_cluster() -> None:
-    with cluster.alone():
-        cleanup.down()
+    with cluster.lock_testbed():
+        cleanup.tear_down()
 
 
 if __name__ == "__main__":

@@ -22,7 +22,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from testbed import images, oci, paths
-from testbed.progress import Failure, say
+from testbed.progress import CommandError, log_progress
 from tools import image_archive
 
 LAYOUT_VERSION = "1"  # increase this whenever the same binary would be packed differently
@@ -92,7 +92,7 @@ def inspect_server_file(path: Path) -> ServerFile:
     :raises Failure: the file cannot be used. The message is one line.
     """
     if not path.is_file():
-        raise Failure(f"The file {path} does not exist.")
+        raise CommandError(f"The file {path} does not exist.")
     if path.suffix == ".xz":
         path = decompress_to_cache(path)
     with path.open("rb") as file:
@@ -114,12 +114,12 @@ def _detect_generation(binary: Path) -> Generation:
             [binary.resolve(), "--help"], capture_output=True, text=True, timeout=30, check=False
         )
     except (OSError, subprocess.TimeoutExpired) as error:
-        raise Failure(
+        raise CommandError(
             f"Cannot run {binary} on this machine: {getattr(error, 'strerror', None) or '--help timed out.'}"
         ) from None
     if process.returncode:
         output = (process.stderr or process.stdout).strip().splitlines()
-        raise Failure(
+        raise CommandError(
             f"Cannot run {binary} on this machine: it exited with"
             f" {process.returncode}{f': {output[-1]}' if output else ''}"
         )
@@ -127,7 +127,7 @@ def _detect_generation(binary: Path) -> Generation:
         if f"default: {generation.default_config}]" in process.stdout:
             return generation
     known_names = " nor ".join(known.binary.rpartition("/")[2] for known in GENERATIONS)
-    raise Failure(f"{binary} is neither {known_names}: its --help names neither configuration file.")
+    raise CommandError(f"{binary} is neither {known_names}: its --help names neither configuration file.")
 
 
 def list_libraries(binary: Path) -> list[Path]:
@@ -137,7 +137,7 @@ def list_libraries(binary: Path) -> list[Path]:
     """
     output = subprocess.run(["ldd", binary.resolve()], capture_output=True, text=True, check=False).stdout
     if missing := re.findall(r"(\S+) => not found", output):
-        raise Failure(f"Cannot run {binary} on this machine: missing libraries {', '.join(missing)}.")
+        raise CommandError(f"Cannot run {binary} on this machine: missing libraries {', '.join(missing)}.")
     return [Path(path) for path in re.findall(r"(/\S+) \(0x", output)]
 
 
@@ -148,14 +148,14 @@ def decompress_to_cache(compressed: Path) -> Path:
     """
 
     def unpack(folder: Path) -> None:
-        say(f"unpacking {compressed.name}")
+        log_progress(f"unpacking {compressed.name}")
         target = folder / compressed.stem / compressed.stem
         target.parent.mkdir()
         try:
             with lzma.open(compressed) as source, target.open("wb") as out:
                 shutil.copyfileobj(source, out, 1 << 20)
         except (lzma.LZMAError, EOFError):
-            raise Failure(f"{compressed} is not a complete xz archive.") from None
+            raise CommandError(f"{compressed} is not a complete xz archive.") from None
         target.chmod(0o755)
 
     return _ensure_cache_folder(_hash_file(compressed), unpack) / compressed.stem / compressed.stem
@@ -172,10 +172,10 @@ def _ensure_cache_folder(digest: str, populate: Callable[[Path], None]) -> Path:
     The folder is filled under a temporary name and then renamed, so an interrupted run leaves no partial
     entry.
     """
-    folder = paths.CACHE / f"real-{digest[:16]}"
+    folder = paths.CACHE_DIR / f"real-{digest[:16]}"
     if not folder.exists():
-        paths.CACHE.mkdir(parents=True, exist_ok=True)
-        partial = Path(tempfile.mkdtemp(prefix=".partial-real-", dir=paths.CACHE))
+        paths.CACHE_DIR.mkdir(parents=True, exist_ok=True)
+        partial = Path(tempfile.mkdtemp(prefix=".partial-real-", dir=paths.CACHE_DIR))
         try:
             populate(partial)
             if not folder.exists():
@@ -188,7 +188,7 @@ def _ensure_cache_folder(digest: str, populate: Callable[[Path], None]) -> Path:
 
 
 def _prune_cache() -> None:
-    folders = sorted(paths.CACHE.glob("real-*"), key=lambda path: path.stat().st_mtime, reverse=True)
+    folders = sorted(paths.CACHE_DIR.glob("real-*"), key=lambda path: path.stat().st_mtime, reverse=True)
     for old in folders[MAX_CACHE_FOLDERS:]:
         shutil.rmtree(old, ignore_errors=True)
 
@@ -205,7 +205,7 @@ def build_cached_archive(server: ServerFile, name: str) -> tuple[Path, str]:
         key_parts += [_hash_file(library) for library in _list_image_libraries(server.path)]
 
     def write_archive(folder: Path) -> None:
-        say(f"packing {server.path} as {name}")
+        log_progress(f"packing {server.path} as {name}")
         archive = folder / ARCHIVE_NAME
         digest = (
             image_archive.copy_with_image_name(server.path, archive, name)
@@ -232,9 +232,11 @@ def _pack_binary(server: ServerFile, archive: Path, name: str) -> str:
         "etc/group": _GROUP,
     }
     entrypoint = (f"./{server.generation.binary.removeprefix('robustmq/')}",)
-    spec = oci.Spec(name, oci.pack_layer(files, {}), entrypoint, user="robustmq", working_dir="/robustmq")
-    archive.write_bytes(oci.pack([spec]))
-    return oci.digest(spec)
+    spec = oci.ImageSpec(
+        name, oci.pack_layer(files, {}), entrypoint, user="robustmq", working_dir="/robustmq"
+    )
+    archive.write_bytes(oci.pack_archive([spec]))
+    return oci.compute_image_digest(spec)
 
 
 def import_image(server: ServerFile, release: str) -> Image:
@@ -242,8 +244,8 @@ def import_image(server: ServerFile, release: str) -> Image:
     name = format_image_name(server.generation, release)
     archive, digest = build_cached_archive(server, name)
     if _read_cluster_image_digests().get(name) != digest:
-        images.ctr("images", "import", str(archive))
-        say(f"imported {name}")
+        images.run_ctr("images", "import", str(archive))
+        log_progress(f"imported {name}")
     return Image(name, server.generation.profile)
 
 
@@ -252,12 +254,12 @@ def add_second_tag(image: Image) -> Image:
     name = f"{image.name}-again"
     digests = _read_cluster_image_digests()
     if digests.get(name) != digests.get(image.name):
-        images.ctr("images", "tag", "--force", image.name, name)
+        images.run_ctr("images", "tag", "--force", image.name, name)
     return Image(name, image.profile)
 
 
 def _read_cluster_image_digests() -> dict[str, str]:
-    return images.parse_listing(images.ctr("images", "ls"))
+    return images.parse_image_digests(images.run_ctr("images", "ls"))
 
 
 def has_same_content(first: Path, second: Path) -> bool:

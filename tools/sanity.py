@@ -22,7 +22,7 @@ from tools.environment import ROOT, list_checkout_files
 
 # These folders are not shipped, are not Ansible code, and have their own checks.
 EXCLUDED_FOLDERS = ("testbed/", "tools/", "molecule/", "requirements/")
-SANITY_HOME = paths.CACHE / "sanity"
+SANITY_HOME = paths.CACHE_DIR / "sanity"
 
 # ansible-test would download get-pip.py. This replacement uses Python's built-in ensurepip.
 GET_PIP_SCRIPT = "import ensurepip\nensurepip.bootstrap()\n"

@@ -16,7 +16,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from testbed import conda
-from testbed.artifacts import content_key
+from testbed.artifacts import compute_content_key
 from tools import stages
 from tools.environment import ROOT, list_checkout_files
 from tools.resume import Record, write_atomically
@@ -48,7 +48,7 @@ def find_missing_input(name: str) -> str:
 
 def hash_checkout() -> str:
     """Return a digest of every file that git tracks or would track."""
-    return content_key(ROOT, [ROOT / name for name in list_checkout_files()])
+    return compute_content_key(ROOT, [ROOT / name for name in list_checkout_files()])
 
 
 def run_parts(

@@ -13,14 +13,14 @@ import subprocess
 import sys
 
 from testbed import paths
-from testbed.artifacts import content_key
+from testbed.artifacts import compute_content_key
 from tools.environment import ROOT, list_checkout_files
 from tools.progress import ToolError, log_progress
 
 CSI_FOLDER = ROOT / "testbed" / "csi"
 MEMBER_FOLDER = ROOT / "testbed" / "member"
 GO_FOLDERS = ("csi", "builds")
-PASSED_DIGEST_FILE = paths.CACHE / "testbed-checks.passed"  # the digest of the inputs that passed last
+PASSED_DIGEST_FILE = paths.CACHE_DIR / "testbed-checks.passed"  # the digest of the inputs that passed last
 
 CHECKS: list[tuple[str, list[str], str]] = [
     ("gofmt", ["gofmt", "-l", *GO_FOLDERS], str(ROOT / "testbed")),
@@ -49,7 +49,7 @@ def main() -> None:
     ):
         log_progress("the Go and Rust sources and toolchains are unchanged since these checks passed")
         return
-    environment = os.environ | {"CARGO_TARGET_DIR": str(paths.CACHE / "cargo-target")}
+    environment = os.environ | {"CARGO_TARGET_DIR": str(paths.CACHE_DIR / "cargo-target")}
     for name, command, folder in CHECKS:
         log_progress(name)
         # gofmt -l exits with 0 even if it lists files that need formatting.
@@ -76,7 +76,7 @@ def hash_inputs() -> str:
             subprocess.run(command, cwd=MEMBER_FOLDER, capture_output=True, text=True, check=True).stdout
         )
     folders = tuple(f"testbed/{folder}/" for folder in (*GO_FOLDERS, "member"))
-    return content_key(
+    return compute_content_key(
         ROOT, [ROOT / name for name in list_checkout_files() if name.startswith(folders)], *facts
     )
 

@@ -21,9 +21,9 @@ __all__ = ["cluster", "operator", "pytest_runtest_makereport"]
 @pytest.fixture(autouse=True)
 def nodes() -> None:
     """All run, and are as they were made, whatever the test before has done to them."""
-    if len(topology.present()) != NODES:
+    if len(topology.list_current_nodes()) != NODES:
         pytest.exit(f"these tests need {NODES} nodes: run 'make nodes'", returncode=3)
-    testbed.up(NODES)
+    testbed.ensure_running(NODES)
     kubectl("taint", "nodes", "--all", "node.kubernetes.io/out-of-service-", check=False)
     kubectl("uncordon", "-l", f"kubernetes.io/hostname!={SPARE}")
     kubectl("cordon", SPARE)

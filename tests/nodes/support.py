@@ -70,7 +70,7 @@ def taints(node: str) -> set[str]:
 
 def stop(node: str, part: str = "all") -> None:
     """Back when Kubernetes has noticed it."""
-    testbed.STOPS[part](topology.named(node))
+    testbed.STOP_ACTIONS[part](topology.find_node(node))
     until(lambda: "unreachable" in taints(node), seconds=120, pause=2)
 
 

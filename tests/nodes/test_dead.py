@@ -53,7 +53,7 @@ def test_a_node_that_comes_back_needs_nothing_and_one_that_answers_is_not_off(cl
         assert "out-of-service" not in taints(node)
 
         stop(node)
-        testbed.up(NODES)
+        testbed.ensure_running(NODES)
 
 
 def test_a_volume_that_can_move_follows_its_member(

@@ -7,7 +7,7 @@ from __future__ import annotations
 import pathlib
 
 from testbed import registry
-from testbed.settings import RCLONE_VERSION, REGISTRY, RESTIC_VERSION
+from testbed.settings import RCLONE_VERSION, REGISTRY_ADDRESS, RESTIC_VERSION
 from tests.integration.support.cluster import Cluster, kubectl
 from tests.integration.support.playbooks import backup_runs
 from tests.integration.support.playbooks.upgrade_runs import (
@@ -23,7 +23,7 @@ from .support import (
 
 def test_nothing_needs_a_public_registry_or_authority(cluster: Cluster, tmp_path: pathlib.Path) -> None:
     old, new, restic, rclone = (
-        registry.push(f"docker.io/{image}", cluster.namespace)
+        registry.push_private_copy(f"docker.io/{image}", cluster.namespace)
         for image in (
             f"{IMAGE}0.3.0",
             f"{IMAGE}0.4.0",
@@ -35,7 +35,7 @@ def test_nothing_needs_a_public_registry_or_authority(cluster: Cluster, tmp_path
     assert failure["reason"] == "pod_image" and "auth" in failure["msg"], failure["msg"]
 
     login = [
-        f"--docker-server={REGISTRY}",
+        f"--docker-server={REGISTRY_ADDRESS}",
         f"--docker-username={registry.USER}",
         f"--docker-password={registry.PASSWORD}",
     ]

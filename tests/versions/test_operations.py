@@ -20,7 +20,7 @@ ADMISSION_POLICY_SINCE = 30
 IN_PLACE_RESIZE_SINCE = 33
 
 
-@pytest.mark.parametrize("version", conda.kubernetes_versions())
+@pytest.mark.parametrize("version", conda.list_kubernetes_versions())
 def test_operations(cluster, step, version):
     minor = int(version.split(".")[1])
     with step("start"):

@@ -85,7 +85,7 @@ def measure(namespace: str, rounds: int) -> t.Iterator[bool]:
 def write_random_data(cluster: Cluster) -> None:
     """Write 1 GiB of random data to the member's volume, through its mount on the node."""
     uid = cluster.get("pod", f"{NAME}-{COPIED_ORDINAL}")["metadata"]["uid"]
-    folder = next((topology.MACHINE.kubelet / "pods" / uid / "volumes").glob("*/*/mount/storage"))
+    folder = next((topology.HOST_NODE.kubelet_dir / "pods" / uid / "volumes").glob("*/*/mount/storage"))
     subprocess.run(
         [
             "dd",

@@ -219,7 +219,9 @@ def compare(said: dict[int, Metrics | None], name: str) -> None:
 
 @pytest.fixture
 def three(tmp_path: pathlib.Path) -> t.Iterator[Three]:
-    made = Three(str(artifacts.ensure([artifacts.MEMBER])[artifacts.MEMBER.name]), tmp_path)
+    made = Three(
+        str(artifacts.ensure_built([artifacts.REFERENCE_MEMBER])[artifacts.REFERENCE_MEMBER.name]), tmp_path
+    )
     yield made
     made.kill(*list(made.running))
 

@@ -67,13 +67,13 @@ def test_members_that_others_take_meanwhile_come_back_on_the_revision_that_is_th
 
 def restart_kubelet(seconds: float) -> None:
     """Kill the node's kubelet, and start it again as the testbed does."""
-    daemon = node.kubelet(topology.MACHINE, (paths.BIN / "kube").resolve())
-    assert processes.running_pid(daemon), "the node has a kubelet"
-    processes.kill(daemon)
+    daemon = node.configure_kubelet(topology.HOST_NODE, (paths.BIN_DIR / "kube").resolve())
+    assert processes.find_running_pid(daemon), "the node has a kubelet"
+    processes.kill_daemon(daemon)
     try:
         time.sleep(seconds)
     finally:
-        processes.start(daemon)
+        processes.start_daemon(daemon)
 
 
 @pytest.mark.long

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from testbed import paths, settings
-from testbed.artifacts import content_key, list_source_files
+from testbed.artifacts import compute_content_key, list_source_files
 from testbed.building import is_compiled_package_line
 
 
@@ -21,7 +21,7 @@ def folder(tmp_path: Path) -> Path:
 
 
 def compute_key(folder: Path, *facts: str) -> str:
-    return content_key(folder, list_source_files(folder), *facts)
+    return compute_content_key(folder, list_source_files(folder), *facts)
 
 
 def test_cache_key_does_not_depend_on_the_checkout_path(

@@ -13,7 +13,7 @@ from testbed import images, oci
 
 FILES = {"robustmq/libs/placement-center": b"binary", "etc/passwd": b"root:x:0:0::/:\n"}
 LAYER = oci.pack_layer(FILES, {"robustmq/libs/broker-server": "placement-center"})
-SPEC = oci.Spec(
+SPEC = oci.ImageSpec(
     "docker.io/robustmq/placement-center:0.4.0", LAYER, ("/robustmq/libs/placement-center",), {"A": "1"}
 )
 
@@ -23,7 +23,7 @@ def test_packing_is_deterministic_regardless_of_file_order() -> None:
         dict(reversed(FILES.items())), {"robustmq/libs/broker-server": "placement-center"}
     )
     assert reversed_layer == LAYER
-    assert oci.pack([SPEC]) == oci.pack([replace(SPEC)])
+    assert oci.pack_archive([SPEC]) == oci.pack_archive([replace(SPEC)])
 
 
 def test_layer_contains_directories_file_modes_and_symlinks() -> None:
@@ -46,18 +46,23 @@ def test_layer_sets_the_owner_of_only_the_given_directory() -> None:
 
 def test_images_share_a_layer_and_differ_in_their_config() -> None:
     other = replace(SPEC, name="docker.io/robustmq/placement-center:0.4.1", env={"A": "2"})
-    assert oci.digest(other) != oci.digest(SPEC)
-    with tarfile.open(fileobj=io.BytesIO(oci.pack([SPEC, other]))) as archive:
+    assert oci.compute_image_digest(other) != oci.compute_image_digest(SPEC)
+    with tarfile.open(fileobj=io.BytesIO(oci.pack_archive([SPEC, other]))) as archive:
         blobs = [name for name in archive.getnames() if name.startswith("blobs/")]
         index = json.load(archive.extractfile("index.json"))  # type: ignore[arg-type]
     assert len(blobs) == 5
-    assert [entry["digest"] for entry in index["manifests"]] == [oci.digest(SPEC), oci.digest(other)]
+    assert [entry["digest"] for entry in index["manifests"]] == [
+        oci.compute_image_digest(SPEC),
+        oci.compute_image_digest(other),
+    ]
 
 
 def test_v0_4_image_has_the_layout_of_the_published_image(tmp_path: pathlib.Path) -> None:
     program = tmp_path / "reference-member"
     program.write_bytes(b"binary")
-    (spec,) = [image for image in images.release_specs(program) if image.name.endswith("robustmq:v0.4.12")]
+    (spec,) = [
+        image for image in images.build_release_specs(program) if image.name.endswith("robustmq:v0.4.12")
+    ]
     assert (spec.working_dir, spec.entrypoint, spec.user) == (
         "/robustmq",
         ("./libs/broker-server",),

@@ -11,9 +11,9 @@ import pytest
 from testbed.addons import build_dns_query
 from testbed.api import decode_kubeconfig_field
 from testbed.cleanup import parse_mounts
-from testbed.images import parse_listing
+from testbed.images import parse_image_digests
 from testbed.packages import parse_package_list
-from testbed.progress import Failure
+from testbed.progress import CommandError
 from testbed.volumes import parse_crds
 
 MOUNTS = """\
@@ -42,7 +42,7 @@ def test_crd_file_is_split_into_documents_by_name() -> None:
 
 def test_ctr_image_listing_is_parsed_into_digests_by_name() -> None:
     text = "REF TYPE DIGEST SIZE\ndocker.io/a:1 application/x sha256:aa 1.0 MiB linux/amd64 -\n"
-    assert parse_listing(text) == {"docker.io/a:1": "sha256:aa"}
+    assert parse_image_digests(text) == {"docker.io/a:1": "sha256:aa"}
 
 
 def test_package_list_parser_ignores_comments() -> None:
@@ -52,7 +52,7 @@ def test_package_list_parser_ignores_comments() -> None:
 def test_kubeconfig_field_is_decoded_and_a_missing_field_fails() -> None:
     text = f"users:\n- user:\n    client-key-data: {base64.b64encode(b'key').decode()}\n"
     assert decode_kubeconfig_field(text, "client-key-data") == b"key"
-    with pytest.raises(Failure, match="client-certificate-data"):
+    with pytest.raises(CommandError, match="client-certificate-data"):
         decode_kubeconfig_field(text, "client-certificate-data")
 
 

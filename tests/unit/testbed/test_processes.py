@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from testbed import paths
-from testbed.processes import Daemon, parse_stat, read_stat, running_pid
+from testbed.processes import Daemon, find_running_pid, parse_stat, read_stat
 
 STAT_LINE = (
     "42 (a ) (b) S 1 42 42 0 -1 4194560 100 0 0 0 7 5 0 0 20 0 1 0 98765 1000000 321 18446744073709551615"
@@ -41,7 +41,7 @@ def test_daemon_is_running_only_if_pid_and_start_time_match(
     daemon.pid_file.write_text(
         json.dumps({"pid": os.getpid(), "start_ticks": stat.start_ticks + tick_offset})
     )
-    assert (running_pid(daemon) == os.getpid()) is alive
+    assert (find_running_pid(daemon) == os.getpid()) is alive
 
 
 @pytest.mark.parametrize("text", [None, "", "{"], ids=["no file", "empty", "half written"])
@@ -50,4 +50,4 @@ def test_daemon_is_not_running_if_its_pid_file_is_missing_or_incomplete(
 ) -> None:
     if text is not None:
         daemon.pid_file.write_text(text)
-    assert running_pid(daemon) is None
+    assert find_running_pid(daemon) is None

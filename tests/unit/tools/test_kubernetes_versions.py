@@ -7,7 +7,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import tested_versions
 
 from testbed import settings
-from testbed.progress import Failure
+from testbed.progress import CommandError
 from tools import kubernetes_versions
 from tools.kubernetes_versions import read_result
 from tools.stages import FAILED, NOT_RUN, PASSED
@@ -40,7 +40,7 @@ def test_run_without_a_report_does_not_pass(tmp_path):
 
 def test_main_fails_without_micromamba(tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(tmp_path))
-    with pytest.raises(Failure, match="micromamba"):
+    with pytest.raises(CommandError, match="micromamba"):
         kubernetes_versions.main([])
 
 

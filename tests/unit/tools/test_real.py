@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 from testbed import oci, paths
-from testbed.progress import Failure
+from testbed.progress import CommandError
 from tests.real.support import table
 from tools import image_archive, real, real_core, real_images
 
@@ -23,7 +23,7 @@ BINARIES = [BROKER.binary, CENTER.binary]
 
 @pytest.fixture(autouse=True)
 def _use_temporary_cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(paths, "CACHE", tmp_path / "cache")
+    monkeypatch.setattr(paths, "CACHE_DIR", tmp_path / "cache")
 
 
 @pytest.mark.parametrize(
@@ -48,7 +48,9 @@ def test_unnumbered_build_gets_the_next_patch_release() -> None:
 def write_oci_archive(tmp_path: Path, *files: str, name: str = "ghcr.io/robustmq/robustmq:v0.4.11") -> Path:
     """Write an OCI image archive that contains these files, and return its path."""
     path = tmp_path / "image.tar"
-    path.write_bytes(oci.pack([oci.Spec(name, oci.pack_layer(dict.fromkeys(files, b"it"), {}), ("./it",))]))
+    path.write_bytes(
+        oci.pack_archive([oci.ImageSpec(name, oci.pack_layer(dict.fromkeys(files, b"it"), {}), ("./it",))])
+    )
     return path
 
 
@@ -104,7 +106,7 @@ def write_executable(tmp_path: Path, content: bytes) -> Path:
 
 def get_rejection_message(path: Path) -> str:
     """Return the error for an unusable path, after checking that it is one line and names the path."""
-    with pytest.raises(Failure) as caught:
+    with pytest.raises(CommandError) as caught:
         real_images.inspect_server_file(path)
     assert "\n" not in str(caught.value) and str(path) in str(caught.value)
     return str(caught.value)
@@ -129,11 +131,11 @@ def test_unusable_server_file_is_rejected_with_a_one_line_error(tmp_path: Path) 
 
 def test_upgrade_target_needs_the_same_generation_and_a_different_release(tmp_path: Path) -> None:
     first = write_oci_archive(tmp_path, BROKER.binary)
-    with pytest.raises(Failure, match="profiles differ"):
+    with pytest.raises(CommandError, match="profiles differ"):
         real.validate_servers(first, write_docker_archive(tmp_path, CENTER.binary))
     (tmp_path / "other").mkdir()
     other = write_oci_archive(tmp_path / "other", BROKER.binary, "more")
-    with pytest.raises(Failure, match=r"named as release v0\.4\.11"):
+    with pytest.raises(CommandError, match=r"named as release v0\.4\.11"):
         real.validate_servers(first, other)
     assert real.validate_servers(first, first).next is None
     nameless = write_oci_archive(tmp_path / "other", BROKER.binary, "more", name="robustmq:latest")

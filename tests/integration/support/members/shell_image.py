@@ -20,11 +20,13 @@ def load() -> str:
     """Give the node the image; returns its name."""
     (spec,) = [
         s
-        for s in images.release_specs(artifacts.ensure([artifacts.MEMBER])[artifacts.MEMBER.name])
+        for s in images.build_release_specs(
+            artifacts.ensure_built([artifacts.REFERENCE_MEMBER])[artifacts.REFERENCE_MEMBER.name]
+        )
         if s.name == RELEASE.name
     ]
-    files = images.host_programs("/bin/sh")
-    images.load(
+    files = images.read_host_binaries("/bin/sh")
+    images.import_missing(
         [replace(spec, name=f"docker.io/{IMAGE}", layer=oci.pack_layer({**_files(spec.layer), **files}, {}))]
     )
     return IMAGE

@@ -21,7 +21,7 @@ import typing as t
 from multiprocessing import forkserver
 from unittest import mock
 
-from testbed.artifacts import content_key
+from testbed.artifacts import compute_content_key
 
 HERE = pathlib.Path(__file__).parent
 ROOT = HERE.parents[3]
@@ -48,7 +48,7 @@ def make_environment(env: dict[str, str], *callbacks: str) -> dict[str, str]:
 def _create_caches() -> dict[str, str]:
     """Create the cache folders for this Python environment and this code; return them as variables."""
     folder = ROOT / "tests/output/cache" / pathlib.Path(sys.prefix).name
-    digest = content_key(ROOT, sorted((ROOT / "plugins").rglob("*.py")))
+    digest = compute_content_key(ROOT, sorted((ROOT / "plugins").rglob("*.py")))
     caches = {"TEST_BYTE_CODE": folder / "byte-code", "TEST_BUILT_MODULES": folder / f"modules-{digest}"}
     for path in caches.values():
         path.mkdir(parents=True, exist_ok=True)

@@ -40,8 +40,8 @@ PATIENCE = 60.0  # seconds; the machine is small
 
 def program() -> str:
     """The browser's path; it is installed where it is missing and this user may."""
-    paths.CACHE.mkdir(parents=True, exist_ok=True)
-    with open(paths.CACHE / "browser.lock", "w") as lock:  # tests run side by side
+    paths.CACHE_DIR.mkdir(parents=True, exist_ok=True)
+    with open(paths.CACHE_DIR / "browser.lock", "w") as lock:  # tests run side by side
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not shutil.which("chromium"):
             apt.install_packages(PACKAGES)
