@@ -26,7 +26,7 @@ VARIABLE = re.compile(r"(?<![\w.])pc_\w+")  # after a dot it is a module
 SHARED_PREFIX = "pc_shared_"  # the playbooks' own intermediate variables
 KEY_PREFIX = "placement-center.robustmq.io/"
 # The three ways in which the source spells a label, an annotation or a finalizer.
-KEY = re.compile(rf"(?:{re.escape(KEY_PREFIX)}|\{{(?:\w+\.)?PREFIX\}}/?)([a-z][a-z-]*)")
+KEY = re.compile(rf"(?:{re.escape(KEY_PREFIX)}|\{{(?:\w+\.)?(?:KEY_)?PREFIX\}}/?)([a-z][a-z-]*)")
 KEY_LIST = re.compile(r"PREFIX \+ \w+ for \w+ in \(([^)]*)\)")
 REASON_TABLES = ("reasons.py", "_hints.py")  # these files list the codes but never report them
 

@@ -13,10 +13,10 @@ renamed_files:
 optional:
   - rights: ["observe: namespace get configmaps"]
     without: >-
-      Health checks do not report a missing ConfigMap (cluster/observe.py), and settings count as unknown (deploy/in_use.py).
+      Health checks do not report a missing ConfigMap (cluster/observe.py), and settings count as unknown (deploy/active_config.py).
       replace_member does not check for an unfinished restore (operation/lease.py).
   - rights: ["observe: namespace get networkpolicies.networking.k8s.io"]
-    without: status reports the labels that a broker needs as unknown (deploy/in_use.py).
+    without: status reports the labels that a broker needs as unknown (deploy/active_config.py).
   - rights:
       - "backup: namespace list limitranges"
       - "restore: namespace list limitranges"
@@ -31,14 +31,14 @@ optional:
       - "restore: namespace patch poddisruptionbudgets.policy"
       - "upgrade: namespace get poddisruptionbudgets.policy"
       - "upgrade: namespace patch poddisruptionbudgets.policy"
-    without: Evictions are not blocked while a member is down, as before. The run reports that and continues (operation/budget.py).
+    without: Evictions are not blocked while a member is down, as before. The run reports that and continues (operation/disruption_budget.py).
   - rights: ["backup: cluster list nodes"]
     without: A cold copy does not check whether a node would take the stopped member again (cluster/observe.py).
   - rights:
       - "backup: namespace create networkpolicies.networking.k8s.io"
       - "backup: namespace patch networkpolicies.networking.k8s.io[placement-center-copies]"
     without: >-
-      The server is not started on the copy, because the copy cannot be isolated (copies/copy.py). The backup succeeds and counts, at
+      The server is not started on the copy, because the copy cannot be isolated (copies/verification.py). The backup succeeds and counts, at
       level 1 instead of 2, with the warning not_opened.
   - rights: ["deploy: cluster list storageclasses.storage.k8s.io"]
     without: deploy treats the list of StorageClasses as unknown, and still reads the named one (deploy/apply.py).
@@ -64,7 +64,7 @@ optional:
   - rights: ["restore: namespace list networkpolicies.networking.k8s.io"]
     without: restore reports that other NetworkPolicies may still admit clients (restore/act.py).
   - rights: ["drill-anywhere: cluster list statefulsets.apps"]
-    without: Before it deletes its namespace, drill looks for other StatefulSets through the owners of the pods (restore/sweep.py).
+    without: Before it deletes its namespace, drill looks for other StatefulSets through the owners of the pods (restore/drill_cleanup.py).
   - rights: ["drill-anywhere: cluster get configmaps"]
     without: The health check of the restored members does not report a missing ConfigMap (cluster/observe.py).
   - rights: ["drill-anywhere: cluster create secrets"]
@@ -76,14 +76,14 @@ optional:
   - rights:
       - "upgrade: namespace get networkpolicies.networking.k8s.io"
       - "upgrade: namespace patch networkpolicies.networking.k8s.io"
-    without: If the engine port changes, upgrade warns that deploy must open the new port (deploy/in_use.py).
+    without: If the engine port changes, upgrade warns that deploy must open the new port (deploy/active_config.py).
   - rights: ["upgrade: namespace patch persistentvolumeclaims"]
-    without: upgrade does not record the new image on the PVCs, and reports that (volumes/data_note_act.py).
+    without: upgrade does not record the new image on the PVCs, and reports that (volumes/data_annotations_act.py).
   - rights:
       - "replace_member: namespace create configmaps"
       - "replace_member: namespace get configmaps"
       - "replace_member: namespace patch configmaps"
-    without: The receipt is only written to a file, with the warning receipt_not_stored (operation/records.py).
+    without: The receipt is only written to a file, with the warning receipt_not_stored (operation/receipts_and_events.py).
   - rights:
       - "replace_member: cluster delete volumesnapshotcontents.snapshot.storage.k8s.io"
       - "replace_member: cluster get volumesnapshotcontents.snapshot.storage.k8s.io"

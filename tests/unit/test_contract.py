@@ -153,7 +153,8 @@ def test_module_defaults_reach_every_module() -> None:
     assert [m for m in group if isinstance(m, str)] == MODULES
 
 
-RETURNING = {("manifest", "verify"), ("catalog", "reason")}  # functions whose answer is a code
+# The functions that return a reason code.
+RETURNING = {("manifests", "find_signature_problem"), ("catalog", "find_problem_code")}
 
 
 def returned(function: ast.FunctionDef) -> set[str]:
@@ -169,9 +170,7 @@ def returned(function: ast.FunctionDef) -> set[str]:
 
 @functools.cache
 def codes_in_source() -> set[str]:
-    """Codes as the source writes them: first argument of Reason and Refused, second of ``about``, ``reason``
-    of an error, a coded Answer.
-    """
+    """Return the reason codes that the source spells out, in calls, assignments and return values."""
     found = (
         set(pod_diagnosis.CODE_BY_WAITING_REASON.values())
         | {code for code, rule in reasons.RULES.items() if rule.is_stuck}
@@ -185,16 +184,16 @@ def codes_in_source() -> set[str]:
                 places = {
                     "Reason": 0,
                     "Refused": 0,
-                    "Failure": 0,
+                    "MoverFailure": 0,
                     "ProbeResult": 1,
-                    "about": 1,
+                    "build_pvc_reason": 1,
                     "BadInput": 4,
                 }
                 at = places.get(name)
                 found |= {
                     k.value.value
                     for k in node.keywords
-                    if (k.arg == "trouble" or (name, k.arg) == ("BadInput", "reason"))
+                    if (k.arg == "problem_code" or (name, k.arg) == ("BadInput", "reason"))
                     and isinstance(k.value, ast.Constant)
                 }
                 if at is not None and len(node.args) > at and isinstance(node.args[at], ast.Constant):

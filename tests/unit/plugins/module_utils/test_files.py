@@ -37,7 +37,7 @@ def test_a_folder_is_the_one_named_or_the_users_own(
 def test_a_user_without_a_home_must_name_a_folder(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("XDG_STATE_HOME", raising=False)
     monkeypatch.setattr(os.path, "expanduser", lambda path: path)
-    with pytest.raises(BadInput, match=r"^dest: '' "):
+    with pytest.raises(BadInput, match="'' for option dest:"):
         local_files.resolve_output_directory("dest", None, "evidence")
 
 

@@ -32,36 +32,36 @@ RANKED = [
 ]
 # Property -> exactly the codes that have it.
 CODES = {
-    "curable": (
+    "fixable_by_new_pod": (
         "cluster_disconnected connection_cut critical_threads_dead garbled lag_unknown lagging leaders_differ"
         " no_answer not_in_service not_started pod_config pod_crashing pod_image pod_not_ready"
         " pod_unschedulable port_closed process_unresponsive raft_not_ready raft_stopped starting"
         " storage_error term_behind"
     ),
-    "consequence": "join_blocked budget_exhausted",
-    "stuck": (
+    "is_side_effect": "join_blocked budget_exhausted",
+    "is_stuck": (
         "pod_cannot_be_created pod_unschedulable pod_image pod_config pod_crashing content_missing"
         " content_surplus content_stale filled_by_snapshot claim_unknown founded_apart service_missing"
         " snapshot_unfinished asleep scale_unfinished member_fenced"
     ),
-    "bars_backup": (
+    "blocks_backup": (
         "set_missing set_not_observed split_brain no_leader quorum_stale membership_changing"
         " membership_differs leader_deposed wrong_id founded_apart asleep scale_unfinished"
     ),
-    "passes": (
+    "is_transient": (
         "set_not_observed no_leader quorum_stale membership_changing membership_differs leader_deposed"
     ),
-    "lasting": "founded_apart join_blocked member_leads split_brain too_few_voters woke_behind",
-    "no_room": (
+    "needs_intervention": "founded_apart join_blocked member_leads split_brain too_few_voters woke_behind",
+    "unsafe_for_writes": (
         "volume_full free_space_unknown claim_missing claim_lost claim_pending content_missing"
         " content_surplus content_stale filled_by_snapshot claim_unknown"
     ),
-    "volume_unharmed": "pod_image pod_config starting",
-    "growth_cures": "claim_size resize_pending resize_failed",
-    "not_ours": "lease_lost abandoned",
-    "unbelieved": "manifest_damaged manifest_unknown_schema",
-    "retry": "mover_failed mover_killed repository_locked",
-    "futile": "repository_forbidden repository_missing repository_untrusted",
+    "volume_intact": "pod_image pod_config starting",
+    "fixed_by_expansion": "claim_size resize_pending resize_failed",
+    "control_lost": "lease_lost abandoned",
+    "manifest_untrusted": "manifest_damaged manifest_unknown_schema",
+    "retry_in_new_pod": "mover_failed mover_killed repository_locked",
+    "never_retry": "repository_forbidden repository_missing repository_untrusted",
 }
 # Operation -> the codes for which it does not say that it waits.
 QUIET = {
@@ -94,7 +94,7 @@ def test_an_operation_is_quiet_about_these_codes_and_no_others(operation: str) -
 
 
 def test_every_property_has_a_row_here() -> None:
-    assert set(reasons.Rule._fields) == {"next", "rank", "quiet", *CODES}
+    assert set(reasons.Rule._fields) == {"next", "sort_rank", "silent_in_operations", *CODES}
     assert {o for rule in reasons.RULES.values() for o in rule.silent_in_operations} == QUIET.keys()
 
 

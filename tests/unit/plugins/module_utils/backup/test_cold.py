@@ -31,7 +31,7 @@ class Written:
     def __init__(self, profile: str, rate: int) -> None:
         self.profile, self.rate, self.now, self.end, self.looks = PROFILES[profile], rate, 100, 5000, 0
 
-    def look(self) -> Observation:
+    def observe(self) -> Observation:
         self.now, self.end, self.looks = self.now + 1, self.end + self.rate, self.looks + 1
         return at(self.now, self.end)
 
@@ -89,6 +89,6 @@ def test_where_snapshots_are_complete_nobody_is_asked(monkeypatch: pytest.Monkey
 
 def test_an_unknown_pace_lets_nobody_go(monkeypatch: pytest.MonkeyPatch) -> None:
     asked, written = away(monkeypatch, "v0_4", 50, patience=0.05)
-    monkeypatch.setattr(written, "look", lambda: at(100, 5000))
+    monkeypatch.setattr(written, "observe", lambda: at(100, 5000))
     with pytest.raises(TimedOut, check=lambda error: mentions(error.hint, "status")):
         asked.check_before_stop(2)

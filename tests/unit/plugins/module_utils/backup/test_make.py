@@ -25,11 +25,11 @@ from .test_witness import WISH
 
 def run(settling: int, **parts: t.Any) -> BackupRun:
     """A backup of which only some parts are needed."""
-    none = dict.fromkeys(("kube", "runner", "snapshots", "cold", "marker"))
+    none = dict.fromkeys(("kube", "runner", "snapshots", "scaler", "kv_client"))
     given: dict[str, t.Any] = {
         **none,
         "store": SimpleNamespace(namespace="ns", name="pc"),
-        "witness": SimpleNamespace(after=lambda _source: None),
+        "record_checker": SimpleNamespace(read_after_copy=lambda _source: None),
         **parts,
     }
     return BackupRun(

@@ -26,7 +26,7 @@ def runner(*namespaces: str) -> t.Any:
         {"spec": {"volumeSnapshotRef": {"namespace": each}, "source": {"snapshotHandle": "snap-1"}}}
         for each in namespaces
     ]
-    kube = SimpleNamespace(get=lambda *_what: None, find=lambda _kind: ObjectList(contents, "1"))
+    kube = SimpleNamespace(get=lambda *_what: None, list_objects=lambda _kind: ObjectList(contents, "1"))
     return SimpleNamespace(kube=kube)
 
 

@@ -53,7 +53,7 @@ class Observed:
 
     kube, namespace, profile = None, "ns", PROFILES["v0_4"]
 
-    def look(self) -> Observation:
+    def observe(self) -> Observation:
         return three()
 
 
@@ -121,7 +121,7 @@ def test_who_falls_silent_after_both_readings_takes_nothing_back(monkeypatch: py
 def run(asked: RecordChecker) -> tuple[BackupRun, list[str]]:
     """A backup, as far as it compares records."""
     said: list[str] = []
-    parts: dict[str, t.Any] = dict.fromkeys(("kube", "store", "runner", "snapshots", "cold", "marker"))
+    parts: dict[str, t.Any] = dict.fromkeys(("kube", "store", "runner", "snapshots", "scaler", "kv_client"))
     return BackupRun(
         **parts,
         raft_monitor=asked.raft_monitor,

@@ -59,7 +59,7 @@ def pod(**fields: t.Any) -> Change:
 
 def claim(**fields: t.Any) -> Change:
     """Replaces fields of the second member's claim."""
-    return _inner("claim", fields)
+    return _inner("pvc", fields)
 
 
 def raft(**fields: t.Any) -> Change:
@@ -147,7 +147,7 @@ UNHEALTHY: list[tuple[str, Change, set[str]]] = [
     ),
     ("a pod of the set beyond its ordinals", seen(foreign_pods=("pc-7",)), {"foreign_pod"}),
     ("another pod on a member's volume", seen(foreign_pvc_writers=(("copy", 2),)), {"claim_shared"}),
-    ("a right is missing", seen(unknown=NOT_ALLOWED), {"forbidden"}),
+    ("a right is missing", seen(read_errors=NOT_ALLOWED), {"forbidden"}),
     ("services unknown without a reason", seen(ready_endpoints=None), {"unknown_fact"}),
     ("budgets unknown without a reason", seen(pdbs=None), {"unknown_fact"}),
     ("nodes unknown without a reason", seen(nodes={}), {"unknown_fact"}),
@@ -161,15 +161,15 @@ UNHEALTHY: list[tuple[str, Change, set[str]]] = [
     ("no service at all", seen(ready_endpoints={}), {"not_in_service"}),
     ("selected by a service that sends it nothing", lambda o: selected(o, True), {"not_in_service"}),
     ("the set is being deleted", owner(terminating=True), {"set_missing"}),
-    ("no claim", member(claim=None), {"claim_missing"}),
-    ("no claim template", also(owner(has_pvc_template=False), member(claim=None)), {"no_claim_template"}),
+    ("no claim", member(pvc=None), {"claim_missing"}),
+    ("no claim template", also(owner(has_pvc_template=False), member(pvc=None)), {"no_claim_template"}),
     (
         "claims unknown without a reason",
-        also(member(claim=None), seen(pvcs_readable=False)),
+        also(member(pvc=None), seen(pvcs_readable=False)),
         {"unknown_fact"},
     ),
     ("claim waits", claim(phase="Pending"), {"claim_pending"}),
-    ("claim grows", claim(resize="NodeResizePending"), {"claim_resizing"}),
+    ("claim grows", claim(resize_status="NodeResizePending"), {"claim_resizing"}),
     ("claim lost", claim(phase="Lost"), {"claim_lost"}),
     ("claim goes", claim(terminating=True), {"claim_terminating"}),
     ("claim lost, and goes", claim(phase="Lost", terminating=True), {"claim_lost", "claim_terminating"}),
@@ -182,22 +182,28 @@ UNHEALTHY: list[tuple[str, Change, set[str]]] = [
         member(alive=ProbeResult(False, "process_unresponsive", "x")),
         {"process_unresponsive"},
     ),
-    ("Ready, and nobody was asked", also(member(raft=None), pod(started=False)), {"no_answer"}),
+    ("Ready, and nobody was asked", also(member(raft=None), pod(container_running=False)), {"no_answer"}),
     (
         "port closed for long",
-        also(member(raft=None, raft_error=REFUSED), pod(started_at="1969-12-31T00:00:00Z", grace=60)),
+        also(
+            member(raft=None, raft_error=REFUSED),
+            pod(started_at="1969-12-31T00:00:00Z", startup_grace_seconds=60),
+        ),
         {"port_closed"},
     ),
     (
         "port closed while Ready",
-        also(member(raft=None, raft_error=REFUSED), pod(started_at="1970-01-01T00:00:00Z", grace=60)),
+        also(
+            member(raft=None, raft_error=REFUSED),
+            pod(started_at="1970-01-01T00:00:00Z", startup_grace_seconds=60),
+        ),
         {"port_closed"},
     ),
     (
         "port not open yet",
         also(
             member(raft=None, raft_error=REFUSED),
-            pod(started_at="1970-01-01T00:00:00Z", grace=60, ready=False),
+            pod(started_at="1970-01-01T00:00:00Z", startup_grace_seconds=60, ready=False),
         ),
         {"starting", "pod_not_ready"},
     ),
@@ -212,8 +218,8 @@ def test_each_fact_has_its_own_code(change: Change, wanted: set[str]) -> None:
 
 
 WARNED: list[tuple[str, Change, str]] = [
-    ("claims go with the set", owner(deletes=("deleted",)), "retention_delete"),
-    ("what members mount is gone", seen(missing=("pc-config",)), "named_missing"),
+    ("claims go with the set", owner(pvc_deletion_triggers=("deleted",)), "retention_delete"),
+    ("what members mount is gone", seen(missing_config_maps=("pc-config",)), "named_missing"),
     ("no budget", seen(pdbs=()), "budget_missing"),
     ("a budget that grants nothing", seen(pdbs=(DisruptionBudget("pc", 0),)), "budget_exhausted"),
     ("a budget that an operation has closed", seen(pdbs=(DisruptionBudget("pc", 0, True),)), "budget_closed"),
@@ -228,7 +234,7 @@ WARNED: list[tuple[str, Change, str]] = [
     ),
     (
         "restarted just now",
-        also(pod(restarts=1, started_at="1970-01-01T00:00:00Z"), seen(at=30.0)),
+        also(pod(restart_count=1, started_at="1970-01-01T00:00:00Z"), seen(timestamp=30.0)),
         "restarted",
     ),
 ]
@@ -265,7 +271,9 @@ def test_a_service_that_nobody_needs_is_not_missed() -> None:
 )
 def test_what_keeps_a_pod_from_its_volumes_is_told(about: str, reason: str, at: str, told: bool) -> None:
     event = Event(about, reason, 'configmap "pc-config" not found', 1, at)
-    waits = pod(ready=False, started=False, message="ContainerCreating", created="2026-01-01T00:00:00Z")
+    waits = pod(
+        ready=False, container_running=False, message="ContainerCreating", created_at="2026-01-01T00:00:00Z"
+    )
     verdict = cluster_verdict.evaluate_health(also(waits, seen(events=(event,)))(three()), LIMITS)
     assert any('"pc-config" not found' in r.message for r in verdict.reasons) is told
 
@@ -288,7 +296,12 @@ def test_a_volume_that_cannot_be_made_is_told_before_the_pod_that_waits_for_it(
 ) -> None:
     event = Event("PersistentVolumeClaim/data-pc-2", "ProvisioningFailed", said, 1, at)
     waits = also(
-        pod(ready=False, started=False, trouble="pod_unschedulable", created="2026-01-01T00:00:00Z"),
+        pod(
+            ready=False,
+            container_running=False,
+            problem_code="pod_unschedulable",
+            created_at="2026-01-01T00:00:00Z",
+        ),
         claim(phase="Pending", volume=""),
         seen(events=(event,) if said else ()),
     )
@@ -301,7 +314,8 @@ def test_a_volume_that_cannot_be_made_is_told_before_the_pod_that_waits_for_it(
 def test_a_restart_long_ago_is_no_news() -> None:
     assert (
         cluster_verdict.evaluate_health(
-            also(pod(restarts=9, started_at="1970-01-01T00:00:00Z"), seen(at=9000.0))(three()), LIMITS
+            also(pod(restart_count=9, started_at="1970-01-01T00:00:00Z"), seen(timestamp=9000.0))(three()),
+            LIMITS,
         ).concerns
         == ()
     )

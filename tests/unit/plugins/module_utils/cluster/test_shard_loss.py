@@ -105,7 +105,7 @@ def test_a_confirmation_covers_only_the_pods_that_it_names(confirmed: tuple[int,
 
 def test_only_members_with_all_raft_records_list_shards() -> None:
     seen = look(
-        5, leaders="333", instead=[silent(2)], content={4: RecordComparison(9, missing=1)}
+        5, leaders="333", instead=[silent(2)], content_comparisons={4: RecordComparison(9, missing=1)}
     ).observation
     assert [m.ordinal for m in shard_loss.rank_shard_list_sources(seen, "metadata_0", excluded=[5])] == [3, 1]
 

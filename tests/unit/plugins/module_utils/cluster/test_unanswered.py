@@ -83,7 +83,7 @@ LOSSES: list[Loss] = [
     without(raft=None),
     without(raft={}),
     without(pod=None),
-    without(claim=None),
+    without(pvc=None),
     unmeasured,
     without_group,
     *(without_fact(field) for field in ("id", "state", "term", "leader", "applied")),

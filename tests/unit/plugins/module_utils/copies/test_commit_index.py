@@ -194,8 +194,8 @@ def test_one_that_leads_nothing_is_rather_taken(leaders: tuple[int, ...], wanted
 
 
 CLAIMS: list[tuple[str, dict[str, t.Any]]] = [
-    ("no claim", {"claim": None}),
-    ("a claim that is not bound", {"claim": replace(claim(3), phase="Pending")}),
+    ("no claim", {"pvc": None}),
+    ("a claim that is not bound", {"pvc": replace(claim(3), phase="Pending")}),
     ("no pod", {"pod": None}),
 ]
 

@@ -216,7 +216,7 @@ def test_what_they_are_told() -> None:
     ],
 )
 def test_a_repository_with_a_login_is_refused_without_repeating_it(repository: str) -> None:
-    with pytest.raises(BadInput, match=r"^repository: ") as told:
+    with pytest.raises(BadInput, match=r"option repository: ") as told:
         jobs.validate_repository(repository)
     said = f"{told.value} {told.value.hint}"
     assert not [word for word in ("word", "w/rd", "w@rd", "TOKEN") if word in said] and "://…@host" in said

@@ -58,7 +58,7 @@ def test_a_short_copy_is_made_once_more(
         snapshot_clone.verification, "keep_disk_synced", lambda *asked: nullcontext(waited.append(asked[-1]))
     )
     monkeypatch.setattr(Copier, "ends", list(ends))
-    observer = SimpleNamespace(name="pc", profile=SimpleNamespace(unwritten_seconds=unwritten))
+    observer = SimpleNamespace(name="pc", profile=SimpleNamespace(disk_flush_delay_seconds=unwritten))
     nothing = t.cast(t.Any, None)
     copier = Copier(nothing, t.cast(t.Any, observer), "", lambda _line: None, Waiter(1.0), nothing)
     note = names.ReplacementRecord(1)

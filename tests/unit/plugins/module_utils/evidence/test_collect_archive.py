@@ -26,12 +26,12 @@ def test_everything_is_under_one_folder_of_the_archives_name(tmp_path: pathlib.P
 
 def test_a_folder_that_cannot_be_is_refused(tmp_path: pathlib.Path) -> None:
     (tmp_path / "file").write_text("")
-    with pytest.raises(BadInput, match=r"^dest: .*/file/below.*Not a directory"):
+    with pytest.raises(BadInput, match=r"/file/below.* option dest: .*Not a directory"):
         collect.ensure_writable_directory(str(tmp_path / "file" / "below"))
 
 
 def test_nothing_is_left_of_an_archive_that_could_not_be_finished(tmp_path: pathlib.Path) -> None:
     (tmp_path / "a.tar.gz").mkdir()
-    with pytest.raises(BadInput, match=r"^dest: .*/a\.tar\.gz.*Is a directory"):
+    with pytest.raises(BadInput, match=r"/a\.tar\.gz.* option dest: .*Is a directory"):
         collect.write_archive(str(tmp_path / "a.tar.gz"), {"x": b""}, 0)
     assert [p.name for p in tmp_path.iterdir()] == ["a.tar.gz"]

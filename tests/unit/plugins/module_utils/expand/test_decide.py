@@ -110,7 +110,7 @@ WARNED = claim(
     "seen, is_so",
     [
         (ALL, True),
-        (without("claims", "data-pc-1"), False),
+        (without("pvcs", "data-pc-1"), False),
         (facts(grown(0), grown(1), grown(2), sts=replace(OWNER, ordinals=range(0))), False),
         (facts(sts=None), False),
     ],

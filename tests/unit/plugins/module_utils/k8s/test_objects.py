@@ -35,7 +35,7 @@ def test_a_value_has_one_text(value: t.Any, text: str) -> None:
 def test_what_has_no_text_is_refused_by_name_and_not_shown() -> None:
     errors = []
     for value in (None, ["s3cret"], {"a": "s3cret"}):
-        with pytest.raises(BadInput, match=r"^statefulset\.env\.TOKEN: ") as told:
+        with pytest.raises(BadInput, match=r"option statefulset\.env\.TOKEN: ") as told:
             stringify_values("statefulset.env", {"A": "b", "TOKEN": value})
         assert "s3cret" not in told.value.full_message and told.value.hint
         errors.append(told.value)

@@ -136,9 +136,9 @@ def describe(action: steps.Action) -> set[str]:
         return facts | {f"leader={action.leader_ordinal}", action.call.path}
 
     fields = vars(action)
-    if target := fields.get("live") or fields.get("wanted"):
+    if target := fields.get("target") or fields.get("desired"):
         facts |= {target["kind"], target["metadata"]["name"]}
-    return facts | set(_flatten("", {key: fields.get(key, {}) for key in ("patch", "wanted", "ordinal")}))
+    return facts | set(_flatten("", {key: fields.get(key, {}) for key in ("patch", "desired", "ordinal")}))
 
 
 def _flatten(key: str, value: t.Any) -> t.Iterator[str]:

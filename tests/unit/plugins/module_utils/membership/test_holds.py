@@ -52,7 +52,11 @@ TWO = GOAL._replace(unhealthy_ordinals=frozenset({3}))
         (look(leaders="112", rate=30), GOAL, "Reseed ordinal=2"),
         (look(leaders="112", instead=[silent(3)]), TWO, "Hold writes_would_stop"),
         (look(leaders="112", instead=[silent(3)]), TWO._replace(allow_write_outage=True), "Create ordinal=2"),
-        (look(leaders="112", content={3: RecordComparison(9, missing=1)}), TWO, "Hold content_missing"),
+        (
+            look(leaders="112", content_comparisons={3: RecordComparison(9, missing=1)}),
+            TWO,
+            "Hold content_missing",
+        ),
         (look(leaders="112", unschedulable_reasons={2: "cordoned"}), GOAL, "Hold pause_impossible"),
     ],
 )

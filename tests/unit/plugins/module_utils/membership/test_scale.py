@@ -87,7 +87,7 @@ NEXT: dict[str, tuple[StepState, int, str]] = {
     ),
     "nor one on a marked volume": (look(4, voters=3, noted=SEEDED, more=marked(4)), 5, JOIN_UNDONE),
     "a voter that lacks records does not count": (
-        look(4, noted=SEEDED, content={4: RecordComparison(9, missing=1)}, waited=99),
+        look(4, noted=SEEDED, content_comparisons={4: RecordComparison(9, missing=1)}, waited=99),
         5,
         "Hold content_missing",
     ),
@@ -100,7 +100,7 @@ NEXT: dict[str, tuple[StepState, int, str]] = {
         "Wait would_break_quorum",
     ),
     "nor by one that alone has something": (
-        look(5, noted=LEAVES, content={5: RecordComparison(9, surplus=1)}),
+        look(5, noted=LEAVES, content_comparisons={5: RecordComparison(9, surplus=1)}),
         3,
         "Wait content_surplus",
     ),

@@ -73,7 +73,13 @@ CASES: dict[str, tuple[StepState, list[int], list[int], list[int], str]] = {
         [],
         "Hold claim_unknown",
     ),
-    "another set has the volumes": (down(intruders=(("other-0", 1),)), [], [], [], "Hold claim_shared"),
+    "another set has the volumes": (
+        down(foreign_pvc_writers=(("other-0", 1),)),
+        [],
+        [],
+        [],
+        "Hold claim_shared",
+    ),
 }
 
 

@@ -67,7 +67,7 @@ def test_only_our_finalizers_keep_a_member_stopped(claim: Pvc | None, expected: 
 
 
 def test_the_refusal_says_when_an_intact_volume_cannot_be_repaired() -> None:
-    observation = looks.look(content={1: RecordComparison(9, missing=1)}).observation
+    observation = looks.look(content_comparisons={1: RecordComparison(9, missing=1)}).observation
     for m in observation.members[:2]:
         (reason,) = message_shards.check_message_loss(MessageLoss((m.ordinal,), ("a",)), m, observation, GOAL)
         assert (message_shards.NO_REPAIR_MESSAGE in reason.message) == (m.ordinal == 1)

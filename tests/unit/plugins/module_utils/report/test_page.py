@@ -185,7 +185,7 @@ def test_a_file_is_written_once(tmp_path: pathlib.Path) -> None:
     ]
     assert pathlib.Path(path).read_text() == "b" and pathlib.Path(path).stat().st_mode & 0o777 == 0o600
     (tmp_path / "file").write_text("")
-    with pytest.raises(BadInput, match=r"^dest: .*/file/page\.html.*File exists"):
+    with pytest.raises(BadInput, match=r"/file/page\.html.* option dest: .*File exists"):
         files.write_if_changed(str(tmp_path / "file" / "page.html"), "a", check_mode=False)
 
 
@@ -206,7 +206,7 @@ def test_a_file_that_is_no_receipt_is_refused(text: str, reason: str, tmp_path: 
 
 
 def test_so_is_one_that_is_not_there_or_no_text(tmp_path: pathlib.Path) -> None:
-    with pytest.raises(BadInput, match=r"^files: .*/none\.json.*No such file"):
+    with pytest.raises(BadInput, match=r"/none\.json.* option files: .*No such file"):
         files.read_receipt_file(str(tmp_path / "none.json"))
     (tmp_path / "binary").write_bytes(b"\xff\xfe\x00")
     with pytest.raises(BadInput, check=lambda error: error.reason == "receipt_unreadable"):

@@ -28,7 +28,7 @@ def told(ingress: list[Object], policies: list[Object] | None, *servers: str) ->
     policy = {"spec": {"ingress": [{"from": ingress}]}} if ingress else {}
     journal = SimpleNamespace(namespace="ns", name="pc", policy=policy, like={"labels": {"app": "robustmq"}})
     nobody = t.cast(t.Any, None)
-    kube = t.cast(t.Any, SimpleNamespace(find=find))
+    kube = t.cast(t.Any, SimpleNamespace(list_objects=find))
     return RestoreExecutor(
         kube, nobody, nobody, t.cast(t.Any, journal), servers, {}
     ).describe_remaining_client_access()

@@ -71,7 +71,7 @@ class Runner:
 def written(data: Object | None, on_volume: str) -> tuple[str, Object]:
     """What is to be written into the volume, and what the ConfigMap has then."""
     kube = Kube(data)
-    parts: dict[str, t.Any] = {"kube": kube, "runner": Runner(), "say": print}
+    parts: dict[str, t.Any] = {"kube": kube, "job_runner": Runner(), "log": print}
     filler = VolumeRestorer(**parts, manifest=WHOLE, profile=CONTRACT)
     found = filler._store_identity_files(WANTED, 0, "i0", "claim", (PATH,), (file(on_volume),))
     assert kube.live is not None

@@ -181,7 +181,11 @@ class Cluster:
 
 
 def look(planted: Journal, volumes: t.Mapping[str, Object]) -> RestoreState:
-    parts: dict[str, t.Any] = {"kube": Kube(planted, volumes), "observer": Cluster(), "marker": None}
+    parts: dict[str, t.Any] = {
+        "kube": Kube(planted, volumes),
+        "cluster_observer": Cluster(),
+        "kv_client": None,
+    }
     return observe.RestoreObserver(
         **parts, health_limits=LIMITS, manifest={}, signer=JournalSigner("ns", "pc")
     ).observe()

@@ -103,7 +103,7 @@ def restored(
     monkeypatch.setattr(observe, "read_member_records", lambda *_who: held)
     paper = {**of, "fence": {"g": 100}, "canary": {"key": "canary", "value": "b"}}
     marker = Marker()
-    parts: dict[str, t.Any] = {"kube": None, "observer": Observed(), "marker": marker}
+    parts: dict[str, t.Any] = {"kube": None, "cluster_observer": Observed(), "kv_client": marker}
     eye = observe.RestoreObserver(
         **parts, health_limits=LIMITS, manifest=paper, signer=JournalSigner("ns", "pc")
     )
@@ -127,7 +127,7 @@ def test_a_drill_demands_exactly_what_the_copy_had_and_asks_until_it_is_there(
     readings = [{**COPY, **lists(w="abcf")}] * 3 + [COPY] * 3
     monkeypatch.setattr(drill, "read_member_records", lambda *_who: readings.pop(0))
     journal = objects.DrillJournal(**{f.name: getattr(WANTED, f.name) for f in fields(WANTED)})
-    parts: dict[str, t.Any] = dict.fromkeys(("kube", "profile", "filler", "say", "waiter"))
+    parts: dict[str, t.Any] = dict.fromkeys(("kube", "profile", "volume_restorer", "log", "waiter"))
     driller = drill.RestoreTester(
         **parts, manifest=paper(), journal=journal, health_limits=LIMITS, stable_seconds=1.0
     )

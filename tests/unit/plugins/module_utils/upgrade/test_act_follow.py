@@ -31,7 +31,7 @@ CASES: list[tuple[str, Observation, bool]] = [
     ("it is broken", look("aab", 2, m2=DEAD), False),
     ("another is not Ready", look("aab", 2, m2=GONE, m0=UNREADY), False),
     ("another was replaced", look("aab", 2, m2=GONE, m0={"pod": {"uid": "new"}}), False),
-    ("another has restarted", look("aab", 2, m2=GONE, m1={"pod": {"restarts": 1}}), False),
+    ("another has restarted", look("aab", 2, m2=GONE, m1={"pod": {"restart_count": 1}}), False),
     ("another is going", look("aab", 2, m2=GONE, m1=LEAVING), False),
     ("somebody let the partition down", look("aab", 0, m2=GONE), False),
     (
@@ -75,6 +75,6 @@ def test_what_a_process_said_holds_for_that_process_only() -> None:
     said = one(2, "a")
     assert said.pod is not None and said.raft is not None
     assert _refresh_member(said, said.pod, None).raft == said.raft
-    for other in ({"uid": "new"}, {"restarts": 1}, {"started": False}):
+    for other in ({"uid": "new"}, {"restart_count": 1}, {"container_running": False}):
         assert _refresh_member(said, dataclasses.replace(said.pod, **other), None).raft is None
     assert _refresh_member(said, None, None).raft is None

@@ -80,7 +80,7 @@ def one(ordinal: int, revision: str, **change: t.Any) -> Member:
 
 
 DEAD: dict[str, t.Any] = {
-    "pod": {"ready": False, "started": False, "trouble": "pod_crashing", "message": "exit 1"},
+    "pod": {"ready": False, "container_running": False, "problem_code": "pod_crashing", "message": "exit 1"},
     "raft": None,
 }
 UNREADY: dict[str, t.Any] = {"pod": {"ready": False}}
@@ -96,8 +96,8 @@ def look(revisions: str, partition: int = 3, at: float = 100.0, **more: t.Any) -
     spec = {
         "update_revision": "b",
         "current_revision": "a",
-        "template": "t",
-        "version": "7",
+        "template_hash": "t",
+        "resource_version": "7",
         **more.pop("spec", {}),
     }
     members = [
@@ -160,7 +160,7 @@ def test_a_set_that_somebody_has_replaced_is_no_update_that_ended(
 ) -> None:
     """Its template is an older one, and all notes are gone."""
     goal = dataclasses.replace(GOAL, staged_digest="t")
-    replaced = look(revisions, partition=0, inherited_pod_spec={"template": "old"})
+    replaced = look(revisions, partition=0, inherited_pod_spec={"template_hash": "old"})
     assert told(after(replaced, goal=goal)) == (*found, "foreign_change")
 
 
@@ -350,12 +350,12 @@ def test_a_stuck_state_ends_the_wait_early_and_any_other_at_the_timeout() -> Non
 
 
 def test_another_stuck_state_has_patience_of_its_own() -> None:
-    image = {**DEAD, "pod": {**DEAD["pod"], "trouble": "pod_image"}}
+    image = {**DEAD, "pod": {**DEAD["pod"], "problem_code": "pod_image"}}
     assert told(after(look("aab", 2, m2=DEAD), look("aab", 2, m2=image), every=3)) == ("wait", "pod_image")
 
 
 def test_a_member_that_comes_and_goes_is_never_stable_and_that_is_no_progress() -> None:
-    looks = [look("aab", 2, m2={"pod": {"restarts": n}}) for n in range(200)]
+    looks = [look("aab", 2, m2={"pod": {"restart_count": n}}) for n in range(200)]
     assert told(after(*looks[:100])) == ("move", 1, "")
     memory = Stability()
     for n, seen in enumerate(looks):
@@ -428,12 +428,12 @@ def logs(head: int, applied: int, leader: int = 1, term: int = 5) -> dict[str, t
     return {"leader": leader, "m0": side(1, head), "m1": side(2, head), "m2": side(3, applied)}
 
 
-ANEW = {**logs(150, 110), "m2": {"pod": {"restarts": 1}, "raft": {"last_log": 150, "applied": 110}}}
+ANEW = {**logs(150, 110), "m2": {"pod": {"restart_count": 1}, "raft": {"last_log": 150, "applied": 110}}}
 MEMORIES: list[tuple[str, list[tuple[float, dict[str, t.Any]]], float, set[int]]] = [
     ("healthy all along", [(0, {}), (5, {}), (9, {})], 9, set()),
     (
         "a restart in place begins the window anew",
-        [(0, {}), (5, {"m0": {"pod": {"restarts": 1}}}), (9, {"m0": {"pod": {"restarts": 1}}})],
+        [(0, {}), (5, {"m0": {"pod": {"restart_count": 1}}}), (9, {"m0": {"pod": {"restart_count": 1}}})],
         4,
         set(),
     ),

@@ -94,7 +94,14 @@ class Driver:
         self.world = World(script.groups, script.first, script.leaders, script.rate)
         self.world.fates = {"b": script.fate}
         self.world.breaks_after, self.world.slow = script.breaks_after, script.slow
-        self.goal = UpgradeOptions(script.leader_last, script.most, STABLE, TIMEOUT, PATIENCE, script.rest)
+        self.goal = UpgradeOptions(
+            script.leader_last,
+            script.most,
+            script.rest,
+            stable_seconds=STABLE,
+            step_timeout=TIMEOUT,
+            stuck_timeout=PATIENCE,
+        )
         self.unpause_at = -1
         self.memory, self.wrote = Stability(), False
         self.story: list[str] = []

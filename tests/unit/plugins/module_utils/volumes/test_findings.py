@@ -67,7 +67,7 @@ def claim(ordinal: int, **other: t.Any) -> Pvc:
         "ordinal": ordinal,
         "uid": f"uid-{name}",
         "phase": "Bound",
-        "size": "1Gi",
+        "requested_size": "1Gi",
         "capacity": "1Gi",
         "storage_class": "ssd",
         "modes": MODES,
@@ -83,12 +83,12 @@ def facts(*claims: Pvc, **other: t.Any) -> StorageObservation:
     """Three members whose claims are whole; a claim given replaces the one of its name or is added."""
     held = {c.name: c for c in (*(claim(o) for o in range(3)), *claims)}
     fields: dict[str, t.Any] = {
-        "claims": held,
+        "pvcs": held,
         "volumes": {c.volume: PersistentVolumeView("Bound", "Retain", "ebs", c.uid) for c in held.values()},
-        "classes": {"ssd": StorageClassView("ebs", True, True)},
-        "snapshots": frozenset({"ebs"}),
+        "storage_classes": {"ssd": StorageClassView("ebs", True, True)},
+        "snapshot_drivers": frozenset({"ebs"}),
     }
-    return StorageObservation(NOW, 1, 1, **{"set": OWNER, **fields, **other})
+    return StorageObservation(NOW, 1, 1, **{"sts": OWNER, **fields, **other})
 
 
 def codes(findings: t.Iterable[Reason]) -> list[str]:
@@ -126,7 +126,7 @@ REASONS: list[tuple[str, StorageObservation, list[str]]] = [
         facts(sts=replace(OWNER, pvc_templates=(replace(DATA, is_mounted=False),))),
         ["claim_unused"],
     ),
-    ("a claim is not there", without("claims", "data-pc-1"), ["claim_missing"]),
+    ("a claim is not there", without("pvcs", "data-pc-1"), ["claim_missing"]),
     ("a claim waits", facts(claim(1, phase="Pending", volume="", capacity="")), ["claim_pending"]),
     ("a phase nobody knows", facts(claim(1, phase="Unknown")), ["claim_pending"]),
     ("a claim has lost its volume", facts(claim(1, phase="Lost")), ["claim_lost"]),
@@ -215,7 +215,7 @@ def test_one_fault_has_its_own_code(seen: StorageObservation, wanted: list[str])
 CONCERNS: list[tuple[str, StorageObservation, list[str]]] = [
     ("nobody has recorded the claims", facts(sts=replace(OWNER, annotations={})), ["claim_unknown"]),
     ("no concern", facts(), []),
-    ("the volume goes with the claim", volume(reclaim="Delete"), ["reclaim_delete"]),
+    ("the volume goes with the claim", volume(reclaim_policy="Delete"), ["reclaim_delete"]),
     (
         "the set deletes its claims",
         facts(sts=replace(OWNER, deletes_pvcs_when=("deleted",))),
@@ -304,39 +304,39 @@ def test_a_claims_name_gives_its_ordinal_or_none(name: str, ordinal: int | None)
 
 
 FAULTS: list[tuple[str, t.Any]] = [
-    ("claims", {"phase": "Pending"}),
-    ("claims", {"phase": "Lost"}),
-    ("claims", {"phase": ""}),
-    ("claims", {"terminating": True}),
-    ("claims", {"size": "1Mi"}),
-    ("claims", {"storage_class": None}),
-    ("claims", {"modes": frozenset()}),
-    ("claims", {"labels": {"app": "other"}}),
-    ("claims", {"owners": {"x": "Job j"}}),
-    ("claims", {"mounts": (PvcMount("x", "node", None),)}),
-    ("claims", {"capacity": ""}),
-    ("claims", {"conditions": {"NodeResizeError": ""}}),
-    ("claims", {"resize": "NodeResizeInfeasible"}),
-    ("claims", {"volume": ""}),
+    ("pvcs", {"phase": "Pending"}),
+    ("pvcs", {"phase": "Lost"}),
+    ("pvcs", {"phase": ""}),
+    ("pvcs", {"terminating": True}),
+    ("pvcs", {"requested_size": "1Mi"}),
+    ("pvcs", {"storage_class": None}),
+    ("pvcs", {"modes": frozenset()}),
+    ("pvcs", {"labels": {"app": "other"}}),
+    ("pvcs", {"owners": {"x": "Job j"}}),
+    ("pvcs", {"mounts": (PvcMount("x", "node", None),)}),
+    ("pvcs", {"capacity": ""}),
+    ("pvcs", {"conditions": {"NodeResizeError": ""}}),
+    ("pvcs", {"resize_status": "NodeResizeInfeasible"}),
+    ("pvcs", {"volume": ""}),
     ("volumes", {"phase": "Released"}),
-    ("volumes", {"claim_uid": ""}),
+    ("volumes", {"pvc_uid": ""}),
     ("volumes", {"terminating": True}),
-    ("claims", {"usage": HALF._replace(free_bytes=0)}),
-    ("claims", {"usage": HALF._replace(inodes_free=0)}),
-    ("claims", {"usage": None}),
-    ("claims", {"usage": FORBIDDEN}),
-    ("claims", None),
+    ("pvcs", {"usage": HALF._replace(free_bytes=0)}),
+    ("pvcs", {"usage": HALF._replace(inodes_free=0)}),
+    ("pvcs", {"usage": None}),
+    ("pvcs", {"usage": FORBIDDEN}),
+    ("pvcs", None),
     ("volumes", None),
     ("volumes", FORBIDDEN),
-    ("unknown", (FORBIDDEN,)),
-    ("classes", {"ssd": FORBIDDEN}),
-    ("snapshots", FORBIDDEN),
+    ("read_failures", (FORBIDDEN,)),
+    ("storage_classes", {"ssd": FORBIDDEN}),
+    ("snapshot_drivers", FORBIDDEN),
 ]
 
 
 def worse(seen: StorageObservation, field: str, fault: t.Any, ordinal: int) -> StorageObservation:
     """One fact changed to a fault, or forgotten (None), or told as unlearned."""
-    if field in ("unknown", "classes", "snapshots"):
+    if field in ("read_failures", "storage_classes", "snapshot_drivers"):
         return replace(seen, **{field: fault})
     key = {"volumes": f"pv-data-pc-{ordinal}"}.get(field, f"data-pc-{ordinal}")
     have = dict(getattr(seen, field))
@@ -422,7 +422,7 @@ def test_a_row_tells_what_is_behind_the_claim_and_null_where_it_is_unknown() -> 
 
 def test_every_row_has_the_fields_that_the_manual_names() -> None:
     documented = set(yaml.safe_load(pc_pvc_check.RETURN)["claims"]["contains"])
-    for seen in (facts(), without("claims", "data-pc-1"), used(None)):
+    for seen in (facts(), without("pvcs", "data-pc-1"), used(None)):
         for told in report.build_check_result(seen, volumes_findings.evaluate_pvcs(seen, LEAST), [])[
             "claims"
         ]:

@@ -137,7 +137,9 @@ def look(**refused: Exception) -> t.Any:
 def test_one_look_asks_each_question_once() -> None:
     seen = look()
     assert findings.evaluate_pvcs(seen, 10).reasons == ()
-    assert sorted(seen.pvcs) == ["data-pc-0", "data-pc-1", "data-pc-2"] and seen.sts.deletes == ("deleted",)
+    assert sorted(seen.pvcs) == ["data-pc-0", "data-pc-1", "data-pc-2"] and seen.sts.deletes_pvcs_when == (
+        "deleted",
+    )
     assert seen.volumes["pv-data-pc-1"] == PersistentVolumeView(
         "Bound", "Retain", "ebs.csi.aws.com", "uid-data-pc-1"
     )

@@ -155,7 +155,7 @@ class Api:
         spec = {"resources": {"requests": {"storage": "1Gi"}}, "volumeName": bound.volume}
         return {"metadata": {"name": name, "uid": bound.uid}, "spec": spec, "status": {"phase": "Bound"}}
 
-    def look(self) -> Observation:
+    def observe(self) -> Observation:
         self.looks += 1
         seen = members(self.annotations, self.found)
         if self.looks < self.joined_at:
@@ -235,7 +235,7 @@ def test_members_that_may_not_be_asked_fail_no_deployment(monkeypatch: pytest.Mo
     def forbidden(_api: Api) -> t.NoReturn:
         raise Forbidden("pods may not be listed")
 
-    monkeypatch.setattr(Api, "look", forbidden)
+    monkeypatch.setattr(Api, "observe", forbidden)
     (text,) = pvc_record.format_record_warnings(run(Api()))
     assert "forbidden: pods may not be listed" in text
 
