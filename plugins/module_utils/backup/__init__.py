@@ -1,3 +1,3 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The playbook backup: a fence, the methods that keep a copy, manifests, and what expires."""
+"""Creates, verifies, lists and expires backups for the ``backup`` playbook."""

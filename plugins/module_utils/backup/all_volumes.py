@@ -16,51 +16,60 @@ from .volume import VolumeCopy
 
 
 def describe_all_volumes(captured: CapturedVolumes, main_manifest: Object) -> Object:
-    """Return the manifest of the main copy, extended by the other volumes and the way to restore them."""
-    observation, _verdict = captured.main_copy.state_before
+    """Return the main copy's manifest, extended with the other volumes and the restore layout."""
+    observation, _health = captured.main_copy.state_before
     problems = {
         member.ordinal: _explain_unusable_copy(captured, member.ordinal, main_manifest["groups"])
         for member in observation.members
     }
-    logs = {o: _find_log_ends(captured, volume) for o, volume in captured.volumes.items() if not problems[o]}
-    copies = captured.build_copy_set(logs)
+    log_ends = {
+        ordinal: _find_log_ends(captured, volume)
+        for ordinal, volume in captured.volumes.items()
+        if not problems[ordinal]
+    }
+    copies = captured.build_copy_set(log_ends)
 
-    ids = {member.ordinal: member.id for member in observation.members}
-    led = Counter(shard.leader for shard in captured.shards or () if not shard.in_memory)
-    chosen = layout.choose_layout(copies, {ordinal: led[node] for ordinal, node in ids.items()})
-    used = set(chosen.copy_of.values())
+    member_ids = {member.ordinal: member.id for member in observation.members}
+    shard_counts = Counter(shard.leader for shard in captured.shards or () if not shard.in_memory)
+    restore_layout = layout.choose_layout(
+        copies, {ordinal: shard_counts[node] for ordinal, node in member_ids.items()}
+    )
+    used_ordinals = set(restore_layout.copy_of.values())
 
-    reasons = [f"member {ordinal}: {problem}" for ordinal, problem in problems.items() if problem]
-    if chosen.members_without_own_copy and (mismatch := layout.explain_mismatch(copies)):
-        reasons.append(mismatch)
-    own_copy = {node for ordinal, node in ids.items() if ordinal not in chosen.members_without_own_copy}
+    problem_messages = [f"Member {ordinal}: {problem}" for ordinal, problem in problems.items() if problem]
+    if restore_layout.members_without_own_copy and (mismatch := layout.explain_mismatch(copies)):
+        problem_messages.append(mismatch)
+    ids_with_own_copy = {
+        node for ordinal, node in member_ids.items() if ordinal not in restore_layout.members_without_own_copy
+    }
     shards = (
         None
         if captured.shards is None
-        else coverage.summarize_shard_coverage(captured.shards, ids.values(), own_copy)
+        else coverage.summarize_shard_coverage(captured.shards, member_ids.values(), ids_with_own_copy)
     )
 
-    ends = {
-        group: LogEnd(*(max(logs[o][group][side] for o in used) for side in (0, 1)))
+    longest_log_ends = {
+        group: LogEnd(*(max(log_ends[ordinal][group][side] for ordinal in used_ordinals) for side in (0, 1)))
         for group in copies.leaders
     }
-    is_opened = all(captured.volumes[ordinal].raft_state for ordinal in used)
+    are_all_opened = all(captured.volumes[ordinal].raft_state for ordinal in used_ordinals)
     return {
         **main_manifest,
         "schema": manifests.SCHEMA_ALL_VOLUMES,
-        "level": main_manifest["level"] if is_opened else min(main_manifest["level"], 1),
+        "level": main_manifest["level"] if are_all_opened else min(main_manifest["level"], 1),
         "content": _add_log_spread_to_digest(
-            main_manifest["content"], [logs[o] for o in used | {copies.caught_up_ordinals[0]}]
+            main_manifest["content"],
+            [log_ends[ordinal] for ordinal in used_ordinals | {copies.caught_up_ordinals[0]}],
         ),
         "others": [
-            _describe_other_volume(v)
-            for v in captured.volumes.values()
-            if v.storage_location and not v.is_main
+            _describe_other_volume(volume)
+            for volume in captured.volumes.values()
+            if volume.storage_location and not volume.is_main
         ],
         "layout": {
-            **chosen.to_manifest(),
-            "longest": {group: list(end) for group, end in ends.items()},
-            "problems": reasons,
+            **restore_layout.to_manifest(),
+            "longest": {group: list(end) for group, end in longest_log_ends.items()},
+            "problems": problem_messages,
         },
         "shards": shards,
     }
@@ -75,28 +84,37 @@ def _describe_other_volume(volume: VolumeCopy) -> Object:
 
 
 def _explain_unusable_copy(captured: CapturedVolumes, ordinal: int, groups: Object) -> str:
-    """Return why a member cannot be restored from its own copy, whatever the other copies contain."""
-    observation, _verdict = captured.main_copy.state_before
+    """Return why a member cannot be restored from its own copy, or an empty string if it can.
+
+    This check ignores how the copy relates to the copies of the other members.
+    """
+    observation, _health = captured.main_copy.state_before
     volume = captured.volumes.get(ordinal)
     if volume is None:
-        return "it has no bound PVC to copy"
+        return "The member has no bound PVC to copy."
     if volume.is_main or volume.unusable_reason:
         return volume.unusable_reason
     if incomplete := commit_index.find_incomplete_members(observation).get(ordinal):
         return incomplete.message
-    if any(group["voters"] != [sorted(m.id for m in observation.members)] for group in groups.values()):
-        return "the raft voters are not exactly the members of the StatefulSet"
+    if any(
+        group["voters"] != [sorted(member.id for member in observation.members)] for group in groups.values()
+    ):
+        return "The raft voters differ from the members of the StatefulSet."
     if volume.raft_state is None:
         needs_opening = volume.source == "live" or not volume.is_caught_up
-        return "the server did not open its copy" if needs_opening else ""
+        return "The member's copy was not verified by starting a server on it." if needs_opening else ""
     for name, group in groups.items():
         if not volume.is_caught_up and volume.raft_state[name]["applied_term"] != group["term"]:
-            return f"its copy is from an earlier term of {name}"
+            return f"The member's copy is from an earlier term of raft group {name}."
     return ""
 
 
 def _find_log_ends(captured: CapturedVolumes, volume: VolumeCopy) -> dict[str, LogEnd]:
-    """Return the log ends of a copy: measured if the server opened it, otherwise bounded by observation."""
+    """Return the last log index of each raft group in a copy, as a range.
+
+    The range is measured if the server opened the copy. Otherwise it is estimated from the indexes that the
+    member reported before and after it was copied.
+    """
     ordinal = volume.member.ordinal
     observed = captured.estimate_log_ends(ordinal)
     if volume.raft_state is None:
@@ -107,19 +125,22 @@ def _find_log_ends(captured: CapturedVolumes, volume: VolumeCopy) -> dict[str, L
 
     ends = {}
     for group, end in observed.items():
-        found = volume.raft_state[group]
-        # An opened leader resumes its term and appends entries that the stored copy does not have.
-        at_least = found["applied" if captured.leaders[group] == ordinal else "last_log"] or 0
-        ends[group] = LogEnd(at_least, min(end.at_most, found["last_log"]))
+        raft_state = volume.raft_state[group]
+        # A server started on a leader's copy resumes its term and appends entries that were not stored.
+        at_least = raft_state["applied" if captured.leaders[group] == ordinal else "last_log"] or 0
+        ends[group] = LogEnd(at_least, min(end.at_most, raft_state["last_log"]))
     return ends
 
 
-def _add_log_spread_to_digest(content: Object | None, logs: list[dict[str, LogEnd]]) -> Object | None:
-    """Return the main copy's record digest, allowing for the entries by which the other copies differ."""
-    if content is None:
+def _add_log_spread_to_digest(digest: Object | None, log_ends: list[dict[str, LogEnd]]) -> Object | None:
+    """Return the main copy's record digest, with the largest log gap between copies added to ``unapplied``.
+
+    Return None if the main copy has no digest.
+    """
+    if digest is None:
         return None
     spread = sum(
-        max(log[group].at_most for log in logs) - min(log[group].at_least for log in logs)
-        for group in logs[0]
+        max(ends[group].at_most for ends in log_ends) - min(ends[group].at_least for ends in log_ends)
+        for group in log_ends[0]
     )
-    return {**content, "unapplied": content["unapplied"] + spread}
+    return {**digest, "unapplied": digest["unapplied"] + spread}

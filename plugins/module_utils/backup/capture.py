@@ -15,7 +15,7 @@ from dataclasses import dataclass, field, replace
 from ..aliases import Object
 from ..cluster.model import Member
 from ..copies import commit_index
-from ..errors import PcError, Refused
+from ..errors import PcError, Refused, end_sentence
 from ..k8s.namespace_limits import is_quota_error
 from ..reasons import get_rule
 from ..server.shard_calls import read_shards
@@ -33,37 +33,44 @@ LogIndexes: t.TypeAlias = "dict[int, dict[str, int]]"  # ordinal -> raft group -
 
 @dataclass
 class CapturedVolumes:
-    """The copies of one attempt, and the state of raft around them."""
+    """The volume copies of one capture attempt, and the raft state before and after them."""
 
     main_copy: CopyContext
     volumes: dict[int, VolumeCopy]  # by ordinal; the main copy comes first
-    shards: list[Shard] | None  # None if they could not be listed
+    shards: list[Shard] | None  # None if the shards could not be listed
     leaders: dict[str, int] = field(default_factory=dict)  # raft group -> ordinal
     log_indexes_before: LogIndexes = field(default_factory=dict)  # read just before each member was copied
-    log_indexes_after: LogIndexes = field(default_factory=dict)  # an index that each copy cannot go beyond
+    log_indexes_after: LogIndexes = field(default_factory=dict)  # upper bound for each copy's last index
 
-    def build_copy_set(self, logs: t.Mapping[int, LogEndsByGroup]) -> CopySet:
+    def build_copy_set(self, log_ends: t.Mapping[int, LogEndsByGroup]) -> CopySet:
         """Return the input of the layout decision, given the log ends of the usable copies."""
-        observation, _verdict = self.main_copy.state_before
-        donors = tuple(o for o, volume in self.volumes.items() if o in logs and volume.is_caught_up)
+        observation, _health = self.main_copy.state_before
+        caught_up_ordinals = tuple(
+            ordinal for ordinal, volume in self.volumes.items() if ordinal in log_ends and volume.is_caught_up
+        )
         ordinals = tuple(member.ordinal for member in observation.members)
         return CopySet(
-            ordinals, self.leaders, logs, donors, observation.snapshot_behavior.lag_threshold_entries
+            ordinals,
+            self.leaders,
+            log_ends,
+            caught_up_ordinals,
+            observation.snapshot_behavior.lag_threshold_entries,
         )
 
     def estimate_log_ends(self, ordinal: int) -> dict[str, LogEnd]:
-        """Return the log ends of a copy, provided that the disk had all that its member had written."""
-        before = self.log_indexes_before.get(ordinal, {})
+        """Return a copy's last log index per raft group, assuming that all writes had reached the disk."""
+        indexes_before = self.log_indexes_before.get(ordinal, {})
         return {
-            group: LogEnd(before.get(group, 0), end) for group, end in self.log_indexes_after[ordinal].items()
+            group: LogEnd(indexes_before.get(group, 0), end)
+            for group, end in self.log_indexes_after[ordinal].items()
         }
 
 
 def capture_volumes(run: BackupRun, previous_bytes: t.Mapping[int, int]) -> CapturedVolumes:
-    """Copy the volumes. Snapshots are taken again after an election, or if they cannot fit together.
+    """Copy the volumes. Retake snapshots after a raft election, or if they cannot form one cluster.
 
     :param previous_bytes: by ordinal, the size of each volume in the newest verified backup.
-    :raises Refused: raft held an election during every attempt.
+    :raises Refused: no attempt succeeded, and raft changed during the last one.
     """
     for attempt in range(1, MAX_CAPTURE_ATTEMPTS + 1):
         captured = _capture_once(run, previous_bytes, attempt)
@@ -81,16 +88,18 @@ def capture_volumes(run: BackupRun, previous_bytes: t.Mapping[int, int]) -> Capt
             problem = _explain_retryable_mismatch(captured)
         if not problem:
             return captured
-        run.log(f"snapshot {run.ref.object_name(f's{attempt}')}: thrown away: {problem}")
+        run.log(f"discarding VolumeSnapshot {run.ref.object_name(f's{attempt}')}: {problem}")
         run.snapshots.delete_with_storage(run.store.list_leftover_objects(run.signing_keys, run.id))
     raise Refused(
-        "bracket_broken", f"raft has changed in each of {MAX_CAPTURE_ATTEMPTS} attempts; last: {problem}"
+        "bracket_broken",
+        f"Could not take consistent VolumeSnapshots in {MAX_CAPTURE_ATTEMPTS} attempts. The raft state"
+        f" changed during the last attempt: {end_sentence(problem)}",
     )
 
 
 def verify_volumes(run: BackupRun, captured: CapturedVolumes, statefulset: Object) -> None:
     """Store and verify all copies in parallel. Copies that a ResourceQuota blocks are verified one by one."""
-    blocked: list[VolumeCopy] = []
+    postponed: list[VolumeCopy] = []
 
     def verify_or_postpone(volume: VolumeCopy) -> None:
         try:
@@ -98,7 +107,7 @@ def verify_volumes(run: BackupRun, captured: CapturedVolumes, statefulset: Objec
         except PcError as error:
             if len(volumes) == 1 or not is_quota_error(error):
                 raise
-            blocked.append(volume)
+            postponed.append(volume)
 
     volumes = [
         volume
@@ -109,89 +118,97 @@ def verify_volumes(run: BackupRun, captured: CapturedVolumes, statefulset: Objec
         if not volume.is_main:
             volume.run.record_checker = replace(run.record_checker)
     _run_in_parallel(verify_or_postpone, volumes)
-    for volume in blocked:
+    for volume in postponed:
         volume.run.log(
             "the ResourceQuota does not allow verifying all copies at once; verifying this one now"
         )
-        volume.run.name_suffix += "q"  # the objects of the first try may still be terminating
+        volume.run.name_suffix += "q"  # the first attempt's objects may still be terminating
         _run_in_parallel(lambda volume: volume.verify(captured.main_copy, statefulset), [volume])
 
 
 def _capture_once(run: BackupRun, previous_bytes: t.Mapping[int, int], attempt: int) -> CapturedVolumes:
-    main, commit_indexes, before = run.raft_monitor.wait_for_caught_up_voter()
-    observation, verdict = before
+    main_member, commit_indexes, state_before = run.raft_monitor.wait_for_caught_up_voter()
+    observation, health = state_before
     observer = run.raft_monitor.observer
-    volumes = {main.ordinal: VolumeCopy(run, main, run.options.source, previous_bytes.get(main.ordinal))}
-    captured = CapturedVolumes(CopyContext(main, commit_indexes, before, before), volumes, shards=[])
+    volumes = {
+        main_member.ordinal: VolumeCopy(
+            run, main_member, run.options.source, previous_bytes.get(main_member.ordinal)
+        )
+    }
+    captured = CapturedVolumes(
+        CopyContext(main_member, commit_indexes, state_before, state_before), volumes, shards=[]
+    )
 
     if not stores_messages(observer.profile):
-        volumes[main.ordinal].capture(attempt)
+        volumes[main_member.ordinal].capture(attempt)
     else:
-        pod = f"{observer.name}-{main.ordinal}"
+        pod = f"{observer.name}-{main_member.ordinal}"
         captured.shards = read_shards(run.kube, observer.namespace, pod, observer.profile)
-        caught_up = commit_index.find_caught_up_ordinals(observation, verdict, run.raft_monitor.limits)
+        caught_up = commit_index.find_caught_up_ordinals(observation, health, run.raft_monitor.limits)
         for member in observation.members:
-            if member is not main and commit_index.has_usable_pvc(member):
+            if member is not main_member and commit_index.has_usable_pvc(member):
                 volumes[member.ordinal] = _plan_other_volume_copy(
                     run, member, member.ordinal in caught_up, previous_bytes
                 )
         _capture_followers_then_leaders(run, captured, attempt)
 
     captured.main_copy.state_after = run.raft_monitor.observe()
-    run.record_checker.read_after_copy(main)
+    run.record_checker.read_after_copy(main_member)
     return captured
 
 
 def _plan_other_volume_copy(
     run: BackupRun, member: Member, is_caught_up: bool, previous_bytes: t.Mapping[int, int]
 ) -> VolumeCopy:
-    """Return the copy of another volume. A cold backup stops one member and reads the others live."""
-    own_run = replace(
+    """Return a VolumeCopy for a member other than the main one. A cold backup reads these members live."""
+    member_run = replace(
         run, name_suffix=f"-m{member.ordinal}", log=lambda line: run.log(f"member {member.ordinal}: {line}")
     )
     source = "snapshot" if run.options.source == "snapshot" else "live"
-    return VolumeCopy(own_run, member, source, previous_bytes.get(member.ordinal), False, is_caught_up)
+    return VolumeCopy(member_run, member, source, previous_bytes.get(member.ordinal), False, is_caught_up)
 
 
 def _capture_followers_then_leaders(run: BackupRun, captured: CapturedVolumes, attempt: int) -> None:
     """Copy followers first and leaders last, and record the log indexes between the stages."""
-    observation, verdict = captured.main_copy.state_before
-    ordinals = {member.id: member.ordinal for member in observation.members}
-    captured.leaders = {group.name: ordinals[group.leader] for group in verdict.groups if group.leader}
+    observation, health = captured.main_copy.state_before
+    ordinal_by_id = {member.id: member.ordinal for member in observation.members}
+    captured.leaders = {group.name: ordinal_by_id[group.leader] for group in health.groups if group.leader}
     committed = captured.main_copy.start_commit_indexes
 
-    waiting = list(captured.volumes)
-    answering = [member.ordinal for member in observation.members if member.raft]
-    indexes = _read_log_indexes(run, answering)
-    while waiting:
-        ends = _find_highest_log_indexes(indexes, committed)
-        writes = {group: ends[group] - committed[group] for group in committed}
-        stage = layout.plan_copy_order(waiting, captured.leaders, writes)[0]
+    remaining = list(captured.volumes)
+    responding = [member.ordinal for member in observation.members if member.raft]
+    indexes = _read_log_indexes(run, responding)
+    while remaining:
+        highest_indexes = _find_highest_log_indexes(indexes, committed)
+        writes = {group: highest_indexes[group] - committed[group] for group in committed}
+        stage = layout.plan_copy_order(remaining, captured.leaders, writes)[0]
         # A restarted member writes to raft, which would disturb the live reads of a cold backup.
         stage = [ordinal for ordinal in stage if captured.volumes[ordinal].source != "cold"] or stage
-        waiting = [ordinal for ordinal in waiting if ordinal not in stage]
+        remaining = [ordinal for ordinal in remaining if ordinal not in stage]
         captured.log_indexes_before |= {ordinal: indexes.get(ordinal, {}) for ordinal in stage}
 
-        _run_in_parallel(lambda volume: volume.capture(attempt), [captured.volumes[o] for o in stage])
-        if waiting and captured.volumes[stage[0]].source == "cold":
+        _run_in_parallel(
+            lambda volume: volume.capture(attempt), [captured.volumes[ordinal] for ordinal in stage]
+        )
+        if remaining and captured.volumes[stage[0]].source == "cold":
             run.raft_monitor.wait_until_healthy()
 
         # The copied members are asked first, so that under writes a leader reports the higher index.
-        indexes = _read_log_indexes(run, sorted(answering, key=waiting.__contains__))
+        indexes = _read_log_indexes(run, sorted(responding, key=remaining.__contains__))
         for ordinal in stage:
             leaders_answered = all(leader in indexes for leader in captured.leaders.values())
-            limit = (
+            upper_bounds = (
                 _find_highest_log_indexes(indexes, committed)
                 if leaders_answered
                 else dict.fromkeys(committed, 2**62)
             )
             captured.log_indexes_after[ordinal] = {
-                group: indexes.get(ordinal, limit).get(group, 0) for group in committed
+                group: indexes.get(ordinal, upper_bounds).get(group, 0) for group in committed
             }
 
 
 def _read_log_indexes(run: BackupRun, ordinals: t.Iterable[int]) -> LogIndexes:
-    """Return the last log indexes of those members that answer, asking one after the other."""
+    """Return the last log indexes of the members that respond. The members are queried in the given order."""
     observer = run.raft_monitor.observer
     indexes = {}
     for ordinal in ordinals:
@@ -201,25 +218,35 @@ def _read_log_indexes(run: BackupRun, ordinals: t.Iterable[int]) -> LogIndexes:
     return indexes
 
 
-def _find_highest_log_indexes(indexes: LogIndexes, at_least: t.Mapping[str, int]) -> dict[str, int]:
+def _find_highest_log_indexes(indexes: LogIndexes, minimums: t.Mapping[str, int]) -> dict[str, int]:
     return {
-        group: max([index, *(member.get(group, 0) for member in indexes.values())])
-        for group, index in at_least.items()
+        group: max([index, *(member_indexes.get(group, 0) for member_indexes in indexes.values())])
+        for group, index in minimums.items()
     }
 
 
 def _explain_retryable_mismatch(captured: CapturedVolumes) -> str:
-    """Return why another attempt is worthwhile: a write arrived between the copies of two leaders."""
-    if len(set(captured.leaders.values())) < 2 or any(v.unusable_reason for v in captured.volumes.values()):
+    """Return why the copies do not form one cluster if a retry may fix that, or else an empty string.
+
+    A retry may help when a write arrived between the copies of two different leaders.
+    """
+    if len(set(captured.leaders.values())) < 2 or any(
+        volume.unusable_reason for volume in captured.volumes.values()
+    ):
         return ""
-    logs = {o: captured.estimate_log_ends(o) for o, volume in captured.volumes.items() if volume.is_caught_up}
-    return layout.explain_mismatch(captured.build_copy_set(logs))
+    log_ends = {
+        ordinal: captured.estimate_log_ends(ordinal)
+        for ordinal, volume in captured.volumes.items()
+        if volume.is_caught_up
+    }
+    return layout.explain_mismatch(captured.build_copy_set(log_ends))
 
 
 def _run_in_parallel(step: t.Callable[[VolumeCopy], None], volumes: t.Sequence[VolumeCopy]) -> None:
-    """Run a step for every volume. The first runs in this thread, where a signal reaches its clean-up.
+    """Run a step for every volume in parallel.
 
-    A volume that the backup can do without is dropped if its step fails.
+    The first volume runs in the calling thread, so that its cleanup runs when a signal arrives. If the step
+    fails for a volume that the backup does not require, that volume is marked as unusable.
     """
 
     def run_step(volume: VolumeCopy) -> None:

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which backups are kept, and how they are listed. Pure."""
+"""Selects the backups that retention removes, and builds the backup list. Does no I/O."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from .manifests import SigningKeys, StoredBackup
 
 
 class RetentionCandidate(t.NamedTuple):
-    """One backup, as far as it matters here."""
+    """The facts about one backup that the retention policy needs."""
 
     id: str
     created_at: str  # RFC 3339
@@ -28,7 +28,7 @@ class RetentionCandidate(t.NamedTuple):
 
 @dataclass(frozen=True)
 class RetentionPolicy:
-    """How many to keep; all zero keeps everything."""
+    """How many backups to keep. If all counts are 0, every backup is kept."""
 
     keep_last: int = 0
     keep_daily: int = 0
@@ -36,139 +36,166 @@ class RetentionPolicy:
 
     @property
     def is_enabled(self) -> bool:
-        """Is anything ever removed?"""
+        """Return whether the policy can remove any backup."""
         return bool(self.keep_last or self.keep_daily or self.keep_weekly)
 
 
-def select_expired_ids(backups: t.Sequence[RetentionCandidate], rules: RetentionPolicy) -> list[str]:
-    """Ids that may be removed, the oldest first. Only a verified backup takes a place; an unverified one goes
-    once a newer verified one is kept. The newest complete backup always stays.
+def select_expired_ids(backups: t.Sequence[RetentionCandidate], policy: RetentionPolicy) -> list[str]:
+    """Return the IDs of the backups that the policy allows deleting, oldest first.
+
+    Only verified backups count towards the policy's limits. An unverified backup expires once a newer
+    verified backup is kept. The newest backup that restores every member is always kept.
     """
     verified = [backup for backup in backups if backup.is_verified]
-    if not rules.is_enabled or not verified:
+    if not policy.is_enabled or not verified:
         return []
 
-    good = sorted(verified, key=lambda backup: backup.created_at, reverse=True)
-    last = max(rules.keep_last, 1)  # the newest that is verified stays, whatever the rules say
-    keep = {backup.id for backup in good[:last]}
-    keep.update([backup.id for backup in good if backup.restores_every_member][:1])
-    keep |= _select_newest_per_period(good, rules.keep_daily, lambda at: at.strftime("%Y-%m-%d"))
-    keep |= _select_newest_per_period(good, rules.keep_weekly, lambda at: at.strftime("%G-%V"))
+    newest_first = sorted(verified, key=lambda backup: backup.created_at, reverse=True)
+    keep_count = max(policy.keep_last, 1)  # the newest verified backup is always kept
+    kept_ids = {backup.id for backup in newest_first[:keep_count]}
+    kept_ids.update([backup.id for backup in newest_first if backup.restores_every_member][:1])
+    kept_ids |= _select_newest_per_period(
+        newest_first, policy.keep_daily, lambda created: created.strftime("%Y-%m-%d")
+    )
+    kept_ids |= _select_newest_per_period(
+        newest_first, policy.keep_weekly, lambda created: created.strftime("%G-%V")
+    )
 
-    newest = good[0].created_at
-    old = [backup for backup in backups if backup.id not in keep and backup.created_at < newest]
-    old.sort(key=lambda backup: backup.created_at)
-    return [backup.id for backup in old]
+    newest_created_at = newest_first[0].created_at
+    expired = [
+        backup for backup in backups if backup.id not in kept_ids and backup.created_at < newest_created_at
+    ]
+    expired.sort(key=lambda backup: backup.created_at)
+    return [backup.id for backup in expired]
 
 
 def _select_newest_per_period(
-    good: t.Sequence[RetentionCandidate], number: int, period: t.Callable[[datetime], str]
+    newest_first: t.Sequence[RetentionCandidate],
+    period_count: int,
+    format_period: t.Callable[[datetime], str],
 ) -> set[str]:
-    found: dict[str, str] = {}
-    for backup in good:
-        found.setdefault(period(parse_timestamp(backup.created_at)), backup.id)
-    newest = list(found.values())
-    return set(newest[:number])
+    id_by_period: dict[str, str] = {}
+    for backup in newest_first:
+        id_by_period.setdefault(format_period(parse_timestamp(backup.created_at)), backup.id)
+    newest_ids = list(id_by_period.values())
+    return set(newest_ids[:period_count])
 
 
 def parse_timestamp(text: str) -> datetime:
-    """A time in UTC."""
+    """Parse an RFC 3339 timestamp and return it in UTC."""
     return datetime.fromisoformat(text.replace("Z", "+00:00")).astimezone(UTC)
 
 
-MIN_VERIFIED_LEVEL = 1  # the level from which a backup does
+MIN_VERIFIED_LEVEL = 1  # a backup is valid once every file was read back from storage
 
 
-def find_problem_code(backup: StoredBackup, known: SigningKeys | None) -> str:
-    """The code of what is wrong with it; empty where nothing is."""
+def find_problem_code(backup: StoredBackup, signing_keys: SigningKeys | None) -> str:
+    """Return the reason code that makes a backup invalid, or an empty string if the backup is valid."""
     if backup.problem_code:
         return str(backup.problem_code)
     if not backup.is_finished:
         return "backup_unfinished"
-    wrong = manifests.find_signature_problem(backup.manifest, backup.signature, known)
-    read_unsigned = wrong and not get_rule(wrong).manifest_untrusted
-    if read_unsigned and not manifests.is_well_formed(backup.manifest):
+    problem_code = manifests.find_signature_problem(backup.manifest, backup.signature, signing_keys)
+    is_unsigned_but_usable = problem_code and not get_rule(problem_code).manifest_untrusted
+    if is_unsigned_but_usable and not manifests.is_well_formed(backup.manifest):
         return "manifest_damaged"
-    if not wrong and backup.manifest["level"] < MIN_VERIFIED_LEVEL:
+    if not problem_code and backup.manifest["level"] < MIN_VERIFIED_LEVEL:
         return "backup_unverified"
-    return wrong
+    return problem_code
 
 
-def build_backup_row(backup: StoredBackup, known: SigningKeys | None, now: float) -> Object:
-    """One backup, told."""
-    paper = backup.manifest
-    wrong = find_problem_code(backup, known) or ("snapshot_gone" if backup.is_data_lost else "")
-    proven = manifests.read_restore_test_time(backup.restore_test_record, backup.id, known)
-    told: Object = {
+def build_backup_row(backup: StoredBackup, signing_keys: SigningKeys | None, now: float) -> Object:
+    """Return the entry for one backup in the result of ``pc_backup_info``."""
+    manifest = backup.manifest
+    problem_code = find_problem_code(backup, signing_keys) or ("snapshot_gone" if backup.is_data_lost else "")
+    restore_tested_at = manifests.read_restore_test_time(backup.restore_test_record, backup.id, signing_keys)
+    row: Object = {
         "id": backup.id,
         "where": backup.found_in,
-        "reason": wrong,
-        "counts": not wrong,
-        "proven": proven,
+        "reason": problem_code,
+        "counts": not problem_code,
+        "proven": restore_tested_at,
         "key": backup.signature.key,
     }
-    if not paper or get_rule(wrong).manifest_untrusted:
-        nothing = {"created": "", "age_seconds": 0, "grade": "", "method": "", "level": 0, "bytes": 0}
-        return {**told, **nothing, "fence": {}, "complete": False}
+    if not manifest or get_rule(problem_code).manifest_untrusted:
+        empty_fields = {"created": "", "age_seconds": 0, "grade": "", "method": "", "level": 0, "bytes": 0}
+        return {**row, **empty_fields, "fence": {}, "complete": False}
 
-    age = now - parse_timestamp(paper["created"]).timestamp()
-    parts = {name: paper[name] for name in ("created", "grade", "method", "fence")}
-    parts |= {"bytes": manifests.total_bytes(paper), "complete": manifests.restores_every_member(paper)}
-    return {**told, **parts, "age_seconds": int(age), "level": 3 if proven else paper["level"]}
+    age_seconds = now - parse_timestamp(manifest["created"]).timestamp()
+    manifest_fields = {name: manifest[name] for name in ("created", "grade", "method", "fence")}
+    manifest_fields |= {
+        "bytes": manifests.total_bytes(manifest),
+        "complete": manifests.restores_every_member(manifest),
+    }
+    return {
+        **row,
+        **manifest_fields,
+        "age_seconds": int(age_seconds),
+        "level": 3 if restore_tested_at else manifest["level"],
+    }
 
 
 def warn_about_lost_signing_key(backups: t.Sequence[StoredBackup]) -> list[Reason]:
-    """Told where a key had to be made though there are backups that were signed with another."""
-    signed = [backup.id for backup in backups if backup.signature.hmac]
-    if not signed:
+    """Return a warning if signed backups exist although a new signing key had to be created."""
+    signed_ids = [backup.id for backup in backups if backup.signature.hmac]
+    if not signed_ids:
         return []
     text = (
-        f"there was no signing key, and a new one was made: {len(signed)} backups, the newest {signed[0]},"
-        " were signed with another and do not count until that stands in the Secret too"
+        f"No signing key was found, so a new key was created. {len(signed_ids)} existing backup(s) were"
+        f" signed with another key; the newest is {signed_ids[0]}. They are treated as invalid until you add"
+        " that key to the signing key Secret."
     )
     return [Reason("signing_key_new", text)]
 
 
-def check_backup_freshness(rows: t.Sequence[Object], hours: int, days: int, now: float) -> list[Refused]:
-    """Why what there is does not insure against an update that goes wrong. :param hours: of a backup. :param
-    days: of a proof; 0 asks for none.
-    """
-    found = []
-    ages = [row["age_seconds"] for row in rows if row["counts"]]
-    if hours and not any(age < hours * 3600 for age in ages):
-        has = "there is none that counts"
-        if ages:
-            has = f"the newest that counts is {min(ages) // 3600} h old"
-        text = f"a backup younger than {hours} h is demanded: {has}"
-        found.append(Refused("backup_too_old", text))
+def check_backup_freshness(
+    rows: t.Sequence[Object], max_backup_hours: int, max_drill_days: int, now: float
+) -> list[Refused]:
+    """Return a failed precondition if the newest backup or restore test is too old to allow an update.
 
-    proofs = [now - parse_timestamp(row["proven"]).timestamp() for row in rows if row["proven"]]
-    if days and not any(age < days * 86400 for age in proofs):
-        has = "there was none"
-        if proofs:
-            has = f"the last was {int(min(proofs) // 86400)} days ago"
-        text = f"a restore within {days} days is demanded: {has}"
-        found.append(Refused("proof_too_old", text))
-    return found
+    :param max_backup_hours: the maximum age of the newest valid backup; 0 disables this check.
+    :param max_drill_days: the maximum age of the last restore test; 0 disables this check.
+    """
+    refusals = []
+    backup_ages = [row["age_seconds"] for row in rows if row["counts"]]
+    if max_backup_hours and not any(age < max_backup_hours * 3600 for age in backup_ages):
+        detail = "there is no valid backup"
+        if backup_ages:
+            detail = f"the newest valid backup is {min(backup_ages) // 3600} h old"
+        text = f"Cannot update the cluster without a backup from the last {max_backup_hours} h: {detail}."
+        refusals.append(Refused("backup_too_old", text))
+
+    drill_ages = [now - parse_timestamp(row["proven"]).timestamp() for row in rows if row["proven"]]
+    if max_drill_days and not any(age < max_drill_days * 86400 for age in drill_ages):
+        detail = "no restore test is recorded"
+        if drill_ages:
+            detail = f"the last one was {int(min(drill_ages) // 86400)} days ago"
+        text = (
+            f"Cannot update the cluster without a restore test in the last {max_drill_days} days: {detail}."
+        )
+        refusals.append(Refused("proof_too_old", text))
+    return refusals
 
 
 def merge_backup_lists(
-    first: t.Sequence[StoredBackup], second: t.Sequence[StoredBackup], known: SigningKeys | None
+    preferred: t.Sequence[StoredBackup], fallback: t.Sequence[StoredBackup], signing_keys: SigningKeys | None
 ) -> list[StoredBackup]:
-    """Both lists as one, the newest first. What is in both is told as the first has it, unless only the
-    second has it as it was signed: whoever may edit one place takes no backup away.
+    """Merge two lists of backups into one, newest first.
+
+    For a backup in both lists, the entry from ``preferred`` is used, unless only the entry from ``fallback``
+    is finished and validly signed. Editing the manifest in one location therefore cannot hide a backup.
     """
 
-    def proven(backup: StoredBackup) -> bool:
+    def is_signed(backup: StoredBackup) -> bool:
         return (
             backup.is_finished
             and not backup.problem_code
-            and not manifests.find_signature_problem(backup.manifest, backup.signature, known)
+            and not manifests.find_signature_problem(backup.manifest, backup.signature, signing_keys)
         )
 
-    found: dict[str, StoredBackup] = {}
-    for backup in (*second, *first):
-        other = found.get(backup.id)
-        if other is None or proven(backup) or not proven(other):
-            found[backup.id] = backup
-    return [found[backup] for backup in sorted(found, reverse=True)]
+    by_id: dict[str, StoredBackup] = {}
+    for backup in (*fallback, *preferred):
+        existing = by_id.get(backup.id)
+        if existing is None or is_signed(backup) or not is_signed(existing):
+            by_id[backup.id] = backup
+    return [by_id[backup_id] for backup_id in sorted(by_id, reverse=True)]

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A cold copy: its member stops for it, and has to be back while the others' log still has all that it lacks,
-where a server's snapshots would not bring it.
+"""Stops a member for a cold copy of its volume, and restarts the member in time.
+
+On servers whose raft snapshots omit records, the member must restart while the other members' logs still
+contain every entry that it missed.
 """
 
 from __future__ import annotations
@@ -30,88 +32,99 @@ from ..wait import Waiter
 from .plan import COLD_REPLICAS_ANNOTATION
 from .source_member import ObservationWithHealth, RaftMonitor
 
-MIN_COPY_SECONDS = 10.0  # that a volume is read for at the least: two Jobs, one after the other
+MIN_COPY_SECONDS = 10.0  # the shortest possible copy: two Jobs that run one after the other
 CHECK_INTERVAL_SECONDS = 1.0
-POLL_SECONDS = 0.5  # between two looks, at raft or at a pod that goes
+POLL_SECONDS = 0.5  # between two observations of raft or of a terminating pod
 HIGH_WRITE_RATE_HINT = (
-    "``pc_backup_source=snapshot`` stops nobody; else slow the writers, or take a quieter hour"
+    "Set ``pc_backup_source=snapshot``, which does not stop a member. Otherwise reduce the write rate, or"
+    " back up at a quieter time."
 )
 
 
 @dataclass
 class LogWindowMonitor:
-    """Watches what is written while a member is away."""
+    """Checks that a stopped member does not miss more entries than the raft log keeps."""
 
     raft_monitor: RaftMonitor
     write_rate: WriteRate = field(default_factory=WriteRate)
-    log_ends_at_stop: LogIndexByGroup = field(default_factory=dict)  # where the logs ended when it went
-    _restart_seconds: float = 0.0  # from the end of the copy until it follows again
-    _next_check_at: float = 0.0  # when to look again
+    log_ends_at_stop: LogIndexByGroup = field(default_factory=dict)  # measured just before the stop
+    _restart_seconds: float = 0.0  # from the end of the copy until the member is a follower again
+    _next_check_at: float = 0.0  # a time.monotonic() value
 
     @property
     def _raft_snapshot_settings(self) -> RaftSnapshotBehavior:
         return self.raft_monitor.observer.profile.raft_snapshots
 
-    def _update_write_rate(self, look: ObservationWithHealth) -> ObservationWithHealth:
-        self.write_rate = measure_write_rate(self.write_rate, *look)
-        return look
+    def _update_write_rate(self, state: ObservationWithHealth) -> ObservationWithHealth:
+        self.write_rate = measure_write_rate(self.write_rate, *state)
+        return state
 
     def check_before_stop(self, ordinal: int) -> list[Refused]:
-        """Why it may not go now: the shortest copy would take too long.
+        """Return a failed precondition if the write rate is too high for even the shortest cold copy.
 
-        :raises TimedOut: nobody tells how fast is written.
+        :raises TimedOut: the write rate could not be measured.
         """
         if not has_incomplete_snapshots(self._raft_snapshot_settings):
             return []
 
         for _attempt in self.raft_monitor.waiter.poll(POLL_SECONDS):
-            seen, verdict = self._update_write_rate(self.raft_monitor.wait_for_stable_raft())
+            observation, health = self._update_write_rate(self.raft_monitor.wait_for_stable_raft())
             if self.write_rate.entries_per_second:
                 break
         else:
-            raise TimedOut("how fast is written could not be measured", "see what ``status`` says")
-        self.log_ends_at_stop = get_leader_log_indexes(seen, verdict)
-        expected = downtime_estimates.estimate_restart_downtime_ms(
-            self.raft_monitor.observer.profile.restart_downtime_ms, [m.pod for m in seen.members]
+            raise TimedOut(
+                "Timed out measuring the cluster's write rate.",
+                "Run the ``status`` playbook to check the cluster.",
+            )
+        self.log_ends_at_stop = get_leader_log_indexes(observation, health)
+        expected_downtime = downtime_estimates.estimate_restart_downtime_ms(
+            self.raft_monitor.observer.profile.restart_downtime_ms,
+            [member.pod for member in observation.members],
         )
-        self._restart_seconds = downtime_estimates.compute_downtime_limits(expected).max_seconds
+        self._restart_seconds = downtime_estimates.compute_downtime_limits(expected_downtime).max_seconds
         reason = check_write_rate(
             self.write_rate, self._raft_snapshot_settings, ordinal, MIN_COPY_SECONDS + self._restart_seconds
         )
         return [Refused(reason.code, reason.message, HIGH_WRITE_RATE_HINT)] if reason else []
 
     def check_log_window(self) -> None:
-        """Ask it again and again while the member is away.
+        """Abort the copy if the stopped member must restart now. Call this repeatedly during the copy.
 
-        :raises Refused: it has to come back now.
+        :raises Refused: the member would otherwise miss more entries than the raft log keeps.
         """
         if (
             not has_incomplete_snapshots(self._raft_snapshot_settings)
             or time.monotonic() < self._next_check_at
         ):
             return
-        seen, verdict = self._update_write_rate(self.raft_monitor.observe())
+        observation, health = self._update_write_rate(self.raft_monitor.observe())
         self._next_check_at = time.monotonic() + CHECK_INTERVAL_SECONDS
 
-        written = max_entries_written(self.log_ends_at_stop, get_leader_log_indexes(seen, verdict))
-        coming = max(self.write_rate.entries_per_second, default=0.0) * self._restart_seconds
-        if written + coming >= self._raft_snapshot_settings.lag_threshold_entries:
+        entries_written = max_entries_written(
+            self.log_ends_at_stop, get_leader_log_indexes(observation, health)
+        )
+        entries_during_restart = max(self.write_rate.entries_per_second, default=0.0) * self._restart_seconds
+        if entries_written + entries_during_restart >= self._raft_snapshot_settings.lag_threshold_entries:
             text = (
-                f"the copy was given up, so that its member is back in time: {written} entries were written"
-                f" meanwhile, and the log keeps {self._raft_snapshot_settings.lag_threshold_entries}"
+                "Aborted the cold copy so that the stopped member can still catch up from the raft log."
+                f" {entries_written} entries were written while the member was stopped, and the log keeps"
+                f" only {self._raft_snapshot_settings.lag_threshold_entries}."
             )
             raise Refused("log_window", text, HIGH_WRITE_RATE_HINT)
 
 
-def max_entries_written(then: LogIndexByGroup, now: LogIndexByGroup) -> int:
-    """Entries of the group that has got most of them; one without a leader now has got none."""
-    grown = [end - then[name] for name, end in now.items() if name in then]
-    return max(grown, default=0)
+def max_entries_written(earlier: LogIndexByGroup, current: LogIndexByGroup) -> int:
+    """Return the largest growth of any raft group's log. A group without a current leader is ignored."""
+    growth = [end - earlier[group] for group, end in current.items() if group in earlier]
+    return max(growth, default=0)
 
 
 @dataclass(frozen=True)
 class ColdCopyScaler:
-    """Sends the highest member away and brings it back: a StatefulSet can do without no other."""
+    """Scales the StatefulSet down by one replica for a cold copy, and back up afterwards.
+
+    Scaling can only stop the member with the highest ordinal.
+    """
 
     kube: Kube
     namespace: str
@@ -120,67 +133,76 @@ class ColdCopyScaler:
     waiter: Waiter
 
     def has_stopped_member(self) -> bool:
-        """Has a run before this one sent a member away and not brought it back?"""
-        live = self.kube.get("StatefulSet", self.name, self.namespace) or {}
-        return COLD_REPLICAS_ANNOTATION in live.get("metadata", {}).get("annotations", {})
+        """Return whether an earlier run stopped a member for a cold copy and did not restart it."""
+        statefulset = self.kube.get("StatefulSet", self.name, self.namespace) or {}
+        return COLD_REPLICAS_ANNOTATION in statefulset.get("metadata", {}).get("annotations", {})
 
-    def stop_last_member(self, live: Object) -> None:
-        """One member fewer, exactly as the set was looked at; back when its pod is gone and its volume is
-        free.
+    def stop_last_member(self, statefulset: Object) -> None:
+        """Scale the StatefulSet down by one, and wait until the pod is deleted and its volume is free.
 
-        :raises Conflict: the set was changed meanwhile. :raises Refused: others would restart with it.
+        :raises Conflict: the StatefulSet has changed since it was read.
+        :raises Refused: the patch would also restart other members.
         """
-        replicas = live["spec"]["replicas"]
-        version = live["metadata"]["resourceVersion"]
-        notes = {"resourceVersion": version, "annotations": {COLD_REPLICAS_ANNOTATION: str(replicas)}}
-        patch = {"metadata": notes, "spec": {"replicas": replicas - 1}}
-        patch_without_restart(self.kube, live, patch)
+        replicas = statefulset["spec"]["replicas"]
+        resource_version = statefulset["metadata"]["resourceVersion"]
+        metadata = {
+            "resourceVersion": resource_version,
+            "annotations": {COLD_REPLICAS_ANNOTATION: str(replicas)},
+        }
+        patch = {"metadata": metadata, "spec": {"replicas": replicas - 1}}
+        patch_without_restart(self.kube, statefulset, patch)
 
-        pod = f"{self.name}-{get_desired_ordinals(live)[-1]}"
-        self.log(f"{pod}: stops for a cold copy; the others keep the quorum")
-        self._wait_for_pod_deletion(pod)
+        pod_name = f"{self.name}-{get_desired_ordinals(statefulset)[-1]}"
+        self.log(f"stopping pod {pod_name} for a cold copy; the other members keep the quorum")
+        self._wait_for_pod_deletion(pod_name)
 
-    def _wait_for_pod_deletion(self, pod: str) -> None:
-        """Wait until it is."""
+    def _wait_for_pod_deletion(self, pod_name: str) -> None:
+        """Block until the pod no longer exists.
+
+        :raises TimedOut: the pod still exists when the step timeout expires.
+        """
         for _attempt in self.waiter.poll(0):
-            found = self.waiter.retry(lambda: self.kube.get("Pod", pod, self.namespace))
-            if found is None:
+            pod = self.waiter.retry(lambda: self.kube.get("Pod", pod_name, self.namespace))
+            if pod is None:
                 return
-            version = found["metadata"]["resourceVersion"]
-            self.kube.wait_for_change("Pod", self.namespace, version, POLL_SECONDS, pod)
+            resource_version = pod["metadata"]["resourceVersion"]
+            self.kube.wait_for_change("Pod", self.namespace, resource_version, POLL_SECONDS, pod_name)
 
-        text = f"pod {pod} has not stopped within {self.waiter.timeout_seconds:.0f} s"
-        raise TimedOut(text, "look after its node; the next run brings the member back")
+        text = f"Pod {pod_name} did not terminate within {self.waiter.timeout_seconds:.0f} s."
+        raise TimedOut(text, "Check the pod's node. The next backup run restarts the stopped member.")
 
     def restart_stopped_member(self) -> bool:
-        """As many members as before, if nobody has chosen another number meanwhile; True if one was away."""
-        end = time.monotonic() + self.waiter.timeout_seconds
+        """Restore the replica count from before the cold copy, and return whether it was changed.
+
+        If another client has set a different replica count in the meantime, only the annotation is removed.
+        """
+        deadline = time.monotonic() + self.waiter.timeout_seconds
         while True:
-            live = self.waiter.without_check().retry(
+            statefulset = self.waiter.without_check().retry(
                 lambda: require_statefulset(self.kube, self.namespace, self.name)
             )
-            meta = live["metadata"]
-            note = meta.get("annotations", {}).get(COLD_REPLICAS_ANNOTATION)
-            if note is None:
+            metadata = statefulset["metadata"]
+            annotation = metadata.get("annotations", {}).get(COLD_REPLICAS_ANNOTATION)
+            if annotation is None:
                 return False
 
-            replicas = parse_non_negative_int(note)  # what nobody can read is no number of ours
-            ours = replicas is not None and live["spec"]["replicas"] == replicas - 1
+            replicas = parse_non_negative_int(annotation)  # None: this collection did not write the value
+            should_scale_up = replicas is not None and statefulset["spec"]["replicas"] == replicas - 1
             patch: Object = {
                 "metadata": {
-                    "resourceVersion": meta["resourceVersion"],
+                    "resourceVersion": metadata["resourceVersion"],
                     "annotations": {COLD_REPLICAS_ANNOTATION: None},
                 }
             }
-            if ours:
+            if should_scale_up:
                 patch["spec"] = {"replicas": replicas}
             try:
                 self.kube.merge_patch("StatefulSet", self.namespace, self.name, patch)
-            except (Conflict, Unreachable):  # no reason to leave a member away
-                if time.monotonic() > end:
+            except (Conflict, Unreachable):  # retry, so that the member does not stay stopped
+                if time.monotonic() > deadline:
                     raise
                 time.sleep(POLL_SECONDS)
                 continue
-            if ours:
-                self.log(f"{self.name}: {replicas} members again")
-            return ours
+            if should_scale_up:
+                self.log(f"scaled StatefulSet {self.name} back to {replicas} replicas after the cold copy")
+            return should_scale_up

@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lists the message shards that a backup covers and those that it does not. Pure.
+"""Lists the message shards that a backup covers and those that it does not. Does no I/O.
 
-A shard counts as covered only if its leader gets its own volume back. A leader that starts without its data
-makes the other replicas discard theirs.
+A shard counts as covered only if its leader is restored from its own volume. A leader that starts without its
+data makes the other replicas discard their data.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ ON_BROKER, IN_MEMORY, NO_OWN_COPY = "on_broker", "in_memory", "no_own_copy"
 _LOCATION_TEXT_BY_REASON = {
     ON_BROKER: "on the volume of broker {node}",
     IN_MEMORY: "only in the memory of node {node}",
-    NO_OWN_COPY: "on the member with id {node}, which is restored from another member's copy",
+    NO_OWN_COPY: "on the member with ID {node}, which is restored from another member's copy",
 }
 _ROW_SCHEMA: t.Mapping[str, type] = {
     "node": int,
@@ -40,7 +40,7 @@ def summarize_shard_coverage(
 ) -> Object:
     """Return the lists ``covered`` and ``not_covered``, with one row per leading node and reason.
 
-    :param own_copy: ids of the members that are restored from their own copy.
+    :param ids_with_own_copy: IDs of the members that are restored from their own copy.
     """
     groups: dict[tuple[int, str], list[Shard]] = defaultdict(list)
     for shard in shards:
@@ -56,17 +56,23 @@ def summarize_shard_coverage(
     summary: Object = {"covered": [], "not_covered": []}
     for (node, reason), group in sorted(groups.items()):
         topics = sorted({shard.topic for shard in group})
-        stored = [
+        stored_topics = [
             sanitize_line(topic, MAX_TOPIC_LENGTH) for topic in topics[: MAX_TOPICS_STORED // len(groups)]
         ]
-        count = len({shard.name for shard in group})
-        row = {"node": node, "shards": count, "topic_count": len(topics), "topics": stored, "reason": reason}
+        shard_count = len({shard.name for shard in group})
+        row = {
+            "node": node,
+            "shards": shard_count,
+            "topic_count": len(topics),
+            "topics": stored_topics,
+            "reason": reason,
+        }
         summary["not_covered" if reason else "covered"].append(row)
     return summary
 
 
 def is_valid_summary(summary: t.Any) -> bool:
-    """Return whether a manifest's summary has the form that ``summarize`` returns, or is None (unknown)."""
+    """Return whether a manifest's shard summary is well formed. None (shards unknown) is also valid."""
     if summary is None:
         return True
     if not has_typed_keys(summary, {"covered": list, "not_covered": list}):
@@ -78,16 +84,20 @@ def is_valid_summary(summary: t.Any) -> bool:
 
 
 def describe_gaps(summary: Object | None) -> list[str]:
-    """Return one line for each group of shards that is not covered. None means that the list is unknown."""
+    """Return one message for each group of shards that is not covered.
+
+    :param summary: the shard summary; None if the shards could not be listed.
+    """
     if summary is None:
-        return ["which topics are affected is unknown, because no member could list the shards"]
+        return ["The affected topics are unknown, because no member could list the shards."]
     return [
-        f"{row['shards']} shards {_LOCATION_TEXT_BY_REASON[row['reason']].format(node=row['node'])}: {_format_topics(row)}"
+        f"The messages of {row['shards']} shard(s) are stored"
+        f" {_LOCATION_TEXT_BY_REASON[row['reason']].format(node=row['node'])}. Topics: {_format_topics(row)}."
         for row in summary["not_covered"]
     ]
 
 
 def _format_topics(row: Object) -> str:
     shown = [sanitize_line(str(topic), MAX_TOPIC_LENGTH) for topic in row["topics"][:MAX_TOPICS_SHOWN]]
-    more = row["topic_count"] - len(shown)
-    return ", ".join(shown) + (f" and {more} more topics" if more > 0 else "")
+    omitted_count = row["topic_count"] - len(shown)
+    return ", ".join(shown) + (f" and {omitted_count} more topics" if omitted_count > 0 else "")

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Warnings about the message data that a backup cannot bring back. Pure."""
+"""Builds warnings about the message data that a backup cannot restore. Does no I/O."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ import typing as t
 
 from ..aliases import Object
 from ..cluster.model import Reason
+from ..errors import end_sentence
 from ..redact import sanitize_line
 from . import coverage, manifests
 
@@ -17,15 +18,16 @@ def format_member_list(ordinals: t.Collection[int]) -> str:
     return f"member{'s' if len(ordinals) > 1 else ''} {', '.join(map(str, sorted(ordinals)))}"
 
 
-def list_warnings(backup: Object) -> list[Reason]:
-    """Return a warning for each part of the message data that a restore of this backup would lack."""
-    if manifests.has_all_volumes(backup):
-        return [*_warn_about_layout(backup), *warn_about_shards(backup["shards"])]
-    if manifests.restores_every_member(backup):
+def list_warnings(manifest: Object) -> list[Reason]:
+    """Return a warning for each part of the message data that this backup cannot restore."""
+    if manifests.has_all_volumes(manifest):
+        return [*_warn_about_layout(manifest), *warn_about_shards(manifest["shards"])]
+    if manifests.restores_every_member(manifest):
         return []
     text = (
-        f"Backup {backup['id']} contains only the volume of member {backup['source']['ordinal']}. Messages"
-        " stored on the other members (retained messages, last wills, queued messages) are not in it."
+        f"Backup {manifest['id']} contains only the volume of member {manifest['source']['ordinal']}."
+        " Messages stored on the other members (retained messages, last wills, queued messages) are not"
+        " backed up."
     )
     return [Reason("messages_not_covered", text)]
 
@@ -33,21 +35,21 @@ def list_warnings(backup: Object) -> list[Reason]:
 def warn_about_shards(summary: Object | None) -> list[Reason]:
     """Return one warning for each group of shards that is not covered."""
     return [
-        Reason("messages_not_covered", f"messages that this backup does not restore: {gap}")
+        Reason("messages_not_covered", f"Some messages cannot be restored from this backup. {gap}")
         for gap in coverage.describe_gaps(summary)
     ]
 
 
-def _warn_about_layout(backup: Object) -> list[Reason]:
-    layout = manifests.read_layout(backup)
+def _warn_about_layout(manifest: Object) -> list[Reason]:
+    layout = manifests.read_layout(manifest)
     if not layout.members_without_own_copy:
         return []
-    problems = "; ".join(sanitize_line(problem) for problem in backup["layout"]["problems"])
+    problems = " ".join(end_sentence(sanitize_line(problem)) for problem in manifest["layout"]["problems"])
     donor = layout.copy_of[layout.members_without_own_copy[0]]
     text = (
-        f"Cannot verify that all copies form one raft cluster ({problems}). A restore is safe, but gives the"
-        f" copy of member {donor} to {format_member_list(layout.members_without_own_copy)}, whose own messages are then missing."
-        " For a complete backup, make every member healthy, run the playbook gather if different members lead"
-        " the raft groups, and back up again."
+        f"Could not verify that the volume copies form one raft cluster. {problems} A restore is safe, but"
+        f" it uses the copy of member {donor} for {format_member_list(layout.members_without_own_copy)},"
+        " whose own messages are then lost. For a complete backup, make every member healthy, run the"
+        " ``gather`` playbook if the raft leaders are on different members, and back up again."
     )
     return [Reason("copies_inconsistent", text)]

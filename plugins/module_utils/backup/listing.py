@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The result of ``pc_backup_info``: every known backup, checked against its signature."""
+"""Builds the result of ``pc_backup_info``: every known backup, checked against its signature."""
 
 from __future__ import annotations
 
@@ -14,24 +14,32 @@ from . import catalog, manifests
 from .store import BackupStore
 
 
-def list_backups(job: ModuleContext) -> dict[str, t.Any]:
-    """Read, hold against hash and signature, tell."""
-    store = BackupStore(job.kube, job.namespace, job.name)
-    known = store.read_signing_keys(job.params["signing_key_file"])
-    found = store.list_backups(known, _build_job_runner(job) if job.params["repository"] else None)
-    rows = [catalog.build_backup_row(each, known, job.kube.now()) for each in found]
+def list_backups(ctx: ModuleContext) -> dict[str, t.Any]:
+    """Return the module result that lists all backups, each checked against its hash and signature."""
+    store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
+    signing_keys = store.read_signing_keys(ctx.params["signing_key_file"])
+    backups = store.list_backups(signing_keys, _build_job_runner(ctx) if ctx.params["repository"] else None)
+    rows = [catalog.build_backup_row(backup, signing_keys, ctx.kube.now()) for backup in backups]
     newest = next((row for row in rows if row["counts"]), {})
-    left = [f"{o['kind']}/{o['metadata']['name']}" for o in store.list_leftover_objects(known)]
-    ids = [manifests.compute_key_id(key) for key in known or ()]
-    return {"changed": False, "backups": rows, "newest": newest, "unfinished": left, "signing_keys": ids}
+    leftovers = [
+        f"{obj['kind']}/{obj['metadata']['name']}" for obj in store.list_leftover_objects(signing_keys)
+    ]
+    key_ids = [manifests.compute_key_id(key) for key in signing_keys or ()]
+    return {
+        "changed": False,
+        "backups": rows,
+        "newest": newest,
+        "unfinished": leftovers,
+        "signing_keys": key_ids,
+    }
 
 
-def _build_job_runner(job: ModuleContext) -> JobRunner:
-    template = (
-        (job.kube.get("StatefulSet", job.name, job.namespace) or {})
+def _build_job_runner(ctx: ModuleContext) -> JobRunner:
+    pod_spec = (
+        (ctx.kube.get("StatefulSet", ctx.name, ctx.namespace) or {})
         .get("spec", {})
         .get("template", {})
         .get("spec", {})
     )
-    mover = build_mover_config(job, manifests.build_backup_labels(job.name, "info"), template)
-    return JobRunner(job.kube, mover, job.progress.log, Waiter(job.params["step_timeout"]))
+    mover = build_mover_config(ctx, manifests.build_backup_labels(ctx.name, "info"), pod_spec)
+    return JobRunner(ctx.kube, mover, ctx.progress.log, Waiter(ctx.params["step_timeout"]))

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The paper of a backup: what was copied of what, proven how far; sealed, so that a changed letter is
-noticed. Pure.
+"""Signs, parses and validates backup manifests. Does no I/O.
+
+A manifest records what was copied from which cluster, and how far the copy was verified. Its hash and
+signature reveal any later change.
 """
 
 from __future__ import annotations
@@ -36,56 +38,59 @@ STATEFULSET_LABEL, BACKUP_LABEL, STATE_LABEL = (
     f"{KEY_PREFIX}backup",
     f"{KEY_PREFIX}backup-state",
 )
-MANIFEST_ANNOTATION = f"{KEY_PREFIX}manifest"  # the annotation that carries it on the storage's side
+MANIFEST_ANNOTATION = f"{KEY_PREFIX}manifest"  # stores the manifest on a VolumeSnapshotContent
 STATE_UNFINISHED, STATE_COMPLETE = "unfinished", "complete"
 BACKUP_ID_PATTERN = re.compile(r"[0-9]{8}-[0-9]{6}-[0-9a-f]{4}")
-SURVIVOR_KEY = "survivor"  # part of a paper that a recovery has made: the ordinal
+SURVIVOR_KEY = "survivor"  # in a manifest written by ``recover``: the surviving member's ordinal
 RESTORE_TEST_FILE = "proof.json"
-GZIP_WBITS = 31  # zlib's word for data with gzip's header
-MAX_MANIFEST_BYTES = 900_000  # bytes; an object of Kubernetes holds a million
-MAX_DECOMPRESSED_BYTES = (
-    4 * MAX_MANIFEST_BYTES
-)  # bytes of what was packed for an annotation: texts within a text
-MAX_ANNOTATION_BYTES = 250_000  # bytes; all annotations of an object together may have 256 KiB
+GZIP_WBITS = 31  # the zlib ``wbits`` value for data with a gzip header
+MAX_MANIFEST_BYTES = 900_000  # a Kubernetes object is limited to about 1 MB
+MAX_DECOMPRESSED_BYTES = 4 * MAX_MANIFEST_BYTES  # the annotation nests JSON in JSON, which adds escaping
+MAX_ANNOTATION_BYTES = 250_000  # all annotations of one object together are limited to 256 KiB
 
 
-# How far a backup is proven.
+# What each verification level means, indexed by level.
 VERIFICATION_LEVELS = (
-    "the manifest is whole and signed",
-    "every file was read back from the storage",
-    "the server opened it",
-    "a cluster was restored from it",
+    "the manifest is signed, but the data was not read back",
+    "every file was read back from storage",
+    "a test server opened the copy",
+    "a cluster was restored from the backup",
 )
 
 
-# The keys that manifests are signed with: the first signs, and each is accepted, so that a new one can be put
-# before the old.
+# The first key signs new manifests, and every key is accepted for verification. To rotate keys, put the new
+# key before the old one.
 SigningKeys = tuple[bytes, ...]
-MIN_KEY_BYTES = 16  # bytes
+MIN_KEY_BYTES = 16
 VAULT_HEADER, PEM_HEADER = b"$ANSIBLE_VAULT", b"-----BEGIN"
 
 
 def parse_signing_keys(content: bytes) -> SigningKeys:
-    """Return the keys in a file or a Secret's entry, the signing key first.
+    """Return the keys in a file or a Secret entry. The first key is the one that signs.
 
     Each line is a key. Earlier releases signed with the entire file, and a new first line may have been added
-    since, so the text from each line to the end of the file is accepted too. A file with a line that is too
-    short for a key signs as a whole. Binary data and a PEM file, whose header is public, are one key.
+    since, so the text from each line to the end of the file is accepted too. If a line is too short to be a
+    key, the entire file is the signing key. Binary data is one key, and so is a PEM file, whose header line
+    is public.
 
     :raises ValueError: the content is too short, or is encrypted by ansible-vault.
     """
-    entire = content.strip()
-    if VAULT_HEADER in entire:
-        raise ValueError("is encrypted by ansible-vault; ``ansible-vault view`` shows the key that is meant")
-    if len(entire) < MIN_KEY_BYTES:
-        raise ValueError("is too short for a key")
-    if PEM_HEADER in entire or not all(32 <= byte < 127 or byte in b"\t\r\n" for byte in entire):
-        return (entire,)
+    stripped = content.strip()
+    if VAULT_HEADER in stripped:
+        raise ValueError(
+            "its content is encrypted by ansible-vault. Use the key that ``ansible-vault view`` prints."
+        )
+    if len(stripped) < MIN_KEY_BYTES:
+        raise ValueError(f"its content is too short. A signing key needs at least {MIN_KEY_BYTES} bytes.")
+    if PEM_HEADER in stripped or not all(32 <= byte < 127 or byte in b"\t\r\n" for byte in stripped):
+        return (stripped,)
 
-    lines = [(found[0].rstrip(), entire[found.start() :]) for found in re.finditer(rb"\S[^\r\n]*", entire)]
+    lines = [
+        (match[0].rstrip(), stripped[match.start() :]) for match in re.finditer(rb"\S[^\r\n]*", stripped)
+    ]
     keys = []
     if any(len(line) < MIN_KEY_BYTES for line, _rest in lines):
-        keys = [entire]
+        keys = [stripped]
         lines = [
             (line, rest) for line, rest in lines if len(line) >= MIN_KEY_BYTES and not line.startswith(b"#")
         ]
@@ -94,155 +99,177 @@ def parse_signing_keys(content: bytes) -> SigningKeys:
 
 
 class Signature(t.NamedTuple):
-    """What proves that a paper is as it was written."""
+    """The hash and HMAC that show that a manifest has not been changed."""
 
     sha256: str
     hmac: str
-    key: str = ""  # id of the key that it was made with
+    key: str = ""  # ID of the signing key
 
 
 @dataclass(frozen=True)
 class StoredBackup:
-    """One backup as it was found: its paper, or what is wrong with that."""
+    """A backup as read from one location: its manifest and signature, or why they are unusable."""
 
     id: str
     found_in: str  # cluster, storage or repository
     manifest: Object
     signature: Signature
     is_finished: bool = True
-    restore_test_record: str = ""  # words that say when a cluster was restored from it
-    problem_code: str = ""  # code of what is wrong with the paper
-    is_data_lost: bool = False  # the copy is gone, whatever the paper says
+    restore_test_record: str = ""  # signed JSON with the time of the last restore test
+    problem_code: str = ""  # reason code if the manifest is unusable
+    is_data_lost: bool = False  # the stored copy no longer exists, even if the manifest is valid
 
 
 class BackupRef(t.NamedTuple):
-    """Which backup: of which StatefulSet, and its id."""
+    """Identifies a backup by its StatefulSet's namespace and name, and by the backup ID."""
 
     namespace: str
     name: str
     id: str
-    name_suffix: str = ""  # of object names; differs between the volumes of one backup
+    name_suffix: str = ""  # appended to object names; differs between the volumes of one backup
 
     @property
     def labels(self) -> dict[str, str]:
-        """What every object of it carries."""
+        """Return the labels that every object of this backup has."""
         return build_backup_labels(self.name, self.id)
 
     def object_name(self, part: str) -> str:
-        """The name of one of its objects."""
+        """Return the name of this backup's Kubernetes object with the given purpose, such as ``hash``."""
         return build_object_name(self.name, self.id, part + self.name_suffix)
 
 
 class CopySource(t.NamedTuple):
-    """What is to be kept of a member's volume."""
+    """The data of one member's volume that a backup method is to store."""
 
-    pvc: str  # through which it is read
-    files: tuple[HashedFile, ...]  # none where they may change meanwhile
-    member_pvc: str  # the member's own claim
-    node: str = ""  # where it has to be read; empty: anywhere
-    volume_snapshot: ReadySnapshot | None = None  # what the claim was made of
-
-
-def to_canonical_json(paper: t.Mapping[str, t.Any]) -> str:
-    """The one text of a paper."""
-    return json.dumps(paper, sort_keys=True, separators=(",", ":"), ensure_ascii=True)
+    pvc: str  # the PVC to read the data from
+    files: tuple[HashedFile, ...]  # empty for a live copy, whose files may change during the read
+    member_pvc: str  # the member's own PVC
+    node: str = ""  # the node on which the PVC must be read; empty for any node
+    volume_snapshot: ReadySnapshot | None = None  # the snapshot that ``pvc`` was created from
 
 
-def sign_manifest(paper: t.Mapping[str, t.Any], key: bytes) -> Signature:
-    """Hash and signature (HMAC-SHA256)."""
-    text = to_canonical_json(paper).encode()
-    good = hmac.new(key, text, hashlib.sha256).hexdigest()
-    return Signature(hashlib.sha256(text).hexdigest(), good, compute_key_id(key))
+def to_canonical_json(manifest: t.Mapping[str, t.Any]) -> str:
+    """Return the manifest as deterministic JSON, the form that is hashed and signed."""
+    return json.dumps(manifest, sort_keys=True, separators=(",", ":"), ensure_ascii=True)
+
+
+def sign_manifest(manifest: t.Mapping[str, t.Any], key: bytes) -> Signature:
+    """Return the SHA-256 hash and the HMAC-SHA256 signature of a manifest."""
+    payload = to_canonical_json(manifest).encode()
+    digest = hmac.new(key, payload, hashlib.sha256).hexdigest()
+    return Signature(hashlib.sha256(payload).hexdigest(), digest, compute_key_id(key))
 
 
 def compute_key_id(key: bytes) -> str:
-    """Tells keys apart, and nothing of the key."""
+    """Return a short ID that identifies a signing key without revealing it."""
     return hmac.new(key, b"key id", hashlib.sha256).hexdigest()[:8]
 
 
-def find_signature_problem(paper: t.Mapping[str, t.Any], seal: Signature, known: SigningKeys | None) -> str:
-    """The code of what is wrong with a paper; empty where one of the keys has signed it. Without any the
-    signature cannot be known.
+def find_signature_problem(
+    manifest: t.Mapping[str, t.Any], signature: Signature, signing_keys: SigningKeys | None
+) -> str:
+    """Return an empty string if one of the keys signed the manifest, or else the problem's reason code.
+
+    Without keys the signature cannot be checked, and an otherwise valid manifest gives ``signature_unknown``.
     """
-    text = to_canonical_json(paper).encode()
-    if hashlib.sha256(text).hexdigest() != seal.sha256:
+    payload = to_canonical_json(manifest).encode()
+    if hashlib.sha256(payload).hexdigest() != signature.sha256:
         return "manifest_damaged"
-    if paper.get("schema") not in (SCHEMA_ONE_VOLUME, SCHEMA_ALL_VOLUMES):
+    if manifest.get("schema") not in (SCHEMA_ONE_VOLUME, SCHEMA_ALL_VOLUMES):
         return "manifest_unknown_schema"
-    if not known:
+    if not signing_keys:
         return "signature_unknown"
-    signed = any(_is_same_hmac(hmac.new(key, text, hashlib.sha256).hexdigest(), seal.hmac) for key in known)
-    return "" if signed else "signature_bad"
+    is_signed = any(
+        _is_same_hmac(hmac.new(key, payload, hashlib.sha256).hexdigest(), signature.hmac)
+        for key in signing_keys
+    )
+    return "" if is_signed else "signature_bad"
 
 
-def _is_same_hmac(good: str, said: str) -> bool:
-    """Compared as bytes, since of texts only ASCII is taken."""
-    return hmac.compare_digest(good.encode(), said.encode())
+def _is_same_hmac(expected: str, actual: str) -> bool:
+    """Compare two HMACs in constant time, as bytes because ``compare_digest`` rejects non-ASCII strings."""
+    return hmac.compare_digest(expected.encode(), actual.encode())
 
 
-def sign_restore_test_record(backup: str, at: str, key: bytes) -> str:
-    """Words that only who has the key can write: a cluster was restored from this backup then. :param at: RFC
-    3339.
+def sign_restore_test_record(backup_id: str, tested_at: str, key: bytes) -> str:
+    """Return a signed JSON record that says when a cluster was restored from this backup.
+
+    :param tested_at: the time of the restore test, in RFC 3339 format.
     """
-    return json.dumps({"at": at, "hmac": _compute_restore_test_hmac(backup, at, key)}, sort_keys=True)
+    return json.dumps(
+        {"at": tested_at, "hmac": _compute_restore_test_hmac(backup_id, tested_at, key)}, sort_keys=True
+    )
 
 
-def _compute_restore_test_hmac(backup: str, at: str, key: bytes) -> str:
-    return hmac.new(key, f"proof {backup} {at}".encode(), hashlib.sha256).hexdigest()
+def _compute_restore_test_hmac(backup_id: str, tested_at: str, key: bytes) -> str:
+    return hmac.new(key, f"proof {backup_id} {tested_at}".encode(), hashlib.sha256).hexdigest()
 
 
-def read_restore_test_time(text: str, backup: str, known: SigningKeys | None) -> str:
-    """When a cluster was restored from this backup; empty for never, or where the words are not what the
-    owner of one of the keys wrote.
+def read_restore_test_time(text: str, backup_id: str, signing_keys: SigningKeys | None) -> str:
+    """Return when a cluster was restored from this backup, according to its restore test record.
+
+    Return an empty string if there is no record, or if none of the keys signed it.
     """
     try:
-        said = parse_json(text or "{}")
-        at, mark = str(said["at"]), str(said["hmac"])
+        record = parse_json(text or "{}")
+        tested_at, record_hmac = str(record["at"]), str(record["hmac"])
     except (ValueError, KeyError, TypeError):
         return ""
     return (
-        at
-        if any(_is_same_hmac(_compute_restore_test_hmac(backup, at, key), mark) for key in known or ())
+        tested_at
+        if any(
+            _is_same_hmac(_compute_restore_test_hmac(backup_id, tested_at, key), record_hmac)
+            for key in signing_keys or ()
+        )
         else ""
     )
 
 
-def serialize_manifest(paper: t.Mapping[str, t.Any], seal: Signature) -> dict[str, str]:
-    """Both as the texts of two files."""
-    signature = json.dumps(seal._asdict(), sort_keys=True)
-    return {"manifest.json": to_canonical_json(paper), "seal.json": signature}
+def serialize_manifest(manifest: t.Mapping[str, t.Any], signature: Signature) -> dict[str, str]:
+    """Return the manifest and its signature as file contents, by file name."""
+    signature_json = json.dumps(signature._asdict(), sort_keys=True)
+    return {"manifest.json": to_canonical_json(manifest), "seal.json": signature_json}
 
 
-def parse_manifest(texts: t.Mapping[str, str]) -> tuple[Object, Signature]:
-    """The reverse of ``data``.
+def parse_manifest(files: t.Mapping[str, str]) -> tuple[Object, Signature]:
+    """Return the manifest and signature from the files that ``serialize_manifest`` produces.
 
-    :raises ValueError: they are no paper.
+    :raises ValueError: the files do not contain a manifest.
     """
-    paper = parse_json_object(texts.get("manifest.json", ""))
-    seal = parse_json(texts.get("seal.json", ""))
-    if not BACKUP_ID_PATTERN.fullmatch(str(paper.get("id", ""))):
-        raise ValueError("it has no id")
+    manifest = parse_json_object(files.get("manifest.json", ""))
+    signature_fields = parse_json(files.get("seal.json", ""))
+    if not BACKUP_ID_PATTERN.fullmatch(str(manifest.get("id", ""))):
+        raise ValueError("The backup manifest has no valid ID.")
 
-    signed_with = str(seal.get("key", ""))
-    signature = Signature(str(seal["sha256"]), str(seal["hmac"]), signed_with[:8])
-    return paper, signature
+    key_id = str(signature_fields.get("key", ""))
+    signature = Signature(str(signature_fields["sha256"]), str(signature_fields["hmac"]), key_id[:8])
+    return manifest, signature
 
 
 def parse_stored_backup(
-    texts: t.Mapping[str, str], backup: str, where: str, finished: bool = True
+    files: t.Mapping[str, str], backup_id: str, found_in: str, finished: bool = True
 ) -> StoredBackup:
-    """A backup as the texts beside it tell it. :param backup: the id that it has where it was found."""
+    """Return the backup that the manifest files describe, marked ``manifest_damaged`` if they are corrupt.
+
+    :param backup_id: the ID under which the files were found.
+    """
     try:
-        paper, seal = parse_manifest(texts)
+        manifest, signature = parse_manifest(files)
     except (ValueError, KeyError, TypeError):
-        return StoredBackup(backup, where, {}, Signature("", ""), finished, problem_code="manifest_damaged")
+        return StoredBackup(
+            backup_id, found_in, {}, Signature("", ""), finished, problem_code="manifest_damaged"
+        )
 
-    if find_signature_problem(paper, seal, None) == "manifest_damaged":
-        return StoredBackup(backup, where, paper, seal, finished, problem_code="manifest_damaged")
-    return StoredBackup(paper["id"], where, paper, seal, finished, texts.get(RESTORE_TEST_FILE, ""))
+    if find_signature_problem(manifest, signature, None) == "manifest_damaged":
+        return StoredBackup(
+            backup_id, found_in, manifest, signature, finished, problem_code="manifest_damaged"
+        )
+    return StoredBackup(
+        manifest["id"], found_in, manifest, signature, finished, files.get(RESTORE_TEST_FILE, "")
+    )
 
 
-# What every paper of this schema has, and the rows of its lists and tables.
+# The required keys of a manifest and of its nested entries, with their types.
 _MANIFEST_SCHEMA: t.Mapping[str, type] = {
     **dict.fromkeys(("created", "grade", "method"), str),
     **dict.fromkeys(("level", "bytes"), int),
@@ -266,30 +293,31 @@ _LAYOUT_SCHEMA: t.Mapping[str, type] = {
     "longest": dict,
     "problems": list,
 }
-MAX_MEMBERS = 1000  # members; whoever goes through more would never end
+MAX_MEMBERS = 1000  # limits loops over the members of an untrusted manifest
 
 
-def is_well_formed(paper: Object) -> bool:
-    """Has it all that its readers count on? Of a paper that is not signed a hash that fits says nothing:
-    anybody can make one.
+def is_well_formed(manifest: Object) -> bool:
+    """Return whether the manifest has all the keys and types that the code reading it relies on.
+
+    Unsigned manifests need this check, because anyone can compute a matching hash.
     """
-    if not has_typed_keys(paper, _MANIFEST_SCHEMA) or not _is_utc_timestamp(paper["created"]):
+    if not has_typed_keys(manifest, _MANIFEST_SCHEMA) or not _is_utc_timestamp(manifest["created"]):
         return False
-    if not has_typed_keys(paper["cluster"], _CLUSTER_SCHEMA) or not all(
-        map(_is_valid_volume, list_volumes(paper))
+    if not has_typed_keys(manifest["cluster"], _CLUSTER_SCHEMA) or not all(
+        map(_is_valid_volume, list_volumes(manifest))
     ):
         return False
-    if not 0 <= paper["cluster"]["replicas"] <= MAX_MEMBERS:
+    if not 0 <= manifest["cluster"]["replicas"] <= MAX_MEMBERS:
         return False
 
-    groups = paper["groups"].values()
+    groups = manifest["groups"].values()
     if not all(has_typed_keys(group, _GROUP_SCHEMA) for group in groups):
         return False
-    numbers = [parse_non_negative_int(number) for group in groups for number in group["nodes"]]
+    node_ids = [parse_non_negative_int(node_id) for group in groups for node_id in group["nodes"]]
     return (
-        None not in numbers
-        and all(has_typed_keys(each, _OBJECT_SCHEMA) for each in paper["objects"])
-        and (not has_all_volumes(paper) or _is_valid_layout(paper))
+        None not in node_ids
+        and all(has_typed_keys(obj, _OBJECT_SCHEMA) for obj in manifest["objects"])
+        and (not has_all_volumes(manifest) or _is_valid_layout(manifest))
     )
 
 
@@ -298,28 +326,28 @@ def _is_valid_volume(volume: Object) -> bool:
         has_typed_keys(volume, _MANIFEST_SCHEMA)
         and has_typed_keys(volume["source"], _SOURCE_SCHEMA)
         and all(has_typed_keys(file, _FILE_SCHEMA) for file in volume["files"])
-        and all(has_typed_keys(where, {}) for where in volume["data"].values())
+        and all(has_typed_keys(location, {}) for location in volume["data"].values())
     )
 
 
-def _is_valid_layout(paper: Object) -> bool:
-    if not has_typed_keys(paper, {"others": list, "layout": dict}) or not has_typed_keys(
-        paper["layout"], _LAYOUT_SCHEMA
+def _is_valid_layout(manifest: Object) -> bool:
+    if not has_typed_keys(manifest, {"others": list, "layout": dict}) or not has_typed_keys(
+        manifest["layout"], _LAYOUT_SCHEMA
     ):
         return False
-    layout = paper["layout"]
-    stored_copies = [volume["source"]["ordinal"] for volume in list_volumes(paper)]
+    layout = manifest["layout"]
+    stored_copies = [volume["source"]["ordinal"] for volume in list_volumes(manifest)]
     ordinals = [parse_non_negative_int(ordinal) for ordinal in layout["copy_of"]]
-    first = layout["start_first"]
+    start_first = layout["start_first"]
     return (
         None not in ordinals
-        and len(ordinals) == paper["cluster"]["replicas"]
+        and len(ordinals) == manifest["cluster"]["replicas"]
         and all(copy in stored_copies for copy in layout["copy_of"].values())
-        and all(isinstance(ordinal, int) and ordinal in ordinals for ordinal in first)
+        and all(isinstance(ordinal, int) and ordinal in ordinals for ordinal in start_first)
         and all(_is_index_pair(end) for end in layout["longest"].values())
-        and layout["longest"].keys() == paper["fence"].keys()
-        and "shards" in paper
-        and coverage.is_valid_summary(paper["shards"])
+        and layout["longest"].keys() == manifest["fence"].keys()
+        and "shards" in manifest
+        and coverage.is_valid_summary(manifest["shards"])
     )
 
 
@@ -329,93 +357,94 @@ def _is_index_pair(value: object) -> bool:
 
 def _is_utc_timestamp(text: str) -> bool:
     try:
-        read_as = datetime.strptime(text, "%Y-%m-%dT%H:%M:%SZ")
+        parsed = datetime.strptime(text, "%Y-%m-%dT%H:%M:%SZ")
     except ValueError:
         return False
-    return f"{read_as.isoformat()}Z" == text  # strptime takes 7 for 07, and other readers do not
+    return f"{parsed.isoformat()}Z" == text  # strptime accepts 7 for 07, but other parsers do not
 
 
-def has_all_volumes(paper: t.Mapping[str, t.Any]) -> bool:
+def has_all_volumes(manifest: t.Mapping[str, t.Any]) -> bool:
     """Return whether the manifest describes every member's volume, rather than one."""
-    return paper.get("schema") == SCHEMA_ALL_VOLUMES
+    return manifest.get("schema") == SCHEMA_ALL_VOLUMES
 
 
-def list_volumes(paper: t.Mapping[str, t.Any]) -> list[Object]:
+def list_volumes(manifest: t.Mapping[str, t.Any]) -> list[Object]:
     """Return one manifest per stored volume, the main copy first. Each has that volume's source and files."""
-    others = paper.get("others") if has_all_volumes(paper) else None
-    extras = others if isinstance(others, list) else []
-    return [dict(paper), *({**paper, **other} for other in extras if isinstance(other, dict))]
+    others = manifest.get("others") if has_all_volumes(manifest) else None
+    other_volumes = others if isinstance(others, list) else []
+    return [dict(manifest), *({**manifest, **other} for other in other_volumes if isinstance(other, dict))]
 
 
-def read_layout(paper: t.Mapping[str, t.Any]) -> RestoreLayout:
-    """Return the layout. That of a single-volume backup lists no member, and gives each the same copy."""
-    if not has_all_volumes(paper):
+def read_layout(manifest: t.Mapping[str, t.Any]) -> RestoreLayout:
+    """Return the restore layout. It is empty for a single-volume backup, whose copy every member gets."""
+    if not has_all_volumes(manifest):
         return RestoreLayout({})
-    layout = paper["layout"]
+    layout = manifest["layout"]
     copy_of = {int(ordinal): copy for ordinal, copy in layout["copy_of"].items()}
     return RestoreLayout(copy_of, tuple(layout["start_first"]))
 
 
-def find_volume_for_member(paper: t.Mapping[str, t.Any], ordinal: int) -> Object:
+def find_volume_for_member(manifest: t.Mapping[str, t.Any], ordinal: int) -> Object:
     """Return the manifest of the volume that a member is restored from."""
-    wanted = read_layout(paper).copy_of.get(ordinal, paper["source"]["ordinal"])
-    return next(volume for volume in list_volumes(paper) if volume["source"]["ordinal"] == wanted)
+    source_ordinal = read_layout(manifest).copy_of.get(ordinal, manifest["source"]["ordinal"])
+    return next(volume for volume in list_volumes(manifest) if volume["source"]["ordinal"] == source_ordinal)
 
 
-def restores_every_member(paper: t.Mapping[str, t.Any]) -> bool:
+def restores_every_member(manifest: t.Mapping[str, t.Any]) -> bool:
     """Return whether a restore brings back the data of every member, including the messages it stores."""
-    if has_all_volumes(paper):
-        return not read_layout(paper).members_without_own_copy
-    profile = PROFILES.get(paper["cluster"]["profile"])
-    return paper["cluster"]["replicas"] == 1 or not (profile and stores_messages(profile))
+    if has_all_volumes(manifest):
+        return not read_layout(manifest).members_without_own_copy
+    profile = PROFILES.get(manifest["cluster"]["profile"])
+    return manifest["cluster"]["replicas"] == 1 or not (profile and stores_messages(profile))
 
 
-def count_files(paper: t.Mapping[str, t.Any]) -> int:
+def count_files(manifest: t.Mapping[str, t.Any]) -> int:
     """Return the number of files of all volumes."""
-    return sum(len(volume["files"]) for volume in list_volumes(paper))
+    return sum(len(volume["files"]) for volume in list_volumes(manifest))
 
 
-def total_bytes(paper: t.Mapping[str, t.Any]) -> int:
+def total_bytes(manifest: t.Mapping[str, t.Any]) -> int:
     """Return the size of all files of all volumes."""
-    return sum(volume["bytes"] for volume in list_volumes(paper))
+    return sum(volume["bytes"] for volume in list_volumes(manifest))
 
 
-def read_storage_location(paper: t.Mapping[str, t.Any]) -> tuple[str, Object]:
-    """The method that keeps the copy, and where it has it.
+def read_storage_location(manifest: t.Mapping[str, t.Any]) -> tuple[str, Object]:
+    """Return the name of the storage method and the copy's location. Both are empty if there is no method.
 
-    Of that three words have one meaning for all methods: ``size`` is what a volume needs at least, in bytes;
-    ``driver`` whose volumes alone can be made of it; ``repository`` where the movers find it.
+    Three location keys mean the same for all methods. ``size`` is the minimum volume size in bytes.
+    ``driver`` is the only CSI driver that can create volumes from the copy. ``repository`` is where the mover
+    Jobs find the copy.
     """
-    kept = paper.get("data")
-    for method, where in kept.items() if isinstance(kept, dict) else ():
-        return method, where if isinstance(where, dict) else {}
+    locations = manifest.get("data")
+    for method, location in locations.items() if isinstance(locations, dict) else ():
+        return method, location if isinstance(location, dict) else {}
     return "", {}
 
 
-def compress_for_annotation(texts: t.Mapping[str, str]) -> str:
-    """Small enough for an annotation."""
-    text = json.dumps(texts, sort_keys=True)
+def compress_for_annotation(files: t.Mapping[str, str]) -> str:
+    """Return the manifest files as base64-encoded, gzipped JSON, for storage in an annotation."""
+    text = json.dumps(files, sort_keys=True)
     return base64.b64encode(gzip.compress(text.encode(), mtime=0)).decode()
 
 
 def decompress_annotation(text: str) -> dict[str, str]:
-    """The reverse.
+    """Return the manifest files from an annotation that ``compress_for_annotation`` produced.
 
-    :raises ValueError: it is something else.
+    :raises ValueError: the annotation is corrupt, truncated or too large.
     """
     try:
-        unpacker = zlib.decompressobj(wbits=GZIP_WBITS)
-        whole = unpacker.decompress(base64.b64decode(text, validate=True), MAX_DECOMPRESSED_BYTES)
-        found = parse_json_object(whole)
+        decompressor = zlib.decompressobj(wbits=GZIP_WBITS)
+        decompressed = decompressor.decompress(base64.b64decode(text, validate=True), MAX_DECOMPRESSED_BYTES)
+        files = parse_json_object(decompressed)
     except (ValueError, zlib.error) as exc:
-        raise ValueError("it cannot be unpacked") from exc
-    if not unpacker.eof:
-        raise ValueError("it was cut short, or is too large")
-    return {str(k): str(v) for k, v in found.items()}
+        raise ValueError("The manifest annotation cannot be decompressed.") from exc
+    if not decompressor.eof:
+        raise ValueError("The manifest annotation is truncated or too large.")
+    return {str(name): str(content) for name, content in files.items()}
 
 
 def compute_tree_hash(files: t.Sequence[HashedFile]) -> str:
-    """One hash over all files: path, size and content of each."""
+    """Return one SHA-256 hash that covers the path, size and content of every file."""
     lines = []
     for file in sorted(files, key=lambda file: file.path):
         lines.append(f"{file.sha256} {file.size} {file.path}")
@@ -423,8 +452,10 @@ def compute_tree_hash(files: t.Sequence[HashedFile]) -> str:
 
 
 def build_file_rows(files: t.Sequence[HashedFile]) -> list[Object]:
-    """The files as a paper has them."""
-    return [{"path": f.path, "size": f.size, "mode": f.mode, "sha256": f.sha256} for f in files]
+    """Return the entries of a manifest's ``files`` list."""
+    return [
+        {"path": file.path, "size": file.size, "mode": file.mode, "sha256": file.sha256} for file in files
+    ]
 
 
 def describe_files(files: t.Sequence[HashedFile]) -> Object:
@@ -436,51 +467,56 @@ def describe_files(files: t.Sequence[HashedFile]) -> Object:
     }
 
 
-def list_file_differences(paper: t.Mapping[str, t.Any], files: t.Sequence[HashedFile]) -> list[str]:
-    """What is not as the paper says: paths, with what is wrong."""
-    wanted = {row["path"]: (row["size"], row["sha256"]) for row in paper["files"]}
-    found = {file.path: (file.size, file.sha256) for file in files}
+def list_file_differences(manifest: t.Mapping[str, t.Any], files: t.Sequence[HashedFile]) -> list[str]:
+    """Return one phrase for each file that is missing, changed or not listed in the manifest."""
+    expected = {row["path"]: (row["size"], row["sha256"]) for row in manifest["files"]}
+    actual = {file.path: (file.size, file.sha256) for file in files}
 
     missing = []
     changed = []
-    for path in sorted(wanted):
-        if path not in found:
+    for path in sorted(expected):
+        if path not in actual:
             missing.append(f"{path} is missing")
-        elif found[path] != wanted[path]:
-            changed.append(f"{path} differs")
-    more = [f"{path} is not in the manifest" for path in sorted(found) if path not in wanted]
-    return missing + changed + more
+        elif actual[path] != expected[path]:
+            changed.append(f"{path} has different content")
+    unexpected = [f"{path} is not in the manifest" for path in sorted(actual) if path not in expected]
+    return missing + changed + unexpected
 
 
-def build_backup_labels(name: str, backup: str) -> dict[str, str]:
-    """What every object of a backup carries. Never the pair that selects members: a service would send
-    clients to a copy.
+def build_backup_labels(cluster_name: str, backup_id: str) -> dict[str, str]:
+    """Return the labels that every object of a backup has.
+
+    They never include the members' selector labels, because a Service would then route clients to a copy.
     """
-    return {STATEFULSET_LABEL: name, BACKUP_LABEL: backup}
+    return {STATEFULSET_LABEL: cluster_name, BACKUP_LABEL: backup_id}
 
 
-def build_object_name(name: str, backup: str, part: str = "") -> str:
-    """The name of an object of a backup: at most 52 + 29 would not fit a label, so a long set's name is
-    cut.
+def build_object_name(cluster_name: str, backup_id: str, part: str = "") -> str:
+    """Return the name of a Kubernetes object that belongs to a backup.
+
+    A cluster name of up to 52 characters plus a suffix of 29 would exceed the 63 characters of a label value,
+    so a long cluster name is truncated.
     """
-    room = 63 - len(f"-b-{backup}-{part}")
-    head = name[:room].rstrip("-")
-    whole = f"{head}-b-{backup}"
-    return f"{whole}-{part}" if part else whole
+    max_prefix_length = 63 - len(f"-b-{backup_id}-{part}")
+    prefix = cluster_name[:max_prefix_length].rstrip("-")
+    base_name = f"{prefix}-b-{backup_id}"
+    return f"{base_name}-{part}" if part else base_name
 
 
-def parse_object_name_suffix(name: str, found: str) -> str | None:
-    """The reverse: of which part an object is that has this name; None where no backup gives it."""
-    for backup in BACKUP_ID_PATTERN.finditer(found):
-        part = found[backup.end() :].removeprefix("-")
-        if build_object_name(name, backup[0], part) == found:
+def parse_object_name_suffix(cluster_name: str, object_name: str) -> str | None:
+    """Return the ``part`` from which ``build_object_name`` built this name, or None for any other name."""
+    for match in BACKUP_ID_PATTERN.finditer(object_name):
+        part = object_name[match.end() :].removeprefix("-")
+        if build_object_name(cluster_name, match[0], part) == object_name:
             return part
     return None
 
 
-def read_record_digest(paper: t.Mapping[str, t.Any]) -> RecordDigest:
-    """What the manifest tells of the copy's records; nothing where its backup was made before there was any
-    such thing, or of a server that lists none. The server's own change by themselves as members start.
+def read_record_digest(manifest: t.Mapping[str, t.Any]) -> RecordDigest:
+    """Return the manifest's digest of the records in the copy.
+
+    The digest is empty if the backup predates record digests, or if the server cannot list its records. The
+    server's internal records are left out, because they change whenever members start.
     """
-    records = (paper.get("content") or {}).get("records", {})
-    return {initial: told for initial, told in records.items() if initial != INTERNAL_KEY_PREFIX}
+    records = (manifest.get("content") or {}).get("records", {})
+    return {prefix: digest for prefix, digest in records.items() if prefix != INTERNAL_KEY_PREFIX}

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The ways to keep a copy. Each is one file with the functions of ``Method``, and a row of ``METHODS``;
-nothing else names one.
+"""Defines the interface of a backup storage method, and the table of all methods.
+
+Each method is a module that implements ``BackupMethod`` and has an entry in ``METHODS``. No other code refers
+to a method by name.
 """
 
 from __future__ import annotations
@@ -18,84 +20,123 @@ from .manifests import BackupRef, CopySource, Signature, StoredBackup
 
 
 class BackupMethod(t.Protocol):
-    """What a file has that keeps copies. ``where`` is always what its ``store`` has returned; a manifest has
-    it under the method's name: see ``manifest.location``.
+    """The interface of a module that stores backup copies.
+
+    A ``location`` is always a value that the method's ``store_copy`` returned. The manifest stores it under
+    the method's name, and ``manifests.read_storage_location`` reads it.
     """
 
-    STORES_SEPARATE_COPY: bool  # it makes another copy of what was read, so that this has to be read back
-    NEEDS_SECRET: bool  # its Jobs take a password from the movers' Secret
-    LOCATION_SCHEMA: t.Mapping[str, type]  # what ``where`` has in any case
+    STORES_SEPARATE_COPY: bool  # the method stores a second copy of the data, which must be read back
+    NEEDS_SECRET: bool  # the method's Jobs read a password from the mover Secret
+    LOCATION_SCHEMA: t.Mapping[str, type]  # the required keys of a location, and their types
 
-    # What it refuses
+    # Preconditions
 
-    def validate_params(self, want: Options) -> None:
-        """:raises BadInput: options that cannot work."""
+    def validate_params(self, params: Options) -> None:
+        """Check the module parameters that this method uses.
+
+        :raises BadInput: a parameter is invalid for this method.
+        """
 
     def prepare_storage(self, runner: JobRunner, ref: BackupRef) -> None:
-        """Called before anything is copied. :raises Refused: there is no place to keep it."""
+        """Prepare the backup storage before any data is copied.
 
-    # Keeping
+        :raises Refused: the storage is not usable.
+        """
 
-    def store_copy(self, runner: JobRunner, ref: BackupRef, content: CopySource) -> Object:
-        """Keeps it, and tells where. :raises Refused: it could not, or has not all of it."""
+    # Storing
 
-    def store_manifest(self, runner: JobRunner, ref: BackupRef, paper: Object, seal: Signature) -> None:
-        """Beside the data too, for the day when the namespace is gone. A method that is ``APART`` finds it in
-        the ConfigMap ``ref.named("papers")``.
+    def store_copy(self, runner: JobRunner, ref: BackupRef, source: CopySource) -> Object:
+        """Store the copy of a volume and return its location.
+
+        :raises Refused: the copy could not be stored completely.
+        """
+
+    def store_manifest(
+        self, runner: JobRunner, ref: BackupRef, manifest: Object, signature: Signature
+    ) -> None:
+        """Store the manifest with the data, so that it survives the deletion of the namespace.
+
+        A method with ``STORES_SEPARATE_COPY`` can read the manifest from the ConfigMap
+        ``ref.object_name("papers")``.
         """
 
     def list_stored_backups(self, kube: Kube, ref: BackupRef, runner: JobRunner | None) -> list[StoredBackup]:
-        """Backups of one StatefulSet whose manifest lies there. Without a runner no Job is run for it; with
-        one, an id in ``ref`` is the only one that is wanted.
+        """Return the StatefulSet's backups whose manifests are in this method's storage.
+
+        :param runner: None means that no Job may run. With a runner, a non-empty ``ref.id`` limits the search
+            to that backup.
         """
 
-    def is_part_of_copy(self, where: Object, obj: Object) -> bool:
-        """Is this object, which carries a backup's label, part of the copy, so that it stays?"""
+    def is_part_of_copy(self, location: Object, obj: Object) -> bool:
+        """Return whether an object with a backup label belongs to the stored copy and must be kept."""
 
-    def find_lost_copies(self, kube: Kube, kept: t.Mapping[str, Object]) -> t.Iterable[str]:
-        """Which copies are seen to be gone, without a Job. :param kept: any key -> where it is."""
+    def find_lost_copies(self, kube: Kube, locations: t.Mapping[str, Object]) -> t.Iterable[str]:
+        """Return the keys of the copies that no longer exist, as far as that is visible without a Job.
 
-    # Giving back, to a restore, a drill, and the proof of a backup
+        :param locations: the location of each copy, under a key that the caller chooses.
+        """
 
-    def explain_unreadable_copy(self, runner: JobRunner, ref: BackupRef, where: Object, clone: bool) -> str:
-        """Why it cannot be read now, in words; empty where it can. :param clone: from another cluster."""
+    # Reading, for a restore, a restore test or the verification of a backup
 
-    def prepare_pvc_data_source(self, runner: JobRunner, ref: BackupRef, where: Object) -> str:
-        """The VolumeSnapshot that claims for it are made of; empty where they are made empty."""
+    def explain_unreadable_copy(
+        self, runner: JobRunner, ref: BackupRef, location: Object, is_clone: bool
+    ) -> str:
+        """Return why the stored copy cannot be read now, or an empty string if it can.
+
+        :param is_clone: whether the backup comes from another cluster.
+        """
+
+    def prepare_pvc_data_source(self, runner: JobRunner, ref: BackupRef, location: Object) -> str:
+        """Return the name of the VolumeSnapshot to create PVCs from, or an empty string for empty PVCs."""
 
     def restore_into_pvc(
-        self, runner: JobRunner, ref: BackupRef, where: Object, part: str, claim: str, place: Object | None
+        self,
+        runner: JobRunner,
+        ref: BackupRef,
+        location: Object,
+        job_suffix: str,
+        pvc: str,
+        affinity: Object | None,
     ) -> None:
-        """Brings it to a claim that was made so. It may be there in part already.
+        """Write the stored copy into a PVC that was created as ``prepare_pvc_data_source`` specifies.
 
-        :param part: names the Job. :param place: affinity of its pod.
+        The PVC may already contain part of the data.
+
+        :param job_suffix: the last part of the Job's name.
+        :param affinity: the affinity of the Job's pod.
         """
 
-    # Forgetting
+    # Deleting
 
     def delete_backups(
-        self, runner: JobRunner, ref: BackupRef, now: str, old: t.Sequence[Object]
+        self, runner: JobRunner, ref: BackupRef, now: str, expired: t.Sequence[Object]
     ) -> t.Iterator[Object]:
-        """Removes what it keeps of old backups; yields the manifest of each once nothing else is left of it.
+        """Delete the stored data of expired backups, and yield each manifest once its data is deleted.
 
-        :param ref: of the newest backup. :param now: when that was made, RFC 3339.
+        :param ref: identifies the newest backup.
+        :param now: when the newest backup was created, in RFC 3339 format.
         """
 
 
 METHODS: t.Mapping[str, BackupMethod] = {"snapshot": snapshot, "restic": restic}
 
 
-def find_method_and_location(paper: Object) -> tuple[BackupMethod, Object]:
-    """The method that keeps a backup's copy, and where.
+def find_method_and_location(manifest: Object) -> tuple[BackupMethod, Object]:
+    """Return the method that stores a backup's copy, and the copy's location.
 
-    :raises Refused: only a newer version knows it, or the manifest does not tell where.
+    :raises Refused: this version does not know the method, or the manifest has no valid location.
     """
-    name, where = manifests.read_storage_location(paper)
+    name, location = manifests.read_storage_location(manifest)
     if name not in METHODS:
         text = (
-            f"backup {paper.get('id')} is kept by method {name or 'none'}, which this version does not know"
+            f"Cannot use backup {manifest.get('id')}: this version of the collection does not support its"
+            f" storage method ({name or 'none'})."
         )
         raise Refused("manifest_unknown_schema", text)
-    if not has_typed_keys(where, METHODS[name].LOCATION_SCHEMA):
-        raise Refused("manifest_damaged", f"backup {paper.get('id')} does not say where its copy is")
-    return METHODS[name], where
+    if not has_typed_keys(location, METHODS[name].LOCATION_SCHEMA):
+        raise Refused(
+            "manifest_damaged",
+            f"Cannot use backup {manifest.get('id')}: its manifest has no valid storage location.",
+        )
+    return METHODS[name], location

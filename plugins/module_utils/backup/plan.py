@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a backup is to be, why it may not be made, and the paper that is written of it. Pure."""
+"""Checks a backup's preconditions, chooses the member to copy, and builds manifest entries. Does no I/O."""
 
 from __future__ import annotations
 
@@ -15,23 +15,23 @@ from ..cluster.pvc_findings import check_resize
 from ..cluster.raft import HealthLimits
 from ..copies import commit_index
 from ..copies.mover_output import HashedFile
-from ..errors import Refused
+from ..errors import Refused, end_sentence
 from ..k8s.api_server_peers import API_SERVERS_ANNOTATION
 from ..server.profiles import Profile
 from ..volumes import model
 from ..volumes.model import StorageObservation
 
-# on a StatefulSet that is one member short: how many it is to have again
+# Set on a StatefulSet that is scaled down for a cold copy. The value is the replica count to restore.
 COLD_REPLICAS_ANNOTATION = f"{KEY_PREFIX}cold-replicas"
 BACKUP_MARKER_KEY = "placement-center-backup"
 SOURCE_CHOICES = ("auto", "snapshot", "cold", "live")
-GRADE_BY_SOURCE = {"cold": "A", "snapshot": "B", "live": "C"}  # by source
-MIN_SIZE_PERCENT = 50  # of the newest verified backup's bytes; less is suspicious
+GRADE_BY_SOURCE = {"cold": "A", "snapshot": "B", "live": "C"}
+MIN_SIZE_PERCENT = 50  # a volume below this share of its size in the newest verified backup is rejected
 
 
 @dataclass(frozen=True)
 class BackupOptions:
-    """What the operator asked for."""
+    """The validated options of a backup."""
 
     method: str
     source: str
@@ -41,163 +41,197 @@ class BackupOptions:
 
     @property
     def grade(self) -> str:
-        """How much the copy is worth by the way it is made."""
+        """Return the consistency grade: A (stopped member), B (snapshot) or C (files read while in use)."""
         return GRADE_BY_SOURCE[self.source]
 
     def max_unsynced_seconds(self, profile: Profile) -> int:
-        """How long what is copied may lack what the server has acknowledged; 0: it has it at once."""
+        """Return how long an acknowledged write may take to reach the copied data; 0 if there is no delay."""
         return profile.disk_flush_delay_seconds if self.source == "snapshot" else 0
 
 
 def choose_source_member(
-    seen: Observation, verdict: Health, limits: HealthLimits, want: BackupOptions
+    observation: Observation, health: Health, limits: HealthLimits, options: BackupOptions
 ) -> Member | Reason:
-    """Whom to copy. A cold copy takes the highest ordinal: a StatefulSet can do without no other."""
-    if want.source != "cold":
-        return commit_index.choose_voter_to_copy(seen, verdict, limits, want.ordinal)
+    """Return the member to copy, or the reason why no member can be copied.
 
-    last = seen.members[-1].ordinal if seen.members else None
-    if want.ordinal not in (None, last):
-        text = f"a cold copy is made of the highest ordinal, {last}, not of {want.ordinal}"
-        return Reason("voter_not_fit", text, want.ordinal)
-    found = commit_index.choose_voter_to_copy(seen, verdict, limits, last)
-    if isinstance(found, Reason):
-        return found
+    A cold copy always uses the highest ordinal, because scaling down a StatefulSet can stop no other member.
+    """
+    if options.source != "cold":
+        return commit_index.choose_voter_to_copy(observation, health, limits, options.ordinal)
 
-    restart = next(r for r in verdict.restart_safety if r.ordinal == found.ordinal)
-    if not restart.is_safe:
-        text = f"member {found.ordinal} cannot be spared: {restart.reason}"
-        return Reason("not_safe_to_stop", text, found.ordinal)
-    return found
+    highest_ordinal = observation.members[-1].ordinal if observation.members else None
+    if options.ordinal not in (None, highest_ordinal):
+        text = (
+            f"Cannot take a cold copy of member {options.ordinal}: only the member with the highest ordinal"
+            f" ({highest_ordinal}) can be stopped for a backup."
+        )
+        return Reason("voter_not_fit", text, options.ordinal)
+    choice = commit_index.choose_voter_to_copy(observation, health, limits, highest_ordinal)
+    if isinstance(choice, Reason):
+        return choice
+
+    restart_safety = next(safety for safety in health.restart_safety if safety.ordinal == choice.ordinal)
+    if not restart_safety.is_safe:
+        text = f"Cannot stop member {choice.ordinal} for a cold copy: {end_sentence(restart_safety.reason)}"
+        return Reason("not_safe_to_stop", text, choice.ordinal)
+    return choice
 
 
 def list_refusals(
-    seen: Observation, verdict: Health, claims: StorageObservation, limits: HealthLimits, want: BackupOptions
+    observation: Observation,
+    health: Health,
+    storage: StorageObservation,
+    limits: HealthLimits,
+    options: BackupOptions,
 ) -> list[Refused]:
-    """Every reason against it; none is a go."""
-    found = [Refused(r.code, r.message) for r in commit_index.list_backup_blockers(verdict)]
-    if found:
-        return found
+    """Return the failed preconditions of a backup. An empty list means that the backup can start."""
+    refusals = [Refused(reason.code, reason.message) for reason in commit_index.list_backup_blockers(health)]
+    if refusals:
+        return refusals
 
-    chosen = choose_source_member(seen, verdict, limits, want)
-    if isinstance(chosen, Reason):
-        return [Refused(chosen.code, chosen.message)]
-    claim = find_member_pvc(claims, chosen)
-    if claim is None:
-        return [Refused("claim_missing", f"member {chosen.ordinal} has no claim")]
+    choice = choose_source_member(observation, health, limits, options)
+    if isinstance(choice, Reason):
+        return [Refused(choice.code, choice.message)]
+    pvc = find_member_pvc(storage, choice)
+    if pvc is None:
+        return [Refused("claim_missing", f"Cannot back up member {choice.ordinal}: it has no PVC.")]
     return [
-        *_check_no_rolling_update(seen),
-        *_check_no_pvc_expansion(claim),
-        *_check_snapshot_support(claim, claims, want),
-        *_check_pvc_retention_policy(claims, want),
+        *_check_no_rolling_update(observation),
+        *_check_no_pvc_expansion(pvc),
+        *_check_snapshot_support(pvc, storage, options),
+        *_check_pvc_retention_policy(storage, options),
     ]
 
 
-def find_member_pvc(claims: StorageObservation, chosen: Member) -> Pvc | None:
-    """The claim facts of a member's own claim."""
-    return claims.pvcs.get(chosen.pvc.name) if chosen.pvc else None
+def find_member_pvc(storage: StorageObservation, member: Member) -> Pvc | None:
+    """Return the member's PVC from the storage observation, or None if the member has no PVC."""
+    return storage.pvcs.get(member.pvc.name) if member.pvc else None
 
 
-def _check_no_rolling_update(seen: Observation) -> t.Iterator[Refused]:
-    sts = seen.sts
+def _check_no_rolling_update(observation: Observation) -> t.Iterator[Refused]:
+    sts = observation.sts
     if sts is None:
         return
-    old = [str(m.ordinal) for m in seen.members if m.pod and m.pod.revision != sts.update_revision]
-    if old:
-        text = f"an update is under way: members {', '.join(old)} are not on the newest revision"
+    outdated = [
+        str(member.ordinal)
+        for member in observation.members
+        if member.pod and member.pod.revision != sts.update_revision
+    ]
+    if outdated:
+        text = (
+            f"Cannot back up during a rolling update: member(s) {', '.join(outdated)} do not run the"
+            " StatefulSet's newest revision yet."
+        )
         yield Refused("revisions_differ", text)
 
 
-def _check_no_pvc_expansion(claim: Pvc) -> t.Iterator[Refused]:
-    for finding in check_resize(claim):
+def _check_no_pvc_expansion(pvc: Pvc) -> t.Iterator[Refused]:
+    for finding in check_resize(pvc):
         yield Refused(finding.code, finding.message)
 
 
 def _check_snapshot_support(
-    claim: Pvc, claims: StorageObservation, want: BackupOptions
+    pvc: Pvc, storage: StorageObservation, options: BackupOptions
 ) -> t.Iterator[Refused]:
-    if want.source != "snapshot":
+    if options.source != "snapshot":
         return
-    able = model.can_snapshot(claim, claims)
-    if able:
+    is_supported = model.can_snapshot(pvc, storage)
+    if is_supported:
         return
-    keeper = model.find_csi_driver(claim, claims) or "its driver"
-    text = f"whether volumes of {keeper} can be snapshotted is not known"
-    if able is False:
-        text = f"volumes of {keeper} cannot be snapshotted"
+    driver = model.find_csi_driver(pvc, storage) or "name unknown"
+    text = (
+        f"Cannot snapshot PVC {pvc.name}: could not determine whether its CSI driver ({driver}) supports"
+        " snapshots."
+    )
+    if is_supported is False:
+        text = (
+            f"Cannot snapshot PVC {pvc.name}: there is no VolumeSnapshotClass for its CSI driver ({driver})."
+        )
     yield Refused("no_snapshot_class", text)
 
 
-def _check_pvc_retention_policy(claims: StorageObservation, want: BackupOptions) -> t.Iterator[Refused]:
-    if want.source == "cold" and claims.sts is not None and "scaled in" in claims.sts.deletes_pvcs_when:
-        text = "the StatefulSet deletes a claim when it is scaled in, and a cold copy scales it in"
+def _check_pvc_retention_policy(storage: StorageObservation, options: BackupOptions) -> t.Iterator[Refused]:
+    if options.source == "cold" and storage.sts is not None and "scaled in" in storage.sts.deletes_pvcs_when:
+        text = (
+            "Cannot take a cold copy: it scales the StatefulSet down, and the StatefulSet's PVC retention"
+            " policy would then delete the member's PVC."
+        )
         yield Refused(
-            "retention_delete", text, "set persistentVolumeClaimRetentionPolicy.whenScaled to Retain first"
+            "retention_delete",
+            text,
+            "Set the StatefulSet's persistentVolumeClaimRetentionPolicy.whenScaled to ``Retain``.",
         )
 
 
 def check_source_size(
-    files: t.Sequence[HashedFile], before: int | None, want: BackupOptions
+    files: t.Sequence[HashedFile], previous_bytes: int | None, options: BackupOptions
 ) -> Refused | None:
-    """An empty source, or one that has shrunk to less than half, is a mistake until somebody says that it is
-    none.
+    """Return a failed precondition if the volume is empty or has shrunk to less than half, or else None.
+
+    The ``allow_small`` option accepts a volume that has shrunk, but never an empty one.
+
+    :param previous_bytes: the volume's size in the newest verified backup; None if there is none.
     """
-    total = sum(f.size for f in files)
-    if not files or not total:
-        return Refused("source_empty", f"the volume has {len(files)} files with {total} bytes")
-    if before and not want.allow_small and total * 100 < before * MIN_SIZE_PERCENT:
-        text = f"the volume has {total} bytes, the newest verified backup {before}"
+    total_bytes = sum(file.size for file in files)
+    if not files or not total_bytes:
+        return Refused(
+            "source_empty",
+            f"Cannot back up an empty volume: it has {len(files)} files and {total_bytes} bytes.",
+        )
+    if previous_bytes and not options.allow_small and total_bytes * 100 < previous_bytes * MIN_SIZE_PERCENT:
+        text = (
+            f"Cannot back up the volume: it contains {total_bytes} bytes, less than {MIN_SIZE_PERCENT}% of"
+            f" the {previous_bytes} bytes in the newest verified backup."
+        )
         return Refused("source_small", text)
     return None
 
 
 _EXPORTED_METADATA_KEYS = ("name", "namespace", "labels", "annotations")
 _DROPPED_ANNOTATION_PREFIXES = (KEY_PREFIX, "kubectl.kubernetes.io/")
-_EXPORTED_ANNOTATIONS = (
-    PROFILE_ANNOTATION,
-    API_SERVERS_ANNOTATION,
-)  # our own that are no operation's notes: a deployment writes them
+# This collection's annotations that ``deploy`` writes. Its other annotations contain operation state.
+_EXPORTED_ANNOTATIONS = (PROFILE_ANNOTATION, API_SERVERS_ANNOTATION)
 
 
-def strip_server_fields(live: Object, kind: str, version: str) -> Object:
-    """An object as it could be made again: without what the API server and an operation wrote into it."""
-    meta = {
-        key: copy.deepcopy(value) for key, value in live["metadata"].items() if key in _EXPORTED_METADATA_KEYS
+def strip_server_fields(obj: Object, kind: str, api_version: str) -> Object:
+    """Return a copy of an object for recreating it, without fields set by the API server or an operation."""
+    metadata = {
+        key: copy.deepcopy(value) for key, value in obj["metadata"].items() if key in _EXPORTED_METADATA_KEYS
     }
-    notes = {}
-    for key, value in meta.pop("annotations", {}).items():
+    annotations = {}
+    for key, value in metadata.pop("annotations", {}).items():
         if key in _EXPORTED_ANNOTATIONS or not key.startswith(_DROPPED_ANNOTATION_PREFIXES):
-            notes[key] = value
-    if notes:
-        meta["annotations"] = notes
+            annotations[key] = value
+    if annotations:
+        metadata["annotations"] = annotations
 
-    found: Object = {"apiVersion": version, "kind": kind, "metadata": meta}
-    for part in ("spec", "data", "binaryData", "immutable"):
-        if part in live:
-            found[part] = copy.deepcopy(live[part])
+    exported: Object = {"apiVersion": api_version, "kind": kind, "metadata": metadata}
+    for section in ("spec", "data", "binaryData", "immutable"):
+        if section in obj:
+            exported[section] = copy.deepcopy(obj[section])
 
-    if kind == "Service" and found["spec"].get("clusterIP") != "None":
-        for given in ("clusterIP", "clusterIPs"):
-            found["spec"].pop(given, None)
+    if kind == "Service" and exported["spec"].get("clusterIP") != "None":
+        for assigned_key in ("clusterIP", "clusterIPs"):
+            exported["spec"].pop(assigned_key, None)
     if kind == "StatefulSet":
-        for template in found["spec"].get("volumeClaimTemplates", []):
+        for template in exported["spec"].get("volumeClaimTemplates", []):
             template.pop("status", None)
-    return found
+    return exported
 
 
-def describe_source_pvc(chosen: Member, claim: Pvc, driver: str, handle: str) -> Object:
-    """The claim that was copied, as a paper tells it."""
-    modes = sorted(claim.modes - {"Filesystem", "Block"})
+def describe_source_pvc(member: Member, pvc: Pvc, driver: str, handle: str) -> Object:
+    """Return the manifest's ``source`` entry, which describes the copied member and its PVC."""
+    access_modes = sorted(pvc.modes - {"Filesystem", "Block"})
     return {
-        "ordinal": chosen.ordinal,
-        "id": chosen.id,
-        "claim": claim.name,
-        "claim_uid": claim.uid,
-        "size": claim.requested_size,
-        "capacity": claim.capacity,
-        "class": claim.storage_class or "",
-        "mode": modes[0] if modes else "",
-        "volume": claim.volume,
+        "ordinal": member.ordinal,
+        "id": member.id,
+        "claim": pvc.name,
+        "claim_uid": pvc.uid,
+        "size": pvc.requested_size,
+        "capacity": pvc.capacity,
+        "class": pvc.storage_class or "",
+        "mode": access_modes[0] if access_modes else "",
+        "volume": pvc.volume,
         "driver": driver,
         "handle": handle,
     }

@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which objects with a backup's labels stay, because a finished backup is made of them.
+"""Decides which objects with backup labels belong to a finished backup and must not be deleted.
 
-A paper in the cluster can be written by whoever may edit ConfigMaps. So one that is signed keeps what it
-names, wherever it was read, and one that is not takes nothing away.
+Anyone who may edit ConfigMaps can write a manifest in the cluster. A signed manifest therefore protects the
+objects that it names, wherever it was found, and an unsigned manifest never causes a deletion.
 """
 
 from __future__ import annotations
@@ -16,75 +16,75 @@ from .manifests import BACKUP_LABEL, MANIFEST_ANNOTATION, SigningKeys, StoredBac
 from .methods import METHODS
 
 SNAPSHOT_KINDS = ("VolumeSnapshot", "VolumeSnapshotContent")
-KINDS_IN_DELETION_ORDER = (
-    "Job",
-    "Pod",
-    "PersistentVolumeClaim",
-    *SNAPSHOT_KINDS,
-    "ConfigMap",
-)  # in the order in which they may go
+KINDS_IN_DELETION_ORDER = ("Job", "Pod", "PersistentVolumeClaim", *SNAPSHOT_KINDS, "ConfigMap")
 
 
 class ProtectedObjects:
-    """What the finished backups of a cluster are.
+    """The Kubernetes objects that the finished backups of a cluster consist of.
 
-    :param papers: every one that is known, of one backup from several places too. :param made: the objects
-        that are asked about.
+    :param backups: all known backups. A backup that was found in several locations may appear several times.
+    :param objects: the objects that will be passed to ``is_protected``.
     """
 
     def __init__(
-        self, name: str, papers: t.Iterable[StoredBackup], known: SigningKeys | None, made: t.Iterable[Object]
+        self,
+        cluster_name: str,
+        backups: t.Iterable[StoredBackup],
+        signing_keys: SigningKeys | None,
+        objects: t.Iterable[Object],
     ) -> None:
-        self._cluster_name = name
-        finished = [paper for paper in papers if paper.is_finished]
+        self._cluster_name = cluster_name
+        finished = [backup for backup in backups if backup.is_finished]
         signed = [
-            paper
-            for paper in finished
-            if not manifests.find_signature_problem(paper.manifest, paper.signature, known)
+            backup
+            for backup in finished
+            if not manifests.find_signature_problem(backup.manifest, backup.signature, signing_keys)
         ]
         self._signed_locations = [
-            manifests.read_storage_location(each)
-            for paper in signed
-            for each in manifests.list_volumes(paper.manifest)
+            manifests.read_storage_location(volume)
+            for backup in signed
+            for volume in manifests.list_volumes(backup.manifest)
         ]
 
-        # Not of a backup that has a signed one: what that does not name is a spoilt copy.
-        believed = {paper.id for paper in signed}
-        self._unsigned_backup_ids = {paper.id for paper in finished} - believed
+        # Excludes backups that also have a signed manifest. A snapshot missing from that manifest is a
+        # discarded attempt.
+        signed_ids = {backup.id for backup in signed}
+        self._unsigned_backup_ids = {backup.id for backup in finished} - signed_ids
         self._unknown_method_backup_ids = {
-            paper.id for paper in finished if _read_method_name(paper) not in ("", *METHODS)
+            backup.id for backup in finished if _read_method_name(backup) not in ("", *METHODS)
         }
         self._snapshots_with_manifest = {
-            _read_snapshot_name(each) for each in made if _has_manifest_annotation(each)
+            _read_snapshot_name(obj) for obj in objects if _has_manifest_annotation(obj)
         }
 
     def is_protected(self, obj: Object) -> bool:
-        """Does it stay?"""
+        """Return whether the object must be kept when leftovers are deleted."""
         kind = obj["kind"]
-        meta = obj["metadata"]
-        backup = meta["labels"][BACKUP_LABEL]
-        part = manifests.parse_object_name_suffix(self._cluster_name, meta["name"])
+        metadata = obj["metadata"]
+        backup_id = metadata["labels"][BACKUP_LABEL]
+        suffix = manifests.parse_object_name_suffix(self._cluster_name, metadata["name"])
 
         if kind == "ConfigMap":
-            return part == ""
-        if kind == "PersistentVolumeClaim" and not part:
-            return True  # it has the labels, and a name that no backup gives
-        if backup in self._unknown_method_backup_ids:
-            return True  # nobody here knows what its method needs
+            return suffix == ""
+        if kind == "PersistentVolumeClaim" and not suffix:
+            return True  # the PVC has backup labels, but no backup creates a PVC with this name
+        if backup_id in self._unknown_method_backup_ids:
+            return True  # this version cannot tell which objects the backup's method needs
         if kind in SNAPSHOT_KINDS and (
-            _read_snapshot_name(obj) in self._snapshots_with_manifest or backup in self._unsigned_backup_ids
+            _read_snapshot_name(obj) in self._snapshots_with_manifest
+            or backup_id in self._unsigned_backup_ids
         ):
             return True
         return any(
-            method in METHODS and METHODS[method].is_part_of_copy(where, obj)
-            for method, where in self._signed_locations
+            method in METHODS and METHODS[method].is_part_of_copy(location, obj)
+            for method, location in self._signed_locations
         )
 
 
-def _read_method_name(paper: StoredBackup) -> str:
-    """The method that a paper names, be it signed or not."""
-    found = paper.manifest.get("data")
-    return str(next(iter(found), "")) if isinstance(found, dict) else ""
+def _read_method_name(backup: StoredBackup) -> str:
+    """Return the storage method in a manifest, signed or not, or an empty string if there is none."""
+    locations = backup.manifest.get("data")
+    return str(next(iter(locations), "")) if isinstance(locations, dict) else ""
 
 
 def _has_manifest_annotation(obj: Object) -> bool:
@@ -94,6 +94,6 @@ def _has_manifest_annotation(obj: Object) -> bool:
 
 
 def _read_snapshot_name(obj: Object) -> str:
-    """The name of the VolumeSnapshot that an object is, or stands for."""
-    found = obj["metadata"] if obj["kind"] == "VolumeSnapshot" else obj["spec"]["volumeSnapshotRef"]
-    return str(found.get("name", ""))
+    """Return the name of a VolumeSnapshot, or of the one that a VolumeSnapshotContent refers to."""
+    reference = obj["metadata"] if obj["kind"] == "VolumeSnapshot" else obj["spec"]["volumeSnapshotRef"]
+    return str(reference.get("name", ""))

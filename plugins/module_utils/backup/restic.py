@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The method that stores a volume in a repository of restic. Data and manifest are a snapshot of restic's
-each, known by their tags.
+"""The backup method that stores a volume in a restic repository.
+
+The data and the manifest are separate restic snapshots, identified by their tags.
 """
 
 from __future__ import annotations
@@ -21,93 +22,102 @@ from .manifests import BackupRef, CopySource, Signature, StoredBackup
 STORES_SEPARATE_COPY, NEEDS_SECRET = True, True
 LOCATION_SCHEMA: t.Mapping[str, type] = {"repository": str, "snapshot": str}
 DATA_TAG, MANIFEST_TAG, ID_TAG_PREFIX = "pc-data", "pc-manifest", "pc-id="
-MIN_ORPHAN_AGE_HOURS = (
-    24  # what is younger may be the data of a backup that another cluster of this name is making
-)
-# that a repository may fail before anything is copied; restic itself would repeat for a quarter of an hour
+# Newer data without a manifest may belong to a running backup of another cluster with the same name.
+MIN_ORPHAN_AGE_HOURS = 24
+# Timeout for the repository check before copying. restic itself would retry for 15 minutes.
 REPOSITORY_TIMEOUT_SECONDS = 60.0
 
 
-def validate_params(want: Options) -> None:
-    """:raises BadInput: no repository is named."""
-    if not want["repository"]:
+def validate_params(params: Options) -> None:
+    """Check that a repository is configured.
+
+    :raises BadInput: the ``repository`` option is empty.
+    """
+    if not params["repository"]:
         raise BadInput(
             "repository",
-            want["repository"] or "",
-            "names no repository",
-            "give one, as s3:https://host/bucket or pvc:CLAIM/folder",
+            params["repository"] or "",
+            "the restic method requires a repository.",
+            "Set ``pc_backup_repository``, for example to ``s3:https://host/bucket`` or"
+            " ``pvc:CLAIM/folder``.",
             "repository_missing",
         )
 
 
 def prepare_storage(runner: JobRunner, ref: BackupRef) -> None:
-    """Make sure that the repository is there and opens, before anything is copied.
+    """Check that the repository opens. Remove stale locks, and initialize the repository if it is missing.
 
-    :raises Refused: it does not.
+    :raises Refused: the repository cannot be opened or initialized.
     """
-    code, why = _probe_repository(runner, ref.object_name("repo"))
-    # A prune that was killed leaves its lock for ever; one that nobody has renewed for half an hour is taken.
+    code, message = _probe_repository(runner, ref.object_name("repo"))
+    # A killed prune never releases its lock. ``restic unlock`` removes locks not renewed for 30 minutes.
     if code == "repository_locked":
         runner.run_checked(jobs.build_restic_task(ref.object_name("unlock"), "unlock"))
-        code, why = _probe_repository(runner, ref.object_name("repo2"))
+        code, message = _probe_repository(runner, ref.object_name("repo2"))
     if code == "repository_missing":
         runner.run_checked(jobs.build_restic_task(ref.object_name("init"), "init"))
-        runner.log("the repository was empty: made a new one in it")
+        runner.log("initialized a new restic repository, because none existed at the configured location")
     elif code:
-        raise runner.build_error(code, f"repository: {why}")
+        raise runner.build_error(code, f"Cannot open the restic repository: {message}")
 
 
-def _probe_repository(runner: JobRunner, name: str) -> mover_output.MoverFailure:
-    """What is wrong with the repository; no code where nothing is."""
+def _probe_repository(runner: JobRunner, job_name: str) -> mover_output.MoverFailure:
+    """Try to open the repository and return the failure. Its reason code is empty on success."""
     try:
-        ended = runner.run(
-            jobs.build_restic_task(name, "cat", "config"), timeout_seconds=REPOSITORY_TIMEOUT_SECONDS
+        result = runner.run(
+            jobs.build_restic_task(job_name, "cat", "config"), timeout_seconds=REPOSITORY_TIMEOUT_SECONDS
         )
     except Refused as exc:
         return mover_output.MoverFailure(exc.reason, str(exc))
-    if ended.exit_code == 0:
+    if result.exit_code == 0:
         return mover_output.MoverFailure("", "")
-    return mover_output.classify_failure("restic", ended.exit_code, ended.log)
+    return mover_output.classify_failure("restic", result.exit_code, result.log)
 
 
-def store_copy(runner: JobRunner, ref: BackupRef, content: CopySource) -> Object:
-    """The repository, and the full id of restic's snapshot.
+def store_copy(runner: JobRunner, ref: BackupRef, source: CopySource) -> Object:
+    """Back up the PVC with restic, and return the repository and the full ID of the restic snapshot.
 
-    :raises Refused: restic failed, or has not stored all of it.
+    :raises Refused: restic failed, or did not store every file.
     """
     task = jobs.build_backup_task(
-        ref.object_name("store"), content.pvc, content.member_pvc, _build_tags(ref, DATA_TAG), content.node
+        ref.object_name("store"), source.pvc, source.member_pvc, _build_tags(ref, DATA_TAG), source.node
     )
-    ended = runner.run_checked(task, format_progress)
-    summaries = mover_output.list_messages_of_type(ended.log, "summary")
-    said = summaries[-1] if summaries else {}
+    result = runner.run_checked(task, format_progress)
+    summaries = mover_output.list_messages_of_type(result.log, "summary")
+    summary = summaries[-1] if summaries else {}
 
-    stored = said.get("total_files_processed")
-    wanted = len(content.files)
-    if stored != wanted and not content.node:
-        text = f"restic has stored {stored} of {wanted} files"
+    stored_count = summary.get("total_files_processed")
+    expected_count = len(source.files)
+    if stored_count != expected_count and not source.node:
+        text = (
+            f"The backup of PVC {source.member_pvc} is incomplete: restic stored {stored_count} of"
+            f" {expected_count} files."
+        )
         raise Refused("backup_incomplete", text)
 
-    snapshot = mover_output.validate_snapshot_id(said.get("snapshot_id"))
-    added = mover_output.read_count(said, "data_added") or 0
-    new = _bytes_to_mib(added)
-    runner.log(f"restic snapshot {snapshot[:8]}: {new:.1f} MiB new, {ended.duration_seconds:.0f} s")
-    return {"repository": runner.mover.repository, "snapshot": snapshot}
+    snapshot_id = mover_output.validate_snapshot_id(summary.get("snapshot_id"))
+    added_bytes = mover_output.read_count(summary, "data_added") or 0
+    added_mib = _bytes_to_mib(added_bytes)
+    runner.log(
+        f"stored restic snapshot {snapshot_id[:8]} ({added_mib:.1f} MiB of new data)"
+        f" in {result.duration_seconds:.0f} s"
+    )
+    return {"repository": runner.mover.repository, "snapshot": snapshot_id}
 
 
-def store_manifest(runner: JobRunner, ref: BackupRef, paper: Object, seal: Signature) -> None:
-    """In the repository too, as a snapshot of its own; from the ConfigMap, which is there already."""
-    host = paper["source"]["claim"]
+def store_manifest(runner: JobRunner, ref: BackupRef, manifest: Object, signature: Signature) -> None:
+    """Store the manifest as a separate restic snapshot. The manifest's ConfigMap must already exist."""
+    host = manifest["source"]["claim"]
     tags = ",".join(_build_tags(ref, MANIFEST_TAG))
-    words = ("backup", "--host", host, "--tag", tags, "--force", jobs.CONFIGMAP_MOUNT)
-    task = jobs.build_restic_task(ref.object_name("papers"), *words, configmap=ref.object_name("papers"))
+    args = ("backup", "--host", host, "--tag", tags, "--force", jobs.CONFIGMAP_MOUNT)
+    task = jobs.build_restic_task(ref.object_name("papers"), *args, configmap=ref.object_name("papers"))
     runner.run_checked(task)
 
 
 def list_stored_backups(kube: Kube, ref: BackupRef, runner: JobRunner | None) -> list[StoredBackup]:
-    """Those of the repository; one Job lists them, and two read each.
+    """Return the backups in the repository. One Job lists them, and two more Jobs read each manifest.
 
-    :raises PcError: it could not be read.
+    :raises PcError: the repository could not be read.
     """
     if runner is None:
         return []
@@ -115,122 +125,127 @@ def list_stored_backups(kube: Kube, ref: BackupRef, runner: JobRunner | None) ->
     if ref.id:
         tags.append(f"{ID_TAG_PREFIX}{ref.id}")
 
-    head = _generate_read_job_prefix(ref)
-    words = ("snapshots", "--no-lock", "--tag", ",".join(tags))
-    listed = runner.run_checked(jobs.build_restic_task(f"{head}-list", *words))
-    found = []
-    for number, snapshot in enumerate(mover_output.parse_snapshot_list(listed.log)):
-        found.append(_read_stored_backup(runner, f"{head}-{number}", snapshot))
-    return found
+    job_prefix = _generate_read_job_prefix(ref)
+    args = ("snapshots", "--no-lock", "--tag", ",".join(tags))
+    listing = runner.run_checked(jobs.build_restic_task(f"{job_prefix}-list", *args))
+    backups = []
+    for index, snapshot in enumerate(mover_output.parse_snapshot_list(listing.log)):
+        backups.append(_read_stored_backup(runner, f"{job_prefix}-{index}", snapshot))
+    return backups
 
 
-def _read_stored_backup(runner: JobRunner, name: str, snapshot: Object) -> StoredBackup:
-    texts = {}
+def _read_stored_backup(runner: JobRunner, job_prefix: str, snapshot: Object) -> StoredBackup:
+    files = {}
     for file in jobs.MANIFEST_FILES:
-        part, _dot, _suffix = file.partition(".")
-        words = ("dump", "--no-lock", snapshot["id"], f"{jobs.CONFIGMAP_MOUNT}/{file}")
-        ended = runner.run_checked(jobs.build_restic_task(f"{name}-{part}", *words))
-        texts[file] = ended.log.strip()
+        stem, _dot, _suffix = file.partition(".")
+        args = ("dump", "--no-lock", snapshot["id"], f"{jobs.CONFIGMAP_MOUNT}/{file}")
+        result = runner.run_checked(jobs.build_restic_task(f"{job_prefix}-{stem}", *args))
+        files[file] = result.log.strip()
 
-    backup = _find_backup_id(snapshot.get("tags") or ())
-    return manifests.parse_stored_backup(texts, backup, "repository")
+    backup_id = _find_backup_id(snapshot.get("tags") or ())
+    return manifests.parse_stored_backup(files, backup_id, "repository")
 
 
-def is_part_of_copy(where: Object, obj: Object) -> bool:
-    """No object of the cluster is part of it."""
+def is_part_of_copy(location: Object, obj: Object) -> bool:
+    """Return False, because a restic copy needs no Kubernetes object."""
     return False
 
 
-def find_lost_copies(kube: Kube, kept: t.Mapping[str, Object]) -> t.Iterable[str]:
-    """Only a Job could tell."""
+def find_lost_copies(kube: Kube, locations: t.Mapping[str, Object]) -> t.Iterable[str]:
+    """Return no keys, because detecting a lost restic snapshot would require a Job."""
     return ()
 
 
-def explain_unreadable_copy(runner: JobRunner, ref: BackupRef, where: Object, clone: bool) -> str:
-    """Why restic could not give it back now.
+def explain_unreadable_copy(runner: JobRunner, ref: BackupRef, location: Object, is_clone: bool) -> str:
+    """Return a message if the repository does not contain the copy, or else an empty string.
 
     :raises PcError: the repository could not be read.
     """
-    words = ("snapshots", "--no-lock", "--tag", f"{ID_TAG_PREFIX}{ref.id}")
-    listed = runner.run_checked(jobs.build_restic_task(f"{_generate_read_job_prefix(ref)}-look", *words))
-    wanted = where["snapshot"]
-    for snapshot in mover_output.parse_snapshot_list(listed.log):
-        if snapshot["id"] == wanted:
+    args = ("snapshots", "--no-lock", "--tag", f"{ID_TAG_PREFIX}{ref.id}")
+    listing = runner.run_checked(jobs.build_restic_task(f"{_generate_read_job_prefix(ref)}-look", *args))
+    snapshot_id = location["snapshot"]
+    for snapshot in mover_output.parse_snapshot_list(listing.log):
+        if snapshot["id"] == snapshot_id:
             return ""
-    return f"the repository has no snapshot {wanted}"
+    return f"The restic repository does not contain snapshot {snapshot_id}."
 
 
-def prepare_pvc_data_source(runner: JobRunner, ref: BackupRef, where: Object) -> str:
-    """Claims are made empty."""
+def prepare_pvc_data_source(runner: JobRunner, ref: BackupRef, location: Object) -> str:
+    """Return an empty string, because restic restores into empty PVCs."""
     return ""
 
 
 def restore_into_pvc(
-    runner: JobRunner, ref: BackupRef, where: Object, part: str, claim: str, place: Object | None
+    runner: JobRunner, ref: BackupRef, location: Object, job_suffix: str, pvc: str, affinity: Object | None
 ) -> None:
-    """Write restic's snapshot into the claim.
+    """Restore the restic snapshot into the PVC.
 
     :raises Refused: restic failed.
     """
     task = jobs.build_restore_task(
-        ref.object_name(part), mover_output.validate_snapshot_id(where["snapshot"]), claim
+        ref.object_name(job_suffix), mover_output.validate_snapshot_id(location["snapshot"]), pvc
     )
-    runner.run_checked(task._replace(affinity=place), format_progress)
+    runner.run_checked(task._replace(affinity=affinity), format_progress)
 
 
 def delete_backups(
-    runner: JobRunner, ref: BackupRef, now: str, old: t.Sequence[Object]
+    runner: JobRunner, ref: BackupRef, now: str, expired: t.Sequence[Object]
 ) -> t.Iterator[Object]:
-    """Both snapshots of each, data and manifest, and data that killed runs have left; then what nothing uses
-    any more.
+    """Forget the data and manifest snapshots of expired backups, and prune the repository.
+
+    Data that killed runs left behind is forgotten too.
 
     :raises PcError: restic failed.
     """
-    if not old:
+    if not expired:
         return
-    listed = runner.run_checked(
+    listing = runner.run_checked(
         jobs.build_restic_task(ref.object_name("list"), "snapshots", "--tag", _build_cluster_tag(ref))
     )
-    ids = select_snapshots_to_forget(
-        mover_output.parse_snapshot_list(listed.log), [paper["id"] for paper in old], now
+    snapshot_ids = select_snapshots_to_forget(
+        mover_output.parse_snapshot_list(listing.log), [manifest["id"] for manifest in expired], now
     )
-    if ids:
-        # A killed pod leaves its lock for ever, and a prune minds every lock; unlock takes those that nobody
-        # has renewed for half an hour.
+    if snapshot_ids:
+        # A killed pod never releases its lock, and any lock blocks a prune. ``restic unlock`` removes locks
+        # that were not renewed for 30 minutes.
         runner.run_checked(jobs.build_restic_task(ref.object_name("unlock"), "unlock"))
-        runner.run_checked(jobs.build_restic_task(ref.object_name("forget"), "forget", "--prune", *ids))
-    yield from old
+        runner.run_checked(
+            jobs.build_restic_task(ref.object_name("forget"), "forget", "--prune", *snapshot_ids)
+        )
+    yield from expired
 
 
 def select_snapshots_to_forget(
-    snapshots: t.Sequence[t.Mapping[str, t.Any]], gone: t.Collection[str], now: str
+    snapshots: t.Sequence[t.Mapping[str, t.Any]], expired_ids: t.Collection[str], now: str
 ) -> list[str]:
-    """restic's own ids of what may be forgotten there: both snapshots of each backup that goes, and data
-    whose manifest was never stored.
+    """Return the IDs of the restic snapshots to forget.
 
-    :param now: when the newest backup was made, RFC 3339.
+    These are the data and manifest snapshots of each expired backup, and data snapshots older than
+    ``MIN_ORPHAN_AGE_HOURS`` whose manifest was never stored.
+
+    :param now: when the newest backup was created, in RFC 3339 format.
     """
-    finished = set()
+    ids_with_manifest = set()
     for snapshot in snapshots:
         tags = snapshot.get("tags") or ()
         if MANIFEST_TAG in tags:
-            finished.add(_find_backup_id(tags))
+            ids_with_manifest.add(_find_backup_id(tags))
 
-    told = []
+    snapshot_ids = []
     for snapshot in snapshots:
         tags = snapshot.get("tags") or ()
-        backup = _find_backup_id(tags)
-        orphan = DATA_TAG in tags and backup and backup not in finished
-        if backup in gone or (orphan and _is_past_orphan_age(snapshot, now)):
-            told.append(str(snapshot["id"]))
-    return told
+        backup_id = _find_backup_id(tags)
+        is_orphan = DATA_TAG in tags and backup_id and backup_id not in ids_with_manifest
+        if backup_id in expired_ids or (is_orphan and _is_past_orphan_age(snapshot, now)):
+            snapshot_ids.append(str(snapshot["id"]))
+    return snapshot_ids
 
 
 def _is_past_orphan_age(snapshot: t.Mapping[str, t.Any], now: str) -> bool:
     try:
         age = parse_timestamp(now) - parse_timestamp(str(snapshot["time"]))
     except (ValueError, OverflowError):
-        return False  # not known
+        return False  # keep a snapshot of unknown age
     return age.total_seconds() > MIN_ORPHAN_AGE_HOURS * 3600
 
 
@@ -246,26 +261,28 @@ def _build_tags(ref: BackupRef, kind: str) -> list[str]:
 
 
 def _build_cluster_tag(ref: BackupRef) -> str:
-    """The tag of all that is one cluster's."""
+    """Return the restic tag that all snapshots of one cluster have."""
     return f"pc-set={ref.namespace}/{ref.name}"
 
 
 def _generate_read_job_prefix(ref: BackupRef) -> str:
-    """How the names of Jobs that only read begin: several runs may read at a time."""
+    """Return a random name prefix for read-only Jobs, so that several runs can read at the same time."""
     return f"{ref.name[:30]}-r-{secrets.token_hex(3)}"
 
 
-def format_progress(log: str) -> str:
-    """How far restic is, for people."""
-    pace = mover_output.parse_progress(log)
-    if pace is None:
+def format_progress(job_log: str) -> str:
+    """Return a progress line from restic's log, or an empty string if the log shows no progress yet."""
+    progress = mover_output.parse_progress(job_log)
+    if progress is None:
         return ""
 
-    done = _bytes_to_mib(pace.bytes_done)
-    total = _bytes_to_mib(pace.bytes_total)
-    left = "" if pace.seconds_left is None else f", {pace.seconds_left} s left"
-    return f"{done:.0f} of {total:.0f} MiB, {pace.files_done} files{left}"
+    done_mib = _bytes_to_mib(progress.bytes_done)
+    total_mib = _bytes_to_mib(progress.bytes_total)
+    time_left = "" if progress.seconds_left is None else f", {progress.seconds_left} s left"
+    return (
+        f"restic has processed {done_mib:.0f} of {total_mib:.0f} MiB, {progress.files_done} files{time_left}"
+    )
 
 
-def _bytes_to_mib(number: int) -> float:
-    return number / 2**20
+def _bytes_to_mib(size_bytes: int) -> float:
+    return size_bytes / 2**20

@@ -36,234 +36,280 @@ from .source_member import RaftMonitor, RecordChecker
 from .steps import BackupRun, build_manifest, generate_backup_id
 from .store import BackupStore
 
-MAX_CLOCK_SKEW_SECONDS = 60  # that two clocks may differ before it is told
+MAX_CLOCK_SKEW_SECONDS = 60  # a larger difference from the cluster's clock causes a warning
 
 
-def parse_options(want: Options) -> BackupOptions:
-    """The options, checked.
+def parse_options(params: Options) -> BackupOptions:
+    """Validate the module parameters and return them as backup options.
 
-    :raises BadInput: they contradict each other.
+    :raises BadInput: the parameters are invalid or contradict each other.
     """
-    method = METHODS[want["method"]]
-    source = want["source"]
+    method = METHODS[params["method"]]
+    source = params["source"]
     if source == "auto":
         source = "snapshot"
-    method.validate_params(want)
-    validate_repository(want["repository"] or "")
+    method.validate_params(params)
+    validate_repository(params["repository"] or "")
 
     if not method.STORES_SEPARATE_COPY and source != "snapshot":
-        apart = " or ".join(name for name, each in METHODS.items() if each.STORES_SEPARATE_COPY)
-        raise BadInput("source", source, f"goes with method {apart} alone", "leave it out")
-    if source == "live" and not want["grade_c"]:
+        supported_methods = " or ".join(
+            name for name, candidate in METHODS.items() if candidate.STORES_SEPARATE_COPY
+        )
         raise BadInput(
             "source",
             source,
-            "reads database files while they are written: such a copy may not open, or may lack acknowledged"
-            " writes",
+            f"this source works only with the {supported_methods} backup method.",
+            f"Unset ``pc_backup_source``, or set ``pc_backup_method`` to {supported_methods}.",
+        )
+    if source == "live" and not params["grade_c"]:
+        raise BadInput(
+            "source",
+            source,
+            "it reads the database files while the server writes to them (grade C). The server may fail to"
+            " open such a copy, and acknowledged writes may be missing from it.",
             reason="live_copy_refused",
         )
-    return BackupOptions(want["method"], source, want["grade_c"], want["ordinal"], want["allow_small"])
-
-
-def create_backup(maker: BackupRun, key: bytes, previous: Object | None) -> Object:
-    """Copy, verify and sign, and return the manifest. :param previous: that of the newest verified backup."""
-    store = maker.store
-    method = maker.method
-    live = require_statefulset(maker.kube, store.namespace, store.name)
-    pods = [f"{store.name}-{ordinal}" for ordinal in get_desired_ordinals(live)]
-    maker.kv_client.put(
-        pods, plan.BACKUP_MARKER_KEY, maker.id
-    )  # before the fence: whatever has all of the fence has this
-    if maker.should_verify:
-        maker.record_checker.read_before_copy()
-    method.prepare_storage(maker.runner, maker.ref)
-
-    sizes = _read_sizes_by_ordinal(previous, get_desired_ordinals(live)) if previous else {}
-    captured = capture_volumes(maker, sizes)
-    verify_volumes(maker, captured, live)
-    if maker.options.source == "cold":
-        maker.raft_monitor.wait_until_healthy()
-    main = captured.volumes[captured.main_copy.member.ordinal]
-
-    # What may have taken hours is not given up for an API server that is away for a moment.
-    paper = maker.waiter.retry(
-        lambda: build_manifest(maker, live, captured.main_copy, main.files, main.to_manifest())
+    return BackupOptions(
+        params["method"], source, params["grade_c"], params["ordinal"], params["allow_small"]
     )
-    if stores_messages(maker.raft_monitor.observer.profile):
-        paper = describe_all_volumes(captured, paper)
-    maker.name_suffix = ""
-    seal = manifests.sign_manifest(paper, key)
-    maker.waiter.check()
-    if method.STORES_SEPARATE_COPY:  # its Jobs take it from there
-        maker.waiter.retry(lambda: store.write_manifest(paper, seal, finished=False))
-    method.store_manifest(maker.runner, maker.ref, paper, seal)
-    maker.waiter.retry(lambda: store.write_manifest(paper, seal, finished=True))
-    return paper
 
 
-def _read_sizes_by_ordinal(previous: Object, ordinals: range) -> dict[int, int]:
+def create_backup(backup_run: BackupRun, signing_key: bytes, previous_manifest: Object | None) -> Object:
+    """Copy and verify the volumes, then sign, store and return the manifest.
+
+    :param previous_manifest: the manifest of the newest verified backup; None if there is none.
+    """
+    store = backup_run.store
+    method = backup_run.method
+    statefulset = require_statefulset(backup_run.kube, store.namespace, store.name)
+    pods = [f"{store.name}-{ordinal}" for ordinal in get_desired_ordinals(statefulset)]
+    # Write the marker before the commit indexes are read, so that every caught-up copy contains it.
+    backup_run.kv_client.put(pods, plan.BACKUP_MARKER_KEY, backup_run.id)
+    if backup_run.should_verify:
+        backup_run.record_checker.read_before_copy()
+    method.prepare_storage(backup_run.runner, backup_run.ref)
+
+    previous_bytes = (
+        _read_sizes_by_ordinal(previous_manifest, get_desired_ordinals(statefulset))
+        if previous_manifest
+        else {}
+    )
+    captured = capture_volumes(backup_run, previous_bytes)
+    verify_volumes(backup_run, captured, statefulset)
+    if backup_run.options.source == "cold":
+        backup_run.raft_monitor.wait_until_healthy()
+    main_volume = captured.volumes[captured.main_copy.member.ordinal]
+
+    # Retry, so that a brief API server outage does not waste a copy that may have taken hours.
+    manifest = backup_run.waiter.retry(
+        lambda: build_manifest(
+            backup_run, statefulset, captured.main_copy, main_volume.files, main_volume.to_manifest()
+        )
+    )
+    if stores_messages(backup_run.raft_monitor.observer.profile):
+        manifest = describe_all_volumes(captured, manifest)
+    backup_run.name_suffix = ""
+    signature = manifests.sign_manifest(manifest, signing_key)
+    backup_run.waiter.check()
+    if method.STORES_SEPARATE_COPY:  # the method's Jobs read the manifest from this ConfigMap
+        backup_run.waiter.retry(lambda: store.write_manifest(manifest, signature, finished=False))
+    method.store_manifest(backup_run.runner, backup_run.ref, manifest, signature)
+    backup_run.waiter.retry(lambda: store.write_manifest(manifest, signature, finished=True))
+    return manifest
+
+
+def _read_sizes_by_ordinal(previous_manifest: Object, ordinals: range) -> dict[int, int]:
     """Return the bytes that each member had in an earlier backup, as far as that backup shows them."""
-    if manifests.restores_every_member(previous) and not manifests.has_all_volumes(previous):
-        return dict.fromkeys(ordinals, manifests.total_bytes(previous))
-    return {volume["source"]["ordinal"]: volume["bytes"] for volume in manifests.list_volumes(previous)}
+    if manifests.restores_every_member(previous_manifest) and not manifests.has_all_volumes(
+        previous_manifest
+    ):
+        return dict.fromkeys(ordinals, manifests.total_bytes(previous_manifest))
+    return {
+        volume["source"]["ordinal"]: volume["bytes"] for volume in manifests.list_volumes(previous_manifest)
+    }
 
 
 def build_backup_run(
-    run: RunContext, wish: BackupOptions, store: BackupStore, keys: SigningKeys | None, settling: int = 0
+    run: RunContext,
+    options: BackupOptions,
+    store: BackupStore,
+    signing_keys: SigningKeys | None,
+    disk_sync_seconds: int = 0,
 ) -> BackupRun:
-    """All parts of one backup. :param settling: seconds between the fence and the snapshot."""
-    job, want = run.ctx, run.ctx.params
-    clock_offset = job.kube.clock_offset_seconds()
-    backup = generate_backup_id(time.time() + clock_offset)
-    template = require_statefulset(job.kube, job.namespace, job.name)["spec"]["template"]["spec"]
-    mover = build_mover_config(job, manifests.build_backup_labels(job.name, backup), template)
-    observer = job.new_observer(records_installs=not job.check_mode)
-    raft = RaftMonitor(observer, job.health_limits(), wish, run.log, run.waiter)
-    verify = want.get("verify", True)
-    if not verify and stores_messages(job.profile):
-        # Without opening the copies, only a synced disk shows that they fit together.
-        settling = wish.max_unsynced_seconds(job.profile)
+    """Return a BackupRun with a new backup ID and all the clients that it needs.
+
+    :param disk_sync_seconds: the longest time that writes need to reach the disk before a snapshot; 0 skips
+        the disk sync.
+    """
+    ctx, params = run.ctx, run.ctx.params
+    clock_offset = ctx.kube.clock_offset_seconds()
+    backup_id = generate_backup_id(time.time() + clock_offset)
+    pod_spec = require_statefulset(ctx.kube, ctx.namespace, ctx.name)["spec"]["template"]["spec"]
+    mover = build_mover_config(ctx, manifests.build_backup_labels(ctx.name, backup_id), pod_spec)
+    observer = ctx.new_observer(records_installs=not ctx.check_mode)
+    raft_monitor = RaftMonitor(observer, ctx.health_limits(), options, run.log, run.waiter)
+    should_verify = params.get("verify", True)
+    if not should_verify and stores_messages(ctx.profile):
+        # If no server opens the copies, only syncing the disks ensures that they form one cluster.
+        disk_sync_seconds = options.max_unsynced_seconds(ctx.profile)
     return BackupRun(
-        kube=job.kube,
+        kube=ctx.kube,
         store=store,
-        raft_monitor=raft,
-        record_checker=RecordChecker(raft),
-        options=wish,
-        runner=JobRunner(job.kube, mover, run.log, run.waiter),
-        snapshots=VolumeSnapshotClient(job.kube, job.namespace, run.waiter),
-        scaler=ColdCopyScaler(job.kube, job.namespace, job.name, run.log, run.waiter),
-        kv_client=KeyValueClient(job.kube, job.namespace, job.profile),
+        raft_monitor=raft_monitor,
+        record_checker=RecordChecker(raft_monitor),
+        options=options,
+        runner=JobRunner(ctx.kube, mover, run.log, run.waiter),
+        snapshots=VolumeSnapshotClient(ctx.kube, ctx.namespace, run.waiter),
+        scaler=ColdCopyScaler(ctx.kube, ctx.namespace, ctx.name, run.log, run.waiter),
+        kv_client=KeyValueClient(ctx.kube, ctx.namespace, ctx.profile),
         log=run.log,
         waiter=run.waiter,
-        id=backup,
-        signing_keys=keys,
+        id=backup_id,
+        signing_keys=signing_keys,
         clock_offset_seconds=clock_offset,
-        snapshot_class=want["snapshot_class"],
-        disk_sync_seconds=settling,
-        should_verify=verify,
+        snapshot_class=params["snapshot_class"],
+        disk_sync_seconds=disk_sync_seconds,
+        should_verify=should_verify,
         warnings=_warn_about_clock_skew(clock_offset),
     )
 
 
-def _warn_about_clock_skew(offset: float) -> list[Reason]:
-    if abs(offset) <= MAX_CLOCK_SKEW_SECONDS:
+def _warn_about_clock_skew(offset_seconds: float) -> list[Reason]:
+    if abs(offset_seconds) <= MAX_CLOCK_SKEW_SECONDS:
         return []
-    side = "behind" if offset > 0 else "ahead of"
-    text = f"this machine's clock is {abs(offset):.0f} s {side} the cluster's, which is the one that counts"
+    direction = "behind" if offset_seconds > 0 else "ahead of"
+    text = (
+        f"This machine's clock is {abs(offset_seconds):.0f} s {direction} the Kubernetes cluster's clock."
+        " Backups use the cluster's time."
+    )
     return [Reason("clock_off", text)]
 
 
-def build_check_mode_result(maker: BackupRun, main: int) -> Object:
+def build_check_mode_result(backup_run: BackupRun, main_ordinal: int) -> Object:
     """Return what check mode reports: the members that would be copied, and the shards on their volumes."""
-    observer = maker.raft_monitor.observer
-    ordinals = [main]
+    observer = backup_run.raft_monitor.observer
+    ordinals = [main_ordinal]
     shards: Object | None = coverage.summarize_shard_coverage((), (), ())
     if stores_messages(observer.profile):
-        observation, _verdict = maker.raft_monitor.observe()
-        copied = [member for member in observation.members if has_usable_pvc(member)]
-        ordinals = [member.ordinal for member in copied]
-        found = read_shards(maker.kube, observer.namespace, f"{observer.name}-{main}", observer.profile)
-        ids = [member.id for member in observation.members]
+        observation, _health = backup_run.raft_monitor.observe()
+        copied_members = [member for member in observation.members if has_usable_pvc(member)]
+        ordinals = [member.ordinal for member in copied_members]
+        listed_shards = read_shards(
+            backup_run.kube, observer.namespace, f"{observer.name}-{main_ordinal}", observer.profile
+        )
+        member_ids = [member.id for member in observation.members]
         shards = (
             None
-            if found is None
-            else coverage.summarize_shard_coverage(found, ids, [member.id for member in copied])
+            if listed_shards is None
+            else coverage.summarize_shard_coverage(
+                listed_shards, member_ids, [member.id for member in copied_members]
+            )
         )
     return {
-        "summary": f"{format_member_list(ordinals)} would be copied",
+        "summary": f"The backup would copy {format_member_list(ordinals)}.",
         "members": ordinals,
         "shards": shards,
         "concerns": [warning.to_dict("code", "message") for warning in gaps.warn_about_shards(shards)],
     }
 
 
-def back_up_and_apply_retention(job: ModuleContext, maker: BackupRun, facts: Object) -> Object:
-    """Make it, and remove what the rules let go. :param facts: what was seen before."""
-    want = job.params
+def back_up_and_apply_retention(ctx: ModuleContext, backup_run: BackupRun, base_result: Object) -> Object:
+    """Create a backup, delete expired backups, and return the module result.
+
+    :param base_result: the result keys that were determined before the backup started.
+    """
+    params = ctx.params
     start = time.monotonic()
-    there = maker.store.list_backups(maker.signing_keys)
-    if maker.signing_keys is None:
-        maker.signing_keys = maker.store.create_signing_key()
-        maker.warnings += catalog.warn_about_lost_signing_key(there)
-    keys = maker.signing_keys
-    good = [backup for backup in there if not catalog.find_problem_code(backup, keys)]
+    existing = backup_run.store.list_backups(backup_run.signing_keys)
+    if backup_run.signing_keys is None:
+        backup_run.signing_keys = backup_run.store.create_signing_key()
+        backup_run.warnings += catalog.warn_about_lost_signing_key(existing)
+    signing_keys = backup_run.signing_keys
+    valid_backups = [backup for backup in existing if not catalog.find_problem_code(backup, signing_keys)]
     try:
-        paper = create_backup(maker, keys[0], good[0].manifest if good else None)
+        manifest = create_backup(
+            backup_run, signing_keys[0], valid_backups[0].manifest if valid_backups else None
+        )
     except PcError as exc:
         exc.partial_result["changed"] = True
         raise
     finally:
-        maker.delete_temporary_objects()
+        backup_run.delete_temporary_objects()
 
-    warnings = gaps.list_warnings(paper)
+    warnings = gaps.list_warnings(manifest)
     for warning in warnings:
-        maker.log(f"warning: {warning.code}: {warning.message}")
-    rules = RetentionPolicy(want["keep_last"], want["keep_daily"], want["keep_weekly"])
-    removed, concerns = maker.store.apply_retention(maker.runner, rules, keys, paper, maker.log)
-    concerns = [*dict.fromkeys(maker.warnings), *warnings, *concerns]
-    copied = [volume["source"]["ordinal"] for volume in manifests.list_volumes(paper)]
+        backup_run.log(f"warning: {warning.code}: {warning.message}")
+    policy = RetentionPolicy(params["keep_last"], params["keep_daily"], params["keep_weekly"])
+    removed, concerns = backup_run.store.apply_retention(
+        backup_run.runner, policy, signing_keys, manifest, backup_run.log
+    )
+    concerns = [*dict.fromkeys(backup_run.warnings), *warnings, *concerns]
+    copied_ordinals = [volume["source"]["ordinal"] for volume in manifests.list_volumes(manifest)]
     return {
         "changed": True,
         "state": "done",
-        **facts,
-        "summary": f"backup {paper['id']} of {format_member_list(copied)}, proven to level {paper['level']}",
-        **{part: paper[part] for part in ("id", "level", "fence")},
-        "members": sorted(copied),
-        "complete": manifests.restores_every_member(paper),
-        "shards": paper.get("shards", coverage.summarize_shard_coverage((), (), ())),
-        "bytes": manifests.total_bytes(paper),
-        "files": manifests.count_files(paper),
-        "seconds": {**maker.step_seconds, "whole": round(time.monotonic() - start, 1)},
+        **base_result,
+        "summary": (
+            f"Created backup {manifest['id']} of {format_member_list(copied_ordinals)} with verification"
+            f" level {manifest['level']} ({manifests.VERIFICATION_LEVELS[manifest['level']]})."
+        ),
+        **{key: manifest[key] for key in ("id", "level", "fence")},
+        "members": sorted(copied_ordinals),
+        "complete": manifests.restores_every_member(manifest),
+        "shards": manifest.get("shards", coverage.summarize_shard_coverage((), (), ())),
+        "bytes": manifests.total_bytes(manifest),
+        "files": manifests.count_files(manifest),
+        "seconds": {**backup_run.step_seconds, "whole": round(time.monotonic() - start, 1)},
         "removed": removed,
-        "concerns": [r.to_dict("code", "message") for r in concerns],
+        "concerns": [concern.to_dict("code", "message") for concern in concerns],
     }
 
 
-def run_backup(job: ModuleContext) -> dict[str, t.Any]:
-    """Finish or remove what was left, look, refuse; then copy, prove and seal."""
-    want = job.params
-    wish = parse_options(want)
-    store = BackupStore(job.kube, job.namespace, job.name)
-    known = store.read_signing_keys(want["signing_key_file"])  # first: what was signed is never swept
+def run_backup(ctx: ModuleContext) -> dict[str, t.Any]:
+    """Clean up after interrupted runs, check the preconditions, create a backup and return the result."""
+    params = ctx.params
+    options = parse_options(params)
+    store = BackupStore(ctx.kube, ctx.namespace, ctx.name)
+    # Read the keys first, so that the cleanup never deletes a signed backup.
+    signing_keys = store.read_signing_keys(params["signing_key_file"])
 
-    with RunContext(job, "backup") as run:
+    with RunContext(ctx, "backup") as run:
         run.reject_unfinished_restore()
-        maker = build_backup_run(run, wish, store, known)
-        left = store.list_leftover_objects(known)
-        if (left or maker.scaler.has_stopped_member()) and not job.check_mode:
+        backup_run = build_backup_run(run, options, store, signing_keys)
+        leftovers = store.list_leftover_objects(signing_keys)
+        if (leftovers or backup_run.scaler.has_stopped_member()) and not ctx.check_mode:
             run.take_lease()
-            left = store.list_leftover_objects(
-                known
-            )  # anew: what another run was still making may be a backup by now
-            maker.snapshots.delete_with_storage(left)
-            if maker.scaler.restart_stopped_member():
-                maker.raft_monitor.wait_until_healthy()
+            # List again: another run may have finished its backup before this run took the Lease.
+            leftovers = store.list_leftover_objects(signing_keys)
+            backup_run.snapshots.delete_with_storage(leftovers)
+            if backup_run.scaler.restart_stopped_member():
+                backup_run.raft_monitor.wait_until_healthy()
 
-        refused, member = maker.check_preconditions()
-        facts: dict[str, t.Any] = {
-            "grade": wish.grade,
+        refusals, member = backup_run.check_preconditions()
+        base_result: dict[str, t.Any] = {
+            "grade": options.grade,
             "member": member.ordinal if member else None,
-            "cleaned": [f"{each['kind']}/{each['metadata']['name']}" for each in left],
+            "cleaned": [f"{obj['kind']}/{obj['metadata']['name']}" for obj in leftovers],
             "removed": [],
         }
-        raise_first(refused)
-        if job.check_mode:
+        raise_first(refusals)
+        if ctx.check_mode:
             return {
                 "changed": True,
                 "state": "planned",
-                **facts,
-                **build_check_mode_result(maker, facts["member"]),
+                **base_result,
+                **build_check_mode_result(backup_run, base_result["member"]),
             }
         run.take_lease()
 
-        def attempt(settling: int) -> dict[str, t.Any]:
-            if not settling:
-                return back_up_and_apply_retention(job, maker, facts)
-            later = build_backup_run(run, wish, store, maker.signing_keys, settling)
-            refused, member = later.check_preconditions()
-            raise_first(refused)
+        def attempt_backup(disk_sync_seconds: int) -> dict[str, t.Any]:
+            if not disk_sync_seconds:
+                return back_up_and_apply_retention(ctx, backup_run, base_result)
+            retry_run = build_backup_run(run, options, store, backup_run.signing_keys, disk_sync_seconds)
+            refusals, member = retry_run.check_preconditions()
+            raise_first(refusals)
             return back_up_and_apply_retention(
-                job, later, {**facts, "member": member.ordinal if member else None}
+                ctx, retry_run, {**base_result, "member": member.ordinal if member else None}
             )
 
-        return retry_after_disk_sync(attempt, wish.max_unsynced_seconds(job.profile), run.log)
+        return retry_after_disk_sync(attempt_backup, options.max_unsynced_seconds(ctx.profile), run.log)

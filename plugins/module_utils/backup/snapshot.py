@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The method that keeps a VolumeSnapshot: what was read is what is kept."""
+"""The backup method that keeps the VolumeSnapshot itself as the stored copy."""
 
 from __future__ import annotations
 
@@ -28,159 +28,175 @@ STORES_SEPARATE_COPY, NEEDS_SECRET = False, False
 LOCATION_SCHEMA: t.Mapping[str, type] = dict.fromkeys(("name", "content", "handle", "driver"), str)
 
 
-def validate_params(want: Options) -> None:
-    """It has no options of its own that could be wrong."""
+def validate_params(params: Options) -> None:
+    """Do nothing, because this method has no options to validate."""
 
 
 def prepare_storage(runner: JobRunner, ref: BackupRef) -> None:
-    """The storage keeps it, and needs nothing."""
+    """Do nothing, because VolumeSnapshots need no prepared storage."""
 
 
-def store_copy(runner: JobRunner, ref: BackupRef, content: CopySource) -> Object:
-    """The snapshot of which the files were read is kept as it is."""
-    taken = t.cast(ReadySnapshot, content.volume_snapshot)
+def store_copy(runner: JobRunner, ref: BackupRef, source: CopySource) -> Object:
+    """Return the location of the VolumeSnapshot that the files were read from. Nothing is copied."""
+    snapshot = t.cast(ReadySnapshot, source.volume_snapshot)
     return {
-        "name": taken.name,
-        "content": taken.content_name,
-        "handle": taken.handle,
-        "driver": taken.driver,
-        "size": taken.restore_size_bytes,
+        "name": snapshot.name,
+        "content": snapshot.content_name,
+        "handle": snapshot.handle,
+        "driver": snapshot.driver,
+        "size": snapshot.restore_size_bytes,
     }
 
 
-def store_manifest(runner: JobRunner, ref: BackupRef, paper: Object, seal: Signature) -> None:
-    """Store the manifest with each snapshot, where it outlives the namespace.
+def store_manifest(runner: JobRunner, ref: BackupRef, manifest: Object, signature: Signature) -> None:
+    """Store the manifest on each VolumeSnapshotContent, where it survives the deletion of the namespace.
 
-    :raises Refused: the manifest is too large, or a snapshot is gone.
+    :raises Refused: the manifest is too large, or a VolumeSnapshot no longer exists.
     """
     snapshots = _build_snapshot_client(runner)
-    for where in _list_snapshot_locations(paper):
-        snapshots.require_snapshot(where["name"])
+    for location in _list_snapshot_locations(manifest):
+        snapshots.require_snapshot(location["name"])
 
-    text = manifests.compress_for_annotation(manifests.serialize_manifest(paper, seal))
-    if len(text) > manifests.MAX_ANNOTATION_BYTES:
-        why = f"the manifest has {len(text)} bytes packed: it lists {manifests.count_files(paper)} files"
-        raise Refused("manifest_too_large", why)
-    for where in _list_snapshot_locations(paper):
-        snapshots.annotate_content(where["content"], where["name"], {MANIFEST_ANNOTATION: text})
+    annotation = manifests.compress_for_annotation(manifests.serialize_manifest(manifest, signature))
+    if len(annotation) > manifests.MAX_ANNOTATION_BYTES:
+        message = (
+            "The backup manifest is too large for a VolumeSnapshotContent annotation: it lists"
+            f" {manifests.count_files(manifest)} files and takes {len(annotation)} bytes after compression."
+        )
+        raise Refused("manifest_too_large", message)
+    for location in _list_snapshot_locations(manifest):
+        snapshots.annotate_content(location["content"], location["name"], {MANIFEST_ANNOTATION: annotation})
 
 
-def _list_snapshot_locations(paper: Object) -> list[Object]:
-    return [manifests.read_storage_location(volume)[1] for volume in manifests.list_volumes(paper)]
+def _list_snapshot_locations(manifest: Object) -> list[Object]:
+    return [manifests.read_storage_location(volume)[1] for volume in manifests.list_volumes(manifest)]
 
 
 def list_stored_backups(kube: Kube, ref: BackupRef, runner: JobRunner | None) -> list[StoredBackup]:
-    """Those beside the snapshots of this namespace, whether that still exists or not."""
-    told = []
+    """Return the backups recorded on VolumeSnapshotContents for this namespace, even if it was deleted."""
+    backups = []
     for content in kube.list_objects(
         "VolumeSnapshotContent", label_selector=f"{STATEFULSET_LABEL}={ref.name},{BACKUP_LABEL}"
     ).items:
-        meta = content["metadata"]
-        text = meta.get("annotations", {}).get(MANIFEST_ANNOTATION)
-        if not text:
+        metadata = content["metadata"]
+        annotation = metadata.get("annotations", {}).get(MANIFEST_ANNOTATION)
+        if not annotation:
             continue
         try:
-            texts = manifests.decompress_annotation(text)
+            files = manifests.decompress_annotation(annotation)
         except ValueError:
-            texts = {}
+            files = {}
 
-        each = manifests.parse_stored_backup(texts, meta["labels"][BACKUP_LABEL], "storage")
-        cluster = each.manifest.get("cluster")
-        elsewhere = has_typed_keys(cluster, {"namespace": str}) and cluster["namespace"] != ref.namespace
-        if not elsewhere:
-            told.append(each)
-    return told
+        backup = manifests.parse_stored_backup(files, metadata["labels"][BACKUP_LABEL], "storage")
+        cluster = backup.manifest.get("cluster")
+        is_other_namespace = (
+            has_typed_keys(cluster, {"namespace": str}) and cluster["namespace"] != ref.namespace
+        )
+        if not is_other_namespace:
+            backups.append(backup)
+    return backups
 
 
-def is_part_of_copy(where: Object, obj: Object) -> bool:
-    """Does this object stand for the snapshot? A restore makes another one where the namespace had gone."""
+def is_part_of_copy(location: Object, obj: Object) -> bool:
+    """Return whether the object is the copy's VolumeSnapshot, or a VolumeSnapshotContent for that snapshot.
+
+    A restore creates a second VolumeSnapshotContent if the namespace was deleted.
+    """
     name = obj["metadata"]["name"]
     if obj["kind"] == "VolumeSnapshot":
-        return bool(name == where.get("name"))
+        return bool(name == location.get("name"))
     if obj["kind"] != "VolumeSnapshotContent":
         return False
     return bool(
-        name == where.get("content")
-        or get_snapshot_handle(obj) == where.get("handle")
-        or obj["spec"]["volumeSnapshotRef"].get("name") == where.get("name")
+        name == location.get("content")
+        or get_snapshot_handle(obj) == location.get("handle")
+        or obj["spec"]["volumeSnapshotRef"].get("name") == location.get("name")
     )
 
 
-def find_lost_copies(kube: Kube, kept: t.Mapping[str, Object]) -> t.Iterable[str]:
-    """Those of whose snapshot nothing here stands for the storage's any more."""
-    contents = kube.list_objects("VolumeSnapshotContent").items if kept else []
-    there = {str(get_snapshot_handle(each)) for each in contents}
-    # whoever may write a paper puts anything there
-    return [backup for backup, where in kept.items() if str(where.get("handle")) not in there]
+def find_lost_copies(kube: Kube, locations: t.Mapping[str, Object]) -> t.Iterable[str]:
+    """Return the keys of the copies whose snapshot handle is in no VolumeSnapshotContent."""
+    contents = kube.list_objects("VolumeSnapshotContent").items if locations else []
+    handles = {str(get_snapshot_handle(content)) for content in contents}
+    # The manifest is untrusted, so its handle can have any type.
+    return [key for key, location in locations.items() if str(location.get("handle")) not in handles]
 
 
-def explain_unreadable_copy(runner: JobRunner, ref: BackupRef, where: Object, clone: bool) -> str:
-    """Why no volume can be made of it now."""
-    live = runner.kube.get("VolumeSnapshot", where["name"], ref.namespace)
-    if live is not None:
-        status = live.get("status", {})
+def explain_unreadable_copy(runner: JobRunner, ref: BackupRef, location: Object, is_clone: bool) -> str:
+    """Return why no volume can be created from the snapshot now, or an empty string if one can."""
+    snapshot = runner.kube.get("VolumeSnapshot", location["name"], ref.namespace)
+    if snapshot is not None:
+        status = snapshot.get("status", {})
         if status.get("readyToUse"):
             return ""
-        return str(status.get("error", {}).get("message") or "it is not ready to use")
-    owners = _find_owner_namespaces(runner.kube, where["handle"])
+        return str(
+            status.get("error", {}).get("message")
+            or f"VolumeSnapshot {location['name']} is not ready to use."
+        )
+    owners = _find_owner_namespaces(runner.kube, location["handle"])
     if owners - {ref.namespace}:
-        return _format_foreign_snapshot_error(where["handle"], owners)
-    if owners or clone:
-        return ""  # of another cluster only the storage knows, and tells when it is bound
-    return f"VolumeSnapshot {where['name']} and what stood for it in the storage are gone"
+        return _format_foreign_snapshot_error(location["handle"], owners)
+    if owners or is_clone:
+        return ""  # a snapshot from another cluster can only be checked by binding it
+    return f"VolumeSnapshot {location['name']} and its VolumeSnapshotContent no longer exist."
 
 
 def _find_owner_namespaces(kube: Kube, handle: str) -> set[str]:
-    """The namespaces that have this snapshot of the storage."""
-    found = kube.list_objects("VolumeSnapshotContent").items
+    """Return the namespaces that a VolumeSnapshotContent with this snapshot handle is bound to."""
+    contents = kube.list_objects("VolumeSnapshotContent").items
     return {
-        each["spec"]["volumeSnapshotRef"]["namespace"]
-        for each in found
-        if get_snapshot_handle(each) == handle
+        content["spec"]["volumeSnapshotRef"]["namespace"]
+        for content in contents
+        if get_snapshot_handle(content) == handle
     }
 
 
 def _format_foreign_snapshot_error(handle: str, owners: t.Iterable[str]) -> str:
-    return f"snapshot {handle} of the storage belongs to namespace {', '.join(sorted(owners))}"
+    return f"Storage snapshot {handle} belongs to namespace {', '.join(sorted(owners))}."
 
 
-def prepare_pvc_data_source(runner: JobRunner, ref: BackupRef, where: Object) -> str:
-    """The VolumeSnapshot, bound here where its own namespace is gone.
+def prepare_pvc_data_source(runner: JobRunner, ref: BackupRef, location: Object) -> str:
+    """Return the VolumeSnapshot's name. Recreate the VolumeSnapshot if it was deleted with its namespace.
 
-    :raises Refused: it is another namespace's: whoever signs a manifest names any.
+    :raises Refused: the snapshot belongs to another namespace. The signer of a manifest can name any
+        snapshot, so a valid signature does not prove ownership.
     """
-    name = str(where["name"])
+    name = str(location["name"])
     if runner.kube.get("VolumeSnapshot", name, ref.namespace) is not None:
         return name
 
-    owners = _find_owner_namespaces(runner.kube, where["handle"])
+    owners = _find_owner_namespaces(runner.kube, location["handle"])
     if owners - {ref.namespace}:
         raise Refused(
-            "volume_foreign", f"the manifest's {_format_foreign_snapshot_error(where['handle'], owners)}"
+            "volume_foreign",
+            "Cannot use the snapshot that the backup manifest names:"
+            f" {_format_foreign_snapshot_error(location['handle'], owners)}",
         )
-    runner.log(f"snapshot {name}: bound to namespace {ref.namespace}")
-    bound = _build_snapshot_client(runner).import_snapshot(name, where["handle"], where["driver"], ref.labels)
-    return bound.name
+    runner.log(f"importing VolumeSnapshot {name} into namespace {ref.namespace}")
+    imported = _build_snapshot_client(runner).import_snapshot(
+        name, location["handle"], location["driver"], ref.labels
+    )
+    return imported.name
 
 
 def restore_into_pvc(
-    runner: JobRunner, ref: BackupRef, where: Object, part: str, claim: str, place: Object | None
+    runner: JobRunner, ref: BackupRef, location: Object, job_suffix: str, pvc: str, affinity: Object | None
 ) -> None:
-    """A claim that is made of the snapshot has everything."""
+    """Do nothing, because a PVC created from the snapshot already contains the data."""
 
 
 def delete_backups(
-    runner: JobRunner, ref: BackupRef, now: str, old: t.Sequence[Object]
+    runner: JobRunner, ref: BackupRef, now: str, expired: t.Sequence[Object]
 ) -> t.Iterator[Object]:
-    """Each with what the storage keeps of it."""
+    """Delete each expired backup's VolumeSnapshots, including the snapshots in the storage backend."""
     snapshots = _build_snapshot_client(runner)
-    for paper in old:
-        for where in _list_snapshot_locations(paper):
-            found = runner.kube.get("VolumeSnapshot", where["name"], ref.namespace)
-            if found is not None:
-                snapshots.delete_snapshot(found)
-            snapshots.delete_content(where["content"], where["name"])
-        yield paper
+    for manifest in expired:
+        for location in _list_snapshot_locations(manifest):
+            snapshot = runner.kube.get("VolumeSnapshot", location["name"], ref.namespace)
+            if snapshot is not None:
+                snapshots.delete_snapshot(snapshot)
+            snapshots.delete_content(location["content"], location["name"])
+        yield manifest
 
 
 def _build_snapshot_client(runner: JobRunner) -> VolumeSnapshotClient:

@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The member that is copied: a voter that has all that was committed when the copy was asked for. And what
-the others held, which its copy must have.
+"""Chooses the member to copy, and reads the records that its copy must contain.
+
+The member must be a raft voter that has applied everything that was committed when the backup started.
 """
 
 from __future__ import annotations
@@ -10,12 +11,12 @@ import time
 import typing as t
 from dataclasses import dataclass
 
-from ..cluster import evaluation as cluster_verdict
+from ..cluster import evaluation
 from ..cluster.model import Health, Member, Observation, Reason
 from ..cluster.observe import Observer
 from ..cluster.raft import HealthLimits
 from ..copies import commit_index
-from ..errors import Refused, TimedOut
+from ..errors import Refused, TimedOut, end_sentence
 from ..reasons import get_hint, get_rule
 from ..server.calls import read_member_records
 from ..server.content import RecordLists, count_missing_records, intersect_record_lists
@@ -27,12 +28,12 @@ ObservationWithHealth = tuple[Observation, Health]
 
 
 POLL_SECONDS = 0.3
-ELECTION_WAIT_SECONDS = 60.0  # that an election may last; RobustMQ's take up to 36
+ELECTION_WAIT_SECONDS = 60.0  # RobustMQ's raft elections take up to 36 s
 
 
 @dataclass(frozen=True)
 class RaftMonitor:
-    """Looks at raft around a copy; elections are waited for."""
+    """Observes raft before and after a copy, and waits for elections to finish."""
 
     observer: Observer
     limits: HealthLimits
@@ -41,118 +42,139 @@ class RaftMonitor:
     waiter: Waiter
 
     def observe(self) -> ObservationWithHealth:
-        """One look, judged."""
-        seen = self.waiter.retry(self.observer.observe)
-        return seen, cluster_verdict.evaluate_health(seen, self.limits)
+        """Observe the cluster once and return the observation with its health."""
+        observation = self.waiter.retry(self.observer.observe)
+        return observation, evaluation.evaluate_health(observation, self.limits)
 
     def wait_until_healthy(self) -> None:
-        """Wait until the member that was away is one of them again.
+        """Wait until the cluster is healthy again after a member was stopped for a cold copy.
 
-        :raises TimedOut: it is not.
+        :raises TimedOut: the cluster is still unhealthy when the step timeout expires.
         """
         for _attempt in self.waiter.poll(POLL_SECONDS):
-            _seen, verdict = self.observe()
-            if verdict.healthy:
+            _observation, health = self.observe()
+            if health.healthy:
                 return
-        first = verdict.reasons[0]
-        text = f"the member that was stopped for the copy is not well: {first.code}: {first.message}"
-        raise TimedOut(text, get_hint(first.code))
+        reason = health.reasons[0]
+        text = (
+            "Timed out waiting for the cluster to become healthy after a member was stopped for a cold copy:"
+            f" {reason.code}: {end_sentence(reason.message)}"
+        )
+        raise TimedOut(text, get_hint(reason.code))
 
     def wait_for_caught_up_voter(self) -> tuple[Member, dict[str, int], ObservationWithHealth]:
-        """A voter that has all that was committed when it was asked for.
+        """Wait for a voter that has applied everything that was committed at the first observation.
 
-        :raises Refused: there is none. :raises TimedOut: it does not catch up.
+        Return that member, the commit index of each raft group, and the last observation.
+
+        :raises Refused: the state of raft does not allow a backup.
+        :raises TimedOut: no voter caught up in time.
         """
-        fence: dict[str, int] = {}
+        commit_indexes: dict[str, int] = {}
         for _attempt in self.waiter.poll(POLL_SECONDS):
-            look = self.wait_for_stable_raft()
-            fence = fence or commit_index.read_commit_indexes(*look)
-            found = plan.choose_source_member(*look, self.limits, self.options)
-            behind = commit_index.list_lagging_groups(found, fence) if isinstance(found, Member) else [found]
-            if isinstance(found, Member) and not behind:
-                told = ", ".join(f"{name} at {mark}" for name, mark in sorted(fence.items()))
-                self.log(f"fence: {told}; member {found.ordinal} has it all")
-                return found, fence, look
+            state = self.wait_for_stable_raft()
+            commit_indexes = commit_indexes or commit_index.read_commit_indexes(*state)
+            choice = plan.choose_source_member(*state, self.limits, self.options)
+            problems = (
+                commit_index.list_lagging_groups(choice, commit_indexes)
+                if isinstance(choice, Member)
+                else [choice]
+            )
+            if isinstance(choice, Member) and not problems:
+                index_text = ", ".join(f"{name} at {index}" for name, index in sorted(commit_indexes.items()))
+                self.log(f"commit index at backup start: {index_text}; member {choice.ordinal} has caught up")
+                return choice, commit_indexes, state
 
-        text = f"no member got to the fence: {behind[0].code}: {behind[0].message}"
-        raise TimedOut(text, get_hint(behind[0].code))
+        text = (
+            "Timed out waiting for a member to apply everything that was committed when the backup started:"
+            f" {problems[0].code}: {end_sentence(problems[0].message)}"
+        )
+        raise TimedOut(text, get_hint(problems[0].code))
 
     def wait_for_stable_raft(self) -> ObservationWithHealth:
-        """A look at a raft whose groups have one leader and one membership each; an election is waited
-        for.
+        """Wait until every raft group has one leader and one membership, and return that observation.
+
+        :raises Refused: a problem that blocks a backup is not transient, or did not end in time.
         """
         for _attempt in self.waiter.poll(
             POLL_SECONDS, min(ELECTION_WAIT_SECONDS, self.waiter.timeout_seconds)
         ):
-            seen, verdict = self.observe()
-            bars = commit_index.list_backup_blockers(verdict)
-            if not bars:
-                return seen, verdict
-            lasting = [r for r in bars if not get_rule(r.code).is_transient]
-            if lasting:
+            observation, health = self.observe()
+            blockers = commit_index.list_backup_blockers(health)
+            if not blockers:
+                return observation, health
+            persistent = [blocker for blocker in blockers if not get_rule(blocker.code).is_transient]
+            if persistent:
                 break
-        first = (lasting or bars)[0]
-        raise Refused(first.code, first.message)
+        reason = (persistent or blockers)[0]
+        raise Refused(reason.code, reason.message)
 
 
-MAX_RECORD_REREADS = 3  # after a copy that seems to lack something: what changes all the time is not demanded
+# How often to reread the cluster's records if the copy seems to be missing some. Records that keep changing
+# are not required.
+MAX_RECORD_REREADS = 3
 
 
 @dataclass
 class RecordChecker:
-    """What the members hold before a copy is cut and after it. Whatever both readings have must be in the
-    copy: raft has the same numbers for a member that lacks it.
+    """Reads the cluster's records before and after a copy. Records in both readings must be in the copy.
+
+    Raft indexes cannot show this, because a member that is missing records reports the same indexes.
     """
 
     raft_monitor: RaftMonitor
     expected_records: RecordLists | None = None
-    skip_reason: str = ""  # nothing is held against the copy
+    skip_reason: str = ""  # why the copy's records cannot be checked
 
     def read_before_copy(self) -> None:
-        """The first reading, before the fence: whatever has all of the fence has this."""
-        raft = self.raft_monitor
-        look = raft.wait_for_stable_raft()
-        source = plan.choose_source_member(*look, raft.limits, raft.options)
+        """Read the records before the commit indexes are read, so that a caught-up copy must have them."""
+        monitor = self.raft_monitor
+        state = monitor.wait_for_stable_raft()
+        source = plan.choose_source_member(*state, monitor.limits, monitor.options)
         self.expected_records = self._read_member_records(
-            look, source, raft.observer.profile.compared_key_prefixes
+            state, source, monitor.observer.profile.compared_key_prefixes
         )
 
     def read_after_copy(self, source: Member) -> None:
-        """The reading after the cut. Without it nothing is demanded: it may have been deleted before."""
+        """Read the records again after the copy was taken, and expect only those that still exist.
+
+        If this reading fails, no records are expected, because any of them may have been deleted before the
+        copy was taken.
+        """
         if self.expected_records is not None:
             self.expected_records = self._filter_still_present(self.expected_records, source)
 
-    def count_missing_records(self, source: Member, copy: RecordLists) -> int:
-        """How many of the records that are demanded the copy does not have."""
-        held = self.expected_records or {}
-        lacks = count_missing_records(held, copy)
+    def count_missing_records(self, source: Member, copy_records: RecordLists) -> int:
+        """Return how many of the expected records are missing from the copy."""
+        expected = self.expected_records or {}
+        missing_count = count_missing_records(expected, copy_records)
         for _reading in range(MAX_RECORD_REREADS):
-            again = self._filter_still_present(held, source) if lacks else None
-            if again is None:
+            still_present = self._filter_still_present(expected, source) if missing_count else None
+            if still_present is None:
                 break
-            self.expected_records = held = again
-            lacks = count_missing_records(held, copy)
+            self.expected_records = expected = still_present
+            missing_count = count_missing_records(expected, copy_records)
             time.sleep(POLL_SECONDS)
-        return lacks
+        return missing_count
 
-    def _filter_still_present(self, held: RecordLists, source: Member) -> RecordLists | None:
-        """What one more reading has, too; None where nobody could be read."""
-        now = self._read_member_records(self.raft_monitor.observe(), source, held)
-        return None if now is None else intersect_record_lists(held, now)
+    def _filter_still_present(self, expected: RecordLists, source: Member) -> RecordLists | None:
+        """Return the expected records that the cluster still has, or None if no member could be read."""
+        current = self._read_member_records(self.raft_monitor.observe(), source, expected)
+        return None if current is None else intersect_record_lists(expected, current)
 
     def _read_member_records(
-        self, look: ObservationWithHealth, source: Member | Reason, initials: t.Iterable[str]
+        self, state: ObservationWithHealth, source: Member | Reason, key_prefixes: t.Iterable[str]
     ) -> RecordLists | None:
         observer = self.raft_monitor.observer
-        asked = commit_index.choose_member_for_comparison(*look, self.raft_monitor.limits, source)
-        if asked is None or asked.pod is None:
-            self.skip_reason = "no member is known to hold everything"
+        member = commit_index.choose_member_for_comparison(*state, self.raft_monitor.limits, source)
+        if member is None or member.pod is None:
+            self.skip_reason = "No member is known to have all records."
             return None
 
-        said = read_member_records(
-            observer.kube, observer.namespace, asked.pod.name, observer.profile, initials
+        response = read_member_records(
+            observer.kube, observer.namespace, member.pod.name, observer.profile, key_prefixes
         )
-        if isinstance(said, str):
-            self.skip_reason = f"member {asked.ordinal} does not list its records: {said}"
+        if isinstance(response, str):
+            self.skip_reason = f"Could not list the records of member {member.ordinal}: {response}"
             return None
-        return said
+        return response

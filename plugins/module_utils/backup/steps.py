@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Makes one backup: a consistent copy, its proof, its manifest."""
+"""The steps of one backup: copying a volume, verifying the copy, and building the manifest."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from ..copies import commit_index, verification
 from ..copies.job_runner import JobRunner
 from ..copies.mover_output import HashedFile
 from ..copies.verification import CopyVerifier
-from ..errors import PcError, Refused
+from ..errors import PcError, Refused, end_sentence
 from ..k8s.client import Kube
 from ..k8s.objects import get_container_status
 from ..k8s.pod_references import find_config_references
@@ -48,25 +48,25 @@ QUOTA_WAIT_SECONDS = 20.0  # a ResourceQuota counts a deleted PVC or a finished 
 
 @dataclass
 class CopyContext:
-    """What was copied, and between which two looks."""
+    """The member that was copied, and the cluster state before and after the copy."""
 
     member: Member
     start_commit_indexes: dict[str, int]
     state_before: ObservationWithHealth
     state_after: ObservationWithHealth
     volume_snapshot: ReadySnapshot | None = None
-    is_caught_up: bool = True  # False: the member was lagging or down, so its log may end before the fence
-    was_read_live: bool = False  # its files are from different moments
+    is_caught_up: bool = True  # False if the member lagged or was down; it may lack start_commit_indexes
+    was_read_live: bool = False  # the files were read at different moments while the server ran
 
 
 def generate_backup_id(now: float) -> str:
-    """Sorts by time, and is nobody else's."""
+    """Return a unique backup ID that sorts by creation time."""
     return time.strftime("%Y%m%d-%H%M%S-", time.gmtime(now)) + secrets.token_hex(2)
 
 
 @dataclass
 class BackupRun:
-    """Makes one backup."""
+    """The clients, settings and state of one backup, and the steps that use them."""
 
     kube: Kube
     store: BackupStore
@@ -80,192 +80,224 @@ class BackupRun:
     log: t.Callable[[str], None]
     waiter: Waiter
     id: str
-    clock_offset_seconds: (
-        float  # seconds by which the cluster's clock is ahead of ours: backups go by the cluster's
-    )
-    signing_keys: SigningKeys | None = None  # that a manifest may be signed with; None until there is one
+    clock_offset_seconds: float  # how far the cluster's clock is ahead; backups use the cluster's time
+    signing_keys: SigningKeys | None = None  # None until a signing key exists until there is one
     snapshot_class: str = ""
-    disk_sync_seconds: int = 0  # seconds for which the disk may lack what is behind the fence
+    disk_sync_seconds: int = (
+        0  # the longest time that committed writes need to reach the disk; 0 skips the sync
+    )
     should_verify: bool = True
-    name_suffix: str = ""  # of object names; differs between the volumes of one backup
-    record_summary: Object | None = None  # what the opened copy holds, as the manifest tells it
+    name_suffix: str = ""  # appended to object names; differs between the volumes of one backup
+    record_summary: Object | None = None  # the manifest's digest of the records in the verified copy
     warnings: list[Reason] = field(default_factory=list)
-    step_seconds: dict[str, float] = field(default_factory=dict)  # how long each part took
+    step_seconds: dict[str, float] = field(default_factory=dict)  # how long each step took
     started_at: float = field(default_factory=time.monotonic)
 
-    # Looking
+    # Preconditions
 
     def check_preconditions(self) -> tuple[list[Refused], Member | None]:
-        """Why it may not be, and whom it would copy."""
-        seen, verdict = self.raft_monitor.observe()
-        claims = StorageObserver(self.kube, self.store.namespace, self.store.name).observe()
+        """Return the failed preconditions, and the member to copy (None if no member qualifies).
+
+        For a snapshot source, this also selects the VolumeSnapshotClass.
+        """
+        observation, health = self.raft_monitor.observe()
+        storage = StorageObserver(self.kube, self.store.namespace, self.store.name).observe()
         limits = self.raft_monitor.limits
 
-        found = plan.choose_source_member(seen, verdict, limits, self.options) if verdict.groups else None
-        refused = plan.list_refusals(seen, verdict, claims, limits, self.options)
-        if not isinstance(found, Member):
-            return refused, None
+        choice = (
+            plan.choose_source_member(observation, health, limits, self.options) if health.groups else None
+        )
+        refusals = plan.list_refusals(observation, health, storage, limits, self.options)
+        if not isinstance(choice, Member):
+            return refusals, None
 
         source = self.options.source
-        claim = plan.find_member_pvc(claims, found)
-        if source == "cold" and not refused:
-            refused = self.log_window_monitor.check_before_stop(found.ordinal)
-        if source == "snapshot" and claim and not refused:
-            driver = model.find_csi_driver(claim, claims) or ""
+        pvc = plan.find_member_pvc(storage, choice)
+        if source == "cold" and not refusals:
+            refusals = self.log_window_monitor.check_before_stop(choice.ordinal)
+        if source == "snapshot" and pvc and not refusals:
+            driver = model.find_csi_driver(pvc, storage) or ""
             self.snapshot_class = self.snapshots.choose_snapshot_class(driver, self.snapshot_class)
-        return refused, found
+        return refusals, choice
 
-    # Making
+    # Copying and verifying
 
     @property
     def ref(self) -> BackupRef:
-        """The backup that it makes."""
+        """Return the reference that identifies this backup and names its objects."""
         return BackupRef(self.store.namespace, self.store.name, self.id, self.name_suffix)
 
     @property
     def method(self) -> BackupMethod:
-        """How it is kept."""
+        """Return the backup method that stores the copies."""
         return METHODS[self.options.method]
 
     @cached_property
     def log_window_monitor(self) -> LogWindowMonitor:
-        """Watches the log while a member is away; what the others hold is compared when it is back."""
+        """Return the monitor that watches the raft log while a member is stopped.
+
+        The monitor does not compare records. They are compared after the member has restarted.
+        """
         return LogWindowMonitor(
             replace(self.raft_monitor, observer=replace(self.raft_monitor.observer, content=COMPARE_OFF))
         )
 
     @contextlib.contextmanager
     def with_abort_check(self, check: t.Callable[[], object]) -> t.Iterator[None]:
-        """While this lasts, whatever runs ends as soon as ``check`` raises: a snapshot that is read is gone,
-        or a member that is away has to come back.
+        """Abort any Job that runs inside this context as soon as ``check`` raises.
+
+        For example, the snapshot being read was deleted, or a stopped member must restart.
         """
-        before = self.runner
-        self.runner = replace(before, waiter=self.waiter.with_check(check))
+        original_runner = self.runner
+        self.runner = replace(original_runner, waiter=self.waiter.with_check(check))
         try:
             yield
         finally:
-            self.runner = before
+            self.runner = original_runner
 
-    def list_and_check_files(self, claim: str, newest: int | None, node: str = "") -> tuple[HashedFile, ...]:
-        """The files of the copy, which must look like a copy.
+    def list_and_check_files(
+        self, pvc: str, previous_bytes: int | None, node: str = ""
+    ) -> tuple[HashedFile, ...]:
+        """Return the files on a PVC with their hashes, after checking that their total size is plausible.
 
-        :raises Refused: it is empty, or far smaller than the one before.
+        :raises Refused: the volume is empty, or far smaller than in the previous backup.
         """
-        files = verification.list_files_with_hashes(self.runner, self.ref.object_name("hash"), claim, node)
-        refused = plan.check_source_size(files, newest, self.options)
-        if refused:
-            raise refused
-        size = sum(file.size for file in files) / 2**20
-        self.log(f"{len(files)} files, {size:.1f} MiB, each hashed")
+        files = verification.list_files_with_hashes(self.runner, self.ref.object_name("hash"), pvc, node)
+        refusal = plan.check_source_size(files, previous_bytes, self.options)
+        if refusal:
+            raise refusal
+        size_mib = sum(file.size for file in files) / 2**20
+        self.log(f"computed the SHA-256 of {len(files)} files ({size_mib:.1f} MiB)")
         return files
 
-    def store_copy(self, content: CopySource) -> Object:
-        """Give it to the method; returns what a manifest's ``data`` says.
+    def store_copy(self, source: CopySource) -> Object:
+        """Store the copy with the backup method, and return the manifest's ``data`` entry.
 
-        :raises Refused: it could not be kept, or not all of it.
+        :raises Refused: the copy could not be stored completely.
         """
         start = time.monotonic()
-        where = self.method.store_copy(self.runner, self.ref, content)
+        location = self.method.store_copy(self.runner, self.ref, source)
         if self.method.STORES_SEPARATE_COPY:
             self.step_seconds[self.options.method] = round(time.monotonic() - start, 1)
-        return {self.options.method: where}
+        return {self.options.method: location}
 
-    def read_back_stored_files(self, like: Object, data: Object) -> tuple[HashedFile, ...]:
-        """What is kept, in a volume of its own: that of the claim ``proof``."""
-        where = data[self.options.method]
-        snapshot = self.method.prepare_pvc_data_source(self.runner, self.ref, where)
-        claim = self.create_temporary_pvc("proof", like, snapshot)
+    def read_back_stored_files(self, source_pvc: Object, locations: Object) -> tuple[HashedFile, ...]:
+        """Restore the stored copy into the temporary PVC ``proof``, and return its files with hashes."""
+        location = locations[self.options.method]
+        snapshot = self.method.prepare_pvc_data_source(self.runner, self.ref, location)
+        pvc = self.create_temporary_pvc("proof", source_pvc, snapshot)
 
         start = time.monotonic()
-        self.method.restore_into_pvc(self.runner, self.ref, where, "fill", claim, None)
+        self.method.restore_into_pvc(self.runner, self.ref, location, "fill", pvc, None)
         self.step_seconds["fill"] = round(time.monotonic() - start, 1)
-        return verification.list_files_with_hashes(self.runner, self.ref.object_name("rehash"), claim)
+        return verification.list_files_with_hashes(self.runner, self.ref.object_name("rehash"), pvc)
 
-    def create_temporary_pvc(self, part: str, like: Object, snapshot: str = "", least: int = 0) -> str:
-        """Make one for a moment. :param least: bytes that the snapshot needs."""
+    def create_temporary_pvc(
+        self, part: str, source_pvc: Object, snapshot: str = "", min_bytes: int = 0
+    ) -> str:
+        """Create a temporary PVC with the settings of ``source_pvc``, and return its name.
+
+        :param snapshot: the VolumeSnapshot to create the PVC from; empty for an empty PVC.
+        :param min_bytes: the smallest size that the snapshot can be restored to.
+        """
         name = self.ref.object_name(part)
-        wanted = {**like, "size": max(like["size"], str(least), key=parse_quantity)}
-        pvc = build_pvc(self.ref.namespace, name, self.ref.labels, wanted, snapshot)
+        settings = {**source_pvc, "size": max(source_pvc["size"], str(min_bytes), key=parse_quantity)}
+        pvc = build_pvc(self.ref.namespace, name, self.ref.labels, settings, snapshot)
         verification.create_within_quota(self.kube, pvc, QUOTA_WAIT_SECONDS, self.waiter)
         return name
 
-    def delete_temporary_pvc(self, claim: str) -> None:
-        """Remove one that was made for a moment, with its volume."""
-        live = self.kube.get("PersistentVolumeClaim", claim, self.ref.namespace)
-        if live is not None:
-            self.snapshots.delete_with_storage([{**live, "kind": "PersistentVolumeClaim"}])
+    def delete_temporary_pvc(self, name: str) -> None:
+        """Delete a temporary PVC and its volume, if the PVC exists."""
+        pvc = self.kube.get("PersistentVolumeClaim", name, self.ref.namespace)
+        if pvc is not None:
+            self.snapshots.delete_with_storage([{**pvc, "kind": "PersistentVolumeClaim"}])
 
-    def verify_with_server(self, claim: str, copied: CopyContext, live: Object) -> Object | None:
-        """What the server finds in the copy; None where it could not be run.
+    def verify_with_server(self, pvc: str, copy_context: CopyContext, statefulset: Object) -> Object | None:
+        """Start a test server on the copy and return its raft state, or None if its pod could not run.
 
-        :raises Refused: the copy lacks what was committed, or does not open.
+        :raises Refused: the copy is missing committed data, or the server cannot open it.
         """
         observer = self.raft_monitor.observer
-        opener = CopyVerifier(observer, self.ref.labels, self.waiter, quota_wait_seconds=QUOTA_WAIT_SECONDS)
-        listed: list[RecordLists | str] = []
+        verifier = CopyVerifier(observer, self.ref.labels, self.waiter, quota_wait_seconds=QUOTA_WAIT_SECONDS)
+        record_lists: list[RecordLists | str] = []
 
-        def ask(pod: str) -> None:
+        def read_records(pod: str) -> None:
             if self.record_checker.expected_records is not None:
-                listed.append(read_member_records(self.kube, observer.namespace, pod, observer.profile))
+                record_lists.append(read_member_records(self.kube, observer.namespace, pod, observer.profile))
 
-        groups = commit_index.describe_raft_groups(*copied.state_before)
-        said = opener.run_server_on_copy(
-            live, copied.member.ordinal, claim, self.ref.object_name("open"), groups, ask
+        groups = commit_index.describe_raft_groups(*copy_context.state_before)
+        raft_views = verifier.run_server_on_copy(
+            statefulset, copy_context.member.ordinal, pvc, self.ref.object_name("open"), groups, read_records
         )
-        if isinstance(said, str):
-            self.warnings.append(Reason("not_opened", f"the copy was not opened: {said}"))
+        if isinstance(raft_views, str):
+            self.warnings.append(
+                Reason(
+                    "not_opened",
+                    f"Could not start a test server to verify the copy of member"
+                    f" {copy_context.member.ordinal}: {end_sentence(raft_views)}",
+                )
+            )
             return None
 
-        required = (
-            copied.start_commit_indexes
-            if copied.is_caught_up
-            else dict.fromkeys(copied.start_commit_indexes, 0)
+        required_indexes = (
+            copy_context.start_commit_indexes
+            if copy_context.is_caught_up
+            else dict.fromkeys(copy_context.start_commit_indexes, 0)
         )
-        doubts = commit_index.list_copy_problems(said, required, groups)
-        if copied.was_read_live:
-            doubts += commit_index.find_torn_logs(said, observer.profile.raft_snapshots)
-        if doubts:
-            raise Refused(doubts[0].code, doubts[0].message)
+        problems = commit_index.list_copy_problems(raft_views, required_indexes, groups)
+        if copy_context.was_read_live:
+            problems += commit_index.find_torn_logs(raft_views, observer.profile.raft_snapshots)
+        if problems:
+            raise Refused(problems[0].code, problems[0].message)
 
-        logs = ", ".join(f"{name} to {view.last_log}" for name, view in sorted(said.items()))
-        self.log(f"the server opens the copy: {logs}")
-        lists = listed[0] if listed else self.record_checker.skip_reason
-        self._compare_records(copied, said, lists)
-        return commit_index.describe_copy_raft_state(said)
+        log_ends = ", ".join(f"{name} at {view.last_log}" for name, view in sorted(raft_views.items()))
+        self.log(f"a test server opened the copy; last log index: {log_ends}")
+        copy_records = record_lists[0] if record_lists else self.record_checker.skip_reason
+        self._compare_records(copy_context, raft_views, copy_records)
+        return commit_index.describe_copy_raft_state(raft_views)
 
     def _compare_records(
-        self, copied: CopyContext, said: t.Mapping[str, RaftGroupView], own: RecordLists | str
+        self,
+        copy_context: CopyContext,
+        raft_views: t.Mapping[str, RaftGroupView],
+        copy_records: RecordLists | str,
     ) -> None:
-        """Has the copy the records that the members had? :param own: its records, or why they are not known.
+        """Check that the copy contains the records that the cluster had both before and after copying.
 
-        :raises Refused: it lacks some.
+        :param copy_records: the records in the copy, or a message that says why they are unknown.
+        :raises Refused: records are missing from the copy.
         """
         profile = self.raft_monitor.observer.profile
-        if self.record_checker.expected_records is None or isinstance(own, str):
-            text = f"the copy's records were not compared: {own or self.record_checker.skip_reason}"
+        if self.record_checker.expected_records is None or isinstance(copy_records, str):
+            text = (
+                "The copy was not checked for missing records."
+                f" {end_sentence(copy_records or self.record_checker.skip_reason)}"
+            )
             self.log(text)
             if has_incomplete_snapshots(profile.raft_snapshots):
                 self.warnings.append(Reason("content_unknown", text))
             return
 
         group = profile.kv_raft_group
-        missing = self.record_checker.count_missing_records(copied.member, own)
-        if missing > sum(
-            commit_index.count_unapplied_entries(said[name], end)
-            for name, end in copied.start_commit_indexes.items()
+        missing_count = self.record_checker.count_missing_records(copy_context.member, copy_records)
+        if missing_count > sum(
+            commit_index.count_unapplied_entries(raft_views[name], end)
+            for name, end in copy_context.start_commit_indexes.items()
         ):
             text = (
-                f"{group}: the copy of member {copied.member.ordinal} lacks {missing} of the"
-                f" {count_records(self.record_checker.expected_records)} records that were there before it was made and after it"
+                f"The copy of member {copy_context.member.ordinal} is missing {missing_count} of the"
+                f" {count_records(self.record_checker.expected_records)} records that raft group {group} had"
+                " both before and after the copy was taken."
             )
             raise Refused("content_missing", text)
-        self.record_summary = commit_index.describe_copy_records(group, said[group], own)
+        self.record_summary = commit_index.describe_copy_records(group, raft_views[group], copy_records)
         self.log(
-            f"the copy has {count_records(own)} records, and all that the members had before it and after it"
+            f"the copy contains {count_records(copy_records)} records, including all that the cluster had"
+            " both before and after copying"
         )
 
     def delete_temporary_objects(self) -> None:
-        """Remove what was made, but for what the backup is."""
+        """Delete the objects that this run created, except those that store the backup. Ignore errors."""
         with contextlib.suppress(PcError):
             self.snapshots.delete_with_storage(self.store.list_leftover_objects(self.signing_keys, self.id))
 
@@ -274,92 +306,97 @@ COLLECTION_VERSION = "0.1.0"
 
 
 def build_manifest(
-    maker: BackupRun, live: Object, copied: CopyContext, files: tuple[HashedFile, ...], facts: Object
+    backup_run: BackupRun,
+    statefulset: Object,
+    copy_context: CopyContext,
+    files: tuple[HashedFile, ...],
+    volume_fields: Object,
 ) -> Object:
-    """The paper of a copy. :param facts: where the data is, of which claim it came, and what the server found
-    in it.
+    """Return the schema 1 manifest of one copy, including its verification level.
+
+    :param volume_fields: the copy's storage location, its source PVC, and the raft state found in it.
     """
-    wish = maker.options
+    options = backup_run.options
     level = 0
-    if facts["opened"]:
+    if volume_fields["opened"]:
         level = 2
-    elif maker.should_verify or not maker.method.STORES_SEPARATE_COPY:
+    elif backup_run.should_verify or not backup_run.method.STORES_SEPARATE_COPY:
         level = 1
-    if wish.grade == "C":
+    if options.grade == "C":
         level = min(level, 1)
 
-    now = time.gmtime(time.time() + maker.clock_offset_seconds)
+    now = time.gmtime(time.time() + backup_run.clock_offset_seconds)
     return {
         "schema": manifests.SCHEMA_ONE_VOLUME,
-        "id": maker.id,
+        "id": backup_run.id,
         "created": time.strftime("%Y-%m-%dT%H:%M:%SZ", now),
-        "grade": wish.grade,
-        "method": wish.method,
+        "grade": options.grade,
+        "method": options.method,
         "level": level,
-        "tools": {"collection": COLLECTION_VERSION, **maker.runner.mover.images},
-        "cluster": _describe_cluster(maker, live, copied),
-        "groups": commit_index.describe_raft_groups(*copied.state_before),
-        "after": commit_index.describe_raft_groups(*copied.state_after),
-        "fence": copied.start_commit_indexes,
-        "canary": {"key": plan.BACKUP_MARKER_KEY, "value": maker.id},
+        "tools": {"collection": COLLECTION_VERSION, **backup_run.runner.mover.images},
+        "cluster": _describe_cluster(backup_run, statefulset, copy_context),
+        "groups": commit_index.describe_raft_groups(*copy_context.state_before),
+        "after": commit_index.describe_raft_groups(*copy_context.state_after),
+        "fence": copy_context.start_commit_indexes,
+        "canary": {"key": plan.BACKUP_MARKER_KEY, "value": backup_run.id},
         **manifests.describe_files(files),
-        "objects": _export_cluster_objects(maker, live),
-        "content": maker.record_summary,
-        **facts,
+        "objects": _export_cluster_objects(backup_run, statefulset),
+        "content": backup_run.record_summary,
+        **volume_fields,
     }
 
 
-def _describe_cluster(maker: BackupRun, live: Object, copied: CopyContext) -> Object:
-    kube = maker.kube
-    namespace = maker.store.namespace
-    name = maker.store.name
-    uid = _read_namespace_uid(kube, "kube-system")
+def _describe_cluster(backup_run: BackupRun, statefulset: Object, copy_context: CopyContext) -> Object:
+    kube = backup_run.kube
+    namespace = backup_run.store.namespace
+    name = backup_run.store.name
+    cluster_uid = _read_namespace_uid(kube, "kube-system")
     namespace_uid = _read_namespace_uid(kube, namespace)
-    pod = kube.get("Pod", f"{name}-{copied.member.ordinal}", namespace)
-    member = (
-        find_server_container(pod["spec"], maker.raft_monitor.observer.profile.container_name)["name"]
+    pod = kube.get("Pod", f"{name}-{copy_context.member.ordinal}", namespace)
+    container_name = (
+        find_server_container(pod["spec"], backup_run.raft_monitor.observer.profile.container_name)["name"]
         if pod
         else ""
     )
 
-    seen, _verdict = copied.state_before
-    sts = seen.sts
+    observation, _health = copy_context.state_before
+    sts = observation.sts
     return {
         "kubernetes": kube.read_server_version().get("gitVersion", ""),
-        "uid": uid,
+        "uid": cluster_uid,
         "namespace": namespace,
         "namespace_uid": namespace_uid,
         "name": name,
-        "profile": maker.raft_monitor.observer.profile.name,
-        "set_uid": live["metadata"]["uid"],
+        "profile": backup_run.raft_monitor.observer.profile.name,
+        "set_uid": statefulset["metadata"]["uid"],
         "revision": sts.update_revision if sts else "",
         "image": sts.image if sts else "",
-        "image_id": get_container_status(pod or {}, member).get("imageID", ""),
-        "replicas": live["spec"]["replicas"],
+        "image_id": get_container_status(pod or {}, container_name).get("imageID", ""),
+        "replicas": statefulset["spec"]["replicas"],
     }
 
 
 def _read_namespace_uid(kube: Kube, namespace: str) -> str:
-    live = kube.get("Namespace", namespace) or {}
-    return str(live.get("metadata", {}).get("uid", ""))
+    obj = kube.get("Namespace", namespace) or {}
+    return str(obj.get("metadata", {}).get("uid", ""))
 
 
-def _export_cluster_objects(maker: BackupRun, live: Object) -> list[Object]:
-    """What a namespace that is empty lacks before a restored volume is of any use."""
-    name = maker.store.name
-    mounted = find_config_references(live["spec"]["template"])
-    maps = [each for kind, each in mounted if kind == "ConfigMap"]
-    maps.append(f"{name}-config")
-    services = [live["spec"]["serviceName"], name]
+def _export_cluster_objects(backup_run: BackupRun, statefulset: Object) -> list[Object]:
+    """Return the Kubernetes objects that a restore into an empty namespace must recreate."""
+    cluster_name = backup_run.store.name
+    references = find_config_references(statefulset["spec"]["template"])
+    configmaps = [name for kind, name in references if kind == "ConfigMap"]
+    configmaps.append(f"{cluster_name}-config")
+    services = [statefulset["spec"]["serviceName"], cluster_name]
 
-    wanted = [("ConfigMap", "v1", each) for each in dict.fromkeys(maps)]
-    wanted += [("Service", "v1", each) for each in dict.fromkeys(services)]
-    wanted.append(("PodDisruptionBudget", "policy/v1", name))
-    wanted.append(("NetworkPolicy", "networking.k8s.io/v1", name))
+    candidates = [("ConfigMap", "v1", name) for name in dict.fromkeys(configmaps)]
+    candidates += [("Service", "v1", name) for name in dict.fromkeys(services)]
+    candidates.append(("PodDisruptionBudget", "policy/v1", cluster_name))
+    candidates.append(("NetworkPolicy", "networking.k8s.io/v1", cluster_name))
 
-    found = [plan.strip_server_fields(live, "StatefulSet", "apps/v1")]
-    for kind, version, each in wanted:
-        there = maker.kube.get(kind, each, maker.store.namespace)
-        if there is not None:
-            found.append(plan.strip_server_fields(there, kind, version))
-    return found
+    exported = [plan.strip_server_fields(statefulset, "StatefulSet", "apps/v1")]
+    for kind, api_version, name in candidates:
+        obj = backup_run.kube.get(kind, name, backup_run.store.namespace)
+        if obj is not None:
+            exported.append(plan.strip_server_fields(obj, kind, api_version))
+    return exported

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The backups of one cluster: their manifests, the key that signs them, and what is removed."""
+"""Reads and writes one cluster's backup manifests and signing keys, and deletes expired backups."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 from ..aliases import Log, Object
 from ..cluster.model import Reason
 from ..copies.job_runner import JobRunner
-from ..errors import BadInput, Conflict, PcError, Refused
+from ..errors import BadInput, Conflict, PcError, Refused, end_sentence
 from ..k8s.client import Kube
 from . import catalog, manifests, methods
 from .catalog import RetentionCandidate, RetentionPolicy
@@ -34,62 +34,68 @@ from .protected_objects import KINDS_IN_DELETION_ORDER, ProtectedObjects
 
 SIGNING_KEY_ENTRY = "key"
 INVALID_KEY_HINT = (
-    "put the copy back that you kept, or name it with ``signing_key_file`` (``pc_backup_signing_key_file``)"
+    "Restore the signing key Secret from your copy of the key, or set ``pc_backup_signing_key_file`` to a"
+    " file that contains the key."
 )
-UNFINISHED_MANIFEST_SUFFIX = "papers"  # part of a manifest that Jobs still store
+UNFINISHED_MANIFEST_SUFFIX = "papers"  # name suffix of the ConfigMap from which Jobs read the manifest
 
 
 @dataclass(frozen=True)
 class BackupStore:
-    """The papers of one cluster."""
+    """Access to the backup manifests and signing keys of one cluster."""
 
     kube: Kube
     namespace: str
     name: str
 
-    # The keys
+    # Signing keys
 
     def read_signing_keys(self, path: str | None) -> SigningKeys | None:
-        """The keys that manifests may be signed with: of a file, else of the Secret ``NAME-backup-key``,
-        where the entry ``key`` comes first. None where there is neither.
+        """Return the signing keys from the file at ``path``, or else from the Secret ``NAME-backup-key``.
 
-        :raises BadInput: the file cannot be read, or has one that is too short. :raises Refused: the Secret
-            has such a one, or none.
+        The Secret's entry ``key`` comes first. Return None if there is no path and the Secret does not exist.
+
+        :raises BadInput: the file cannot be read or contains an invalid key.
+        :raises Refused: the Secret contains an invalid key or has no entry ``key``.
         """
         if path:
             return _read_key_file(path)
 
         name = self._key_secret_name
-        live = self.kube.get("Secret", name, self.namespace)
-        if live is None:
+        secret = self.kube.get("Secret", name, self.namespace)
+        if secret is None:
             return None
-        data = live.get("data") or {}
-        found: SigningKeys = ()
+        data = secret.get("data") or {}
+        keys: SigningKeys = ()
         for entry in sorted(data, key=lambda entry: (entry != SIGNING_KEY_ENTRY, entry)):
             try:
-                found += manifests.parse_signing_keys(base64.b64decode(data[entry]))
+                keys += manifests.parse_signing_keys(base64.b64decode(data[entry]))
             except ValueError as exc:
                 raise Refused(
-                    "signing_key_invalid", f"Secret {name}, entry {entry}: {exc}", INVALID_KEY_HINT
+                    "signing_key_invalid",
+                    f"Cannot use entry '{entry}' of Secret {name} as a signing key: {end_sentence(str(exc))}",
+                    INVALID_KEY_HINT,
                 ) from exc
         if SIGNING_KEY_ENTRY not in data:
             raise Refused(
-                "signing_key_invalid", f"Secret {name} has no entry {SIGNING_KEY_ENTRY}", INVALID_KEY_HINT
+                "signing_key_invalid",
+                f"Cannot read the backup signing key: Secret {name} has no entry '{SIGNING_KEY_ENTRY}'.",
+                INVALID_KEY_HINT,
             )
-        return found
+        return keys
 
     def create_signing_key(self) -> SigningKeys:
-        """Make the Secret with a new key, unless somebody just has; returns what is in it."""
-        letters = secrets.token_hex(32)  # so that a copy in a file is the same
-        data = {SIGNING_KEY_ENTRY: base64.b64encode(letters.encode()).decode()}
-        meta = {
+        """Create the Secret with a random signing key unless it exists, and return the Secret's keys."""
+        hex_key = secrets.token_hex(32)  # text, so that the key stays the same when saved to a file
+        data = {SIGNING_KEY_ENTRY: base64.b64encode(hex_key.encode()).decode()}
+        metadata = {
             "name": self._key_secret_name,
             "namespace": self.namespace,
             "labels": {STATEFULSET_LABEL: self.name},
         }
         with contextlib.suppress(Conflict):
             self.kube.create(
-                {"apiVersion": "v1", "kind": "Secret", "metadata": meta, "type": "Opaque", "data": data}
+                {"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "type": "Opaque", "data": data}
             )
         return self.read_signing_keys(None) or ()
 
@@ -97,188 +103,225 @@ class BackupStore:
     def _key_secret_name(self) -> str:
         return f"{self.name}-backup-key"
 
-    # The papers
+    # Manifests
 
     def list_backups(
-        self, known: SigningKeys | None, runner: JobRunner | None = None, wanted: str = ""
+        self, signing_keys: SigningKeys | None, runner: JobRunner | None = None, backup_id: str = ""
     ) -> list[StoredBackup]:
-        """Every backup that the cluster or its storage knows, the newest first; one in both is told once.
+        """Return every backup known to the cluster or the backup storage, newest first and without repeats.
 
-        :param known: the keys that a manifest may be signed with. :param runner: asks the movers' repository
-            too; :param wanted: there for this id alone.
-        :raises PcError: it could not be read.
+        :param runner: if given, Jobs also search the repository.
+        :param backup_id: limits the search of the repository to this backup.
+        :raises PcError: the backups could not be read.
         """
-        ref = BackupRef(self.namespace, self.name, wanted)
-        beside: list[StoredBackup] = []
+        ref = BackupRef(self.namespace, self.name, backup_id)
+        from_storage: list[StoredBackup] = []
         for method in METHODS.values():
-            beside += method.list_stored_backups(self.kube, ref, runner)
+            from_storage += method.list_stored_backups(self.kube, ref, runner)
         return self._mark_lost_backups(
-            catalog.merge_backup_lists(self.list_configmap_backups(), beside, known)
+            catalog.merge_backup_lists(self.list_configmap_backups(), from_storage, signing_keys)
         )
 
-    def _mark_lost_backups(self, papers: list[StoredBackup]) -> list[StoredBackup]:
-        """The same; a paper outlives its copy, as where somebody has deleted the snapshots."""
-        kept: dict[str, dict[str, Object]] = {name: {} for name in METHODS}
-        for each in papers:
-            for number, volume in enumerate(manifests.list_volumes(each.manifest)):
-                method, where = manifests.read_storage_location(volume)
-                if method in kept:
-                    kept[method][f"{each.id}/{number}"] = where
+    def _mark_lost_backups(self, backups: list[StoredBackup]) -> list[StoredBackup]:
+        """Return the backups with ``is_data_lost`` set if a copy is gone, such as a deleted snapshot."""
+        locations_by_method: dict[str, dict[str, Object]] = {name: {} for name in METHODS}
+        for backup in backups:
+            for index, volume in enumerate(manifests.list_volumes(backup.manifest)):
+                method, location = manifests.read_storage_location(volume)
+                if method in locations_by_method:
+                    locations_by_method[method][f"{backup.id}/{index}"] = location
 
-        lost: set[str] = set()
-        for name, copies in kept.items():
-            lost.update(key.rpartition("/")[0] for key in METHODS[name].find_lost_copies(self.kube, copies))
-        return [replace(each, is_data_lost=each.id in lost) for each in papers]
+        lost_ids: set[str] = set()
+        for name, locations in locations_by_method.items():
+            lost_ids.update(
+                key.rpartition("/")[0] for key in METHODS[name].find_lost_copies(self.kube, locations)
+            )
+        return [replace(backup, is_data_lost=backup.id in lost_ids) for backup in backups]
 
     def list_configmap_backups(self) -> list[StoredBackup]:
-        """Those that have a ConfigMap. Its name tells of which backup, and whether that was finished: a label
-        can be changed by whoever may edit ConfigMaps, and a name by nobody.
+        """Return the backups that have a manifest ConfigMap, with the unfinished ones first.
+
+        The backup ID and whether the backup is finished come from the ConfigMap's name. A name is immutable,
+        whereas anyone who may edit ConfigMaps can change a label.
         """
-        found = self.kube.list_objects(
+        configmaps = self.kube.list_objects(
             "ConfigMap", self.namespace, f"{STATEFULSET_LABEL}={self.name},{BACKUP_LABEL}"
         ).items
-        told = []
-        for each in found:
-            name = each["metadata"]["name"]
-            part = manifests.parse_object_name_suffix(self.name, name)
-            if part is None:
+        backups = []
+        for configmap in configmaps:
+            name = configmap["metadata"]["name"]
+            suffix = manifests.parse_object_name_suffix(self.name, name)
+            if suffix is None:
                 continue
 
-            backup = manifests.BACKUP_ID_PATTERN.findall(name)[-1]
-            texts = each.get("data") or {}
-            told.append(manifests.parse_stored_backup(texts, backup, "cluster", finished=not part))
-        return sorted(told, key=lambda each: each.is_finished)  # of two with one id the last is what counts
+            backup_id = manifests.BACKUP_ID_PATTERN.findall(name)[-1]
+            files = configmap.get("data") or {}
+            backups.append(manifests.parse_stored_backup(files, backup_id, "cluster", finished=not suffix))
+        # Of two entries with the same ID, callers use the last.
+        return sorted(backups, key=lambda stored: stored.is_finished)
 
-    def write_manifest(self, paper: Object, seal: Signature, finished: bool) -> str:
-        """Keep a paper in the cluster; returns the ConfigMap's name. One that is not ``finished`` is only
-        there for the Jobs that store it, under a name of its own.
+    def write_manifest(self, manifest: Object, signature: Signature, finished: bool) -> str:
+        """Write a manifest to a ConfigMap and return the ConfigMap's name.
 
-        :raises Refused: it is too large for one.
+        :param finished: False writes a temporary ConfigMap under another name, for the Jobs that store the
+            manifest.
+        :raises Refused: the manifest is too large for a ConfigMap.
         """
-        backup = paper["id"]
-        texts = manifests.serialize_manifest(paper, seal)
-        size = sum(map(len, texts.values()))
-        if size > manifests.MAX_MANIFEST_BYTES:
-            text = f"the manifest has {size} bytes: it lists {manifests.count_files(paper)} files"
+        backup_id = manifest["id"]
+        files = manifests.serialize_manifest(manifest, signature)
+        size_bytes = sum(map(len, files.values()))
+        if size_bytes > manifests.MAX_MANIFEST_BYTES:
+            text = (
+                "The backup manifest is too large for a ConfigMap: it lists"
+                f" {manifests.count_files(manifest)} files and takes {size_bytes} bytes."
+            )
             raise Refused("manifest_too_large", text)
 
-        name = manifests.build_object_name(self.name, backup, "" if finished else UNFINISHED_MANIFEST_SUFFIX)
+        name = manifests.build_object_name(
+            self.name, backup_id, "" if finished else UNFINISHED_MANIFEST_SUFFIX
+        )
         labels = {
-            **manifests.build_backup_labels(self.name, backup),
+            **manifests.build_backup_labels(self.name, backup_id),
             STATE_LABEL: STATE_COMPLETE if finished else STATE_UNFINISHED,
         }
-        meta = {"name": name, "namespace": self.namespace, "labels": labels}
+        metadata = {"name": name, "namespace": self.namespace, "labels": labels}
         self.kube.apply(
-            {"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": texts}, force=True
+            {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": files}, force=True
         )
         return name
 
-    def record_restore_test(self, backup: StoredBackup, proof: str) -> None:
-        """Note beside a paper that a cluster was restored from it."""
+    def record_restore_test(self, backup: StoredBackup, record: str) -> None:
+        """Add a signed restore test record to the backup's ConfigMap, if that ConfigMap exists."""
         name = manifests.build_object_name(self.name, backup.id)
         if self.kube.get("ConfigMap", name, self.namespace) is not None:
-            self.kube.merge_patch("ConfigMap", self.namespace, name, {"data": {RESTORE_TEST_FILE: proof}})
+            self.kube.merge_patch("ConfigMap", self.namespace, name, {"data": {RESTORE_TEST_FILE: record}})
 
-    # What was left behind
+    # Leftover objects
 
-    def list_leftover_objects(self, known: SigningKeys | None, only: str = "") -> list[Object]:
-        """Objects of backups that were never finished, and tools of those that were, in the order in which
-        they may be removed.
+    def list_leftover_objects(self, signing_keys: SigningKeys | None, backup_id: str = "") -> list[Object]:
+        """Return the objects of unfinished backups and the temporary objects of finished backups.
 
-        :param known: the keys that a manifest may be signed with. :param only: the id of one backup.
+        The objects are in the order in which they can be deleted.
+
+        :param backup_id: limits the result to this backup; empty for all backups.
         """
-        papers = self.list_configmap_backups()
+        backups = self.list_configmap_backups()
         any_backup = BackupRef(self.namespace, self.name, "")
         for method in METHODS.values():
-            papers += method.list_stored_backups(self.kube, any_backup, None)
+            backups += method.list_stored_backups(self.kube, any_backup, None)
 
-        made = [each for kind in KINDS_IN_DELETION_ORDER for each in self._list_backup_objects(kind, only)]
-        protected = ProtectedObjects(self.name, papers, known, made)
-        return [each for each in made if not protected.is_protected(each)]
+        objects = [
+            obj for kind in KINDS_IN_DELETION_ORDER for obj in self._list_backup_objects(kind, backup_id)
+        ]
+        protected = ProtectedObjects(self.name, backups, signing_keys, objects)
+        return [obj for obj in objects if not protected.is_protected(obj)]
 
-    def _list_backup_objects(self, kind: str, backup: str = "") -> list[Object]:
-        """What a backup, or any, has made of a kind."""
+    def _list_backup_objects(self, kind: str, backup_id: str = "") -> list[Object]:
+        """Return the objects of one kind that a backup created. An empty ID selects all backups."""
         selector = f"{STATEFULSET_LABEL}={self.name},{BACKUP_LABEL}"
-        if backup:
-            selector += f"={backup}"
-        made = []
-        for each in self.kube.list_objects(kind, self.namespace, selector).items:
-            snapshot = each.get("spec", {}).get("volumeSnapshotRef")
-            # A Job's pods go with it, a little later.
-            going = "deletionTimestamp" in each["metadata"] or _is_owned_by_job(each)
-            if not going and (snapshot is None or snapshot["namespace"] == self.namespace):
-                made.append(each)
-        return made
+        if backup_id:
+            selector += f"={backup_id}"
+        objects = []
+        for obj in self.kube.list_objects(kind, self.namespace, selector).items:
+            snapshot_ref = obj.get("spec", {}).get("volumeSnapshotRef")
+            # Kubernetes deletes a Job's pods shortly after the Job.
+            is_being_deleted = "deletionTimestamp" in obj["metadata"] or _is_owned_by_job(obj)
+            if not is_being_deleted and (snapshot_ref is None or snapshot_ref["namespace"] == self.namespace):
+                objects.append(obj)
+        return objects
 
-    # What the rules let go
+    # Retention
 
     def apply_retention(
-        self, runner: JobRunner, rules: RetentionPolicy, known: SigningKeys, latest: Object, say: Log
+        self,
+        runner: JobRunner,
+        policy: RetentionPolicy,
+        signing_keys: SigningKeys,
+        latest_manifest: Object,
+        log: Log,
     ) -> tuple[list[str], list[Reason]]:
-        """Called after a good backup only, and among those that were kept in the same way and place as this
-        ``latest``. Ids of what was removed, and what kept others from it.
+        """Delete expired backups, and return the deleted IDs and any warnings.
 
-        A manifest that is not as it was signed neither protects another backup nor is a reason to delete
-        anything. What cannot be removed now is told, and is tried again by the next.
+        Call this only after a successful backup. It considers only backups with the same method and
+        repository as ``latest_manifest``. A manifest without a valid signature neither protects another
+        backup nor causes a deletion. A failed deletion is returned as a warning, and the next backup run
+        tries again.
         """
-        if not rules.is_enabled:
+        if not policy.is_enabled:
             return [], []
-        ref = BackupRef(self.namespace, self.name, latest["id"])
-        gone = []
+        ref = BackupRef(self.namespace, self.name, latest_manifest["id"])
+        deleted_ids = []
 
         try:
-            old = self._list_expired_manifests(rules, known, latest)
-            method, _where = methods.find_method_and_location(latest)
-            for paper in method.delete_backups(runner, ref, latest["created"], old):
-                self._delete_manifest(paper["id"])
-                gone.append(paper["id"])
-                say(f"removed {paper['id']}, as the rules say")
+            expired = self._list_expired_manifests(policy, signing_keys, latest_manifest)
+            method, _location = methods.find_method_and_location(latest_manifest)
+            for manifest in method.delete_backups(runner, ref, latest_manifest["created"], expired):
+                self._delete_manifest(manifest["id"])
+                deleted_ids.append(manifest["id"])
+                log(f"deleted backup {manifest['id']}, which expired under the retention policy")
         except PcError as exc:
-            return [], [Reason("retention_failed", f"old backups could not be removed: {exc}")]
-        return gone, []
+            return [], [
+                Reason("retention_failed", f"Could not delete expired backups: {end_sentence(str(exc))}")
+            ]
+        return deleted_ids, []
 
     def _list_expired_manifests(
-        self, rules: RetentionPolicy, known: SigningKeys, latest: Object
+        self, policy: RetentionPolicy, signing_keys: SigningKeys, latest_manifest: Object
     ) -> list[Object]:
-        """Manifests of the backups that may go."""
-        papers = {}
-        kept = []
-        for backup in self.list_backups(known):
-            wrong = catalog.find_problem_code(backup, known)
-            if wrong in ("", "backup_unverified") and _read_method_and_repository(
+        """Return the manifests of the backups that the retention policy allows deleting."""
+        manifest_by_id = {}
+        candidates = []
+        for backup in self.list_backups(signing_keys):
+            problem_code = catalog.find_problem_code(backup, signing_keys)
+            if problem_code in ("", "backup_unverified") and _read_method_and_repository(
                 backup.manifest
-            ) == _read_method_and_repository(latest):
-                papers[backup.id] = backup.manifest
-                good = not wrong and not backup.is_data_lost
-                complete = manifests.restores_every_member(backup.manifest)
-                kept.append(RetentionCandidate(backup.id, backup.manifest["created"], good, complete))
+            ) == _read_method_and_repository(latest_manifest):
+                manifest_by_id[backup.id] = backup.manifest
+                is_verified = not problem_code and not backup.is_data_lost
+                is_complete = manifests.restores_every_member(backup.manifest)
+                candidates.append(
+                    RetentionCandidate(backup.id, backup.manifest["created"], is_verified, is_complete)
+                )
 
-        return [papers[backup] for backup in catalog.select_expired_ids(kept, rules)]
+        return [manifest_by_id[backup_id] for backup_id in catalog.select_expired_ids(candidates, policy)]
 
-    def _delete_manifest(self, backup: str) -> None:
-        """Remove a manifest."""
-        live = self.kube.get("ConfigMap", manifests.build_object_name(self.name, backup), self.namespace)
-        if live is not None:
-            self.kube.delete({**live, "kind": "ConfigMap"})
+    def _delete_manifest(self, backup_id: str) -> None:
+        """Delete the backup's manifest ConfigMap, if it exists."""
+        configmap = self.kube.get(
+            "ConfigMap", manifests.build_object_name(self.name, backup_id), self.namespace
+        )
+        if configmap is not None:
+            self.kube.delete({**configmap, "kind": "ConfigMap"})
 
 
 def _read_key_file(path: str) -> SigningKeys:
-    """The keys that a file holds."""
+    """Return the signing keys in a file.
+
+    :raises BadInput: the file cannot be read or contains an invalid key.
+    """
     try:
         with open(os.path.expanduser(path), "rb") as file:
             return manifests.parse_signing_keys(file.read())
     except OSError as exc:
-        why = f"cannot be read: {exc.strerror}"
-        raise BadInput("signing_key_file", path, why, "name a file with at least 16 bytes") from exc
+        problem = f"the file cannot be read: {exc.strerror}."
+        raise BadInput(
+            "signing_key_file",
+            path,
+            problem,
+            "Set ``pc_backup_signing_key_file`` to a readable file with a key of at least 16 bytes.",
+        ) from exc
     except ValueError as exc:
-        hint = "name one with at least 16 random bytes in each line: ``openssl rand -hex 32``"
+        hint = (
+            "Set ``pc_backup_signing_key_file`` to a file with at least 16 random bytes on each line. To"
+            " generate a key, run ``openssl rand -hex 32``."
+        )
         raise BadInput("signing_key_file", path, str(exc), hint) from exc
 
 
-def _read_method_and_repository(paper: Object) -> tuple[str, str]:
-    """The method, and the repository where it has one."""
-    name, where = manifests.read_storage_location(paper)
-    return name, str(where.get("repository", ""))
+def _read_method_and_repository(manifest: Object) -> tuple[str, str]:
+    """Return a backup's method and repository. The repository is empty if the method uses none."""
+    name, location = manifests.read_storage_location(manifest)
+    return name, str(location.get("repository", ""))
 
 
 def _is_owned_by_job(obj: Object) -> bool:

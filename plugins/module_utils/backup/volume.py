@@ -27,18 +27,18 @@ UNUSABLE_COPY_CODES = (*verification.UNSYNCED_DISK_CODES, "content_missing")
 class VolumeCopy:
     """The copy of one volume. Call ``capture`` and then ``verify``.
 
-    ``capture`` fixes the moment that the copy shows. It does as little else as the source allows, because
-    the copies of one backup must be close together.
+    ``capture`` determines the point in time of the copy. It does as little other work as possible, because
+    the copies of one backup must be taken close together.
     """
 
     run: BackupRun
     member: Member
     source: str  # snapshot, cold or live
-    previous_bytes: int | None  # of this member in the newest verified backup
+    previous_bytes: int | None  # this member's size in the newest verified backup
     is_main: bool = True  # a restore can fall back on the main copy, so a defect in it fails the backup
     is_caught_up: bool = True
     source_pvc: Object = field(default_factory=dict)
-    storage_location: Object = field(default_factory=dict)  # where the copy is stored; empty until it is
+    storage_location: Object = field(default_factory=dict)  # empty until the copy is stored
     files: tuple[HashedFile, ...] = ()
     raft_state: Object | None = None  # what the server found in the copy; None if it did not open the copy
     unusable_reason: str = ""  # why a restore must not use the copy
@@ -59,8 +59,8 @@ class VolumeCopy:
         else:
             self._store_live_copy()
 
-    def verify(self, main: CopyContext, statefulset: Object) -> None:
-        """Store a snapshot if the method needs that, read the copy back, and let the server open it."""
+    def verify(self, main_copy: CopyContext, statefulset: Object) -> None:
+        """Store the snapshot's data if needed, read the copy back, and start a test server on the copy."""
         run = self.run
         try:
             if self.source == "snapshot":
@@ -71,7 +71,7 @@ class VolumeCopy:
             if run.should_verify or self.source == "live":
                 self._verify_with_server(
                     run.ref.object_name("proof" if run.method.STORES_SEPARATE_COPY else "source"),
-                    main,
+                    main_copy,
                     statefulset,
                 )
         finally:
@@ -84,41 +84,43 @@ class VolumeCopy:
 
     def _find_pvc(self) -> Pvc:
         store = self.run.store
-        found = plan.find_member_pvc(
+        pvc = plan.find_member_pvc(
             StorageObserver(self.run.kube, store.namespace, store.name).observe(), self.member
         )
-        if found is None:
-            raise Refused("claim_missing", f"member {self.member.ordinal} has no PVC")
-        return found
+        if pvc is None:
+            raise Refused("claim_missing", f"Cannot back up member {self.member.ordinal}: it has no PVC.")
+        return pvc
 
     def _take_snapshot(self, attempt: int) -> None:
         run = self.run
         self._snapshot_name = run.ref.object_name(f"s{attempt}")
-        pvc = self.member.pvc.name if self.member.pvc else ""
+        pvc_name = self.member.pvc.name if self.member.pvc else ""
         is_running = bool(self.member.pod and self.member.pod.container_running)
-        settling = run.disk_sync_seconds if is_running else 0
+        sync_seconds = run.disk_sync_seconds if is_running else 0
         with verification.keep_disk_synced(
-            run.runner, run.ref.object_name(f"sync{attempt}"), self.member, settling
+            run.runner, run.ref.object_name(f"sync{attempt}"), self.member, sync_seconds
         ):
             self._snapshot_requested_at = time.monotonic()
             run.snapshots.create_and_wait_until_taken(
-                self._snapshot_name, pvc, run.snapshot_class, run.ref.labels
+                self._snapshot_name, pvc_name, run.snapshot_class, run.ref.labels
             )
 
     def _store_snapshot(self) -> None:
         run = self.run
-        taken = run.snapshots.wait_until_ready(self._snapshot_name, run.ref.labels)
+        snapshot = run.snapshots.wait_until_ready(self._snapshot_name, run.ref.labels)
         run.step_seconds["snapshot"] = round(time.monotonic() - self._snapshot_requested_at, 2)
         run.step_seconds["ready"] = round(time.monotonic() - run.started_at, 2)
-        run.log(f"snapshot {taken.name}: ready, and no raft term has changed")
+        run.log(f"VolumeSnapshot {snapshot.name} is ready, and no raft term has changed")
 
         pvc = self._find_pvc()
-        self.source_pvc = plan.describe_source_pvc(self.member, pvc, taken.driver, taken.handle)
-        clone = run.create_temporary_pvc("source", self.source_pvc, taken.name, taken.restore_size_bytes)
-        with run.with_abort_check(lambda: run.snapshots.require_snapshot(taken.name)):
-            self.files = run.list_and_check_files(clone, self.previous_bytes)
+        self.source_pvc = plan.describe_source_pvc(self.member, pvc, snapshot.driver, snapshot.handle)
+        temporary_pvc = run.create_temporary_pvc(
+            "source", self.source_pvc, snapshot.name, snapshot.restore_size_bytes
+        )
+        with run.with_abort_check(lambda: run.snapshots.require_snapshot(snapshot.name)):
+            self.files = run.list_and_check_files(temporary_pvc, self.previous_bytes)
             self.storage_location = run.store_copy(
-                CopySource(clone, self.files, pvc.name, volume_snapshot=taken)
+                CopySource(temporary_pvc, self.files, pvc.name, volume_snapshot=snapshot)
             )
 
     def _store_cold_copy(self) -> None:
@@ -140,36 +142,45 @@ class VolumeCopy:
                 run.scaler.restart_stopped_member()
 
     def _store_live_copy(self) -> None:
-        """Read the files while the server writes them. Only opening such a copy shows whether it works."""
+        """Store the files while the server writes to them. Such a copy may be corrupt and must be tested."""
         pvc = self._find_pvc()
         if self.member.pod is None:
-            raise Refused("claim_missing", f"member {self.member.ordinal} has no pod that mounts its PVC")
+            raise Refused(
+                "claim_missing",
+                f"Cannot take a live copy of member {self.member.ordinal}: no pod mounts its PVC.",
+            )
         node = self.member.pod.node
         self.source_pvc = plan.describe_source_pvc(self.member, pvc, "", "")
         self.run.list_and_check_files(pvc.name, self.previous_bytes, node)
         self.storage_location = self.run.store_copy(CopySource(pvc.name, (), pvc.name, node))
 
     def _read_back_and_compare(self) -> None:
-        """Restore the copy from the repository into the PVC ``proof``, and compare every file."""
+        """Restore the copy from the repository into a temporary PVC, and compare every file's hash."""
         if self.source == "live":
             self.files = self.run.read_back_stored_files(self.source_pvc, self.storage_location)
         elif self.run.should_verify:
-            found = self.run.read_back_stored_files(self.source_pvc, self.storage_location)
-            wrong = manifests.list_file_differences({"files": manifests.build_file_rows(self.files)}, found)
-            if wrong:
-                text = f"what the repository gives back is not what was stored: {wrong[0]}"
+            restored_files = self.run.read_back_stored_files(self.source_pvc, self.storage_location)
+            differences = manifests.list_file_differences(
+                {"files": manifests.build_file_rows(self.files)}, restored_files
+            )
+            if differences:
+                text = (
+                    f"The data read back from the repository differs from what was stored: {differences[0]}."
+                )
                 raise Refused("data_damaged", text)
-            self.run.log("the repository gives back every file as it was")
+            self.run.log("read every file back from the repository; all hashes match")
 
-    def _verify_with_server(self, pvc: str, main: CopyContext, statefulset: Object) -> None:
+    def _verify_with_server(self, pvc: str, main_copy: CopyContext, statefulset: Object) -> None:
         is_live = self.source == "live"
-        copied = replace(main, member=self.member, is_caught_up=self.is_caught_up, was_read_live=is_live)
+        copy_context = replace(
+            main_copy, member=self.member, is_caught_up=self.is_caught_up, was_read_live=is_live
+        )
         try:
-            self.raft_state = self.run.verify_with_server(pvc, copied, statefulset)
-        except Refused as refused:
+            self.raft_state = self.run.verify_with_server(pvc, copy_context, statefulset)
+        except Refused as error:
             # The caller repeats the backup with synced disks after such a failure.
             can_sync = self.is_required and self.source == "snapshot" and not self.run.disk_sync_seconds
-            is_retried = can_sync and refused.reason in verification.UNSYNCED_DISK_CODES
-            if self.is_main or is_retried or refused.reason not in UNUSABLE_COPY_CODES:
+            will_be_retried = can_sync and error.reason in verification.UNSYNCED_DISK_CODES
+            if self.is_main or will_be_retried or error.reason not in UNUSABLE_COPY_CODES:
                 raise
-            self.unusable_reason = str(refused)
+            self.unusable_reason = str(error)

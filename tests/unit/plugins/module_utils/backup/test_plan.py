@@ -33,6 +33,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.volumes.
 from hypothesis import given
 from hypothesis import strategies as st
 
+from tests.messages import mentions
+
 from ..cluster.test_verdict import LIMITS, member, observation, three, view
 from ..contract import CONTRACT_SET
 from ..volumes.test_findings import FORBIDDEN, OWNER, claim, facts
@@ -123,7 +125,7 @@ def test_options_that_contradict_each_other_are_refused_by_name(
 ) -> None:
     with pytest.raises(BadInput) as caught:
         asked(**said)
-    assert caught.value.reason == reason and str(caught.value).startswith(f"{option}: ") and caught.value.hint
+    assert caught.value.reason == reason and mentions(caught.value, f"option {option}") and caught.value.hint
     assert ":word@" not in str(caught.value) + caught.value.hint
 
 
