@@ -26,8 +26,8 @@
       ansible.builtin.import_role: {name: robustmq.placement_center.config, tasks_from: options, public: true}
     - name: Load the StatefulSet options
       ansible.builtin.import_role: {name: robustmq.placement_center.statefulset, tasks_from: options, public: true}
-    - name: Check the deletion protection in check mode
-      ansible.builtin.import_tasks: "tasks/{{ 'check_protection' if ansible_check_mode else 'nothing' }}.yml"
+    - name: Prepare check mode or the real run
+      ansible.builtin.import_tasks: "tasks/deploy_{{ 'check_mode' if ansible_check_mode else 'real_run' }}.yml"
   roles:
     - role: "robustmq.placement_center.{{ 'preflight' if ansible_check_mode else 'statefulset' }}"
       vars:

@@ -25,7 +25,7 @@ class Said(t.NamedTuple):
 
 def everything_said() -> t.Iterator[Said]:
     """Every text of more than one word, but for comments and documentation."""
-    for path in sorted(PLUGINS.rglob("*.py")):
+    for path in sorted(set(PLUGINS.rglob("*.py")) - set(PLUGINS.glob("doc_fragments/*.py"))):
         for text in _texts(ast.parse(path.read_text())):
             words = _written(text)
             if " " in words.strip():
