@@ -12,45 +12,58 @@ from ..cluster.names import KEY_PREFIX, RESTORE_LABEL
 from ..k8s.api_server_peers import build_api_server_peers, find_api_server_peers
 from ..untrusted import parse_json
 
-ORIGINAL_INGRESS_ANNOTATION = f"{KEY_PREFIX}ingress"  # annotation of a narrowed network policy: as it was
+# Stores the original ingress rules on the NetworkPolicy while clients are blocked.
+ORIGINAL_INGRESS_ANNOTATION = f"{KEY_PREFIX}ingress"
 
 
-def build_block_clients_patch(policy: Object, backup: str, servers: t.Sequence[str] = ()) -> Object:
-    """The patch by which only peers and the API server's proxy still get in.
+def build_block_clients_patch(
+    policy: Object, backup_id: str, api_server_cidrs: t.Sequence[str] = ()
+) -> Object:
+    """Return a NetworkPolicy patch that admits only the members themselves and the API server's proxy.
 
-    :param servers: where that comes from, as far as it is known.
+    The patch saves the original ingress rules in an annotation.
+
+    :param backup_id: the value of the annotation that marks the policy as blocking clients.
+    :param api_server_cidrs: the addresses that the proxy connects from, if they are known.
     """
-    peers = {"podSelector": policy["spec"].get("podSelector", {})}
-    asking = find_api_server_peers(policy, servers)
-    unnamed = [
-        each for each in build_api_server_peers(servers) if each not in asking
-    ]  # one that is new, or a clone's
+    member_peer = {"podSelector": policy["spec"].get("podSelector", {})}
+    listed_api_peers = find_api_server_peers(policy, api_server_cidrs)
+    # The policy does not list an API server that is new, or the API server of a cloned cluster.
+    unlisted_api_peers = [
+        peer for peer in build_api_server_peers(api_server_cidrs) if peer not in listed_api_peers
+    ]
     rules = []
     for rule in policy["spec"].get("ingress") or []:
-        # A rule without a source lets everybody in; one that is left with none has to go.
-        sources = rule.get("from") or [peers, *asking]
-        kept = [source for source in sources if source in asking or source == peers] + unnamed
-        if kept:
-            rules.append({**rule, "from": kept})
+        # A rule without sources admits all traffic, so drop a rule that has no sources left.
+        sources = rule.get("from") or [member_peer, *listed_api_peers]
+        allowed_sources = [
+            source for source in sources if source in listed_api_peers or source == member_peer
+        ] + unlisted_api_peers
+        if allowed_sources:
+            rules.append({**rule, "from": allowed_sources})
 
-    before = json.dumps(policy["spec"].get("ingress"))
+    original_ingress = json.dumps(policy["spec"].get("ingress"))
     return {
-        "metadata": {"annotations": {RESTORE_LABEL: backup, ORIGINAL_INGRESS_ANNOTATION: before}},
-        "spec": {"ingress": rules or [{"from": [peers]}]},
+        "metadata": {
+            "annotations": {RESTORE_LABEL: backup_id, ORIGINAL_INGRESS_ANNOTATION: original_ingress}
+        },
+        "spec": {"ingress": rules or [{"from": [member_peer]}]},
     }
 
 
-def build_unblock_clients_patch(policy: Object, original: Object) -> Object:
-    """The patch by which it is as it was, which the policy itself says: whoever may write a journal may not
-    let anybody in.
+def build_unblock_clients_patch(policy: Object, original_policy: Object) -> Object:
+    """Return a patch that restores the ingress rules saved in the NetworkPolicy's own annotation.
 
-    :param original: as the journal has it, for one that an earlier version has narrowed, or that somebody has
-        written over.
+    The annotation takes priority over the restore journal, so that permission to write the journal is not
+    enough to open the policy to other clients.
+
+    :param original_policy: the journal's copy of the policy. It is used only if the annotation is missing,
+        because an earlier release blocked the clients, or if the annotation was overwritten.
     """
     try:
         ingress = parse_json(policy["metadata"]["annotations"].get(ORIGINAL_INGRESS_ANNOTATION))
     except ValueError:
-        ingress = (original.get("spec") or {}).get("ingress")
+        ingress = (original_policy.get("spec") or {}).get("ingress")
     return {
         "metadata": {"annotations": {RESTORE_LABEL: None, ORIGINAL_INGRESS_ANNOTATION: None}},
         "spec": {"ingress": ingress},
@@ -58,5 +71,5 @@ def build_unblock_clients_patch(policy: Object, original: Object) -> Object:
 
 
 def is_blocking_clients(policy: Object) -> bool:
-    """Is it the narrow one?"""
+    """Return whether the NetworkPolicy is currently patched to block clients."""
     return RESTORE_LABEL in policy["metadata"].get("annotations", {})

@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The cluster's disruption budget, closed while an operation has a member away.
+"""Blocks evictions through the cluster's PodDisruptionBudget (PDB) while an operation has a member down.
 
-To Kubernetes a member counts again as soon as it is Ready, though it may not have caught up, so that it would
-let another be evicted. The budget itself says what it allowed before, and whoever holds the Lease next opens
-one that was left closed.
+Kubernetes counts a member as available once its pod is Ready, even if the member has not caught up. It would
+then allow another member to be evicted. The PDB's previous limit is saved in an annotation on the PDB. If a
+run leaves evictions blocked, the next run that takes the Lease restores the limit.
 """
 
 from __future__ import annotations
@@ -21,69 +21,81 @@ from ..k8s.client import Kube
 from ..untrusted import parse_json_object
 
 PDB_KIND = "PodDisruptionBudget"
-PDB_LIMIT_FIELDS = ("maxUnavailable", "minAvailable")  # of which a budget has one
-DEFAULT_PDB_LIMIT = {"maxUnavailable": 1}  # what a deployment gives it
+PDB_LIMIT_FIELDS = ("maxUnavailable", "minAvailable")  # a PDB sets only one of these
+DEFAULT_PDB_LIMIT = {"maxUnavailable": 1}  # the limit that ``deploy`` sets
 
 
 @contextlib.contextmanager
 def block_evictions_temporarily(
-    kube: Kube, namespace: str, name: str, say: Log, has_lease: t.Callable[[], bool] = lambda: True
+    kube: Kube, namespace: str, name: str, log: Log, has_lease: t.Callable[[], bool] = lambda: True
 ) -> t.Iterator[None]:
-    """Nobody else evicts a member meanwhile; where it cannot be written that is told, and holds up nobody.
+    """Block evictions of members during a ``with`` block. A failure to patch the PDB is only logged.
 
-    :param ours: may we still act? Else whoever has the Lease by then opens it.
+    :param has_lease: returns whether this run still holds the Lease. If it does not, the PDB is left for the
+        next holder to restore.
     """
     try:
         block_evictions(kube, namespace, name)
-    except PcError as exc:
-        say(f"others may evict a member meanwhile: {exc}")
+    except PcError as error:
+        log(
+            f"warning: Members can be evicted during this operation, because PodDisruptionBudget {name}"
+            f" could not be updated: {error}"
+        )
     try:
         yield
     finally:
         if has_lease():
             try:
                 allow_evictions(kube, namespace, name)
-            except PcError as exc:
-                say(f"the disruption budget stays closed until the next operation: {exc}")
+            except PcError as error:
+                log(
+                    f"warning: Evictions stay blocked until the next operation, because PodDisruptionBudget"
+                    f" {name} could not be restored: {error}"
+                )
 
 
 def block_evictions(kube: Kube, namespace: str, name: str) -> None:
-    """Let nobody be evicted who serves; a cluster without a budget of its own has nothing to close.
+    """Set the PDB's ``maxUnavailable`` to 0 and save its previous limit. Do nothing if there is no PDB.
 
-    :raises PcError: it could not be written.
+    :raises PcError: the PDB could not be read or patched.
     """
-    live = kube.get(PDB_KIND, name, namespace)
-    if live is None or is_blocking_evictions(live):
+    pdb = kube.get(PDB_KIND, name, namespace)
+    if pdb is None or is_blocking_evictions(pdb):
         return
-    before = {field: live["spec"][field] for field in PDB_LIMIT_FIELDS if live["spec"].get(field) is not None}
-    _patch_pdb(kube, live, json.dumps(before), {"maxUnavailable": 0})
+    previous_limit = {
+        field: pdb["spec"][field] for field in PDB_LIMIT_FIELDS if pdb["spec"].get(field) is not None
+    }
+    _patch_pdb(kube, pdb, json.dumps(previous_limit), {"maxUnavailable": 0})
 
 
 def allow_evictions(kube: Kube, namespace: str, name: str) -> None:
-    """Let it allow what it did before it was closed; one that somebody has opened since stays as it is.
+    """Restore the PDB's saved limit. If an administrator has already raised the limit, keep that value.
 
-    :raises PcError: it could not be read or written.
+    :raises PcError: the PDB could not be read or patched.
     """
-    live = kube.get(PDB_KIND, name, namespace)
-    note = (live["metadata"].get("annotations") or {}).get(EVICTIONS_BLOCKED_ANNOTATION) if live else None
-    if live and note is not None:
+    pdb = kube.get(PDB_KIND, name, namespace)
+    annotation = (pdb["metadata"].get("annotations") or {}).get(EVICTIONS_BLOCKED_ANNOTATION) if pdb else None
+    if pdb and annotation is not None:
         _patch_pdb(
-            kube, live, None, _parse_saved_limit(note) if is_blocking_evictions(live) else live["spec"]
+            kube, pdb, None, _parse_saved_limit(annotation) if is_blocking_evictions(pdb) else pdb["spec"]
         )
 
 
-def _parse_saved_limit(note: str) -> Object:
-    """What it allowed before; what is usual where somebody has written over the note."""
+def _parse_saved_limit(annotation: str) -> Object:
+    """Return the PDB limit saved in the annotation, or the default limit if the annotation is invalid."""
     try:
-        said = parse_json_object(note)
+        saved = parse_json_object(annotation)
     except ValueError:
         return DEFAULT_PDB_LIMIT
-    found = {field: said[field] for field in PDB_LIMIT_FIELDS if type(said.get(field)) in (int, str)}
-    return found if len(found) == 1 else DEFAULT_PDB_LIMIT
+    limit = {field: saved[field] for field in PDB_LIMIT_FIELDS if type(saved.get(field)) in (int, str)}
+    return limit if len(limit) == 1 else DEFAULT_PDB_LIMIT
 
 
-def _patch_pdb(kube: Kube, live: Object, note: str | None, allows: Object) -> None:
-    """No version is its precondition: the budget's own status changes it with every pod."""
-    spec = {field: allows.get(field) for field in PDB_LIMIT_FIELDS}
-    patch = {"metadata": {"annotations": {EVICTIONS_BLOCKED_ANNOTATION: note}}, "spec": spec}
-    kube.merge_patch(PDB_KIND, live["metadata"]["namespace"], live["metadata"]["name"], patch)
+def _patch_pdb(kube: Kube, pdb: Object, annotation: str | None, limit: Object) -> None:
+    """Set the PDB's limit and its annotation. None removes the annotation.
+
+    The patch has no resourceVersion precondition, because the PDB's status changes with every pod change.
+    """
+    spec = {field: limit.get(field) for field in PDB_LIMIT_FIELDS}
+    patch = {"metadata": {"annotations": {EVICTIONS_BLOCKED_ANNOTATION: annotation}}, "spec": spec}
+    kube.merge_patch(PDB_KIND, pdb["metadata"]["namespace"], pdb["metadata"]["name"], patch)

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How long a member that is restarted will be away: by its profile, its cluster's pods, and what earlier
-operations have seen. Pure.
+"""Estimates how long a member is down during a restart. Pure.
+
+The estimates use the server profile, the startup times of the cluster's pods, and the receipts of earlier
+operations.
 """
 
 from __future__ import annotations
@@ -14,138 +16,143 @@ from ..cluster.content import DOWNTIME_SAFETY_FACTOR
 from ..cluster.model import Pod
 from ..untrusted import has_typed_keys
 
-# From a pod's place on a node until its volumes and network are there, where a profile's own figure was
-# measured.
+# The pod setup time (from scheduling until volumes and network are ready) on the cluster where the profiles'
+# downtimes were measured.
 BASELINE_POD_SETUP_SECONDS = 1
-# Operations that are asked how long it was: a kubelet that looks once a second makes one of them half as long
-# as another.
+# How many receipts an estimate uses. One is not enough: the kubelet polls once a second, so one restart can
+# take half as long as another.
 RECENT_RECEIPT_COUNT = 5
-# No start lasts so long: since then its node was restarted, or it was not ready for a while.
+# A longer startup time is not real: the pod's node has rebooted since, or the pod was unready for a while.
 MAX_PLAUSIBLE_STARTUP_SECONDS = 600
-# Times what is expected, for what no receipt has seen: another image may start slower, and writers who wait
-# for their answers get quicker while a member is away, or once a majority runs a release that does not sync.
+# Multiplies the initial estimate to cover effects that no receipt shows. A new image may start more slowly.
+# Synchronous clients write faster while a member is down, or once a majority of members runs a release that
+# does not sync to disk.
 INITIAL_ESTIMATE_SAFETY_FACTOR = 3.0
-# Where two members go together writes go on for this share of what is expected: until the other one has
-# stopped too, and from the return of the first of them to that of the second.
+# If two members restart together, writes continue for this fraction of the expected downtime: until the
+# second member has stopped, and again from the return of one member until the return of the other.
 WRITABLE_DOWNTIME_FRACTION = 0.75
 
 
 class DowntimeLimits(t.NamedTuple):
-    """Seconds of a member's absence, where it must not last too long."""
+    """Downtime figures for a member that must not be down for too long. 0 means that no limit applies."""
 
     max_seconds: float = 0.0
-    writable_seconds: float = 0.0  # of these, for which writes go on where another member goes with it
+    writable_seconds: float = 0.0  # how long writes continue if a second member restarts at the same time
 
 
-NO_DOWNTIME_LIMIT = DowntimeLimits()  # nobody minds for how long
+NO_DOWNTIME_LIMIT = DowntimeLimits()
 
 
-def estimate_restart_downtime_ms(away_ms: int, pods: t.Iterable[Pod | None]) -> int:
-    """How long a member will be away that nobody has seen go yet, in milliseconds: the server's own time, and
-    what this cluster takes for a pod.
+def estimate_restart_downtime_ms(profile_downtime_ms: int, pods: t.Iterable[Pod | None]) -> int:
+    """Estimate a member's restart downtime in milliseconds, without data from an earlier restart.
 
-    Whole seconds lie between a pod's place on a node and its volumes and network; an image that was pulled
-    then comes after that and does not count.
+    The estimate is the server's own restart time plus the extra time that this cluster takes to set up a pod.
+    Setup runs from scheduling until volumes and network are ready, and is known only in whole seconds. An
+    image pull comes after setup and is not counted.
 
-    :param away_ms: as the profile has it. :param pods: those that serve now.
+    :param profile_downtime_ms: the restart downtime from the server profile.
+    :param pods: the members' current pods.
     """
-    prepared = []
-    came = []
+    setup_times = []
+    startup_times = []
     for pod in filter(None, pods):
-        seconds = pod.sandbox_setup_seconds or 0
-        if pod.sandbox_setup_seconds is not None and seconds < MAX_PLAUSIBLE_STARTUP_SECONDS:
-            prepared.append(seconds)
+        setup_seconds = pod.sandbox_setup_seconds or 0
+        if pod.sandbox_setup_seconds is not None and setup_seconds < MAX_PLAUSIBLE_STARTUP_SECONDS:
+            setup_times.append(setup_seconds)
         if (
             pod.seconds_to_ready is not None
-            and seconds + pod.seconds_to_ready < MAX_PLAUSIBLE_STARTUP_SECONDS
+            and setup_seconds + pod.seconds_to_ready < MAX_PLAUSIBLE_STARTUP_SECONDS
         ):
-            came.append(seconds + pod.seconds_to_ready)
+            startup_times.append(setup_seconds + pod.seconds_to_ready)
 
-    slower = 0.0
-    if prepared:
-        slower = max(0.0, statistics.mean(prepared) - BASELINE_POD_SETUP_SECONDS)
-    quickest = min(came, default=0)  # whoever was not ready for a while since tells more than it took
-    return max(away_ms + round(1000 * slower), 1000 * quickest)
+    extra_setup_seconds = 0.0
+    if setup_times:
+        extra_setup_seconds = max(0.0, statistics.mean(setup_times) - BASELINE_POD_SETUP_SECONDS)
+    # Use the fastest pod, because a pod that later became unready reports too long a startup time.
+    fastest_startup_seconds = min(startup_times, default=0)
+    return max(profile_downtime_ms + round(1000 * extra_setup_seconds), 1000 * fastest_startup_seconds)
 
 
 def estimate_downtime_ms_from_receipts(
-    receipts: t.Sequence[t.Mapping[str, t.Any]], group: str, first: int
+    receipts: t.Sequence[t.Mapping[str, t.Any]], group: str, initial_estimate_ms: int
 ) -> int:
-    """How long members were away, in milliseconds: the median of the newest operations that tell it and of
-    the ``first`` guess, which stays one of them, since one update differs from the next by half.
+    """Return the median of the downtimes in the newest receipts and the initial estimate, in milliseconds.
+
+    The initial estimate always remains one of the samples, because two updates can differ by 50%.
     """
-    told = [away for receipt in receipts if (away := _read_downtime_ms(receipt, group))]
-    return round(statistics.median([*told[:RECENT_RECEIPT_COUNT], first]))
+    downtimes_ms = [downtime_ms for receipt in receipts if (downtime_ms := _read_downtime_ms(receipt, group))]
+    return round(statistics.median([*downtimes_ms[:RECENT_RECEIPT_COUNT], initial_estimate_ms]))
 
 
 def _read_downtime_ms(receipt: t.Mapping[str, t.Any], group: str) -> int:
-    """What one receipt tells of it; 0 is nothing.
+    """Return the longest member downtime in one receipt, or 0 if the receipt has none.
 
-    The canary knows best: the gap when the leader went and came back without an election. Else what was seen,
-    as exactly as looks are apart.
+    The best measurement is the write probe's gap when the leader restarted without an election. The fallback
+    is the observed downtime, which is only as precise as the polling interval.
     """
-    gaps, seen = [0], [0]
+    write_gaps_ms, downtimes_ms = [0], [0]
     for step in _list_receipt_steps(receipt):
         if step.get("after") is None:
             continue
-        seen.append(step.get("away_ms") or 0)
+        downtimes_ms.append(step.get("away_ms") or 0)
         elections = step.get("elections") or {}
         if group in step.get("led", ()) and elections.get(group) == 0:
-            gaps.append(step.get("write_gap_ms") or 0)
+            write_gaps_ms.append(step.get("write_gap_ms") or 0)
 
-    return int(max(gaps) or max(seen))
+    return int(max(write_gaps_ms) or max(downtimes_ms))
 
 
-def compute_downtime_limits(first: int, receipts: t.Sequence[t.Mapping[str, t.Any]] = ()) -> DowntimeLimits:
-    """For how long a member may be away, where it must not be away for longer.
+def compute_downtime_limits(
+    initial_estimate_ms: int, receipts: t.Sequence[t.Mapping[str, t.Any]] = ()
+) -> DowntimeLimits:
+    """Return how long a member may be down, for an operation that must limit downtime.
 
-    :param first: what is expected, in milliseconds. :param receipts: the newest operations first; steps that
-        were held up tell of something else.
+    :param initial_estimate_ms: the expected downtime before any measurement.
+    :param receipts: earlier receipts, newest first. Delayed steps are ignored, because their downtime
+        includes the delay.
     """
-    told = []
+    downtimes_ms = []
     for receipt in receipts[:RECENT_RECEIPT_COUNT]:
         for step in _list_receipt_steps(receipt):
             if not step.get("holds") and has_typed_keys(step, {"away_ms": int}):
-                told.append(step["away_ms"])
+                downtimes_ms.append(step["away_ms"])
 
-    expected = max(first, statistics.median_high(told or [0]))
-    at_most = max(INITIAL_ESTIMATE_SAFETY_FACTOR * first, DOWNTIME_SAFETY_FACTOR * expected)
-    return DowntimeLimits(at_most / 1000, WRITABLE_DOWNTIME_FRACTION * expected / 1000)
+    expected_ms = max(initial_estimate_ms, statistics.median_high(downtimes_ms or [0]))
+    max_ms = max(INITIAL_ESTIMATE_SAFETY_FACTOR * initial_estimate_ms, DOWNTIME_SAFETY_FACTOR * expected_ms)
+    return DowntimeLimits(max_ms / 1000, WRITABLE_DOWNTIME_FRACTION * expected_ms / 1000)
 
 
 def _list_receipt_steps(receipt: t.Mapping[str, t.Any]) -> list[t.Mapping[str, t.Any]]:
-    """Of a receipt as it was stored, which others may have edited."""
+    """Return the steps of a stored receipt. Malformed entries are skipped, as receipts can be edited."""
     steps = receipt.get("steps")
     return [step for step in steps if isinstance(step, dict)] if isinstance(steps, list) else []
 
 
-SEED_AGE_SECONDS = 20.0  # from the moment that a serving source is copied until a member on the copy follows
-
-
-MAX_SEEDS_PER_RUN = 3  # of one run
+# A seed is a volume cloned from a healthy member. This is the expected time from cloning a running member's
+# volume until the member that starts on the seed follows the leader.
+SEED_AGE_SECONDS = 20.0
+MAX_SEEDS_PER_RUN = 3
 
 
 @dataclass(frozen=True)
 class RestartCosts:
-    """What decides how long writes wait; milliseconds.
+    """The timings that determine how long client writes wait when a member restarts."""
 
-    ``away_ms``: from the end of a member's process until it serves again. ``election_ms``: the configured
-    shortest and longest timeout. ``settle_ms``: from the first vote until writes are taken. ``upsets``:
-    elections that a returning member costs, since it was cut off and has raised its term meanwhile.
-    ``cut_off_seconds``: for how long that may be.
-    """
-
-    downtime_ms: int
-    election_timeout_range_ms: tuple[int, int]
-    election_settle_ms: int = 0
+    downtime_ms: int  # from the exit of a member's process until the member serves again
+    election_timeout_range_ms: tuple[int, int]  # the configured minimum and maximum
+    election_settle_ms: int = 0  # from the first vote until writes are accepted
+    # Elections that a restarted member causes, because it raised its term while it was cut off.
     extra_elections_per_restart: float = 0.0
-    reconnect_seconds: int = 0
+    reconnect_seconds: int = 0  # how long a restarted member can stay cut off from the leader
 
-    def estimate_first_vote_ms(self, followers: int) -> int:
-        """When the first follower loses patience, on average: after the lease, the least of their draws."""
+    def estimate_first_vote_ms(self, follower_count: int) -> int:
+        """Return the average time until the first follower starts an election.
+
+        That is the leader's lease plus the shortest of the followers' random election timeouts.
+        """
         shortest, longest = self.election_timeout_range_ms
-        return longest + shortest + (longest - shortest) // (followers + 1)
+        return longest + shortest + (longest - shortest) // (follower_count + 1)
 
-    def estimate_election_ms(self, followers: int) -> int:
-        """How long writes wait for another leader."""
-        return self.estimate_first_vote_ms(followers) + self.election_settle_ms
+    def estimate_election_ms(self, follower_count: int) -> int:
+        """Return how long client writes wait for a new leader."""
+        return self.estimate_first_vote_ms(follower_count) + self.election_settle_ms

@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The Lease of a cluster: one operation at a time, and the rules of taking it.
+"""The Kubernetes Lease that lets only one operation change a cluster at a time.
 
-Clocks of two machines are never compared for less than a minute: a holder counts as gone once its Lease
-has stood still for its whole duration by the clock of the one who waits.
+The clocks of two machines may differ by up to a minute. A holder therefore counts as dead once its Lease has
+gone unrenewed for the full lease duration, as measured by the waiting run's own clock.
 """
 
 from __future__ import annotations
@@ -33,61 +33,71 @@ from .lease_rules import (
 
 
 def check_for_unfinished_restore(kube: Kube, namespace: str, name: str) -> list[Refused]:
-    """Why nothing else may change the cluster now: a restore is under way, and stands on what is there. It
-    keeps no Lease while nobody runs it.
+    """Return a refusal if a restore is unfinished, and an empty list otherwise.
+
+    An unfinished restore depends on the cluster staying as it is, but holds no Lease between its runs.
 
     The check is skipped for an account that may not read ConfigMaps, as with an earlier release's Role for
     ``replace_member``.
     """
     try:
-        backup = names.get_unfinished_restore_backup(
+        backup_id = names.get_unfinished_restore_backup(
             kube.get("ConfigMap", names.restore_config_map_name(name), namespace)
         )
     except Forbidden:
         return []
-    return [Refused("restore_unfinished", f"a restore from backup {backup} is under way")] if backup else []
+    return (
+        [
+            Refused(
+                "restore_unfinished",
+                f"Cannot change the cluster: a restore from backup {backup_id} is unfinished.",
+            )
+        ]
+        if backup_id
+        else []
+    )
 
 
 class LeaseHolder(t.Protocol):
-    """What the loop needs from the Lease."""
+    """The Lease interface that the reconcile loop uses."""
 
     @property
     def lease_lost_to(self) -> str:
-        """Who has the Lease instead of this run; empty if it was not lost."""
+        """A description of the new holder, or of how the Lease was lost; empty if it was not lost."""
 
     def take_lease(self) -> None:
-        """Get it, if it is not had yet."""
+        """Take the Lease, unless this run already has it."""
 
     @property
     def has_lease(self) -> bool:
-        """May we still act?"""
+        """Whether this run has the Lease and may write."""
 
 
-RENEW_INTERVAL_SECONDS = 5.0  # seconds between two renewals
-# A write that began while the Lease was held must have landed before another may take it: the rest is one
-# request's time.
+RENEW_INTERVAL_SECONDS = 5.0
+# A write that starts while the Lease is held must finish before another run can take the Lease. The
+# five-second margin is the time allowed for one request.
 RENEW_DEADLINE_SECONDS = LEASE_DURATION_SECONDS - 5.0
-STALE_LEASE_WAIT_SECONDS = (
-    MAX_LEASE_DURATION_SECONDS + 5.0
-)  # how long to wait for a Lease that is no longer renewed
-LEASE_POLL_SECONDS = 1.0  # seconds between two looks at another's Lease
+# How long to wait for a Lease that is no longer renewed.
+STALE_LEASE_WAIT_SECONDS = MAX_LEASE_DURATION_SECONDS + 5.0
+LEASE_POLL_SECONDS = 1.0  # interval for polling another run's Lease and for retrying a renewal
 OPERATION_RUNNING_HINT = (
-    "wait until it has ended; an update can be stopped between two members by the playbook ``pause``; a Lease"
-    " whose holder is dead ends by itself within 15 seconds"
+    "Wait until the other operation has ended. To stop a rolling update between two members, run the"
+    " ``pause`` playbook. If the other operation's process has died, its Lease expires within 15 seconds."
 )
 
 
 def read_boot_clock_seconds() -> float:
-    """Seconds that go on while the machine sleeps, where it knows."""
+    """Return a monotonic time in seconds that includes system suspend, if the platform supports that."""
     return time.clock_gettime(time.CLOCK_BOOTTIME) if hasattr(time, "CLOCK_BOOTTIME") else time.monotonic()
 
 
 class Lease:
-    """The right to change one cluster, as a context.
+    """A context manager that acquires a cluster's Lease, renews it in a thread, and releases it on exit.
 
-    ``held`` is asked before every write. It turns False at once when somebody else is seen to have the
-    Lease, for good; and while it could not be renewed for ten seconds, until a renewal proves that nobody
-    took it meanwhile.
+    Check ``is_held`` before every write. It is False in two cases:
+
+    - Permanently, as soon as a renewal finds that the Lease was taken, released or deleted.
+    - Temporarily, after ten seconds without a renewal, until a renewal shows that no other run took it.
     """
 
     def __init__(
@@ -99,8 +109,10 @@ class Lease:
         wait: float = STALE_LEASE_WAIT_SECONDS,
         tell: t.Callable[[str], None] = lambda line: None,
     ) -> None:
-        """:param wait: seconds that a Lease which stands still is waited for. :param tell: told once when
-        waiting begins.
+        """Prepare the Lease for the StatefulSet ``name``. Nothing is read or written yet.
+
+        :param wait: the most seconds to wait for another run's Lease that is no longer renewed.
+        :param tell: logs one progress line when the wait starts.
         """
         self._kube = kube
         self._namespace = namespace
@@ -114,30 +126,33 @@ class Lease:
 
         self._resource_version = ""
         self._renewed_at = 0.0
-        self.lost_to = ""  # who has it instead, or what became of it
+        self.lost_to = ""  # describes the new holder, or how the Lease was lost; empty until then
 
         self._stop_event = threading.Event()
         self._renewal_thread = threading.Thread(target=self._renew_until_stopped, name="lease", daemon=True)
 
     @property
     def is_held(self) -> bool:
-        """May we still act?"""
+        """Whether this run still holds the Lease and may write."""
         return not self.lost_to and read_boot_clock_seconds() - self._renewed_at < RENEW_DEADLINE_SECONDS
 
     def __enter__(self) -> Lease:
-        """:raises Refused: another operation has it, or a restore is to be finished first. That is asked now:
-            one may have begun since anybody looked, and have been killed.
+        """Acquire the Lease, check for an unfinished restore, and allow evictions again.
 
-        :raises Forbidden: leases may not be read or written.
+        The restore check runs here because a restore may have started and been killed since the last check.
+
+        :raises Refused: another operation holds the Lease, or a restore must be finished first.
+        :raises Forbidden: the Kubernetes user may not read or write Leases.
         """
         self._acquire()
         self._renewal_thread.start()
-        with contextlib.ExitStack() as given_back:
-            given_back.push(self)
+        with contextlib.ExitStack() as release_on_error:
+            release_on_error.push(self)
             if self._operation != "restore":
                 raise_first(check_for_unfinished_restore(self._kube, self._namespace, self._statefulset_name))
-            given_back.pop_all()
-        with contextlib.suppress(PcError):  # one that a killed run has left closed: ``status`` tells of it
+            release_on_error.pop_all()
+        # A killed run may have left evictions blocked. If this repair fails, ``status`` reports the problem.
+        with contextlib.suppress(PcError):
             disruption_budget.allow_evictions(self._kube, self._namespace, self._statefulset_name)
         return self
 
@@ -145,90 +160,102 @@ class Lease:
         self._stop_event.set()
         self._renewal_thread.join()
         if not self.lost_to:
-            with contextlib.suppress(PcError):  # what cannot be released ends by itself
+            with contextlib.suppress(PcError):  # if the release fails, the Lease expires by itself
                 self._patch_spec({"holderIdentity": None})
 
-    # Taking
+    # Acquiring the Lease
 
     def _acquire(self) -> None:
-        """Take it; another's that stands still is waited for, and one that is renewed is not."""
-        start = since = read_boot_clock_seconds()
-        renewed = said = False
-        seen: tuple[str, ...] = ()
+        """Take the Lease. If another run holds it, wait for it to expire.
+
+        :raises Refused: the other run renews the Lease, or the wait would be too long.
+        """
+        wait_started_at = unchanged_since = read_boot_clock_seconds()
+        was_renewed = has_logged_wait = False
+        previous_renewal: tuple[str, ...] = ()
 
         while True:
-            began = read_boot_clock_seconds()
+            request_started_at = read_boot_clock_seconds()
             lease = self._kube.get("Lease", self.name, self._namespace)
-            mark = _get_holder_and_renew_time(lease)
-            if mark != seen:
-                renewed = bool(seen) and mark[:1] == seen[:1]  # by the same holder
-                seen, since = mark, read_boot_clock_seconds()
-            turn = decide_lease_action(
+            renewal = _get_holder_and_renew_time(lease)
+            if renewal != previous_renewal:
+                # A change counts as a renewal only if the holder is the same.
+                was_renewed = bool(previous_renewal) and renewal[:1] == previous_renewal[:1]
+                previous_renewal, unchanged_since = renewal, read_boot_clock_seconds()
+            decision = decide_lease_action(
                 lease,
                 self.holder_identity,
                 time.time(),
-                unchanged_seconds=read_boot_clock_seconds() - since,
-                was_renewed=renewed,
+                unchanged_seconds=read_boot_clock_seconds() - unchanged_since,
+                was_renewed=was_renewed,
             )
 
-            if lease is None or turn.action == "take":
+            if lease is None or decision.action == "take":
                 with contextlib.suppress(Conflict):
-                    return self._write_self_as_holder(lease, began)
+                    return self._write_self_as_holder(lease, request_started_at)
                 continue
 
-            held_by = describe_holder(lease, time.time())
+            holder = describe_holder(lease, time.time())
             if (
-                turn.action == "refuse"
-                or read_boot_clock_seconds() - start + turn.wait_seconds > self._max_wait_seconds
+                decision.action == "refuse"
+                or read_boot_clock_seconds() - wait_started_at + decision.wait_seconds
+                > self._max_wait_seconds
             ):
                 raise Refused(
                     "operation_running",
-                    f"another operation holds {self.name}: {held_by}",
+                    f"Cannot start while another operation holds Lease {self.name}: {holder}.",
                     OPERATION_RUNNING_HINT,
                 )
-            if not said:
-                self._log(f"waiting up to {round(turn.wait_seconds)} s to see whether it lives: {held_by}")
-                said = True
-            self._stop_event.wait(min(LEASE_POLL_SECONDS, turn.wait_seconds))
+            if not has_logged_wait:
+                self._log(
+                    f"waiting up to {round(decision.wait_seconds)} s for Lease {self.name} to expire or be"
+                    f" renewed by its holder: {holder}"
+                )
+                has_logged_wait = True
+            self._stop_event.wait(min(LEASE_POLL_SECONDS, decision.wait_seconds))
 
-    def _write_self_as_holder(self, lease: Object | None, began: float) -> None:
+    def _write_self_as_holder(self, lease: Object | None, request_started_at: float) -> None:
         spec = build_acquired_lease_spec(lease, self.holder_identity, time.time())
         if lease is None:
-            meta = {
+            metadata = {
                 "name": self.name,
                 "namespace": self._namespace,
                 "labels": names.build_selector_labels(self._statefulset_name),
             }
-            made = self._kube.create(
-                {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": meta, "spec": spec}
+            stored_lease = self._kube.create(
+                {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": metadata, "spec": spec}
             )
-            self._resource_version = made["metadata"]["resourceVersion"]
+            self._resource_version = stored_lease["metadata"]["resourceVersion"]
         else:
             self._resource_version = lease["metadata"]["resourceVersion"]
             self._patch_spec(spec)
 
-        self._renewed_at = began
+        self._renewed_at = request_started_at
 
-    # Keeping
+    # Renewing the Lease
 
     def _renew_until_stopped(self) -> None:
-        pause = RENEW_INTERVAL_SECONDS
-        while not self._stop_event.wait(pause):
-            pause = self._renew()
+        delay_seconds = RENEW_INTERVAL_SECONDS
+        while not self._stop_event.wait(delay_seconds):
+            delay_seconds = self._renew()
 
     def _renew(self) -> float:
-        """Seconds until the next attempt."""
-        began = read_boot_clock_seconds()
+        """Try to renew the Lease, and return the seconds until the next attempt."""
+        request_started_at = read_boot_clock_seconds()
         try:
             self._patch_spec({"renewTime": format_micro_time(time.time())})
-            self._renewed_at = began
+            self._renewed_at = request_started_at
             return RENEW_INTERVAL_SECONDS
         except Unreachable:
             return LEASE_POLL_SECONDS
-        except PcError:  # another version, or none: whose is it now?
+        except PcError:  # the Lease was modified or deleted, so check who holds it now
             return self._recheck_holder()
 
     def _recheck_holder(self) -> float:
+        """Read the Lease after a rejected renewal, and set ``lost_to`` if this run no longer holds it.
+
+        Return the seconds until the next renewal attempt.
+        """
         try:
             lease = self._kube.get("Lease", self.name, self._namespace)
         except PcError:
@@ -237,7 +264,7 @@ class Lease:
         if lease is None:
             self.lost_to = "the Lease was deleted"
         elif not get_holder_identity(lease):
-            self.lost_to = "the Lease was released by somebody else"
+            self.lost_to = "the Lease was released by another client"
         elif get_holder_identity(lease) != self.holder_identity:
             self.lost_to = describe_holder(lease, time.time())
         else:
@@ -248,12 +275,12 @@ class Lease:
 
     def _patch_spec(self, spec: Object) -> None:
         patch = {"metadata": {"resourceVersion": self._resource_version}, "spec": spec}
-        made = self._kube.merge_patch("Lease", self._namespace, self.name, patch)
-        self._resource_version = made["metadata"]["resourceVersion"]
+        stored_lease = self._kube.merge_patch("Lease", self._namespace, self.name, patch)
+        self._resource_version = stored_lease["metadata"]["resourceVersion"]
 
 
 def _get_holder_and_renew_time(lease: Object | None) -> tuple[str, ...]:
-    """Changes whenever its holder shows a sign of life; the first part is the holder."""
+    """Return (holder, renewTime), which changes with every renewal; empty if the Lease does not exist."""
     if not lease:
         return ()
     return get_holder_identity(lease), str(lease.get("spec", {}).get("renewTime"))

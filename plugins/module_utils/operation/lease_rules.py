@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The rules of a Lease: may it be taken, who has it, how old it is. Pure."""
+"""Rules for the operation Lease: when a run may take it, who holds it, and when it was renewed. Pure."""
 
 from __future__ import annotations
 
@@ -11,94 +11,109 @@ from ..aliases import Object
 from ..cluster.model import Reason
 from ..compat import UTC
 
-LEASE_DURATION_SECONDS = 15  # seconds after which a holder that has not renewed is gone
-MAX_LEASE_DURATION_SECONDS = 60  # seconds that another's Lease is believed to last, whatever it says
-MAX_CLOCK_SKEW_SECONDS = 60.0  # seconds that two machines' clocks may differ
+LEASE_DURATION_SECONDS = 15  # a holder that has not renewed for this long counts as dead
+MAX_LEASE_DURATION_SECONDS = 60  # upper limit on the leaseDurationSeconds of another run's Lease
+MAX_CLOCK_SKEW_SECONDS = 60.0  # how much the clocks of two machines may differ
 
 
 class LeaseDecision(t.NamedTuple):
-    """``action``: create, take, wait or refuse; ``seconds`` until waiting has an end."""
+    """The next step for a run that wants the Lease. ``action`` is create, take, wait or refuse."""
 
     action: str
-    wait_seconds: float = 0.0
+    wait_seconds: float = 0.0  # for "wait": the time until the Lease expires
 
 
 def decide_lease_action(
-    lease: Object | None, me: str, now: float, unchanged_seconds: float = 0.0, was_renewed: bool = False
+    lease: Object | None,
+    own_identity: str,
+    now: float,
+    unchanged_seconds: float = 0.0,
+    was_renewed: bool = False,
 ) -> LeaseDecision:
-    """What the one who wants the Lease does next.
+    """Return what a run that wants the Lease must do next.
 
-    :param now: Unix seconds. :param still: how long we have seen it unchanged. :param renewed: its holder
-        renewed it under our eyes.
+    :param own_identity: the holder identity of that run.
+    :param now: the current Unix time.
+    :param unchanged_seconds: how long that run has observed the Lease without a change.
+    :param was_renewed: whether the holder renewed the Lease while that run was waiting.
     """
     if lease is None:
         return LeaseDecision("create")
-    if get_holder_identity(lease) in ("", me):
+    if get_holder_identity(lease) in ("", own_identity):
         return LeaseDecision("take")
 
-    duration = min(
+    duration_seconds = min(
         float(lease.get("spec", {}).get("leaseDurationSeconds") or LEASE_DURATION_SECONDS),
         MAX_LEASE_DURATION_SECONDS,
     )
-    age = get_seconds_since_renewal(lease, now)
-    if unchanged_seconds >= duration or (age is not None and age > duration + MAX_CLOCK_SKEW_SECONDS):
+    age_seconds = get_seconds_since_renewal(lease, now)
+    if unchanged_seconds >= duration_seconds or (
+        age_seconds is not None and age_seconds > duration_seconds + MAX_CLOCK_SKEW_SECONDS
+    ):
         return LeaseDecision("take")
-    return LeaseDecision("refuse") if was_renewed else LeaseDecision("wait", duration - unchanged_seconds)
+    return (
+        LeaseDecision("refuse")
+        if was_renewed
+        else LeaseDecision("wait", duration_seconds - unchanged_seconds)
+    )
 
 
 def get_holder_identity(lease: Object) -> str:
-    """Who holds it; empty when nobody does."""
+    """Return the Lease's holder, or an empty string if the Lease is free."""
     return str(lease.get("spec", {}).get("holderIdentity") or "")
 
 
 def get_seconds_since_renewal(lease: Object, now: float) -> float | None:
-    """Seconds since its last renewal, by the holder's clock and ours; None where it does not say."""
+    """Return the seconds from ``renewTime`` (the holder's clock) to ``now``; None without a valid time."""
     return _get_timestamp_age_seconds(lease, "renewTime", now)
 
 
 def describe_holder(lease: Object, now: float) -> str:
-    """Who holds it, for what and since when."""
-    who, _space, operation = get_holder_identity(lease).partition(" ")
-    said = f"{operation or 'an operation'} by {who}"
+    """Return text that names the operation and process holding the Lease, and its start and last renewal."""
+    process, _space, operation = get_holder_identity(lease).partition(" ")
+    holder = f"{operation or 'an operation'} run by {process}"
 
-    times = []
-    for word, field in (("begun", "acquireTime"), ("last renewed", "renewTime")):
-        age = _get_timestamp_age_seconds(lease, field, now)
-        if age is not None:
-            times.append(f"{word} {max(0, round(age))} s ago")
-    return f"{said} ({', '.join(times)})" if times else said
+    ages = []
+    for label, field in (("started", "acquireTime"), ("last renewed", "renewTime")):
+        age_seconds = _get_timestamp_age_seconds(lease, field, now)
+        if age_seconds is not None:
+            ages.append(f"{label} {max(0, round(age_seconds))} s ago")
+    return f"{holder} ({', '.join(ages)})" if ages else holder
 
 
 def format_micro_time(now: float) -> str:
-    """Unix seconds as Kubernetes' MicroTime."""
+    """Format a Unix time as a Kubernetes MicroTime string."""
     return datetime.fromtimestamp(now, UTC).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
 
 
-def build_acquired_lease_spec(lease: Object | None, me: str, now: float) -> Object:
-    """The ``spec`` of a Lease that is taken now."""
-    before = (lease or {}).get("spec", {}).get("leaseTransitions") or 0
-    stamp = format_micro_time(now)
+def build_acquired_lease_spec(lease: Object | None, own_identity: str, now: float) -> Object:
+    """Return the Lease ``spec`` that makes ``own_identity`` the holder from ``now`` on."""
+    transitions = (lease or {}).get("spec", {}).get("leaseTransitions") or 0
+    timestamp = format_micro_time(now)
     return {
-        "holderIdentity": me,
+        "holderIdentity": own_identity,
         "leaseDurationSeconds": LEASE_DURATION_SECONDS,
-        "acquireTime": stamp,
-        "renewTime": stamp,
-        "leaseTransitions": before if lease is None else before + 1,
+        "acquireTime": timestamp,
+        "renewTime": timestamp,
+        "leaseTransitions": transitions if lease is None else transitions + 1,
     }
 
 
 def _get_timestamp_age_seconds(lease: Object, field: str, now: float) -> float | None:
     try:
-        then = datetime.strptime(str(lease.get("spec", {}).get(field)), "%Y-%m-%dT%H:%M:%S.%fZ")
+        timestamp = datetime.strptime(str(lease.get("spec", {}).get(field)), "%Y-%m-%dT%H:%M:%S.%fZ")
     except ValueError:
         return None
-    return now - then.replace(tzinfo=UTC).timestamp()
+    return now - timestamp.replace(tzinfo=UTC).timestamp()
 
 
-def find_reason_to_abort(lease: bool, abandoned: bool) -> Reason | None:
-    """Why this run may not act any more; None while it may."""
-    if not lease:
-        return Reason("lease_lost", "another operation has taken the lease, or it could not be renewed")
-    if abandoned:
-        return Reason("abandoned", "the ansible-playbook that started this has ended")
+def find_reason_to_abort(is_lease_intact: bool, is_abandoned: bool) -> Reason | None:
+    """Return why this run must stop (it lost the Lease, or the playbook ended), or None if it may go on."""
+    if not is_lease_intact:
+        return Reason(
+            "lease_lost",
+            "This run lost its Lease: another operation took the Lease, or it could not be renewed.",
+        )
+    if is_abandoned:
+        return Reason("abandoned", "The ansible-playbook process that started this run has ended.")
     return None

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A member's state while an operation runs: one word, and its phase in raft. Pure."""
+"""Describes a member's state for the progress lines of an operation. Pure."""
 
 from __future__ import annotations
 
@@ -9,51 +9,54 @@ from ..cluster.model import Health, Member, Observation, StatefulSetView
 from ..reasons import RULES
 from .model import Stability
 
-STUCK_REASON_CODES = {code for code, rule in RULES.items() if rule.is_stuck}  # a pod's trouble is its state
-MEMBER_DOWN_STATES = {
-    "gone",
-    "stopping",
-    "starting",
-    "silent",
-    *STUCK_REASON_CODES,
-}  # a member in one of these has a clock of its own
+# If a pod has one of these problems, the reason code is also the member's state key.
+STUCK_REASON_CODES = {code for code, rule in RULES.items() if rule.is_stuck}
+# The progress lines start timing a member when it enters one of these states.
+MEMBER_DOWN_STATES = {"gone", "stopping", "starting", "silent", *STUCK_REASON_CODES}
 
 
 def describe_member_state(
-    m: Member, sts: StatefulSetView, verdict: Health, memory: Stability, seen: Observation
+    member: Member, sts: StatefulSetView, health: Health, stability: Stability, observation: Observation
 ) -> tuple[str, str]:
-    """A stable word for where a member is, and the same for people."""
-    pod = m.pod
+    """Return the member's state as a fixed key for code to compare, and as text for a progress line."""
+    pod = member.pod
     if pod is None:
-        return "gone", "its pod is gone"
+        return "gone", "pod is deleted and not yet recreated"
     if pod.terminating:
-        return "stopping", "stops"
+        return "stopping", "pod is terminating"
     if pod.revision != sts.update_revision and pod.ready:
-        return "old", "on its old revision"
+        return "old", "pod still runs the old revision"
     if pod.problem_code:
         return pod.problem_code, f"{pod.problem_code}: {pod.message}"
     if not pod.container_running:
-        return "starting", f"{pod.phase}{f' ({pod.message})' if pod.message else ''}"
-    if m.raft is None:
-        return "silent", "runs, does not answer yet"
-    return _describe_raft_phase(m, verdict, memory, seen)
+        return (
+            "starting",
+            f"pod is starting, in phase {pod.phase}{f' ({pod.message})' if pod.message else ''}",
+        )
+    if member.raft is None:
+        return "silent", "server is running but does not answer yet"
+    return _describe_raft_phase(member, health, stability, observation)
 
 
-def _describe_raft_phase(m: Member, verdict: Health, memory: Stability, seen: Observation) -> tuple[str, str]:
-    groups = verdict.groups
+def _describe_raft_phase(
+    member: Member, health: Health, stability: Stability, observation: Observation
+) -> tuple[str, str]:
+    """Return the state key and progress text for a member whose server is answering."""
+    groups = health.groups
     if not groups or any(group.leader is None for group in groups):
-        return "leaderless", "waits for a leader"
+        return "leaderless", "member is waiting for a raft leader"
 
-    if any(m.id not in group.voters for group in groups):
-        return "joining", "joins"
-    if m.ordinal in memory.lagging_ordinals:
-        return "catching up", f"joined, {compute_max_lag(m, seen, verdict) or 0:,} entries behind"
-    if m.pod is None or not m.pod.ready:
-        return "caught up", "caught up, not Ready yet"
-    return "whole", "Ready and caught up"
+    if any(member.id not in group.voters for group in groups):
+        return "joining", "member is joining the raft groups"
+    if member.ordinal in stability.lagging_ordinals:
+        lag = compute_max_lag(member, observation, health) or 0
+        return "catching up", f"member has joined and is {lag:,} log entries behind"
+    if member.pod is None or not member.pod.ready:
+        return "caught up", "member has caught up, but its pod is not Ready yet"
+    return "whole", "member is Ready and caught up"
 
 
 def format_elapsed_time(seconds: float) -> str:
-    """Minutes and seconds: ``02:05``."""
-    minutes, rest = divmod(int(seconds), 60)
-    return f"{minutes:02}:{rest:02}"
+    """Format a duration as minutes and seconds, such as ``02:05``."""
+    minutes, remaining_seconds = divmod(int(seconds), 60)
+    return f"{minutes:02}:{remaining_seconds:02}"

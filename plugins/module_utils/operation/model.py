@@ -1,13 +1,15 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What one pass leaves for the next: gain, waits and holds, and how long nothing has changed. Pure.
+"""The ``Wait`` and ``Hold`` actions, and the history that one loop iteration passes to the next. Pure.
 
-The time of a step counts from the last *gain*: a fact that this run had not seen before. A write is no
-gain, and a fact that comes back is none either. Every operation names its facts out of a finite set, so
-each of them is done one day, or holds: after ``step_timeout`` without a gain, or after so many writes. A
-plan that begins anew is none of that: its rounds are counted, and there are at most ``ROUNDS``.
+A step's timeout counts from the last *progress*. An operation makes progress when it observes a fact that
+this run has not observed before. A write is not progress, and neither is a fact that reappears.
 
-Nothing here outlives the run: a relaunch starts with an empty memory, which only ever waits longer.
+Each operation draws its facts from a finite set. It therefore either completes, or stops after
+``step_timeout`` seconds or ``MAX_STALLED_WRITES`` writes without progress. Restarts of a whole plan are
+counted separately and limited by ``MAX_PLAN_ATTEMPTS``.
+
+This history is not stored. A new run starts with an empty history, which can only make it wait longer.
 """
 
 from __future__ import annotations
@@ -21,229 +23,290 @@ from ..cluster.model import Health, Member, Observation, Reason
 from ..cluster.raft import get_leader_views
 from ..reasons import get_rule
 
-MAX_PLAN_ATTEMPTS = 2  # how often a plan may begin, the first time included
-MAX_STALLED_WRITES = 50  # without a gain; a step needs a handful
+MAX_PLAN_ATTEMPTS = 2  # how many times a plan may start, including the first time
+MAX_STALLED_WRITES = 50  # writes allowed without progress; a normal step needs only a few
 
 
 ProgressFact: t.TypeAlias = t.Hashable
 
 
 class StallTracker(t.NamedTuple):
-    """How an operation goes on; seconds and writes count from the last gain."""
+    """The time and the number of writes since the operation last made progress (observed a new fact)."""
 
-    known_facts: frozenset[ProgressFact] = frozenset()  # all that this run has seen
+    known_facts: frozenset[ProgressFact] = frozenset()  # every fact observed during this run
     stalled_seconds: float = 0.0
     stalled_writes: int = 0
 
 
 def update_stall_tracker(
-    before: StallTracker, facts: t.Iterable[ProgressFact], passed: float, wrote: bool
+    previous: StallTracker, facts: t.Iterable[ProgressFact], elapsed_seconds: float, did_write: bool
 ) -> StallTracker:
-    """The state after a look. :param passed: seconds since the look before. :param wrote: the action after
-    that look was a write.
+    """Return the tracker after an observation. A new fact resets its counters.
+
+    :param elapsed_seconds: the time since the previous observation.
+    :param did_write: whether the operation wrote something after the previous observation.
     """
-    known = before.known_facts | frozenset(facts)
-    if len(known) > len(before.known_facts):
-        return StallTracker(known)
-    return StallTracker(known, before.stalled_seconds + passed, before.stalled_writes + wrote)
+    known_facts = previous.known_facts | frozenset(facts)
+    if len(known_facts) > len(previous.known_facts):
+        return StallTracker(known_facts)
+    return StallTracker(
+        known_facts, previous.stalled_seconds + elapsed_seconds, previous.stalled_writes + did_write
+    )
 
 
-def check_for_stall(gain: StallTracker, seconds: float) -> Hold | None:
-    """Why a further write may not be; None while it may. :param seconds: how long a step may last."""
-    if gain.stalled_writes < MAX_STALLED_WRITES and gain.stalled_seconds < seconds:
+def check_for_stall(stall: StallTracker, timeout_seconds: float) -> Hold | None:
+    """Return a Hold if the operation keeps writing without progress, or None if it may write again."""
+    if stall.stalled_writes < MAX_STALLED_WRITES and stall.stalled_seconds < timeout_seconds:
         return None
-    text = f"{gain.stalled_writes} writes in {gain.stalled_seconds:.0f} s, and nothing was gained by them"
-    return Hold.from_reasons(Reason("no_progress", text))
+    message = f"No progress after {stall.stalled_writes} API writes in {stall.stalled_seconds:.0f} s."
+    return Hold.from_reasons(Reason("no_progress", message))
 
 
-def compute_effective_step_timeout(asked: float, cut_off: float, stable: float) -> float:
-    """Seconds that a step may last: no fewer than a member needs that is back and cut off, of which nothing
-    can be seen.
+def compute_effective_step_timeout(
+    requested_seconds: float, reconnect_seconds: float, stable_seconds: float
+) -> float:
+    """Return the step timeout, raised if necessary so that a restarted member can reconnect.
 
-    :param asked: the operator's. :param cut_off: the profile's; 0 where it does not happen. :param stable:
-        the window that follows.
+    On some server versions a restarted member is cut off from its leader for a while, and no progress is
+    visible during that time.
+
+    :param requested_seconds: the timeout that the user set.
+    :param reconnect_seconds: how long that isolation can last, from the profile; 0 if it does not occur.
+    :param stable_seconds: how long the cluster must stay healthy afterwards.
     """
-    return max(asked, cut_off + stable) if cut_off else asked
-
-
-def wait_or_time_out(gain: StallTracker, seconds: float, reasons: tuple[Reason, ...]) -> Wait | Hold:
-    """Wait for it, not for ever."""
     return (
-        build_timeout_hold(gain.stalled_seconds, reasons)
-        if gain.stalled_seconds >= seconds
+        max(requested_seconds, reconnect_seconds + stable_seconds) if reconnect_seconds else requested_seconds
+    )
+
+
+def wait_or_time_out(stall: StallTracker, timeout_seconds: float, reasons: tuple[Reason, ...]) -> Wait | Hold:
+    """Return a Wait for these reasons, or a Hold if there has been no progress for ``timeout_seconds``."""
+    return (
+        build_timeout_hold(stall.stalled_seconds, reasons)
+        if stall.stalled_seconds >= timeout_seconds
         else Wait(reasons)
     )
 
 
 def wait_for_stable_window(
-    gain: StallTracker, seconds: float, proven: float, stable: float, how: str = "healthy"
+    stall: StallTracker,
+    timeout_seconds: float,
+    healthy_seconds: float,
+    stable_seconds: float,
+    condition: str = "healthy",
 ) -> Wait | Hold:
-    """Wait for the stable window; one that never comes to its end is no gain either.
+    """Return a Wait for the rest of the stable window, or a Hold if the window never completes.
 
-    :param proven: seconds of it that have passed. :param stable: how long it is.
+    The stable window is the time for which the members must stay healthy without interruption. Waiting for
+    it does not count as progress.
+
+    :param healthy_seconds: how much of the window has passed.
+    :param stable_seconds: the length of the window.
+    :param condition: the adjective that the message uses for what the members must remain.
     """
-    reason = Reason("not_stable", f"{how}, and {stable - proven:.0f} s of the stable window to go")
-    return wait_or_time_out(gain, seconds + stable, (reason,))
+    reason = Reason(
+        "not_stable",
+        f"The members must stay {condition} for another {stable_seconds - healthy_seconds:.0f} s.",
+    )
+    return wait_or_time_out(stall, timeout_seconds + stable_seconds, (reason,))
 
 
 @dataclass(frozen=True)
 class Wait:
-    """Look again; why is the first reason."""
+    """The action "write nothing and observe again". The first reason is the one that the user sees."""
 
     reasons: tuple[Reason, ...]
 
 
 @dataclass(frozen=True)
 class Hold:
-    """Stop here and leave the cluster as it is: no member is down by our doing that was not before."""
+    """The action "stop the operation and leave the cluster as it is".
+
+    The operation itself leaves no member down that was running before.
+    """
 
     reasons: tuple[Reason, ...]
 
     @classmethod
     def from_reasons(cls, *reasons: Reason) -> Hold:
-        """For these reasons, the first of which is told."""
+        """Return a Hold for these reasons. The first reason is the one that the user sees."""
         return cls(reasons)
 
 
-def build_timeout_hold(waited: float, reasons: tuple[Reason, ...]) -> Hold:
-    """Nothing has moved for too long. :param waited: seconds."""
-    last = reasons[0]
-    text = f"no progress for {waited:.0f} s; last: {last.code}: {last.message}"
-    return Hold.from_reasons(Reason("step_timeout", text, last.member), *reasons)
+def build_timeout_hold(waited_seconds: float, reasons: tuple[Reason, ...]) -> Hold:
+    """Return the Hold for a step that timed out while it was waiting for ``reasons`` to clear."""
+    last_reason = reasons[0]
+    message = (
+        f"No progress for {waited_seconds:.0f} s while waiting on {last_reason.code}: {last_reason.message}"
+    )
+    return Hold.from_reasons(Reason("step_timeout", message, last_reason.member), *reasons)
 
 
-# Time between two looks proves nothing beyond so many seconds: nobody watched.
+# A gap between two observations counts for at most this long, because the cluster was unobserved during it.
 MAX_COUNTED_GAP_SECONDS = 10.0
 
 
-def extend_observed_duration(before: float, passed: float) -> float:
-    """Seconds for which something has held, after a look at which it holds. The time before the first such
-    look proves nothing, and none does that nobody watched.
+def extend_observed_duration(previous_seconds: float, elapsed_seconds: float) -> float:
+    """Return how many seconds a condition has been true, given that it is true in the latest observation.
 
-    :param before: as of the look before, 0 where it did not hold. :param passed: seconds since that look.
+    The time before the condition was first observed does not count. A gap between two observations counts
+    only up to ``MAX_COUNTED_GAP_SECONDS``.
+
+    :param previous_seconds: the duration at the previous observation; 0 if the condition was false then.
+    :param elapsed_seconds: the time since the previous observation.
     """
-    return before + min(passed, MAX_COUNTED_GAP_SECONDS) if before else 0.001
+    return previous_seconds + min(elapsed_seconds, MAX_COUNTED_GAP_SECONDS) if previous_seconds else 0.001
 
 
-# (ordinal, pod UID, restarts, group) -> the leader's last index when this process was first seen to follow it
+# Maps (ordinal, pod UID, restart count, raft group) to the leader's last log index at the time when that
+# server process was first observed following the leader.
 CatchUpTargets = t.Mapping[tuple[int, str, int, str], int]
 
 
 @dataclass(frozen=True)
 class Stability:
-    """Durations in seconds, ages of the newest look."""
+    """How long the cluster and its members have been healthy or stuck, as of the latest observation."""
 
     observed_at: float | None = None
     healthy_seconds: float = 0.0
     stuck_seconds: float = 0.0
-    stall: StallTracker = field(default_factory=StallTracker)  # how long nothing was gained
-    lagging_ordinals: frozenset[int] = frozenset()  # have not applied what their leader had when they joined
+    stall: StallTracker = field(default_factory=StallTracker)
+    lagging_ordinals: frozenset[int] = frozenset()  # members that have not reached their catch-up targets
     stuck_reason_code: str = ""
-    # ordinal -> UID and restarts at the last look
+    # ordinal -> (pod UID, restart count) at the latest observation
     process_identities: t.Mapping[int, tuple[str, int]] = field(default_factory=dict)
-    raft_terms: tuple[tuple[str, int | None], ...] = ()  # of every group: an election breaks a window too
-    # ordinal -> how long nothing has spoken against it; absent: something does
+    raft_terms: tuple[tuple[str, int | None], ...] = ()  # (raft group, term), used to detect elections
+    # ordinal -> how long the member has been healthy and caught up; other members have no entry
     healthy_seconds_by_ordinal: t.Mapping[int, float] = field(default_factory=dict)
     catch_up_targets: CatchUpTargets = field(default_factory=dict)
     write_rate: WriteRate = field(default_factory=WriteRate)
 
 
-def update_stability(before: Stability, seen: Observation, verdict: Health) -> Stability:
-    """The memory after this look, but for what was gained, which each operation knows itself."""
-    passed = 0.0 if before.observed_at is None else max(0.0, seen.timestamp - before.observed_at)
-    processes = {m.ordinal: (m.pod.uid, m.pod.restart_count) for m in seen.members if m.pod}
-    terms = tuple((group.name, group.term) for group in verdict.groups)
-    joined = _update_catch_up_targets(before.catch_up_targets, seen, verdict)
-    behind = frozenset(m.ordinal for m in seen.members if m.pod and _is_catching_up(m, verdict, joined))
+def update_stability(previous: Stability, observation: Observation, health: Health) -> Stability:
+    """Return the Stability after a new observation.
 
-    steady = dict.fromkeys(_find_healthy_ordinals(seen, verdict) - behind, 0.0)
-    if terms == before.raft_terms:  # an election breaks every window
-        for ordinal in steady.keys() & before.healthy_seconds_by_ordinal.keys():
-            if processes[ordinal] == before.process_identities[ordinal]:
-                steady[ordinal] = before.healthy_seconds_by_ordinal[ordinal] + min(
-                    passed, MAX_COUNTED_GAP_SECONDS
+    ``stall`` is left unchanged, because each operation defines its own progress and passes it to
+    ``record_progress``.
+    """
+    elapsed_seconds = (
+        0.0 if previous.observed_at is None else max(0.0, observation.timestamp - previous.observed_at)
+    )
+    processes = {
+        member.ordinal: (member.pod.uid, member.pod.restart_count)
+        for member in observation.members
+        if member.pod
+    }
+    terms = tuple((group.name, group.term) for group in health.groups)
+    targets = _update_catch_up_targets(previous.catch_up_targets, observation, health)
+    lagging_ordinals = frozenset(
+        member.ordinal
+        for member in observation.members
+        if member.pod and _is_catching_up(member, health, targets)
+    )
+
+    seconds_by_ordinal = dict.fromkeys(_find_healthy_ordinals(observation, health) - lagging_ordinals, 0.0)
+    if terms == previous.raft_terms:  # an election restarts every member's stable window
+        for ordinal in seconds_by_ordinal.keys() & previous.healthy_seconds_by_ordinal.keys():
+            if processes[ordinal] == previous.process_identities[ordinal]:
+                seconds_by_ordinal[ordinal] = previous.healthy_seconds_by_ordinal[ordinal] + min(
+                    elapsed_seconds, MAX_COUNTED_GAP_SECONDS
                 )
 
-    healthy_for = 0.0
-    if verdict.healthy and not behind:
-        healthy_for = min(steady.values(), default=0.0)
+    healthy_seconds = 0.0
+    if health.healthy and not lagging_ordinals:
+        healthy_seconds = min(seconds_by_ordinal.values(), default=0.0)
 
-    code = find_stuck_reason_code(verdict)
-    stuck_for = 0.0
-    if code and code == before.stuck_reason_code:
-        stuck_for = before.stuck_seconds + passed
+    stuck_code = find_stuck_reason_code(health)
+    stuck_seconds = 0.0
+    if stuck_code and stuck_code == previous.stuck_reason_code:
+        stuck_seconds = previous.stuck_seconds + elapsed_seconds
 
     return Stability(
-        observed_at=seen.timestamp,
-        healthy_seconds=healthy_for,
-        stuck_seconds=stuck_for,
-        stall=before.stall,
-        lagging_ordinals=behind,
-        stuck_reason_code=code,
+        observed_at=observation.timestamp,
+        healthy_seconds=healthy_seconds,
+        stuck_seconds=stuck_seconds,
+        stall=previous.stall,
+        lagging_ordinals=lagging_ordinals,
+        stuck_reason_code=stuck_code,
         process_identities=processes,
         raft_terms=terms,
-        healthy_seconds_by_ordinal=steady,
-        catch_up_targets=joined,
-        write_rate=measure_write_rate(before.write_rate, seen, verdict),
+        healthy_seconds_by_ordinal=seconds_by_ordinal,
+        catch_up_targets=targets,
+        write_rate=measure_write_rate(previous.write_rate, observation, health),
     )
 
 
 def record_progress(
-    before: Stability, now: Stability, facts: t.Iterable[ProgressFact], wrote: bool
+    previous: Stability, current: Stability, facts: t.Iterable[ProgressFact], did_write: bool
 ) -> Stability:
-    """The memory with what this look has gained; ``wrote``: the action after the look before was a write."""
-    passed = 0.0
-    if before.observed_at is not None and now.observed_at is not None:
-        passed = max(0.0, now.observed_at - before.observed_at)
-    gain = update_stall_tracker(before.stall, facts, passed, wrote)
-    return replace(now, stall=gain)
+    """Return ``current`` with its stall tracker updated from the observed facts.
 
-
-def _find_healthy_ordinals(seen: Observation, verdict: Health) -> frozenset[int]:
-    """Ordinals against which nothing is said; what is said of no member in particular is said of all."""
-    against = {r.member for r in verdict.reasons if not get_rule(r.code).is_side_effect}
-    if None in against:
-        return frozenset()
-    return frozenset(m.ordinal for m in seen.members if m.pod and m.ordinal not in against)
-
-
-def _update_catch_up_targets(before: CatchUpTargets, seen: Observation, verdict: Health) -> CatchUpTargets:
-    """Marks of the processes that are there now; a new one for each that is seen to follow for the first
-    time.
-
-    A mark never exceeds the log of a leader with a majority behind it: entries that died with the leader
-    before are not waited for.
+    :param did_write: whether the operation wrote something after the previous observation.
     """
-    leaders = get_leader_views(seen, verdict)
-    found: dict[tuple[int, str, int, str], int] = {}
+    elapsed_seconds = 0.0
+    if previous.observed_at is not None and current.observed_at is not None:
+        elapsed_seconds = max(0.0, current.observed_at - previous.observed_at)
+    stall = update_stall_tracker(previous.stall, facts, elapsed_seconds, did_write)
+    return replace(current, stall=stall)
 
-    for group in verdict.groups:
-        last = leaders[group.name].last_log if group.name in leaders else None
-        for m in seen.members:
-            if m.pod is None:
+
+def _find_healthy_ordinals(observation: Observation, health: Health) -> frozenset[int]:
+    """Return the members that have a pod and no health problem. A cluster-wide problem counts for all."""
+    unhealthy_ordinals = {
+        reason.member for reason in health.reasons if not get_rule(reason.code).is_side_effect
+    }
+    if None in unhealthy_ordinals:
+        return frozenset()
+    return frozenset(
+        member.ordinal
+        for member in observation.members
+        if member.pod and member.ordinal not in unhealthy_ordinals
+    )
+
+
+def _update_catch_up_targets(
+    previous: CatchUpTargets, observation: Observation, health: Health
+) -> CatchUpTargets:
+    """Return the log index that each current server process must apply in each raft group to be caught up.
+
+    A process gets its target when it is first observed following the leader. A target is lowered to the last
+    index of a leader that has a quorum, so that the operation does not wait for entries that were lost with
+    the previous leader.
+    """
+    leaders = get_leader_views(observation, health)
+    targets: dict[tuple[int, str, int, str], int] = {}
+
+    for group in health.groups:
+        leader_last_index = leaders[group.name].last_log if group.name in leaders else None
+        for member in observation.members:
+            if member.pod is None:
                 continue
 
-            process = (m.ordinal, m.pod.uid, m.pod.restart_count, group.name)
-            if process in before:
-                found[process] = before[process]
-                if last is not None and group.writes_possible:
-                    found[process] = min(before[process], last)
+            process_key = (member.ordinal, member.pod.uid, member.pod.restart_count, group.name)
+            if process_key in previous:
+                targets[process_key] = previous[process_key]
+                if leader_last_index is not None and group.writes_possible:
+                    targets[process_key] = min(previous[process_key], leader_last_index)
                 continue
 
-            view = (m.raft or {}).get(group.name)
-            if view and last is not None and (view.leader, view.term) == (group.leader, group.term):
-                found[process] = last
-    return found
+            view = (member.raft or {}).get(group.name)
+            if (
+                view
+                and leader_last_index is not None
+                and (view.leader, view.term) == (group.leader, group.term)
+            ):
+                targets[process_key] = leader_last_index
+    return targets
 
 
-def _is_catching_up(m: Member, verdict: Health, joined: CatchUpTargets) -> bool:
-    """Is there a group of which it has not applied that much, or of which that is unknown?"""
-    if m.pod is None or not verdict.groups:
+def _is_catching_up(member: Member, health: Health, targets: CatchUpTargets) -> bool:
+    """Return whether the member has not applied up to its target in some raft group. Unknown means True."""
+    if member.pod is None or not health.groups:
         return True
 
-    for group in verdict.groups:
-        mark = joined.get((m.ordinal, m.pod.uid, m.pod.restart_count, group.name))
-        view = (m.raft or {}).get(group.name)
-        if mark is None or view is None or view.applied is None or view.applied < mark:
+    for group in health.groups:
+        target_index = targets.get((member.ordinal, member.pod.uid, member.pod.restart_count, group.name))
+        view = (member.raft or {}).get(group.name)
+        if target_index is None or view is None or view.applied is None or view.applied < target_index:
             return True
     return False

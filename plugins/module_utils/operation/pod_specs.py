@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Pods that an operation makes itself: a member's own, and one that keeps members from starting. Pure."""
+"""Builds the pods and PVCs that operations create directly, for members and for helper pods. Pure."""
 
 from __future__ import annotations
 
@@ -14,37 +14,40 @@ from ..server.profiles import Profile, find_server_container
 
 POD_NAME_LABEL = "statefulset.kubernetes.io/pod-name"
 REVISION_LABEL = "controller-revision-hash"
-ALL_NODES_TOPOLOGY_KEY = "kubernetes.io/os"  # a label that has one value on all nodes where a member can run
-BLOCKER_CONTAINER_NAME = "hold"  # the container of the pod that holds members
+ALL_NODES_TOPOLOGY_KEY = "kubernetes.io/os"  # has the same value on every node that can run a member
+BLOCKER_CONTAINER_NAME = "hold"
 
 
-def build_member_pod(set_object: Object, template: Object, revision: str, ordinal: int) -> Object:
-    """A member's pod as the controller makes it, which takes it for its own.
+def build_member_pod(statefulset: Object, template: Object, revision: str, ordinal: int) -> Object:
+    """Return a member's pod as the StatefulSet controller would create it.
 
-    Under ``OrderedReady`` the controller itself makes none while a lower ordinal is not Ready.
+    The controller treats the pod as its own. With the ``OrderedReady`` policy, it would not create the pod
+    itself while a lower ordinal is not Ready.
 
     :param template: the pod template of ``revision``.
     """
-    meta, spec = set_object["metadata"], set_object["spec"]
-    name = f"{meta['name']}-{ordinal}"
-    given = template.get("metadata") or {}
-    own = {POD_NAME_LABEL: name, POD_INDEX_LABEL: str(ordinal), REVISION_LABEL: revision}
+    metadata, spec = statefulset["metadata"], statefulset["spec"]
+    name = f"{metadata['name']}-{ordinal}"
+    template_metadata = template.get("metadata") or {}
+    identity_labels = {POD_NAME_LABEL: name, POD_INDEX_LABEL: str(ordinal), REVISION_LABEL: revision}
 
-    claimed = [each["metadata"]["name"] for each in spec["volumeClaimTemplates"]]
-    volumes = [each for each in template["spec"].get("volumes") or () if each["name"] not in claimed]
-    for each in claimed:
-        claim = {"claimName": format_pvc_name(meta["name"], ordinal, each)}
-        volumes.append({"name": each, "persistentVolumeClaim": claim})
+    pvc_volume_names = [pvc_template["metadata"]["name"] for pvc_template in spec["volumeClaimTemplates"]]
+    volumes = [
+        volume for volume in template["spec"].get("volumes") or () if volume["name"] not in pvc_volume_names
+    ]
+    for volume_name in pvc_volume_names:
+        pvc_source = {"claimName": format_pvc_name(metadata["name"], ordinal, volume_name)}
+        volumes.append({"name": volume_name, "persistentVolumeClaim": pvc_source})
 
     return {
         "apiVersion": "v1",
         "kind": "Pod",
         "metadata": {
             "name": name,
-            "namespace": meta["namespace"],
-            "labels": {**(given.get("labels") or {}), **own},
-            "annotations": given.get("annotations") or {},
-            "ownerReferences": [{**build_owner_reference(set_object), "controller": True}],
+            "namespace": metadata["namespace"],
+            "labels": {**(template_metadata.get("labels") or {}), **identity_labels},
+            "annotations": template_metadata.get("annotations") or {},
+            "ownerReferences": [{**build_owner_reference(statefulset), "controller": True}],
         },
         "spec": {
             **template["spec"],
@@ -55,42 +58,47 @@ def build_member_pod(set_object: Object, template: Object, revision: str, ordina
     }
 
 
-def build_member_pvc(set_object: Object, template: Object, named: Object) -> Object:
-    """A claim as the controller makes it of a claim template. :param named: its name, or ``generateName``."""
-    given = template["metadata"]
-    selected_by = set_object["spec"].get("selector", {}).get("matchLabels") or {}
+def build_member_pvc(statefulset: Object, template: Object, name_fields: Object) -> Object:
+    """Return a PVC as the StatefulSet controller would create it from a volumeClaimTemplate.
+
+    :param name_fields: the metadata that names the PVC, either ``name`` or ``generateName``.
+    """
+    template_metadata = template["metadata"]
+    selector_labels = statefulset["spec"].get("selector", {}).get("matchLabels") or {}
 
     return {
         "apiVersion": "v1",
         "kind": "PersistentVolumeClaim",
         "metadata": {
-            **named,
-            "namespace": set_object["metadata"]["namespace"],
-            "labels": {**(given.get("labels") or {}), **selected_by},
-            "annotations": given.get("annotations") or {},
+            **name_fields,
+            "namespace": statefulset["metadata"]["namespace"],
+            "labels": {**(template_metadata.get("labels") or {}), **selector_labels},
+            "annotations": template_metadata.get("annotations") or {},
         },
         "spec": template.get("spec") or {},
     }
 
 
-def build_owner_reference(set_object: Object) -> Object:
-    """The reference by which an object goes with the set."""
-    meta = set_object["metadata"]
-    return {"apiVersion": "apps/v1", "kind": "StatefulSet", "name": meta["name"], "uid": meta["uid"]}
+def build_owner_reference(statefulset: Object) -> Object:
+    """Return an ownerReference that has Kubernetes delete an object together with the StatefulSet."""
+    metadata = statefulset["metadata"]
+    return {"apiVersion": "apps/v1", "kind": "StatefulSet", "name": metadata["name"], "uid": metadata["uid"]}
 
 
 def build_short_lived_pod_spec(
-    set_object: Object, profile: Profile, own: Object, node: str, seconds: int
+    statefulset: Object, profile: Profile, container_fields: Object, node: str, deadline_seconds: int
 ) -> Object:
-    """The specification of a pod that is let in where members are, asks the server for its version at most,
-    and is ended by its node after ``seconds``.
+    """Return the spec of a helper pod that does nothing but print the server's version.
 
-    :param own: name and image of its container, and what else that has.
+    The pod copies the members' security contexts, so it passes the same admission checks. The kubelet
+    terminates it after ``deadline_seconds``.
+
+    :param container_fields: the container's name and image, and any additional fields.
     """
-    template = set_object["spec"]["template"]["spec"]
-    member = find_server_container(template, profile.container_name)
-    program = {
-        "imagePullPolicy": member.get("imagePullPolicy", "IfNotPresent"),
+    template = statefulset["spec"]["template"]["spec"]
+    server_container = find_server_container(template, profile.container_name)
+    version_command_fields = {
+        "imagePullPolicy": server_container.get("imagePullPolicy", "IfNotPresent"),
         "command": [profile.binary_path, "--version"],
         "resources": {"requests": dict(HELPER_POD_REQUESTS), "limits": {"cpu": "100m", "memory": "64Mi"}},
     }
@@ -99,40 +107,59 @@ def build_short_lived_pod_spec(
         **_extract_security_context(template),
         "nodeName": node,
         "restartPolicy": "Never",
-        "activeDeadlineSeconds": seconds,
+        "activeDeadlineSeconds": deadline_seconds,
         "terminationGracePeriodSeconds": 0,
         "enableServiceLinks": False,
         "automountServiceAccountToken": False,
-        "containers": [{**own, **program, **_extract_security_context(member)}],
+        "containers": [
+            {**container_fields, **version_command_fields, **_extract_security_context(server_container)}
+        ],
     }
 
 
-def _extract_security_context(part: Object) -> Object:
-    return {"securityContext": part["securityContext"]} if part.get("securityContext") else {}
+def _extract_security_context(pod_or_container: Object) -> Object:
+    return (
+        {"securityContext": pod_or_container["securityContext"]}
+        if pod_or_container.get("securityContext")
+        else {}
+    )
 
 
 def build_blocker_pod_spec(
-    set_object: Object, profile: Profile, held: t.Iterable[int], like: Pod, seconds: int
+    statefulset: Object,
+    profile: Profile,
+    blocked_ordinals: t.Iterable[int],
+    member_pod: Pod,
+    deadline_seconds: int,
 ) -> Object:
-    """The specification of a pod beside which the scheduler places no new pod of these ordinals, anywhere.
+    """Return the spec of a pod that prevents new pods of these ordinals from being scheduled on any node.
 
-    Its node ends it after ``seconds``, so that a hold never outlives whoever has made it. It runs nothing:
-    its container waits for a ConfigMap that nobody makes.
+    The kubelet terminates the pod after ``deadline_seconds``, so the block ends even if the run is killed.
+    The container never starts, because it refers to a ConfigMap that does not exist.
 
-    :param like: a member's pod, whose image and node it has.
+    :param member_pod: a member's pod, whose image and node the blocker pod uses.
     """
-    waits = {
+    container_fields = {
         "name": BLOCKER_CONTAINER_NAME,
-        "image": like.image,
-        "envFrom": [{"configMapRef": {"name": f"never-{like.uid}"}}],
+        "image": member_pod.image,
+        "envFrom": [{"configMapRef": {"name": f"never-{member_pod.uid}"}}],
     }
-    spec = build_short_lived_pod_spec(set_object, profile, waits, like.node, seconds)
-    return {**spec, "affinity": build_blocking_anti_affinity(set_object, held)}
+    spec = build_short_lived_pod_spec(
+        statefulset, profile, container_fields, member_pod.node, deadline_seconds
+    )
+    return {**spec, "affinity": build_blocking_anti_affinity(statefulset, blocked_ordinals)}
 
 
-def build_blocking_anti_affinity(set_object: Object, held: t.Iterable[int]) -> Object:
-    """The affinity of a pod that keeps the next pods of these ordinals from every node."""
-    name = set_object["metadata"]["name"]
-    pods = {"key": POD_NAME_LABEL, "operator": "In", "values": [f"{name}-{ordinal}" for ordinal in held]}
-    repels = {"labelSelector": {"matchExpressions": [pods]}, "topologyKey": ALL_NODES_TOPOLOGY_KEY}
-    return {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [repels]}}
+def build_blocking_anti_affinity(statefulset: Object, blocked_ordinals: t.Iterable[int]) -> Object:
+    """Return a pod anti-affinity that keeps new pods of these ordinals off every node."""
+    name = statefulset["metadata"]["name"]
+    pod_name_expression = {
+        "key": POD_NAME_LABEL,
+        "operator": "In",
+        "values": [f"{name}-{ordinal}" for ordinal in blocked_ordinals],
+    }
+    affinity_term = {
+        "labelSelector": {"matchExpressions": [pod_name_expression]},
+        "topologyKey": ALL_NODES_TOPOLOGY_KEY,
+    }
+    return {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [affinity_term]}}

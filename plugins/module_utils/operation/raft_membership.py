@@ -1,10 +1,11 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The interlock of a replacement: what a member is to its raft groups, and what speaks against touching it.
-Pure.
+"""A member's standing in its raft groups, and the safety checks for removing or replacing it. Pure.
 
-A member may be taken out, and one with an empty volume may start, only while one live member leads every
-group, and a majority of voters lives and is caught up without it.
+A member may be removed, or may start with an empty volume, only while both of these are true:
+
+- One running member leads every raft group.
+- A majority of the voters is running and caught up without the affected member.
 """
 
 from __future__ import annotations
@@ -25,261 +26,321 @@ from ..cluster.raft import (
     is_caught_up,
     is_following_leader,
 )
+from ..errors import end_sentence
 from ..reasons import get_rule
 from ..server.metrics import RaftGroupView
 from . import state_annotations
 
-MIN_VOTERS_FOR_REMOVAL = 3  # voters from which one may be taken
-# How the new member stands when its join has stopped on the way.
+MIN_VOTERS_FOR_REMOVAL = 3  # a raft group needs this many voters before one can be removed
+# The results of ``classify_stalled_join``.
 JOIN_STALLED, JOIN_OUTSIDE_CLUSTER = "stalled", "outside"
-# Empty, where the server is one whose new members wait to be taken in.
+# The member is empty, and its server version waits for new members to be added explicitly.
 JOIN_AWAITING_ADMISSION = "waiting"
 
 
 @dataclass(frozen=True)
 class RaftMembership:
-    """One member as the leaders of the groups see it."""
+    """One member's standing in the raft groups, as their leaders report it."""
 
     member: Member
-    leader_statuses: t.Mapping[str, RaftGroupView]  # group -> what its leader says
-    voter_in_groups: frozenset[str]  # groups in which it has a vote
-    known_to_groups: frozenset[str]  # groups that know it at all
-    # it answers as a voter of every group, follows every leader, and is not known to lack anything
+    leader_statuses: t.Mapping[str, RaftGroupView]  # raft group -> its leader's raft status
+    voter_in_groups: frozenset[str]  # raft groups in which the member is a voter
+    known_to_groups: frozenset[str]  # raft groups that list the member, as a voter or not
+    # The member answers, votes and follows the leader in every group, and is not known to be missing records.
     is_serving: bool
 
 
-def build_raft_membership(m: Member, seen: Observation, verdict: Health) -> RaftMembership:
-    """Where a member stands."""
-    leaders = get_leader_views(seen, verdict)
-    votes = set()
-    known = set()
-    for name, head in leaders.items():
-        if any(m.id in voters for voters in head.voters):
-            votes.add(name)
-        if name in votes or m.id in head.nodes:
-            known.add(name)
+def build_raft_membership(member: Member, observation: Observation, health: Health) -> RaftMembership:
+    """Return the member's standing in the raft groups, based on the leaders' raft status."""
+    leaders = get_leader_views(observation, health)
+    voter_groups = set()
+    known_groups = set()
+    for group_name, leader_status in leaders.items():
+        if any(member.id in voters for voters in leader_status.voters):
+            voter_groups.add(group_name)
+        if group_name in voter_groups or member.id in leader_status.nodes:
+            known_groups.add(group_name)
 
-    complete = has_all_records(m, seen) is not False and not is_waiting_for_snapshot(m, verdict)
-    serves = complete and _is_following_as_voter(m, leaders, votes, verdict)
-    return RaftMembership(m, leaders, frozenset(votes), frozenset(known), serves)
+    has_complete_data = has_all_records(member, observation) is not False and not is_waiting_for_snapshot(
+        member, health
+    )
+    is_serving = has_complete_data and _is_following_as_voter(member, leaders, voter_groups, health)
+    return RaftMembership(member, leaders, frozenset(voter_groups), frozenset(known_groups), is_serving)
 
 
 def _is_following_as_voter(
-    m: Member, heads: t.Mapping[str, RaftGroupView], votes: set[str], verdict: Health
+    member: Member, leader_statuses: t.Mapping[str, RaftGroupView], voter_groups: set[str], health: Health
 ) -> bool:
-    if m.pod is None or m.pod.terminating or not m.raft or not verdict.groups:
+    if member.pod is None or member.pod.terminating or not member.raft or not health.groups:
         return False
-    for group in verdict.groups:
-        view = m.raft.get(group.name)
-        if view is None or group.name not in votes:
+    for group in health.groups:
+        view = member.raft.get(group.name)
+        if view is None or group.name not in voter_groups:
             return False
-        if not is_following_leader(m.id, view, group.leader, heads[group.name]):
+        if not is_following_leader(member.id, view, group.leader, leader_statuses[group.name]):
             return False
-        if has_empty_log(view):  # what it had is lost, although it votes
+        if has_empty_log(view):  # the member is still a voter but has lost its data
             return False
     return True
 
 
-def is_waiting_for_snapshot(m: Member, verdict: Health) -> bool:
-    """Does it wait for a snapshot that may never end?"""
-    return any(r.code == "snapshot_unfinished" and r.member == m.ordinal for r in verdict.reasons)
+def is_waiting_for_snapshot(member: Member, health: Health) -> bool:
+    """Return whether the member is waiting for a raft snapshot transfer that may never finish."""
+    return any(
+        reason.code == "snapshot_unfinished" and reason.member == member.ordinal for reason in health.reasons
+    )
 
 
-def find_other_members_missing_records(ordinal: int, seen: Observation) -> list[Reason]:
-    """What only another member's own replacement mends, which cannot begin before this one has ended."""
-    others = {m.ordinal for m in seen.members if m.ordinal != ordinal and has_all_records(m, seen) is False}
+def find_other_members_missing_records(ordinal: int, observation: Observation) -> list[Reason]:
+    """Return the health problems of other members that are missing records.
+
+    Only replacing those members fixes the problems, and that cannot start until this replacement has ended.
+    """
+    incomplete_ordinals = {
+        member.ordinal
+        for member in observation.members
+        if member.ordinal != ordinal and has_all_records(member, observation) is False
+    }
     return [
         reason
-        for reason in (*find_content_differences(seen), *find_unverified_content(seen))
-        if reason.member in others
+        for reason in (*find_content_differences(observation), *find_unverified_content(observation))
+        if reason.member in incomplete_ordinals
     ]
 
 
-def find_reasons_from_offline_members(seen: Observation, verdict: Health) -> list[Reason]:
-    """The same of members whose claim is set aside, as where two of five are lost, or that are fenced."""
-    aside = {m.ordinal for m in seen.members if m.pod is None and m.pvc and m.pvc.terminating}
-    aside |= {m.ordinal for m in seen.members if is_fenced(m, seen)}
-    return [r for r in verdict.reasons if aside and (r.member in aside or get_rule(r.code).is_side_effect)]
+def find_reasons_from_offline_members(observation: Observation, health: Health) -> list[Reason]:
+    """Return the health problems of members that are deliberately offline, and the side effects of that.
+
+    Such a member is fenced, or has a terminating PVC and no pod, as when two of five members are lost. These
+    problems cannot be fixed until the current replacement has ended.
+    """
+    offline_ordinals = {
+        member.ordinal
+        for member in observation.members
+        if member.pod is None and member.pvc and member.pvc.terminating
+    }
+    offline_ordinals |= {member.ordinal for member in observation.members if is_fenced(member, observation)}
+    return [
+        reason
+        for reason in health.reasons
+        if offline_ordinals and (reason.member in offline_ordinals or get_rule(reason.code).is_side_effect)
+    ]
 
 
-def find_common_leader_id(verdict: Health) -> int | None:
-    """The raft id of the one member that leads every group."""
-    ids = {g.leader for g in verdict.groups}
-    return ids.pop() if len(ids) == 1 else None
+def find_common_leader_id(health: Health) -> int | None:
+    """Return the raft ID of the member that leads every raft group, or None if no member does."""
+    leader_ids = {group.leader for group in health.groups}
+    return leader_ids.pop() if len(leader_ids) == 1 else None
 
 
 def find_replacement_blockers(
     membership: RaftMembership,
-    seen: Observation,
-    verdict: Health,
+    observation: Observation,
+    health: Health,
     limits: HealthLimits,
     keeps_vote: bool = False,
 ) -> tuple[Reason, ...]:
-    """Everything against acting on this member now; nothing is a go.
+    """Return every reason why the member cannot be replaced now; empty if it is safe to proceed.
 
-    :param keeps_vote: it neither leaves nor joins, so that who leads the groups does not matter.
+    :param keeps_vote: the member stays a voter and neither leaves nor joins, so it does not matter which
+        members lead the raft groups.
     """
-    found = []
-    for reason in verdict.reasons:
-        shared = reason.code == "claim_shared" and reason.member == membership.member.ordinal
-        if shared or reason.code in ("split_brain", "asleep"):
-            found.append(reason)
+    blockers = []
+    for reason in health.reasons:
+        is_pvc_shared = reason.code == "claim_shared" and reason.member == membership.member.ordinal
+        if is_pvc_shared or reason.code in ("split_brain", "asleep"):
+            blockers.append(reason)
 
-    if not seen.pvcs_readable:
-        found += seen.read_errors
-    if not verdict.groups:
-        found += verdict.reasons[:1]
+    if not observation.pvcs_readable:
+        blockers += observation.read_errors
+    if not health.groups:
+        blockers += health.reasons[:1]
 
-    found += [*_check_pvc_readers(membership.member, seen), *_check_voter_configuration(membership, verdict)]
+    blockers += [
+        *_check_pvc_readers(membership.member, observation),
+        *_check_voter_configuration(membership, health),
+    ]
     if keeps_vote:
-        return (*found, *_check_remaining_majority(membership, seen, limits))
-    return (*found, *_check_member_can_stop(membership, verdict), *find_join_blockers(membership, verdict))
+        return (*blockers, *_check_remaining_majority(membership, observation, limits))
+    return (*blockers, *_check_member_can_stop(membership, health), *find_join_blockers(membership, health))
 
 
-def is_fenced(m: Member, seen: Observation) -> bool:
-    """Is it the member that the playbook ``fence`` keeps from starting?"""
-    note = state_annotations.read_record(
+def is_fenced(member: Member, observation: Observation) -> bool:
+    """Return whether the ``fence`` playbook is blocking this member from starting."""
+    record = state_annotations.read_record(
         state_annotations.StoppedMemberRecord,
-        seen.sts.annotations if seen.sts else {},
+        observation.sts.annotations if observation.sts else {},
         names.FENCED_ANNOTATION,
     )
-    return note is not None and note.ordinal == m.ordinal
+    return record is not None and record.ordinal == member.ordinal
 
 
-def _check_pvc_readers(m: Member, seen: Observation) -> t.Iterator[Reason]:
-    """Who only reads its volume harms no data, and keeps Kubernetes from taking the claim away."""
-    fence = names.fence_pod_name(seen.sts.name) if seen.sts else ""
-    for mount in m.pvc.mounts if m.pvc else ():
-        if mount.read_only and mount.ordinal != m.ordinal and mount.pod != fence:
-            text = f"pod {mount.pod} reads the volume of member {m.ordinal}: its claim cannot go meanwhile"
-            yield Reason("claim_shared", text, m.ordinal)
+def _check_pvc_readers(member: Member, observation: Observation) -> t.Iterator[Reason]:
+    """Yield a reason for each other pod that mounts the member's PVC read-only.
+
+    Such a pod cannot damage the data, but it prevents Kubernetes from deleting the PVC.
+    """
+    fence_pod_name = names.fence_pod_name(observation.sts.name) if observation.sts else ""
+    for mount in member.pvc.mounts if member.pvc else ():
+        if mount.read_only and mount.ordinal != member.ordinal and mount.pod != fence_pod_name:
+            message = (
+                f"Cannot delete the PVC of member {member.ordinal} while pod {mount.pod} mounts it read-only."
+            )
+            yield Reason("claim_shared", message, member.ordinal)
 
 
-def _check_voter_configuration(membership: RaftMembership, verdict: Health) -> t.Iterator[Reason]:
+def _check_voter_configuration(membership: RaftMembership, health: Health) -> t.Iterator[Reason]:
+    """Yield a reason for each raft group with no leader, too few voters, or a pending voter change."""
     ordinal = membership.member.ordinal
-    for group in verdict.groups:
+    for group in health.groups:
         if group.leader is None:
-            yield from (r for r in group.reasons if r.code == "no_leader")
+            yield from (reason for reason in group.reasons if reason.code == "no_leader")
             continue
-        head = membership.leader_statuses[group.name]
-        voters = frozenset().union(*head.voters)
+        leader_status = membership.leader_statuses[group.name]
+        voters = frozenset().union(*leader_status.voters)
 
         if group.name in membership.voter_in_groups and len(voters) < MIN_VOTERS_FOR_REMOVAL:
-            text = (
-                f"{group.name} has the voters {sorted(voters)}: without one of {len(voters)} it could not"
-                " lose another"
+            message = (
+                f"Cannot remove member {ordinal} from raft group {group.name}: the group's voter count is"
+                f" only {len(voters)} (raft IDs {sorted(voters)}), so it could not tolerate another failure."
             )
-            yield Reason("too_few_voters", text, ordinal, group.name)
+            yield Reason("too_few_voters", message, ordinal, group.name)
 
         if (
-            head.membership_log_index is None
-            or head.applied is None
-            or head.applied < head.membership_log_index
+            leader_status.membership_log_index is None
+            or leader_status.applied is None
+            or leader_status.applied < leader_status.membership_log_index
         ):
-            text = f"{group.name}: who votes is not yet settled"
-            yield Reason("membership_changing", text, group=group.name)
+            message = f"Raft group {group.name} has not finished applying a change to its voters."
+            yield Reason("membership_changing", message, group=group.name)
 
 
 def _check_remaining_majority(
-    membership: RaftMembership, seen: Observation, limits: HealthLimits
+    membership: RaftMembership, observation: Observation, limits: HealthLimits
 ) -> t.Iterator[Reason]:
-    """A majority must follow without it; one that lacks records follows as well as any."""
-    m = membership.member
-    others = [other for other in seen.members if other.ordinal != m.ordinal and other.raft]
+    """Yield a reason for each raft group that has no caught-up majority without the member.
 
-    for name, head in membership.leader_statuses.items():
-        following = set()
-        for other in others:
-            view = (other.raft or {}).get(name)
-            if is_caught_up(other.id, view, head.id, head, limits):
-                following.add(other.id)
+    A member that is missing records still counts towards the majority.
+    """
+    member = membership.member
+    other_members = [other for other in observation.members if other.ordinal != member.ordinal and other.raft]
 
-        if not has_quorum(head.voters, following):
-            text = f"member {m.ordinal} cannot be done without: only {sorted(following)} follow in {name}"
-            yield Reason("would_break_quorum", text, m.ordinal, name)
+    for group_name, leader_status in membership.leader_statuses.items():
+        caught_up_ids = set()
+        for other in other_members:
+            view = (other.raft or {}).get(group_name)
+            if is_caught_up(other.id, view, leader_status.id, leader_status, limits):
+                caught_up_ids.add(other.id)
+
+        if not has_quorum(leader_status.voters, caught_up_ids):
+            message = (
+                f"Cannot stop member {member.ordinal}: raft group {group_name} would lose quorum. The"
+                f" only other members that are caught up have the raft IDs {sorted(caught_up_ids)}."
+            )
+            yield Reason("would_break_quorum", message, member.ordinal, group_name)
 
 
-def _check_member_can_stop(membership: RaftMembership, verdict: Health) -> t.Iterator[Reason]:
-    """Why the others could not do without it. That no node would take it again says nothing here: that is
-    mostly about its volume, and it gets another.
+def _check_member_can_stop(membership: RaftMembership, health: Health) -> t.Iterator[Reason]:
+    """Yield a reason if the other members would lose quorum without this member.
+
+    ``nowhere_to_go`` (no node could run the member again) is ignored. Its usual cause is the member's volume,
+    and a replacement gives the member a new volume.
     """
     ordinal = membership.member.ordinal
-    if any(group.leader is None for group in verdict.groups):
+    if any(group.leader is None for group in health.groups):
         return
-    for restart in verdict.restart_safety:
-        if restart.ordinal == ordinal and not restart.is_safe and restart.code != "nowhere_to_go":
-            text = f"member {ordinal} cannot be done without: {restart.reason}"
-            yield Reason("would_break_quorum", text, ordinal)
+    for safety in health.restart_safety:
+        if safety.ordinal == ordinal and not safety.is_safe and safety.code != "nowhere_to_go":
+            message = end_sentence(f"Cannot stop member {ordinal} without risking quorum: {safety.reason}")
+            yield Reason("would_break_quorum", message, ordinal)
 
 
-def find_join_blockers(membership: RaftMembership, verdict: Health) -> t.Iterator[Reason]:
-    """Joining and leaving go group by group on the member that is asked, and stay half done at the first
-    group that it does not lead.
+def find_join_blockers(membership: RaftMembership, health: Health) -> t.Iterator[Reason]:
+    """Yield a reason if the raft groups have different leaders, or probably will once the member stops.
+
+    A join or leave request goes to one member, which applies it to one raft group after another. The request
+    stops half done at the first group that this member does not lead.
     """
-    m = membership.member
-    led = {group.name: group.leader for group in verdict.groups if group.leader is not None}
-    mine = sorted(name for name, leader in led.items() if leader == m.id)
+    member = membership.member
+    leader_by_group = {group.name: group.leader for group in health.groups if group.leader is not None}
+    led_groups = sorted(group_name for group_name, leader in leader_by_group.items() if leader == member.id)
 
-    if mine and len(led) > 1:
-        text = (
-            f"member {m.ordinal} itself leads {', '.join(mine)}; when it goes, the groups are mostly"
-            " led by different members"
+    if led_groups and len(leader_by_group) > 1:
+        message = (
+            f"Member {member.ordinal} is the raft leader of {', '.join(led_groups)}. If it stops, the raft"
+            " groups will probably elect different leaders, and members can then neither leave nor join."
         )
-        yield Reason("member_leads", text, m.ordinal)
-    elif len(set(led.values())) > 1:
-        apart = "; ".join(f"{name} by raft id {leader}" for name, leader in sorted(led.items()))
-        text = f"leaving and joining need one leader for all groups, but they are led apart: {apart}"
-        yield Reason("join_blocked", text)
+        yield Reason("member_leads", message, member.ordinal)
+    elif len(set(leader_by_group.values())) > 1:
+        leader_list = "; ".join(
+            f"{group_name} is led by raft ID {leader}"
+            for group_name, leader in sorted(leader_by_group.items())
+        )
+        message = (
+            f"Cannot add or remove a member while the raft groups have different leaders: {leader_list}."
+        )
+        yield Reason("join_blocked", message)
 
 
 def classify_stalled_join(
     membership: RaftMembership, limits: HealthLimits, needs_admission: bool = False
 ) -> str:
-    """How a new member's join has stopped, if it looks so; one that is still being filled is on its way.
+    """Return how a new member's join appears to have stalled, or an empty string if it has not stalled.
 
-    ``STALLED``: some group has taken it and another has not made a voter of it. ``OUTSIDE``: it has data,
-    and no group knows it. ``WAITING``: no group knows it, and it is empty; all that such a server says of
-    voters then stands in its own configuration.
+    A member that is still receiving data has not stalled. The other results are:
+
+    - ``JOIN_STALLED``: some raft group has added the member, but not every group has made it a voter.
+    - ``JOIN_OUTSIDE_CLUSTER``: the member has data, but no raft group knows it.
+    - ``JOIN_AWAITING_ADMISSION``: the member is empty and no raft group knows it. Any voters that it reports
+      come only from its own configuration.
+
+    :param needs_admission: whether new members of this server version wait to be added to the raft groups.
     """
-    m = membership.member
-    heads = membership.leader_statuses
-    if m.pod is None or not m.pod.container_running or m.raft is None or not heads:
+    member = membership.member
+    leader_statuses = membership.leader_statuses
+    if member.pod is None or not member.pod.container_running or member.raft is None or not leader_statuses:
         return ""
 
-    for name in membership.known_to_groups - membership.voter_in_groups:
-        entries = compute_lag(m.raft.get(name), heads[name])
-        if entries is None or entries > limits.max_lag:
+    for group_name in membership.known_to_groups - membership.voter_in_groups:
+        lag = compute_lag(member.raft.get(group_name), leader_statuses[group_name])
+        if lag is None or lag > limits.max_lag:
             return ""
 
     if membership.known_to_groups:
-        return JOIN_STALLED if membership.voter_in_groups != heads.keys() else ""
-    if needs_admission and all(map(has_empty_log, m.raft.values())):
+        return JOIN_STALLED if membership.voter_in_groups != leader_statuses.keys() else ""
+    if needs_admission and all(map(has_empty_log, member.raft.values())):
         return JOIN_AWAITING_ADMISSION
-    return JOIN_OUTSIDE_CLUSTER if any(view.voters or view.applied for view in m.raft.values()) else ""
+    return JOIN_OUTSIDE_CLUSTER if any(view.voters or view.applied for view in member.raft.values()) else ""
 
 
-def find_raft_address(membership: RaftMembership, seen: Observation) -> str:
-    """Where the groups reach it: as one of them says, else as they reach the others, since pods' names differ
-    by the ordinal alone.
+def find_raft_address(membership: RaftMembership, observation: Observation) -> str:
+    """Return the member's raft address, or an empty string if it cannot be determined.
 
-    What the member says itself is not asked for: it is new, and nobody has proven yet who it is.
+    Use the address that a leader has for the member. Otherwise derive it from another member's address,
+    because pod names differ only in the ordinal. The address that the member itself reports is not used,
+    because the member is new and its identity is not verified yet.
     """
-    m = membership.member
-    nodes = [head.nodes for _group, head in sorted(membership.leader_statuses.items())]
-    for known in nodes:
-        if m.id in known:
-            return known[m.id]
+    member = membership.member
+    address_maps = [
+        leader_status.nodes for _group, leader_status in sorted(membership.leader_statuses.items())
+    ]
+    for addresses in address_maps:
+        if member.id in addresses:
+            return addresses[member.id]
 
-    name = seen.sts.name if seen.sts else ""
-    for known in nodes:
-        for other in seen.members:
-            pod = f"{name}-{other.ordinal}"
-            reached = known.get(other.id, "")
-            if reached.startswith((f"{pod}.", f"{pod}:")):
-                return f"{name}-{m.ordinal}{reached.removeprefix(pod)}"
+    statefulset_name = observation.sts.name if observation.sts else ""
+    for addresses in address_maps:
+        for other in observation.members:
+            pod_name = f"{statefulset_name}-{other.ordinal}"
+            address = addresses.get(other.id, "")
+            if address.startswith((f"{pod_name}.", f"{pod_name}:")):
+                return f"{statefulset_name}-{member.ordinal}{address.removeprefix(pod_name)}"
     return ""
 
 
-def ignore_operation_reasons(verdict: Health) -> Health:
-    """The verdict without what the replacement itself says, and operations that may wait for it."""
-    return without_reasons(verdict, ("replacement_unfinished", "scale_unfinished", "member_fenced"))
+def ignore_operation_reasons(health: Health) -> Health:
+    """Return the health without the reasons for an unfinished replacement, scaling or fence.
+
+    The replacement causes the first itself, and the other two operations may be waiting for it.
+    """
+    return without_reasons(health, ("replacement_unfinished", "scale_unfinished", "member_fenced"))

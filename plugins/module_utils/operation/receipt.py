@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A receipt of an operation: what it did, how long it took, what it found. Pure."""
+"""The receipt: a stored record of what an operation did, how long it took and what it measured. Pure."""
 
 from __future__ import annotations
 
@@ -17,14 +17,14 @@ from ..compat import UTC
 from ..redact import Redactor
 
 STEP_PHASES = ("gate", "gone", "created", "ready", "joined", "caught_up", "stable")
-MAX_STORED_RECEIPTS = 10  # receipts
-MAX_CONFIGMAP_BYTES = 900_000  # bytes of one ConfigMap
-_RECEIPT_FILENAME_PATTERN = r"\d{8}T\d{6}\.\d{3}Z-[\w-]+\.json"  # what ``key`` makes
+MAX_STORED_RECEIPTS = 10
+MAX_CONFIGMAP_BYTES = 900_000  # total size of the receipts in one ConfigMap
+_RECEIPT_FILENAME_PATTERN = r"\d{8}T\d{6}\.\d{3}Z-[\w-]+\.json"  # matches ``get_receipt_filename``
 
 
 @dataclass(frozen=True)
 class RaftGroupStatus:
-    """One raft group at one moment: the leader's raft id, its term, the last index of its log."""
+    """A raft group's status at one moment: the leader's raft ID, the term, and the last log index."""
 
     leader: int | None
     term: int | None
@@ -33,7 +33,10 @@ class RaftGroupStatus:
 
 @dataclass(frozen=True)
 class RaftLeaderChange:
-    """From a Unix time on, who leads a raft group, by ordinal, and in which term; nobody is None."""
+    """A raft group's leader and term from the Unix time ``at``.
+
+    ``member`` is the leader's ordinal, or None if the group has no leader.
+    """
 
     at: float
     group: str
@@ -43,7 +46,7 @@ class RaftLeaderChange:
 
 @dataclass(frozen=True)
 class MemberStatus:
-    """A member before or after its step."""
+    """A member's revision and image, and the raft groups' status, before or after the member's restart."""
 
     revision: str
     image: str
@@ -52,47 +55,45 @@ class MemberStatus:
 
 @dataclass(frozen=True)
 class StepReceipt:
-    """One member's step. ``reached`` has the Unix time at which each phase was first seen; ``begun`` is the
-    start of the first.
-    """
+    """The part of a receipt that records one member's restart. Times are Unix seconds."""
 
     ordinal: int
     started_at: float
     before: MemberStatus
     after: MemberStatus | None = None
-    phase_reached_at: t.Mapping[str, float] = field(default_factory=dict)
+    phase_reached_at: t.Mapping[str, float] = field(default_factory=dict)  # when first observed
     delay_reasons: tuple[Reason, ...] = ()
     write_gap_ms: int | None = None
-    led_groups: tuple[str, ...] = ()  # the groups that it led when its turn came
-    lag_series: LagSeries = ()  # entries behind, by Unix time
-    leader_changes: tuple[RaftLeaderChange, ...] = ()  # each change, the first look included
+    led_groups: tuple[str, ...] = ()  # the raft groups that the member led when its step started
+    lag_series: LagSeries = ()  # the member's lag in log entries over time
+    leader_changes: tuple[RaftLeaderChange, ...] = ()  # the initial leaders, then every change
     write_latency_ms: t.Mapping[str, float] | None = None
 
     def record_phase(self, phase: str, at: float) -> StepReceipt:
-        """A phase is over; only the first time counts."""
+        """Return the step with the time at which a phase was reached. Only the first time is kept."""
         if phase in self.phase_reached_at:
             return self
         return replace(self, phase_reached_at={**self.phase_reached_at, phase: at})
 
     def record_leaders(self, leaders: t.Sequence[RaftLeaderChange]) -> StepReceipt:
-        """Who leads now; kept where that is news."""
-        known = {lead.group: (lead.member, lead.term) for lead in self.leader_changes}
-        told = list(self.leader_changes)
-        for lead in leaders:
-            if known.get(lead.group) != (lead.member, lead.term):
-                told.append(lead)
-        return replace(self, leader_changes=tuple(told[:MAX_SERIES_POINTS]))
+        """Return the step with those current leaders added whose member or term has changed."""
+        latest_by_group = {change.group: (change.member, change.term) for change in self.leader_changes}
+        changes = list(self.leader_changes)
+        for change in leaders:
+            if latest_by_group.get(change.group) != (change.member, change.term):
+                changes.append(change)
+        return replace(self, leader_changes=tuple(changes[:MAX_SERIES_POINTS]))
 
     def record_delay_reasons(self, *reasons: Reason) -> StepReceipt:
-        """What held it up; the same code of the same member and group is kept once."""
-        held: dict[t.Hashable, Reason] = {}
+        """Return the step with these delay reasons added, once for each code, member and raft group."""
+        unique_reasons: dict[t.Hashable, Reason] = {}
         for reason in (*self.delay_reasons, *reasons):
-            held.setdefault((reason.code, reason.member, reason.group), reason)
-        return replace(self, delay_reasons=tuple(held.values()))
+            unique_reasons.setdefault((reason.code, reason.member, reason.group), reason)
+        return replace(self, delay_reasons=tuple(unique_reasons.values()))
 
     @property
     def downtime_ms(self) -> int | None:
-        """Milliseconds until it was in its groups again; None where it is not."""
+        """Milliseconds until the member rejoined its raft groups; None if it has not rejoined."""
         if "joined" not in self.phase_reached_at:
             return None
         seconds = self.phase_reached_at["joined"] - self.started_at
@@ -101,7 +102,7 @@ class StepReceipt:
 
 @dataclass(frozen=True)
 class Receipt:
-    """A whole operation. Times are Unix seconds."""
+    """The record of one run of an operation. Times are Unix seconds."""
 
     operation: str
     name: str
@@ -111,62 +112,64 @@ class Receipt:
     state: str
     reason: str = ""
     steps: tuple[StepReceipt, ...] = ()
-    writer: t.Mapping[str, t.Any] = field(default_factory=dict)
-    forecast: t.Mapping[str, t.Any] = field(default_factory=dict)  # of the canary's group
-    requests: int = 0
-    members: tuple[int, ...] = ()  # all ordinals, also those that did not go
-    facts: t.Mapping[str, t.Any] = field(default_factory=dict)  # where it does not go member by member
-    clients_feel: str = ""  # what a leader's turn costs clients beyond what the writer measured
+    writer: t.Mapping[str, t.Any] = field(default_factory=dict)  # the write probe's summary
+    forecast: t.Mapping[str, t.Any] = field(default_factory=dict)  # for the write probe's raft group
+    requests: int = 0  # the number of API requests
+    members: tuple[int, ...] = ()  # all ordinals, including members that were not restarted
+    facts: t.Mapping[str, t.Any] = field(default_factory=dict)  # for operations without per-member steps
+    clients_feel: str = ""  # effects of a leader's restart on clients that the write probe does not measure
 
 
-def collect_group_statuses(seen: Observation, verdict: Health) -> dict[str, RaftGroupStatus]:
-    """What the receipt keeps of every group at this look."""
-    leaders = get_leader_views(seen, verdict)
-    found = {}
-    for group in verdict.groups:
-        last = leaders[group.name].last_log if group.name in leaders else None
-        found[group.name] = RaftGroupStatus(group.leader, group.term, last)
-    return found
+def collect_group_statuses(observation: Observation, health: Health) -> dict[str, RaftGroupStatus]:
+    """Return the current status of every raft group, by group name."""
+    leaders = get_leader_views(observation, health)
+    statuses = {}
+    for group in health.groups:
+        last_index = leaders[group.name].last_log if group.name in leaders else None
+        statuses[group.name] = RaftGroupStatus(group.leader, group.term, last_index)
+    return statuses
 
 
 def compute_phase_durations(step: StepReceipt) -> dict[str, float]:
-    """Seconds that each phase took, from the end of the phase before it that was seen."""
-    found = {}
-    before = step.started_at
+    """Return the seconds that each phase took, counted from the previous phase that was observed."""
+    durations = {}
+    phase_started_at = step.started_at
     for phase in STEP_PHASES:
         if phase in step.phase_reached_at:
-            at = max(before, step.phase_reached_at[phase])
-            found[phase] = round(at - before, 3)
-            before = at
-    return found
+            phase_ended_at = max(phase_started_at, step.phase_reached_at[phase])
+            durations[phase] = round(phase_ended_at - phase_started_at, 3)
+            phase_started_at = phase_ended_at
+    return durations
 
 
 def count_elections(step: StepReceipt) -> dict[str, int | None]:
-    """How often each group got a leader who had not led it in that term; None where nobody was seen to lead,
-    or the end is not known.
+    """Return the number of elections in each raft group during a step.
 
-    Terms alone would not do: a member that is cut off goes on raising its own, and the others take that over
-    in one step.
+    An election is an observed change of the leader or its term. The count is None if no leader was observed,
+    or if no leader is known at the end of the step.
+
+    The difference in terms would overcount: an isolated member keeps raising its term, and the other members
+    later adopt that term in one jump.
     """
-    after = step.after.groups if step.after else {}
-    names = {lead.group for lead in step.leader_changes}
-    names |= step.before.groups.keys() | after.keys()
+    final_groups = step.after.groups if step.after else {}
+    group_names = {change.group for change in step.leader_changes}
+    group_names |= step.before.groups.keys() | final_groups.keys()
 
-    found: dict[str, int | None] = dict.fromkeys(sorted(names))
-    for name in found:
-        turns = [
-            (lead.member, lead.term)
-            for lead in step.leader_changes
-            if lead.group == name and lead.member is not None
+    counts: dict[str, int | None] = dict.fromkeys(sorted(group_names))
+    for group_name in counts:
+        leaderships = [
+            (change.member, change.term)
+            for change in step.leader_changes
+            if change.group == group_name and change.member is not None
         ]
-        led_at_the_end = name in after and after[name].leader is not None
-        if turns and led_at_the_end:
-            found[name] = sum(one != other for one, other in itertools.pairwise(turns))
-    return found
+        has_final_leader = group_name in final_groups and final_groups[group_name].leader is not None
+        if leaderships and has_final_leader:
+            counts[group_name] = sum(earlier != later for earlier, later in itertools.pairwise(leaderships))
+    return counts
 
 
 def summarize_measurements(receipt: Receipt) -> dict[str, t.Any]:
-    """What stands beside the forecast: the same group's elections, and how long its writes waited."""
+    """Return the measured elections and write gap for the forecast's raft group, for comparison with it."""
     group = receipt.forecast.get("group")
     counts = [count_elections(step).get(str(group)) for step in receipt.steps if step.after]
     return {
@@ -177,78 +180,84 @@ def summarize_measurements(receipt: Receipt) -> dict[str, t.Any]:
 
 
 def compute_totals(receipt: Receipt) -> dict[str, t.Any]:
-    """The steps together: sums of what adds up, the worst of what does not; None where it is unknown."""
+    """Return the sums and maximums over all steps. A value is None if it is unknown."""
     steps = receipt.steps
     counts = [count for step in steps if step.after for count in count_elections(step).values()]
-    lags = [entries for step in steps for _at, entries in step.lag_series if entries is not None]
-    away = [step.downtime_ms for step in steps if step.downtime_ms is not None]
+    lags = [lag for step in steps for _at, lag in step.lag_series if lag is not None]
+    downtimes_ms = [step.downtime_ms for step in steps if step.downtime_ms is not None]
 
     return {
         "members": len({step.ordinal for step in steps}),
         "holds": sum(len(step.delay_reasons) for step in steps),
         "elections": _sum_known_counts(counts),
-        "longest_away_ms": max(away, default=None),
+        "longest_away_ms": max(downtimes_ms, default=None),
         "longest_write_gap_ms": receipt.writer.get("longest_gap_ms"),
         "most_behind": max(lags, default=None),
     }
 
 
 def _sum_known_counts(counts: t.Iterable[int | None]) -> int | None:
-    """Of those that are known; None where none is."""
-    known = [count for count in counts if count is not None]
-    return sum(known) if known else None
+    """Return the sum of the counts that are not None, or None if there are no such counts."""
+    known_counts = [count for count in counts if count is not None]
+    return sum(known_counts) if known_counts else None
 
 
 def build_receipt_data(receipt: Receipt) -> dict[str, t.Any]:
-    """The receipt as plain data, with nothing secret in it."""
-    felt = receipt.clients_feel and any(step.led_groups for step in receipt.steps)
-    whole = asdict(receipt)
-    del whole["clients_feel"]
-    whole |= {
+    """Return the receipt as JSON-compatible data, with secrets redacted."""
+    has_client_warning = receipt.clients_feel and any(step.led_groups for step in receipt.steps)
+    data = asdict(receipt)
+    del data["clients_feel"]
+    data |= {
         "started": _format_timestamp(receipt.started),
         "ended": _format_timestamp(receipt.ended),
         "steps": [_build_step_data(step) for step in receipt.steps],
         "measured": summarize_measurements(receipt),
         "totals": compute_totals(receipt),
-        "notes": [receipt.clients_feel] if felt else [],
+        "notes": [receipt.clients_feel] if has_client_warning else [],
         "seconds": None if receipt.ended is None else round(receipt.ended - receipt.started, 3),
     }
 
     redactor = Redactor(public_values=(receipt.namespace, receipt.name, receipt.operation))
-    return t.cast(dict[str, t.Any], redactor.redact_known_secrets(redactor.redact_object(whole)))
+    return t.cast(dict[str, t.Any], redactor.redact_known_secrets(redactor.redact_object(data)))
 
 
 def get_receipt_filename(receipt: Receipt) -> str:
-    """Its name in the ConfigMap; names sort by time."""
+    """Return the receipt's file name, which is also its ConfigMap key. The names sort by start time."""
     return format_receipt_filename(_format_timestamp(receipt.started) or "", receipt.operation)
 
 
 def format_receipt_filename(started: str, operation: str) -> str:
-    """The name of a receipt that says these of itself."""
+    """Return the file name for a receipt with this ISO 8601 start time and operation name."""
     return f"{re.sub('[-:]', '', started)}-{operation}.json"
 
 
-def build_receipts_patch(data: t.Mapping[str, str], new: str, text: str) -> dict[str, str | None]:
-    """What to merge into the ConfigMap: the new receipt, and null for each that has no room any more."""
-    change: dict[str, str | None] = {new: text}
-    room = MAX_CONFIGMAP_BYTES - len(text.encode())
-    for at, name in enumerate(sorted(data.keys() - {new}, reverse=True)):
-        room -= len(data[name].encode())
-        if at >= MAX_STORED_RECEIPTS - 1 or room < 0:
-            change[name] = None
-    return change
+def build_receipts_patch(data: t.Mapping[str, str], new_key: str, text: str) -> dict[str, str | None]:
+    """Return a merge patch for the ConfigMap's data that adds a receipt.
 
-
-def list_surplus_receipt_files(names: t.Iterable[str], new: str) -> list[str]:
-    """Of the files in a folder, the receipts that are too many once ``new`` is there; nothing else is ours to
-    remove.
+    The patch also deletes the oldest receipts that exceed the count limit or the size limit.
     """
-    others = [name for name in names if name != new and re.fullmatch(_RECEIPT_FILENAME_PATTERN, name)]
-    return sorted(others, reverse=True)[MAX_STORED_RECEIPTS - 1 :]
+    patch: dict[str, str | None] = {new_key: text}
+    free_bytes = MAX_CONFIGMAP_BYTES - len(text.encode())
+    for index, key in enumerate(sorted(data.keys() - {new_key}, reverse=True)):
+        free_bytes -= len(data[key].encode())
+        if index >= MAX_STORED_RECEIPTS - 1 or free_bytes < 0:
+            patch[key] = None
+    return patch
+
+
+def list_surplus_receipt_files(file_names: t.Iterable[str], new_name: str) -> list[str]:
+    """Return the oldest receipt files that exceed the count limit once ``new_name`` is added.
+
+    Files that are not named like receipts are never returned.
+    """
+    older_receipts = [
+        name for name in file_names if name != new_name and re.fullmatch(_RECEIPT_FILENAME_PATTERN, name)
+    ]
+    return sorted(older_receipts, reverse=True)[MAX_STORED_RECEIPTS - 1 :]
 
 
 def serialize_receipt(receipt: Receipt) -> str:
-    """As it is stored."""
+    """Return the receipt as the compact JSON text that is stored."""
     return json.dumps(build_receipt_data(receipt), separators=(",", ":"), sort_keys=True)
 
 
@@ -260,15 +269,15 @@ def _build_step_data(step: StepReceipt) -> dict[str, t.Any]:
         "before": asdict(step.before),
         "after": None if after is None else asdict(after),
         "durations": compute_phase_durations(step),
-        "holds": [r.to_dict() for r in step.delay_reasons],
+        "holds": [reason.to_dict() for reason in step.delay_reasons],
         "elections": None if after is None else count_elections(step),
         "write_gap_ms": step.write_gap_ms,
         "led": list(step.led_groups),
         "away_ms": step.downtime_ms,
         "reached": {phase: round(at - step.started_at, 3) for phase, at in step.phase_reached_at.items()},
-        "lag": [[round(at - step.started_at, 1), entries] for at, entries in step.lag_series],
+        "lag": [[round(at - step.started_at, 1), lag] for at, lag in step.lag_series],
         "leaders": [
-            {**asdict(lead), "at": round(lead.at - step.started_at, 1)} for lead in step.leader_changes
+            {**asdict(change), "at": round(change.at - step.started_at, 1)} for change in step.leader_changes
         ],
         "write_latency_ms": step.write_latency_ms,
     }
@@ -277,33 +286,36 @@ def _build_step_data(step: StepReceipt) -> dict[str, t.Any]:
 def _format_timestamp(at: float | None) -> str | None:
     if at is None:
         return None
-    stamp = datetime.fromtimestamp(at, UTC).strftime("%Y-%m-%dT%H:%M:%S.%f")
-    return f"{stamp[:-3]}Z"
+    timestamp = datetime.fromtimestamp(at, UTC).strftime("%Y-%m-%dT%H:%M:%S.%f")
+    return f"{timestamp[:-3]}Z"
 
 
 MAX_SERIES_POINTS = 60
-LagPoint: t.TypeAlias = tuple[float, int | None]  # when, and how many; None is silence
+LagPoint: t.TypeAlias = tuple[float, int | None]  # (Unix time, lag in entries or None if no answer)
 LagSeries: t.TypeAlias = tuple[LagPoint, ...]
 
 
-def append_lag_point(series: LagSeries, at: float, value: int | None) -> LagSeries:
-    """The series with one more point; a level stretch is kept as its two ends."""
-    last_two = [entries for _at, entries in series[-2:]]
-    if last_two == [value, value]:
+def append_lag_point(series: LagSeries, at: float, lag: int | None) -> LagSeries:
+    """Return the series with one more point. Of a run of equal values, only the first and last are kept."""
+    last_two = [earlier_lag for _at, earlier_lag in series[-2:]]
+    if last_two == [lag, lag]:
         series = series[:-1]
 
-    longer = (*series, (at, value))
-    return longer if len(longer) <= MAX_SERIES_POINTS else _downsample_series(longer)
+    extended = (*series, (at, lag))
+    return extended if len(extended) <= MAX_SERIES_POINTS else _downsample_series(extended)
 
 
 def _downsample_series(series: LagSeries) -> LagSeries:
-    """The first and the last, and of each two in between the worse: peaks and silences stay."""
+    """Halve the series by keeping the first point, the last point, and the worse of each pair between them.
+
+    This preserves lag peaks and the times when the member did not answer.
+    """
     first, *inner, last = series
-    worse = []
-    for at in range(0, len(inner), 2):
-        pair = inner[at : at + 2]
-        worse.append(max(pair, key=_rank_lag_point))
-    return (first, *worse, last)
+    kept_points = []
+    for index in range(0, len(inner), 2):
+        pair = inner[index : index + 2]
+        kept_points.append(max(pair, key=_rank_lag_point))
+    return (first, *kept_points, last)
 
 
 def _rank_lag_point(point: LagPoint) -> float:

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Receipts beside the cluster, and Events on its StatefulSet."""
+"""Stores receipts (records of operations) in a ConfigMap and in files, and writes Kubernetes Events."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from .. import local_files
 from ..aliases import Object
 from ..cluster.model import Reason
 from ..cluster.names import build_selector_labels
-from ..errors import BadInput, PcError, retry_on_conflict
+from ..errors import BadInput, PcError, end_sentence, retry_on_conflict
 from ..k8s.client import Kube
 from ..k8s.rest import FIELD_MANAGER
 from ..redact import Redactor
@@ -24,136 +24,157 @@ from .receipt import Receipt
 
 
 def save_receipt(kube: Kube, receipt: Receipt, dest: str | None) -> tuple[str, list[Reason]]:
-    """Keep it in both places, and fail in neither; the file's path, and what could not be kept."""
+    """Store the receipt in the ConfigMap and in a local file. A failure of either becomes a warning.
+
+    Return the file's path (empty if no file was written) and the warnings.
+    """
     path, concerns = "", []
     try:
         store_receipt_in_configmap(kube, receipt)
-    except PcError as exc:
-        concerns.append(Reason("receipt_not_stored", str(exc)))
+    except PcError as error:
+        concerns.append(
+            Reason(
+                "receipt_not_stored",
+                end_sentence(f"The receipt could not be stored in its ConfigMap: {error}"),
+            )
+        )
 
     try:
         path = write_receipt_file(receipt, dest)
-    except PcError as exc:
-        concerns.append(Reason("receipt_not_written", str(exc)))
+    except PcError as error:
+        concerns.append(
+            Reason("receipt_not_written", end_sentence(f"The receipt file could not be written: {error}"))
+        )
 
     return path, concerns
 
 
 def store_receipt_in_configmap(kube: Kube, receipt: Receipt) -> str:
-    """Keep it, in place of an earlier state of the same operation; returns its key.
+    """Store the receipt in the cluster's receipts ConfigMap, replacing an earlier version. Return its key.
 
-    :raises PcError: it could not be written.
+    :raises PcError: the ConfigMap could not be written.
     """
     name = f"{receipt.name}-receipts"
-    new = operation_receipt.get_receipt_filename(receipt)
+    key = operation_receipt.get_receipt_filename(receipt)
     text = operation_receipt.serialize_receipt(receipt)
 
     def write() -> None:
-        live = kube.get("ConfigMap", name, receipt.namespace)
-        if live is None:
-            meta = {
+        config_map = kube.get("ConfigMap", name, receipt.namespace)
+        if config_map is None:
+            metadata = {
                 "name": name,
                 "namespace": receipt.namespace,
                 "labels": build_selector_labels(receipt.name),
             }
-            kube.create({"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta, "data": {new: text}})
+            kube.create({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": {key: text}})
             return
 
-        change = operation_receipt.build_receipts_patch(live.get("data") or {}, new, text)
-        version = {"resourceVersion": live["metadata"]["resourceVersion"]}
-        kube.merge_patch("ConfigMap", receipt.namespace, name, {"metadata": version, "data": change})
+        data_patch = operation_receipt.build_receipts_patch(config_map.get("data") or {}, key, text)
+        precondition = {"resourceVersion": config_map["metadata"]["resourceVersion"]}
+        kube.merge_patch("ConfigMap", receipt.namespace, name, {"metadata": precondition, "data": data_patch})
 
     retry_on_conflict(write)
-    return new
+    return key
 
 
 def list_stored_receipts(kube: Kube, namespace: str, name: str) -> list[Object]:
-    """Every receipt that is kept and can be read, the newest first."""
-    live = kube.get("ConfigMap", f"{name}-receipts", namespace) or {}
-    found = []
-    for _key, text in sorted((live.get("data") or {}).items(), reverse=True):
+    """Return every readable receipt in the cluster's receipts ConfigMap, newest first."""
+    config_map = kube.get("ConfigMap", f"{name}-receipts", namespace) or {}
+    receipts = []
+    for _key, text in sorted((config_map.get("data") or {}).items(), reverse=True):
         try:
-            found.append(parse_json_object(text))
+            receipts.append(parse_json_object(text))
         except ValueError:
-            continue  # somebody edited it
-    return found
+            continue  # the receipt was edited and is no longer a JSON object
+    return receipts
 
 
 def write_receipt_file(receipt: Receipt, dest: str | None) -> str:
-    """Keep it as a file too, in place of an earlier state of the same operation; returns its path, or nothing
-    where none is wanted.
+    """Write the receipt to a local file, replacing an earlier version, and delete the oldest receipt files.
 
-    :param dest: a folder for all clusters; empty is none, None the user's own.
-    :raises BadInput: nothing can be written there.
+    Return the file's path, or an empty string if receipt files are turned off.
+
+    :param dest: the parent directory for all clusters. None selects the user's default directory. An empty
+        string turns receipt files off.
+    :raises BadInput: the directory is not writable.
     """
     if dest == "":
         return ""
 
-    folder = os.path.join(
+    directory = os.path.join(
         local_files.resolve_output_directory("receipt_dest", dest, "receipts"),
         receipt.namespace,
         receipt.name,
     )
-    path = os.path.join(folder, operation_receipt.get_receipt_filename(receipt))
+    path = os.path.join(directory, operation_receipt.get_receipt_filename(receipt))
 
     try:
         local_files.write_atomically(path, operation_receipt.serialize_receipt(receipt) + "\n")
-        old = operation_receipt.list_surplus_receipt_files(os.listdir(folder), os.path.basename(path))
-    except OSError as exc:
+        surplus_files = operation_receipt.list_surplus_receipt_files(
+            os.listdir(directory), os.path.basename(path)
+        )
+    except OSError as error:
         raise BadInput(
             "receipt_dest",
-            folder,
-            f"cannot be written to: {exc.strerror}",
-            "name a folder that this user may write to",
-        ) from exc
+            directory,
+            f"the directory is not writable: {error.strerror}.",
+            "Set ``pc_receipt_dest`` to a directory that the current user can write to.",
+        ) from error
 
-    for name in old:
+    for name in surplus_files:
         with contextlib.suppress(OSError):
-            os.unlink(os.path.join(folder, name))
+            os.unlink(os.path.join(directory, name))
     return path
 
 
-MAX_EVENT_MESSAGE_BYTES = 1000  # bytes of a message; the API server refuses more than 1024
+MAX_EVENT_MESSAGE_BYTES = 1000  # the API server rejects Event messages longer than 1024 bytes
 
 
-def emit_event(kube: Kube, set_object: Object, kind: str, code: str, message: str) -> Reason | None:
-    """Write an Event about the set; what kept it from being written is a concern, never a failure.
+def emit_event(kube: Kube, statefulset: Object, event_type: str, code: str, message: str) -> Reason | None:
+    """Create an Event on the StatefulSet. Return a warning if that fails, and None otherwise.
 
-    :param kind: Normal or Warning. :param code: a reason code; the Event has it in camel case.
+    :param event_type: "Normal" or "Warning".
+    :param code: a reason code, which becomes the Event's reason in CamelCase.
     """
     try:
-        kube.create(build_event(set_object, kind, code, message, time.time()))
-    except PcError as exc:
-        return Reason("event_not_written", exc.full_message)
+        kube.create(build_event(statefulset, event_type, code, message, time.time()))
+    except PcError as error:
+        return build_event_warning(statefulset["metadata"]["name"], error.full_message)
     return None
 
 
-def build_event(set_object: Object, kind: str, code: str, message: str, now: float) -> Object:
-    """The object that is written."""
-    meta = set_object["metadata"]
-    stamp = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(now))
-    about = {
+def build_event_warning(statefulset_name: str, error_text: str) -> Reason:
+    """Return the warning for an Event that could not be created."""
+    message = f"The Event for StatefulSet {statefulset_name} could not be created: {error_text}"
+    return Reason("event_not_written", end_sentence(message))
+
+
+def build_event(statefulset: Object, event_type: str, code: str, message: str, now: float) -> Object:
+    """Return an Event object for the StatefulSet, with its message redacted and truncated."""
+    metadata = statefulset["metadata"]
+    timestamp = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(now))
+    involved_object = {
         "apiVersion": "apps/v1",
         "kind": "StatefulSet",
-        **{key: meta[key] for key in ("name", "namespace", "uid", "resourceVersion")},
+        **{key: metadata[key] for key in ("name", "namespace", "uid", "resourceVersion")},
     }
 
     return {
         "apiVersion": "v1",
         "kind": "Event",
         "metadata": {
-            "name": f"{meta['name']}.{int(now * 1e6):x}{secrets.token_hex(3)}",
-            "namespace": meta["namespace"],
+            "name": f"{metadata['name']}.{int(now * 1e6):x}{secrets.token_hex(3)}",
+            "namespace": metadata["namespace"],
         },
-        "involvedObject": about,
-        "type": kind,
+        "involvedObject": involved_object,
+        "type": event_type,
         "reason": to_camel_case(code),
         "message": Redactor()
         .redact_text(message)
         .encode()[:MAX_EVENT_MESSAGE_BYTES]
         .decode("utf-8", "ignore"),
-        "firstTimestamp": stamp,
-        "lastTimestamp": stamp,
+        "firstTimestamp": timestamp,
+        "lastTimestamp": timestamp,
         "count": 1,
         "source": {"component": FIELD_MANAGER},
         "reportingComponent": FIELD_MANAGER,
@@ -162,6 +183,6 @@ def build_event(set_object: Object, kind: str, code: str, message: str, now: flo
 
 
 def to_camel_case(code: str) -> str:
-    """``write_lost`` as Events have it: ``WriteLost``."""
+    """Convert a reason code to the form of an Event's reason: ``write_lost`` becomes ``WriteLost``."""
     words = code.split("_")
     return "".join(word[:1].upper() + word[1:] for word in words)

@@ -1,10 +1,14 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The loop of every operation: observe, decide, act, until there is an end.
+"""The loop that every operation runs: observe, decide, act, until the operation completes or stops.
 
-One policy for all of them. A write needs the Lease, which is taken when the first one is due; what was
-observed before a long wait for it is not acted on. A conflict, and an API server that is away, mean that the
-next observation decides again. Nothing here knows which operation it is.
+The same rules apply to all operations:
+
+- A write needs the Lease. The loop takes the Lease just before the first write.
+- If taking the Lease was slow, the loop observes again instead of acting on a stale observation.
+- After a write conflict or an API server outage, the loop observes and decides again.
+
+This file has no code that is specific to one operation.
 """
 
 from __future__ import annotations
@@ -21,12 +25,13 @@ from .lease import LeaseHolder
 from .lease_rules import find_reason_to_abort
 from .model import Hold, Wait
 
-# Seconds after which an observation is not acted on: the Lease of a run that was killed is waited for.
+# If taking the Lease takes longer than this, the loop observes again. That happens when a killed run's Lease
+# has to expire first.
 MAX_OBSERVATION_AGE_SECONDS = 1.0
 
 
 class OperationState(t.Protocol):
-    """What one pass has seen, and what the passes before it have left; frozen."""
+    """An immutable state: the latest observation, plus the history carried over from earlier iterations."""
 
     @property
     def at(self) -> float | None:
@@ -38,7 +43,7 @@ S_contra = t.TypeVar("S_contra", contravariant=True)
 
 
 class Iteration(t.NamedTuple, t.Generic[S]):
-    """One time round the loop."""
+    """One iteration of the loop: the observed state, the chosen action, and whether a write succeeded."""
 
     state: S
     action: t.Any
@@ -46,115 +51,127 @@ class Iteration(t.NamedTuple, t.Generic[S]):
 
 
 class Operation(abc.ABC, t.Generic[S]):
-    """What is particular about an operation."""
+    """The interface that an operation implements so that ``ReconcileLoop`` can run it.
 
-    final_action_types: t.ClassVar[
-        tuple[type, ...]
-    ]  # actions after which nothing is left to do; a Hold always is one
-    poll_interval_seconds: t.ClassVar[float]  # seconds until an API server that is away is asked again
+    ``decide`` returns one of four kinds of action: a ``Wait``, a ``Hold`` (stop), an instance of
+    ``final_action_types`` (complete), or any other object, which is a write for ``act``. If a write has a
+    ``then`` attribute, the loop treats that value as the action once the write has succeeded.
+    """
+
+    # Actions that mean the operation is complete. A Hold also ends the loop and need not be listed.
+    final_action_types: t.ClassVar[tuple[type, ...]]
+    poll_interval_seconds: t.ClassVar[float]  # delay between retries while the API server is unreachable
     options: Timing
 
     @abc.abstractmethod
-    def observe(self, before: Iteration[S] | None) -> S:
-        """Reads only. :raises Unreachable: the API server is away."""
+    def observe(self, previous: Iteration[S] | None) -> S:
+        """Read the cluster and return the new state, without writing anything.
 
-    @abc.abstractmethod
-    def decide(self, state: S) -> t.Any:
-        """The next action. Pure."""
-
-    @abc.abstractmethod
-    def format_progress_lines(self, state: S, action: t.Any) -> t.Iterable[str]:
-        """What is news about it, for people."""
-
-    @abc.abstractmethod
-    def act(self, action: t.Any, state: S) -> bool:
-        """One write under the precondition that the action stands on; False where it was refused.
-
-        :raises Conflict: something has changed since it was observed.
+        :param previous: the previous iteration; None in the first one.
+        :raises Unreachable: the API server is unreachable.
         """
 
     @abc.abstractmethod
-    def wait_for_next_iteration(self, done: Iteration[S]) -> Iteration[S]:
-        """Until something may have changed; at once where it wrote."""
+    def decide(self, state: S) -> t.Any:
+        """Return the next action. This method must not do any I/O."""
 
-    def handle_missed_observation(self, before: Iteration[S]) -> Iteration[S]:
-        """What is left of the pass before, where nothing could be observed since."""
-        return before
+    @abc.abstractmethod
+    def format_progress_lines(self, state: S, action: t.Any) -> t.Iterable[str]:
+        """Return progress lines for whatever has changed since the previous iteration."""
+
+    @abc.abstractmethod
+    def act(self, action: t.Any, state: S) -> bool:
+        """Carry out one write, with the observed state as its precondition. Return False if it was rejected.
+
+        :raises Conflict: the target has changed since it was observed.
+        """
+
+    @abc.abstractmethod
+    def wait_for_next_iteration(self, iteration: Iteration[S]) -> Iteration[S]:
+        """Block until the cluster may have changed, and return the iteration to pass to ``observe``.
+
+        Return immediately if the iteration wrote something.
+        """
+
+    def handle_missed_observation(self, previous: Iteration[S]) -> Iteration[S]:
+        """Return the previous iteration, adjusted for the fact that the latest observation failed."""
+        return previous
 
     def start_rollback(self, state: S, failure: PcError) -> S | None:
-        """How it goes on after a failure that would end it; None: it does not."""
+        """Return the state from which to roll back after a failure, or None to end the run instead."""
         return None
 
 
 class LoopListener(t.Protocol[S_contra]):
-    """What accompanies an operation."""
+    """An object that the loop notifies of every iteration, for example to record a receipt."""
 
     def on_iteration(self, state: S_contra, action: t.Any) -> None:
-        """Called in each pass, before the action; the Lease is held where the action is a write."""
+        """Handle an iteration before its action runs. If the action is a write, the Lease is already held."""
 
 
 class ProgressLogger(t.Protocol):
-    """Who is told how it goes."""
+    """The destination of an operation's progress lines."""
 
     def log(self, line: str) -> None:
-        """One line."""
+        """Write one progress line."""
 
     @property
     def abandoned(self) -> bool:
-        """Nobody is left who would hear how it ends."""
+        """Whether the ansible-playbook process has stopped waiting for this run's result."""
 
 
 @dataclass(frozen=True)
 class LoopResult(t.Generic[S]):
-    """How it ended: the last action, what it stood on, and the failure that it was undone for."""
+    """The outcome of a loop: its last action and the state on which that action was decided."""
 
     action: t.Any
     state: S
     write_count: int
-    rollback_cause: PcError | None = None
+    rollback_cause: PcError | None = None  # the failure that started a rollback, if there was one
 
 
 class ReconcileLoop(t.Generic[S]):
-    """One run of one operation; ``writes`` counts while it goes on, for whoever reports a failure."""
+    """The loop for one run of an operation. ``write_count`` stays accurate even if ``run`` raises."""
 
     def __init__(
         self,
         operation: Operation[S],
         lease: LeaseHolder,
-        hearer: ProgressLogger,
-        watchers: t.Sequence[LoopListener[S]] = (),
+        progress: ProgressLogger,
+        listeners: t.Sequence[LoopListener[S]] = (),
     ) -> None:
         self.operation = operation
         self.lease = lease
-        self.progress = hearer
-        self.listeners = watchers
-        self.log = hearer.log
+        self.progress = progress
+        self.listeners = listeners
+        self.log = progress.log
         self.write_count = 0
         self.rollback_cause: PcError | None = None
-        # When the last pass ended, by ``time.monotonic``: what it did may have taken hours.
+        # A ``time.monotonic`` value. An API outage is timed from the end of the last iteration, because one
+        # action can take hours.
         self._last_iteration_ended_at: float | None = None
-        self._writes_failing_since: float | None = (
-            None  # since when writes fail behind an API server that answers
-        )
+        # When writes started to fail although the API server still answers reads.
+        self._writes_failing_since: float | None = None
 
     def run(self) -> LoopResult[S]:
-        """Pass after pass, until there is an end.
+        """Run iterations until the operation completes or stops.
 
-        :raises PcError: something failed, and stays as it is for the next run.
+        :raises PcError: a step failed. The cluster is left as it is, for the next run to continue.
         """
-        before: Iteration[S] | None = None
+        previous: Iteration[S] | None = None
         while True:
-            state = self._try_observe(before)
+            state = self._try_observe(previous)
             if state is None:
-                before = self.operation.handle_missed_observation(before) if before else None
+                previous = self.operation.handle_missed_observation(previous) if previous else None
                 continue
-            done = self._run_iteration(state)
-            if isinstance(done, LoopResult):
-                return done
-            before = done
+            outcome = self._run_iteration(state)
+            if isinstance(outcome, LoopResult):
+                return outcome
+            previous = outcome
             self._last_iteration_ended_at = time.monotonic()
 
     def _run_iteration(self, state: S) -> Iteration[S] | LoopResult[S]:
+        """Decide and act once. Return a LoopResult if the loop must end, and an Iteration otherwise."""
         operation = self.operation
         action = self._decide_action(state)
         if self._is_write_action(action) and self._take_lease_and_check_staleness():
@@ -162,56 +179,59 @@ class ReconcileLoop(t.Generic[S]):
 
         for line in operation.format_progress_lines(state, action):
             self.log(line)
-        for watcher in self.listeners:
-            watcher.on_iteration(state, action)
+        for listener in self.listeners:
+            listener.on_iteration(state, action)
 
         try:
-            wrote = self._try_write(action, state)
-        except (Unauthorized, ApiServerFailing):  # who may not write, or cannot, turns nothing back
+            did_write = self._try_write(action, state)
+        except (Unauthorized, ApiServerFailing):  # a run that cannot write cannot roll back either
             raise
         except PcError as failure:
-            turned = self._roll_back_or_raise(state, failure)
+            rollback_state = self._roll_back_or_raise(state, failure)
             self.log(f"{failure.reason}: {failure}")
-            return operation.wait_for_next_iteration(Iteration(turned, action, False))
+            return operation.wait_for_next_iteration(Iteration(rollback_state, action, False))
 
-        self.write_count += wrote
-        if wrote:
+        self.write_count += did_write
+        if did_write:
             action = getattr(action, "then", action)
         if isinstance(action, operation.final_action_types):
             return LoopResult(action, state, self.write_count, self.rollback_cause)
         if isinstance(action, Hold):
             return self._stop_or_roll_back(state, action)
-        return operation.wait_for_next_iteration(Iteration(state, action, wrote))
+        return operation.wait_for_next_iteration(Iteration(state, action, did_write))
 
     def _stop_or_roll_back(self, state: S, hold: Hold) -> Iteration[S] | LoopResult[S]:
-        first = hold.reasons[0]
-        failure = Refused(first.code, first.message)
-        turned = self.operation.start_rollback(state, failure)
-        if turned is None:
+        reason = hold.reasons[0]
+        failure = Refused(reason.code, reason.message)
+        rollback_state = self.operation.start_rollback(state, failure)
+        if rollback_state is None:
             return LoopResult(hold, state, self.write_count, self.rollback_cause)
         self.rollback_cause = failure
-        return self.operation.wait_for_next_iteration(Iteration(turned, hold, False))
+        return self.operation.wait_for_next_iteration(Iteration(rollback_state, hold, False))
 
     def _decide_action(self, state: S) -> t.Any:
-        """The next action; a hold where this run may not act any more."""
+        """Return the next action, or a Hold if the run has lost its Lease or the playbook has ended."""
         action = self.operation.decide(state)
         if isinstance(action, self.operation.final_action_types):
             return action
-        barred = find_reason_to_abort(not self.lease.lease_lost_to, self.progress.abandoned)
-        return Hold.from_reasons(barred) if barred else action
+        abort_reason = find_reason_to_abort(not self.lease.lease_lost_to, self.progress.abandoned)
+        return Hold.from_reasons(abort_reason) if abort_reason else action
 
-    def _try_observe(self, before: Iteration[S] | None) -> S | None:
-        """None while the API server does not answer, for as long as a step may last."""
+    def _try_observe(self, previous: Iteration[S] | None) -> S | None:
+        """Return the new state, or None while the API server is unreachable.
+
+        :raises Unreachable: the outage has lasted too long; the limit is at most the step timeout.
+        """
         operation = self.operation
-        seconds = operation.options.step_timeout
+        timeout_seconds = operation.options.step_timeout
         state = observe_or_wait(
-            lambda: operation.observe(before),
+            lambda: operation.observe(previous),
             self._last_iteration_ended_at,
-            seconds,
+            timeout_seconds,
             self.log,
             operation.poll_interval_seconds,
         )
-        if state is None:  # what has to start again has its time again
+        if state is None:  # after an outage, failing writes get their full retry period again
             self._writes_failing_since = None
         return state
 
@@ -219,40 +239,42 @@ class ReconcileLoop(t.Generic[S]):
         return not isinstance(action, (Wait, Hold, *self.operation.final_action_types))
 
     def _take_lease_and_check_staleness(self) -> bool:
-        """Takes the Lease; True if that lasted so long that what was observed has grown old.
+        """Take the Lease, and return True if that took so long that the observation is stale.
 
-        :raises Refused: another operation has it.
+        :raises Refused: another operation holds the Lease.
         """
-        asked = time.monotonic()
+        started_at = time.monotonic()
         self.lease.take_lease()
-        return time.monotonic() - asked > MAX_OBSERVATION_AGE_SECONDS
+        return time.monotonic() - started_at > MAX_OBSERVATION_AGE_SECONDS
 
     def _try_write(self, action: t.Any, state: S) -> bool:
-        """True if it wrote."""
+        """Carry out the action if it is a write and the Lease is held. Return whether the write succeeded."""
         if not self._is_write_action(action) or not self.lease.has_lease:
             return False
         try:
-            wrote = self.operation.act(action, state)
+            did_write = self.operation.act(action, state)
         except Conflict:
             return False
-        except Unreachable as away:
-            # Half of it is done, and only the next run knows how to go on; or it has failed for long enough.
-            if away.partial_result.get("changed") or self._has_write_retry_expired(away):
+        except Unreachable as error:
+            # Do not retry a partly applied action, because only a new run can work out how to continue it.
+            # Also stop retrying once writes have failed for too long.
+            if error.partial_result.get("changed") or self._has_write_retry_expired(error):
                 raise
             return False
         self._writes_failing_since = None
-        return wrote
+        return did_write
 
-    def _has_write_retry_expired(self, away: Unreachable) -> bool:
+    def _has_write_retry_expired(self, error: Unreachable) -> bool:
+        """Return whether writes have failed for too long. The first failure starts the timer."""
         now = time.monotonic()
         if self._writes_failing_since is None:
             self._writes_failing_since = now
-            self.log(format_api_outage(away))
-        return now - self._writes_failing_since > away.max_retry_seconds
+            self.log(format_api_outage(error))
+        return now - self._writes_failing_since > error.max_retry_seconds
 
     def _roll_back_or_raise(self, state: S, failure: PcError) -> S:
-        turned = self.operation.start_rollback(state, failure)
-        if turned is None:
+        rollback_state = self.operation.start_rollback(state, failure)
+        if rollback_state is None:
             raise failure
         self.rollback_cause = failure
-        return turned
+        return rollback_state

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a restart and an election cost in this cluster: by its configuration and its receipts."""
+"""Reads how long restarts and elections take, from the cluster's configuration and receipts."""
 
 from __future__ import annotations
 
@@ -16,14 +16,18 @@ from .downtime_estimates import RestartCosts
 
 
 def read_restart_costs(
-    kube: Kube, namespace: str, seen: Observation, profile: Profile, config_map: str
+    kube: Kube, namespace: str, observation: Observation, profile: Profile, config_map_name: str
 ) -> RestartCosts:
-    """What cannot be read is assumed: a forecast is worth no refusal."""
-    first = downtime_estimates.estimate_restart_downtime_ms(
-        profile.restart_downtime_ms, [m.pod for m in seen.members]
+    """Return the restart and election timings of the cluster.
+
+    If the configuration or the receipts cannot be read, return estimates from the profile and the pods. A
+    forecast is not important enough to fail the operation.
+    """
+    initial_estimate_ms = downtime_estimates.estimate_restart_downtime_ms(
+        profile.restart_downtime_ms, [member.pod for member in observation.members]
     )
-    known = RestartCosts(
-        first,
+    default_costs = RestartCosts(
+        initial_estimate_ms,
         profile.election_timeout_range_ms,
         profile.election_settle_ms,
         profile.elections_per_restart,
@@ -31,16 +35,18 @@ def read_restart_costs(
     )
 
     try:
-        live = kube.get("ConfigMap", config_map, namespace) if config_map else None
-        data = (live or {}).get("data", {})
+        config_map = kube.get("ConfigMap", config_map_name, namespace) if config_map_name else None
+        data = (config_map or {}).get("data", {})
         config = toml.parse(data.get(profile.config_file, ""))
-        elections = config_keys.read_election_timeouts_ms(profile, config)
+        election_timeouts_ms = config_keys.read_election_timeouts_ms(profile, config)
         receipts = (
-            receipts_and_events.list_stored_receipts(kube, namespace, seen.sts.name) if seen.sts else []
+            receipts_and_events.list_stored_receipts(kube, namespace, observation.sts.name)
+            if observation.sts
+            else []
         )
-        measured = downtime_estimates.estimate_downtime_ms_from_receipts(
-            receipts, profile.kv_raft_group, first
+        downtime_ms = downtime_estimates.estimate_downtime_ms_from_receipts(
+            receipts, profile.kv_raft_group, initial_estimate_ms
         )
-        return replace(known, downtime_ms=measured, election_timeout_range_ms=elections)
+        return replace(default_costs, downtime_ms=downtime_ms, election_timeout_range_ms=election_timeouts_ms)
     except (PcError, ValueError, TypeError):
-        return known
+        return default_costs

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What one run of an operation shares: API client, progress, Lease, observer and waiter."""
+"""The resources of one run of an operation: API client, progress log, Lease, observer and waiter."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from . import disruption_budget
 from .lease import STALE_LEASE_WAIT_SECONDS, Lease, check_for_unfinished_restore
 from .lease_rules import find_reason_to_abort
 
-# The options of every operation that waits for members and leaves a receipt.
+# The module options of every operation that waits for members and writes a receipt.
 WAIT_SPEC: dict[str, t.Any] = {
     **STABLE_SECONDS_SPEC,
     **STEP_TIMEOUT_SPEC,
@@ -35,12 +35,12 @@ WAIT_SPEC: dict[str, t.Any] = {
 class RunContext(contextlib.ExitStack):
     """One run of an operation. Leaving the ``with`` block allows evictions again and releases the Lease.
 
-    The Lease is taken only when a write is due, so a run that has nothing to do writes nothing.
+    The Lease is taken only when a write is needed, so a run that has nothing to do writes nothing.
     """
 
     def __init__(
         self,
-        job: ModuleContext,
+        ctx: ModuleContext,
         operation: str,
         blocks_evictions: bool = False,
         lease_scope: str = "",
@@ -50,15 +50,15 @@ class RunContext(contextlib.ExitStack):
 
         :param operation: the name that the Lease and the receipt show.
         :param blocks_evictions: set the PodDisruptionBudget to 0 while the Lease is held.
-        :param lease_scope: lock this name instead of the cluster, for work that may run beside an operation.
+        :param lease_scope: lock this name instead of the cluster's, for work that may overlap an operation.
         :param lease_wait_seconds: how long to wait for another run's Lease that is no longer renewed.
         """
         super().__init__()
-        self.ctx = job
+        self.ctx = ctx
         self.operation = operation
-        self.log: Log = job.progress.log
+        self.log: Log = ctx.progress.log
         self._blocks_evictions = blocks_evictions
-        self._lease_scope = lease_scope or job.name
+        self._lease_scope = lease_scope or ctx.name
         self._lease_wait_seconds = lease_wait_seconds
         self._lease: Lease | None = None
 
@@ -69,17 +69,17 @@ class RunContext(contextlib.ExitStack):
 
     @cached_property
     def waiter(self) -> Waiter:
-        """Waits for at most ``step_timeout``, and stops when the Lease is lost or the playbook has ended."""
+        """A waiter limited to ``step_timeout``. It aborts if the Lease is lost or the playbook ends."""
         return Waiter(self.ctx.params["step_timeout"], self._check_may_continue)
 
     @cached_property
     def observer(self) -> Observer:
-        """Observes a cluster whose members this run stops and starts."""
-        job = self.ctx
-        return job.new_observer(
-            measure=job.health_limits().min_free_percent > 0,
+        """An observer configured for a run that stops and starts members."""
+        ctx = self.ctx
+        return ctx.new_observer(
+            measure=ctx.health_limits().min_free_percent > 0,
             leaving=members.is_about_to_terminate,
-            records_installs=not job.check_mode,
+            records_installs=not ctx.check_mode,
         )
 
     def reject_unfinished_restore(self) -> None:
@@ -109,7 +109,7 @@ class RunContext(contextlib.ExitStack):
 
     @property
     def lease_lost_to(self) -> str:
-        """Who has the Lease instead of this run; empty if it was not lost."""
+        """A description of the new holder, or of how the Lease was lost; empty if it was not lost."""
         return self._lease.lost_to if self._lease else ""
 
     @property
@@ -118,14 +118,15 @@ class RunContext(contextlib.ExitStack):
         return self._lease is not None and self._lease.is_held
 
     def _check_may_continue(self) -> None:
+        """Raise Refused if this run has lost its Lease or the playbook has ended."""
         reason = find_reason_to_abort(not self.lease_lost_to, self.ctx.progress.abandoned)
         if reason is not None:
-            raise Refused(reason.code, f"stopped: {reason.message}")
+            raise Refused(reason.code, f"The {self.operation} operation stopped: {reason.message}")
 
 
 @contextlib.contextmanager
-def run_with_lease(job: ModuleContext, operation: str, **settings: t.Any) -> t.Iterator[RunContext]:
-    """Hold the Lease for the length of a ``with`` block. The settings are those of ``RunContext``."""
-    with RunContext(job, operation, **settings) as run:
+def run_with_lease(ctx: ModuleContext, operation: str, **settings: t.Any) -> t.Iterator[RunContext]:
+    """Hold the Lease for the duration of a ``with`` block. ``settings`` are passed to ``RunContext``."""
+    with RunContext(ctx, operation, **settings) as run:
         run.take_lease()
         yield run

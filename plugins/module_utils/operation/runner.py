@@ -1,12 +1,12 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs an operation from its plan to its result. Every operation that leaves a receipt goes through here.
+"""Runs an operation from its plan to its result. Every operation that writes a receipt uses this runner.
 
 1. Plan. This only reads.
 2. If the plan has changes, check the preconditions.
 3. In check mode, or with nothing to do, return the plan.
 4. Take the Lease and run the loop in ``reconcile``.
-5. Write the receipt and the Event, also when the loop has failed.
+5. Write the receipt (the stored record of the run) and an Event, even if the loop failed.
 6. Return the result, or raise the failure with the result attached.
 """
 
@@ -26,10 +26,10 @@ from .run_context import RunContext
 
 
 class Plan(t.NamedTuple):
-    """What the first observation shows."""
+    """The outcome of planning: whether the first observation found anything to change."""
 
     has_changes: bool
-    result: ReadOnlyDict  # extra return values for a run that ends with the plan, such as its summary
+    result: ReadOnlyDict  # extra return values, such as the summary, for a run that ends after planning
     evictions_blocked: bool = False  # a killed run left the PodDisruptionBudget at 0
 
 
@@ -40,7 +40,7 @@ class Ending(t.NamedTuple):
     summary: str
     code: str = ""  # the reason code; empty after a success
     error: PcError | None = None  # raised once the receipt is written
-    event_reason: str = ""  # used if there is no code; the default is the operation's name
+    event_reason: str = ""  # the Event's reason if there is no code; defaults to the operation's name
 
 
 class Procedure(abc.ABC, t.Generic[S]):
@@ -48,8 +48,8 @@ class Procedure(abc.ABC, t.Generic[S]):
 
     title: str  # names the operation in a message, such as "the restore"
     receipt_keys: tuple[str, ...] = ()  # the keys of ``result`` that the receipt stores
-    # True if only the loop can tell whether a write is due. The loop then always runs, and takes the Lease
-    # with its first write.
+    # True if only the loop can determine whether a write is needed. The loop then always runs, and takes the
+    # Lease before its first write.
     always_loops = False
 
     def __init__(self, run: RunContext) -> None:
@@ -66,52 +66,52 @@ class Procedure(abc.ABC, t.Generic[S]):
         """Raise Refused if a precondition fails. Called only if the plan has changes, also in check mode."""
 
     def prepare(self) -> None:
-        """Create what the Lease needs. Called just before it is taken."""
+        """Create anything that must exist before the Lease can be taken. Called just before taking it."""
 
     @abc.abstractmethod
     def start(self) -> Operation[S]:
         """Return the operation that the loop carries out."""
 
     def clean_up(self) -> None:
-        """Undo what must not outlast the loop. Called however the loop ends."""
+        """Undo temporary changes. Called after the loop, whether it succeeded or failed."""
 
-    def update_result(self, ended: LoopResult[S]) -> None:
-        """Add what the last observation shows to ``result``."""
+    def update_result(self, loop_result: LoopResult[S]) -> None:
+        """Add the return values that come from the last observation to ``result``."""
 
     @abc.abstractmethod
-    def describe_end(self, ended: LoopResult[S]) -> Ending:
-        """Describe a loop that reached its end."""
+    def describe_end(self, loop_result: LoopResult[S]) -> Ending:
+        """Return the Ending of a run whose loop completed."""
 
     def describe_stop(self, hold: Hold) -> Ending:
-        """Describe a loop that stopped before its end."""
-        first = hold.reasons[0]
-        return Ending("held", first.message, first.code, build_stop_error(self.title, hold.reasons))
+        """Return the Ending of a run whose loop stopped before the operation was complete."""
+        reason = hold.reasons[0]
+        return Ending("held", reason.message, reason.code, build_stop_error(self.title, hold.reasons))
 
     def needs_receipt(self, ending: Ending) -> bool:
-        """Return whether this run leaves a receipt."""
+        """Return whether this run must write a receipt."""
         return self.changed
 
     def build_receipt(self, ending: Ending, started_at: float, ended_at: float) -> Receipt:
-        """Return the receipt. Times are Unix seconds."""
-        job = self.run.ctx
+        """Return the receipt for this run. Times are Unix seconds."""
+        ctx = self.run.ctx
         return Receipt(
             self.run.operation,
-            job.name,
-            job.namespace,
+            ctx.name,
+            ctx.namespace,
             started_at,
             ended_at,
             ending.state,
             ending.code,
-            requests=job.kube.request_count,
+            requests=ctx.kube.request_count,
             facts={key: self.result[key] for key in self.receipt_keys if key in self.result},
         )
 
     def add_concerns(self, concerns: t.Iterable[Reason]) -> None:
         """Add warnings to ``result``, in the form that the module documents."""
-        self.result["concerns"] = [*self.result["concerns"], *(each.message for each in concerns)]
+        self.result["concerns"] = [*self.result["concerns"], *(concern.message for concern in concerns)]
 
-    def follow_up(self, ended: LoopResult[S]) -> None:
-        """Do what comes after a success. The receipt is written, and the Lease is still held."""
+    def follow_up(self, loop_result: LoopResult[S]) -> None:
+        """Run extra steps after a success. The receipt is already written and the Lease is still held."""
 
 
 def run_procedure(procedure: Procedure[S]) -> Object:
@@ -127,28 +127,28 @@ def run_procedure(procedure: Procedure[S]) -> Object:
             if plan.has_changes:
                 run.reject_unfinished_restore()
                 procedure.check()
-            if not _begin(procedure, plan):
+            if not _prepare_loop(procedure, plan):
                 state = "planned" if run.ctx.check_mode else "done"
                 return {"changed": plan.has_changes, "state": state, **procedure.result, **plan.result}
 
             started_at = run.kube.now()
             loop = ReconcileLoop(procedure.start(), run, run.ctx.progress, procedure.watchers)
-            ended = _run_loop(procedure, loop)
+            loop_result = _run_loop(procedure, loop)
         except PcError as error:
             procedure.changed |= bool(error.partial_result.get("changed"))
             if loop or procedure.changed:
                 ending = Ending("failed", str(error), error.reason)
-                _record(procedure, ending, started_at, run.kube.now())
+                _write_receipt_and_event(procedure, ending, started_at, run.kube.now())
                 error.partial_result = {
                     **procedure.result,
                     **error.partial_result,
                     "changed": procedure.changed,
                 }
             raise
-        return _finish(procedure, ended, started_at)
+        return _finish_run(procedure, loop_result, started_at)
 
 
-def _begin(procedure: Procedure[S], plan: Plan) -> bool:
+def _prepare_loop(procedure: Procedure[S], plan: Plan) -> bool:
     """Take the Lease if it is needed now, and return whether the loop must run."""
     run = procedure.run
     if run.ctx.check_mode:
@@ -162,6 +162,7 @@ def _begin(procedure: Procedure[S], plan: Plan) -> bool:
 
 
 def _run_loop(procedure: Procedure[S], loop: ReconcileLoop[S]) -> LoopResult[S]:
+    """Run the loop, then clean up, even if the loop raises."""
     try:
         return loop.run()
     finally:
@@ -169,32 +170,36 @@ def _run_loop(procedure: Procedure[S], loop: ReconcileLoop[S]) -> LoopResult[S]:
         procedure.clean_up()
 
 
-def _finish(procedure: Procedure[S], ended: LoopResult[S], started_at: float) -> Object:
-    """Record a loop that ended or stopped, and return the result or raise the failure."""
-    procedure.update_result(ended)
-    action = ended.action
-    ending = procedure.describe_stop(action) if isinstance(action, Hold) else procedure.describe_end(ended)
-    _record(procedure, ending, started_at, ended.state.at or procedure.run.kube.now())
+def _finish_run(procedure: Procedure[S], loop_result: LoopResult[S], started_at: float) -> Object:
+    """Record how the loop ended, then return the module's result or raise the run's error."""
+    procedure.update_result(loop_result)
+    action = loop_result.action
+    ending = (
+        procedure.describe_stop(action) if isinstance(action, Hold) else procedure.describe_end(loop_result)
+    )
+    _write_receipt_and_event(procedure, ending, started_at, loop_result.state.at or procedure.run.kube.now())
 
     status = {"changed": procedure.changed, "state": ending.state}
     try:
         if ending.error:
             raise ending.error
-        procedure.follow_up(ended)
+        procedure.follow_up(loop_result)
     except PcError as error:
         error.partial_result = {**procedure.result, **error.partial_result, **status}
         raise
     return {"summary": ending.summary, **procedure.result, **status}
 
 
-def _record(procedure: Procedure[S], ending: Ending, started_at: float, ended_at: float) -> None:
-    """Write the receipt and the Event. A failure to write either is a warning, and hides no other error."""
+def _write_receipt_and_event(
+    procedure: Procedure[S], ending: Ending, started_at: float, ended_at: float
+) -> None:
+    """Write the receipt and the Event. A failed write becomes a warning, so it hides no other error."""
     if not procedure.needs_receipt(ending):
         return
-    job = procedure.run.ctx
+    ctx = procedure.run.ctx
     receipt = procedure.build_receipt(ending, started_at, ended_at)
     procedure.result["receipt_path"], concerns = receipts_and_events.save_receipt(
-        job.kube, receipt, job.params["receipt_dest"]
+        ctx.kube, receipt, ctx.params["receipt_dest"]
     )
     procedure.add_concerns([*concerns, *_write_event(procedure.run, ending)])
 
@@ -204,18 +209,23 @@ def _write_event(run: RunContext, ending: Ending) -> list[Reason]:
     try:
         statefulset = run.kube.get("StatefulSet", run.ctx.name, run.ctx.namespace)
     except PcError as error:
-        return [Reason("event_not_written", str(error))]
+        return [receipts_and_events.build_event_warning(run.ctx.name, str(error))]
     if statefulset is None:
         return []
 
-    kind = "Warning" if ending.code else "Normal"
+    event_type = "Warning" if ending.code else "Normal"
     reason = ending.code or ending.event_reason or run.operation
-    warning = receipts_and_events.emit_event(run.kube, statefulset, kind, reason, ending.summary)
+    warning = receipts_and_events.emit_event(run.kube, statefulset, event_type, reason, ending.summary)
     return [warning] if warning else []
 
 
 def build_stop_error(title: str, reasons: t.Sequence[Reason]) -> Refused:
-    """Return the error for an operation that stopped. The first reason gives its code and message."""
-    first = reasons[0]
-    text = f"{title} holds: {first.code}: {first.message}"
-    return Refused(first.code, text, partial_result={"reasons": [reason.to_dict() for reason in reasons]})
+    """Return the error for an operation that stopped. The first reason gives its code and message.
+
+    :param title: names the operation, such as "the restore".
+    """
+    main_reason = reasons[0]
+    message = f"{title[:1].upper()}{title[1:]} stopped: {main_reason.message}"
+    return Refused(
+        main_reason.code, message, partial_result={"reasons": [reason.to_dict() for reason in reasons]}
+    )

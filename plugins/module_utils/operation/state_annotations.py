@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an operation notes in an annotation, so that the next run goes on from it. Pure."""
+"""Records that an operation stores as JSON in an annotation, so that the next run can continue. Pure."""
 
 from __future__ import annotations
 
@@ -10,80 +10,89 @@ import typing as t
 from ..errors import Refused
 from ..untrusted import parse_json_object
 
-NO_ORDINAL = -1  # in place of an ordinal
-MAX_PLAUSIBLE_MEMBERS = 1000  # that an ordinal, or a number of members, is believed to be
+NO_ORDINAL = -1  # the value of an ordinal field that refers to no member
+MAX_PLAUSIBLE_MEMBERS = 1000  # a larger ordinal or member count means that the record is damaged
 
-PositionByRaftGroup: t.TypeAlias = dict[str, int]  # raft group -> an index of its log, or a term
+PositionByRaftGroup: t.TypeAlias = dict[str, int]  # raft group -> a log index or a term
 
 
 class StoppedMemberRecord(t.NamedTuple):
-    """A member that is kept from starting."""
+    """The record of a member that is blocked from starting."""
 
     ordinal: int
-    pod: str  # UID of the one that it had
-    marks: PositionByRaftGroup  # where its log ended
+    pod: str  # the UID of the member's last pod
+    marks: PositionByRaftGroup  # the member's last log index in each raft group
 
 
 class ScalingRecord(t.NamedTuple):
-    """A change of the number of members; one of them is on its way at most."""
+    """The record of a scaling operation in progress. At most one member joins or leaves at a time."""
 
-    partition: int  # at rest
-    template: str  # digest of the pod template but for its configuration
+    partition: int  # the StatefulSet's partition before scaling started
+    template: str  # hash of the pod template, excluding the server configuration
     joining: int = NO_ORDINAL
     leaving: int = NO_ORDINAL
-    seed: str = ""  # the volume with the copy for whoever joins
+    seed: str = ""  # the volume cloned from a healthy member for the joining member
 
 
 class HibernationRecord(t.NamedTuple):
-    """The members of a cluster that hibernates, as they were; each list is in the order of ordinals."""
+    """The state of the members just before the cluster hibernated. Each list is ordered by ordinal."""
 
-    first: int
+    first: int  # the lowest ordinal
     leader: int  # the ordinal that stops last
-    template: str  # digest of the pod template
+    template: str  # hash of the pod template
     volumes: list[str]
     terms: list[PositionByRaftGroup]
     applied: list[PositionByRaftGroup]
 
     @property
     def ordinals(self) -> range:
-        """Those that there were."""
+        """The ordinals that the cluster had before it hibernated."""
         return range(self.first, self.first + len(self.volumes))
 
 
 RecordT = t.TypeVar("RecordT", StoppedMemberRecord, ScalingRecord, HibernationRecord)
 
 
-def serialize_record(note: StoppedMemberRecord | ScalingRecord | HibernationRecord) -> str:
-    """The annotation's value."""
-    return json.dumps(note._asdict(), sort_keys=True)
+def serialize_record(record: StoppedMemberRecord | ScalingRecord | HibernationRecord) -> str:
+    """Return the record as the JSON value of its annotation."""
+    return json.dumps(record._asdict(), sort_keys=True)
 
 
-def read_record(kind: type[RecordT], annotations: t.Mapping[str, str], key: str) -> RecordT | None:
-    """The note; None where there is none. :raises Refused: somebody has written something else there."""
+def read_record(record_type: type[RecordT], annotations: t.Mapping[str, str], key: str) -> RecordT | None:
+    """Parse the record in the annotation ``key``. Return None if the annotation is absent.
+
+    :raises Refused: the annotation does not contain a valid record.
+    """
     if key not in annotations:
         return None
 
     try:
-        said = parse_json_object(annotations[key])
+        values = parse_json_object(annotations[key])
     except ValueError:
-        said = {}
+        values = {}
 
-    fields = t.get_type_hints(kind)
-    whole = all(_has_type(said.get(name), wanted) for name, wanted in fields.items())
-    if not whole or not all(
-        NO_ORDINAL <= value <= MAX_PLAUSIBLE_MEMBERS for value in said.values() if isinstance(value, int)
+    field_types = t.get_type_hints(record_type)
+    has_valid_types = all(
+        _has_type(values.get(name), expected_type) for name, expected_type in field_types.items()
+    )
+    if not has_valid_types or not all(
+        NO_ORDINAL <= value <= MAX_PLAUSIBLE_MEMBERS for value in values.values() if isinstance(value, int)
     ):
-        raise Refused("note_damaged", f"the annotation {key} is not as it was written")
-    return kind(*(said[name] for name in fields))
+        raise Refused(
+            "note_damaged",
+            f"Annotation {key} is damaged: its value is not a record that this collection wrote.",
+        )
+    return record_type(*(values[name] for name in field_types))
 
 
-def _has_type(value: t.Any, wanted: t.Any) -> bool:
-    """Is it of that type, and all that is in it?"""
-    outer = t.get_origin(wanted)
-    if not isinstance(value, outer or wanted) or isinstance(value, bool):
+def _has_type(value: t.Any, expected_type: t.Any) -> bool:
+    """Return whether a JSON value, including any items in it, matches a type annotation."""
+    container_type = t.get_origin(expected_type)
+    if not isinstance(value, container_type or expected_type) or isinstance(value, bool):
         return False
-    if outer is None:
+    if container_type is None:
         return not isinstance(value, int) or value.bit_length() <= 64
     return all(
-        _has_type(each, t.get_args(wanted)[-1]) for each in (value.values() if outer is dict else value)
+        _has_type(item, t.get_args(expected_type)[-1])
+        for item in (value.values() if container_type is dict else value)
     )

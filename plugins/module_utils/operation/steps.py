@@ -1,8 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What operations share whose every action is one plain write: the look, the writes, and the gate. Pure.
+"""The state, actions and shared rules of stepwise operations, whose actions are single writes. Pure.
 
-Their rules return the write itself, with its precondition and its line; ``stepper`` carries it out.
+A rule returns the write as a value, with its precondition and its progress line. ``stepwise`` carries the
+write out.
 """
 
 from __future__ import annotations
@@ -26,26 +27,26 @@ from .model import Hold, Stability, Wait
 from .pod_specs import REVISION_LABEL
 
 PVC_KIND, PV_KIND = "PersistentVolumeClaim", "PersistentVolume"
-SCHEDULING_GRACE_SECONDS = 2.0  # for the scheduler, once nothing keeps a pod from its node
+SCHEDULING_GRACE_SECONDS = 2.0  # time for the scheduler to place a pod after the pod is unblocked
 
 
 @dataclass(frozen=True)
 class StepOptions(Timing):
-    """How patiently an operation goes, in seconds, and what it takes for healthy."""
+    """The timeouts (in seconds) and the health limits of a stepwise operation."""
 
     health_limits: HealthLimits = field(default_factory=HealthLimits)
 
 
 @dataclass(frozen=True)
 class WriteAction:
-    """An action; ``line`` is what people are told of it."""
+    """An action that writes something. ``description`` is its progress line."""
 
     description: str
 
 
 @dataclass(frozen=True)
 class Patch(WriteAction):
-    """Merge this into an object, under the version that was read."""
+    """A merge patch that applies only if the target still has the observed resourceVersion."""
 
     target: Object
     patch: Object
@@ -53,28 +54,31 @@ class Patch(WriteAction):
 
 @dataclass(frozen=True)
 class Create(WriteAction):
-    """Make an object that is not there."""
+    """A request to create an object that does not exist yet."""
 
     desired: Object
 
 
 @dataclass(frozen=True)
 class Delete(WriteAction):
-    """Delete an object, under its UID."""
+    """A request to delete an object, provided that it still has the observed UID."""
 
     target: Object
 
 
 @dataclass(frozen=True)
 class MakePod(WriteAction):
-    """Make a member's pod, which the controller would not while a lower ordinal is not Ready."""
+    """A request to create a member's pod directly.
+
+    The StatefulSet controller does not create the pod while a pod with a lower ordinal is not Ready.
+    """
 
     ordinal: int
 
 
 @dataclass(frozen=True)
 class Ask(WriteAction):
-    """Have the leader, by its ordinal, change who votes."""
+    """A request to the raft leader to change which members are voters."""
 
     leader_ordinal: int
     call: GrpcCall
@@ -82,7 +86,7 @@ class Ask(WriteAction):
 
 @dataclass(frozen=True)
 class Done:
-    """Nothing is left to do; ``summary`` says how it is now."""
+    """The final action: the operation is complete, and ``summary`` describes the result."""
 
     summary: str
 
@@ -92,15 +96,15 @@ Action: t.TypeAlias = WriteAction | Wait | Hold | Done
 
 @dataclass(frozen=True)
 class StepState:
-    """One pass, and what those before it have left."""
+    """The state of a stepwise operation: the latest observation and the history of this run."""
 
     observation: Observation
     health: Health
-    statefulset: Object  # the StatefulSet
-    objects: t.Mapping[tuple[str, str], Object]  # by kind and name: pods, claims, and what else was read
+    statefulset: Object  # the raw API object
+    objects: t.Mapping[tuple[str, str], Object]  # pods, PVCs and extra objects, by (kind, name)
     options: StepOptions = field(default_factory=StepOptions)
     stability: Stability = field(default_factory=Stability)
-    completed_writes: tuple[WriteAction, ...] = ()  # by this run
+    completed_writes: tuple[WriteAction, ...] = ()  # the writes that this run has made
 
     @property
     def at(self) -> float:
@@ -109,155 +113,195 @@ class StepState:
 
     @property
     def sts(self) -> StatefulSetView:
-        """The StatefulSet as the model has it."""
+        """The parsed view of the StatefulSet."""
         return t.cast(StatefulSetView, self.observation.sts)
 
     @property
     def namespace(self) -> str:
-        """Where it lives."""
+        """The StatefulSet's namespace."""
         return str(self.statefulset["metadata"]["namespace"])
 
     @property
     def profile(self) -> Profile:
-        """The server's generation."""
+        """The profile of the server version, adjusted for the StatefulSet's first ordinal."""
         return apply_first_ordinal(PROFILES[self.observation.profile], self.statefulset)
 
     @property
     def can_accept_writes(self) -> bool:
-        """Does every group?"""
+        """Whether every raft group can accept writes. False if no raft group could be read."""
         return bool(self.health.groups) and all(group.writes_possible for group in self.health.groups)
 
     @property
     def pvcs(self) -> list[Object]:
-        """All of the namespace."""
-        return [each for (kind, _name), each in self.objects.items() if kind == PVC_KIND]
+        """All PVCs in the namespace."""
+        return [pvc for (kind, _name), pvc in self.objects.items() if kind == PVC_KIND]
 
     def get_pod_name(self, ordinal: int) -> str:
-        """That of a member's pod."""
+        """Return the name of a member's pod."""
         return f"{self.sts.name}-{ordinal}"
 
     def find_pod(self, ordinal: int) -> Object | None:
-        """The pod of an ordinal, also of one that the set does not have."""
-        found = self.objects.get(("Pod", self.get_pod_name(ordinal)))
-        return found if found and self.sts.uid in get_owner_uids(found) else None
+        """Return the StatefulSet's pod for an ordinal, even one outside its replica range, or None."""
+        pod = self.objects.get(("Pod", self.get_pod_name(ordinal)))
+        return pod if pod and self.sts.uid in get_owner_uids(pod) else None
 
     def find_pvc(self, ordinal: int) -> Object | None:
-        """The same of its claim."""
+        """Return the PVC for an ordinal, even one outside the StatefulSet's replica range, or None."""
         return self.objects.get((PVC_KIND, self.sts.pvc_name(ordinal)))
 
     def find_bound_volume(self, ordinal: int) -> Object | None:
-        """What is behind that, where it was read. A claim may name any volume: that says whose it is."""
-        claim = self.find_pvc(ordinal)
-        if claim is None:
+        """Return the PersistentVolume that is bound to a member's PVC; None if it is unbound or was not read.
+
+        A PVC can name any volume, so the volume's ``claimRef`` must point back to the PVC.
+        """
+        pvc = self.find_pvc(ordinal)
+        if pvc is None:
             return None
-        found = self.objects.get((PV_KIND, claim["spec"].get("volumeName", "")))
-        bound = found and (found["spec"].get("claimRef") or {}).get("uid") == claim["metadata"]["uid"]
-        return found if bound else None
+        volume = self.objects.get((PV_KIND, pvc["spec"].get("volumeName", "")))
+        is_bound = volume and (volume["spec"].get("claimRef") or {}).get("uid") == pvc["metadata"]["uid"]
+        return volume if is_bound else None
 
 
-def list_progress_facts(look: StepState) -> t.Iterator[model.ProgressFact]:
-    """How far an operation is. Its lines are few, so that a write which is repeated gains nothing."""
-    step = len({each.description for each in look.completed_writes})
-    yield step, look.health.healthy, len(look.stability.healthy_seconds_by_ordinal)
-    for m in look.observation.members:
-        left = (
-            compute_max_lag(m, look.observation, look.health)
-            if m.ordinal in look.stability.lagging_ordinals
+def list_progress_facts(state: StepState) -> t.Iterator[model.ProgressFact]:
+    """Yield the facts that show how far the operation has come. A new fact counts as progress.
+
+    Writes are counted by distinct description, so repeating a write is not progress.
+    """
+    step_count = len({write.description for write in state.completed_writes})
+    yield step_count, state.health.healthy, len(state.stability.healthy_seconds_by_ordinal)
+    for member in state.observation.members:
+        lag = (
+            compute_max_lag(member, state.observation, state.health)
+            if member.ordinal in state.stability.lagging_ordinals
             else 0
         )
-        yield step, m.ordinal, members.describe_pod_stage(m), (left or 0).bit_length()
+        yield step_count, member.ordinal, members.describe_pod_stage(member), (lag or 0).bit_length()
 
 
 def build_statefulset_patch(
-    look: StepState, line: str, annotations: t.Mapping[str, str | None], **spec: t.Any
+    state: StepState, description: str, annotations: t.Mapping[str, str | None], **spec: t.Any
 ) -> Patch:
-    """Notes and fields of the StatefulSet, in one write."""
-    return Patch(line, look.statefulset, {"metadata": {"annotations": dict(annotations)}, "spec": spec})
+    """Return one Patch that sets both annotations and ``spec`` fields of the StatefulSet."""
+    return Patch(
+        description, state.statefulset, {"metadata": {"annotations": dict(annotations)}, "spec": spec}
+    )
 
 
-def wait_or_stop(look: StepState, *reasons: Reason) -> Wait | Hold:
-    """Wait, but less long for what seldom mends by itself."""
-    lasting = [r for r in reasons if get_rule(r.code).is_stuck or get_rule(r.code).needs_intervention]
-    if lasting and look.stability.stall.stalled_seconds >= look.options.stuck_timeout:
-        return Hold(tuple(dict.fromkeys([*lasting, *reasons])))
-    return model.wait_or_time_out(look.stability.stall, look.options.step_timeout, reasons)
+def wait_or_stop(state: StepState, *reasons: Reason) -> Wait | Hold:
+    """Return a Wait for these reasons, or a Hold after a timeout.
+
+    Problems that rarely clear by themselves use the shorter ``stuck_timeout`` instead of ``step_timeout``.
+    """
+    persistent_reasons = [
+        reason
+        for reason in reasons
+        if get_rule(reason.code).is_stuck or get_rule(reason.code).needs_intervention
+    ]
+    if persistent_reasons and state.stability.stall.stalled_seconds >= state.options.stuck_timeout:
+        return Hold(tuple(dict.fromkeys([*persistent_reasons, *reasons])))
+    return model.wait_or_time_out(state.stability.stall, state.options.step_timeout, reasons)
 
 
-def list_health_problems(look: StepState, but: t.Container[int | None] = ()) -> list[Reason]:
-    """What speaks against health, but for these ordinals and what follows from their absence."""
-    return [r for r in look.health.reasons if r.member not in but and not get_rule(r.code).is_side_effect]
+def list_health_problems(state: StepState, ignored_ordinals: t.Container[int | None] = ()) -> list[Reason]:
+    """Return the health problems, except those of ignored members and side effects of their downtime."""
+    return [
+        reason
+        for reason in state.health.reasons
+        if reason.member not in ignored_ordinals and not get_rule(reason.code).is_side_effect
+    ]
 
 
-def check_health_gate(look: StepState, but: t.Container[int | None] = ()) -> Wait | Hold | None:
-    """The gate: None once all other members were well, caught up and compared for the stable window."""
-    if reasons := list_health_problems(look, but):
-        return wait_or_stop(look, *reasons)
+def check_health_gate(state: StepState, ignored_ordinals: t.Container[int | None] = ()) -> Wait | Hold | None:
+    """Return None if the members are healthy enough for the next step, and a Wait or a Hold otherwise.
 
-    others = [m.ordinal for m in look.observation.members if m.ordinal not in but]
-    for ordinal in others:
-        if ordinal not in look.stability.healthy_seconds_by_ordinal:
+    Every member that is not ignored must have been healthy and caught up, with its records compared, for the
+    whole stable window.
+    """
+    if reasons := list_health_problems(state, ignored_ordinals):
+        return wait_or_stop(state, *reasons)
+
+    checked_ordinals = [
+        member.ordinal for member in state.observation.members if member.ordinal not in ignored_ordinals
+    ]
+    for ordinal in checked_ordinals:
+        if ordinal not in state.stability.healthy_seconds_by_ordinal:
             return wait_or_stop(
-                look, Reason("not_caught_up", f"member {ordinal} is not yet caught up", ordinal)
+                state,
+                Reason("not_caught_up", f"Member {ordinal} has not caught up with the leader yet.", ordinal),
             )
 
-    times = look.options
-    proven = min((look.stability.healthy_seconds_by_ordinal[ordinal] for ordinal in others), default=0.0)
-    if proven < times.stable_seconds:
+    options = state.options
+    healthy_seconds = min(
+        (state.stability.healthy_seconds_by_ordinal[ordinal] for ordinal in checked_ordinals), default=0.0
+    )
+    if healthy_seconds < options.stable_seconds:
         return model.wait_for_stable_window(
-            look.stability.stall, times.step_timeout, proven, times.stable_seconds
+            state.stability.stall, options.step_timeout, healthy_seconds, options.stable_seconds
         )
     return None
 
 
-def plan_deletion(look: StepState, live: Object | None, line: str) -> Action | None:
-    """The steps by which a pod or a claim goes; None once it is gone."""
-    if live is None:
+def plan_deletion(state: StepState, target: Object | None, description: str) -> Action | None:
+    """Return the next action that deletes a pod or a PVC, or None once the object no longer exists."""
+    if target is None:
         return None
-    if not is_pvc_terminating(live):
-        return Delete(line, live)
+    if not is_pvc_terminating(target):
+        return Delete(description, target)
 
-    code = "pod_terminating" if live["kind"] == "Pod" else "claim_terminating"
-    return wait_or_stop(look, Reason(code, f"{live['metadata']['name']} is being deleted"))
-
-
-def plan_pvc_deletion(look: StepState, ordinal: int) -> Action | None:
-    """The same of a member's claim, whose guard goes first."""
-    claim, line = look.find_pvc(ordinal), f"{look.get_pod_name(ordinal)}  its claim goes"
-    if claim and (unguarded := build_finalizer_removal_patch(claim)):
-        return Patch(line, claim, unguarded)
-    return plan_deletion(look, claim, line)
+    code = "pod_terminating" if target["kind"] == "Pod" else "claim_terminating"
+    return wait_or_stop(
+        state, Reason(code, f"{target['kind']} {target['metadata']['name']} is still terminating.")
+    )
 
 
-def plan_next_pod_creation(look: StepState, ordinals: t.Iterable[int]) -> WriteAction | None:
-    """The next pod of these members that is missing; none waits for the readiness of another."""
-    for ordinal in ordinals if look.sts.generation_observed else ():
+def plan_pvc_deletion(state: StepState, ordinal: int) -> Action | None:
+    """Return the next action that deletes a member's PVC, or None once it no longer exists.
+
+    The collection's protective finalizer is removed first.
+    """
+    pvc, description = state.find_pvc(ordinal), f"{state.get_pod_name(ordinal)}  deleting the member's PVC"
+    if pvc and (finalizer_patch := build_finalizer_removal_patch(pvc)):
+        return Patch(description, pvc, finalizer_patch)
+    return plan_deletion(state, pvc, description)
+
+
+def plan_next_pod_creation(state: StepState, ordinals: t.Iterable[int]) -> WriteAction | None:
+    """Return the action that creates the first missing pod of these members, or None if none can be created.
+
+    The pods do not wait for each other to become Ready.
+    """
+    for ordinal in ordinals if state.sts.generation_observed else ():
         if (
-            look.find_pod(ordinal) is None
-            and (claim := look.find_pvc(ordinal))
-            and not is_pvc_terminating(claim)
+            state.find_pod(ordinal) is None
+            and (pvc := state.find_pvc(ordinal))
+            and not is_pvc_terminating(pvc)
         ):
-            return MakePod(f"{look.get_pod_name(ordinal)}  gets its pod", ordinal)
+            return MakePod(f"{state.get_pod_name(ordinal)}  creating the member's pod", ordinal)
     return None
 
 
-def plan_start_after_unblocking(look: StepState, ordinals: t.Sequence[int]) -> WriteAction | None:
-    """The same after a hold, whose end some schedulers miss (kubernetes/kubernetes#134393)."""
+def plan_start_after_unblocking(state: StepState, ordinals: t.Sequence[int]) -> WriteAction | None:
+    """Return the next action that starts members whose pods were blocked from scheduling, or None.
+
+    Some schedulers do not notice that the block has ended (kubernetes/kubernetes#134393), so a pod that is
+    still unscheduled is deleted and recreated.
+    """
     for ordinal in ordinals:
-        pod = look.find_pod(ordinal)
-        line = f"{look.get_pod_name(ordinal)}  has no node yet: its pod is made anew"
-        tried = any(each.description == line for each in look.completed_writes[-2:])
+        pod = state.find_pod(ordinal)
+        description = f"{state.get_pod_name(ordinal)}  recreating the pod, which is still not scheduled"
+        already_recreated = any(write.description == description for write in state.completed_writes[-2:])
         if (
             pod
             and not pod["spec"].get("nodeName")
-            and not tried
-            and look.stability.stall.stalled_seconds >= SCHEDULING_GRACE_SECONDS
+            and not already_recreated
+            and state.stability.stall.stalled_seconds >= SCHEDULING_GRACE_SECONDS
         ):
-            return Delete(line, pod)
-    return plan_next_pod_creation(look, ordinals)
+            return Delete(description, pod)
+    return plan_next_pod_creation(state, ordinals)
 
 
-def build_revision_label_patch(look: StepState, pod: Object) -> Patch:
-    """Have a pod count as one of the newest revision, so that the controller leaves it alone."""
-    revision = look.sts.update_revision
-    line = f"{pod['metadata']['name']}  counts as revision {revision}, without a restart"
-    return Patch(line, pod, {"metadata": {"labels": {REVISION_LABEL: revision}}})
+def build_revision_label_patch(state: StepState, pod: Object) -> Patch:
+    """Return a Patch that labels a pod with the update revision, so the controller does not replace it."""
+    revision = state.sts.update_revision
+    description = f"{pod['metadata']['name']}  labelling the pod as revision {revision}, without a restart"
+    return Patch(description, pod, {"metadata": {"labels": {REVISION_LABEL: revision}}})

@@ -1,6 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs an operation of plain writes: refusals, plan, loop and receipt. It decides nothing itself."""
+"""The base class of stepwise operations, whose actions are single writes.
+
+This file connects such an operation to the runner: preconditions, plan, loop and receipt. The subclasses make
+all the decisions.
+"""
 
 from __future__ import annotations
 
@@ -45,146 +49,180 @@ from .steps import (
     WriteAction,
 )
 
-STARTUP_REASON_CODES = (
-    "pod_not_ready",
-    "port_closed",
-    "not_in_service",
-    "leaders_differ",
-    "lagging",
-)  # of one just back
+# Health problems that are normal for a member that has just restarted.
+STARTUP_REASON_CODES = ("pod_not_ready", "port_closed", "not_in_service", "leaders_differ", "lagging")
 
 
-def read_step_options(job: ModuleContext) -> StepOptions:
-    """What the options of ``WAIT_SPEC`` mean."""
-    timing = StepOptions(job.health_limits(), **read_timing(job.params))
+def read_step_options(ctx: ModuleContext) -> StepOptions:
+    """Parse the module options in ``WAIT_SPEC``, and raise the step timeout if the server needs longer."""
+    timing = StepOptions(ctx.health_limits(), **read_timing(ctx.params))
     timeout = model.compute_effective_step_timeout(
-        timing.step_timeout, job.profile.reconnect_seconds, timing.stable_seconds
+        timing.step_timeout, ctx.profile.reconnect_seconds, timing.stable_seconds
     )
     return replace(timing, step_timeout=timeout)
 
 
-def is_confirmed(job: ModuleContext) -> bool:
-    """Has the operator typed the cluster's name? :raises BadInput: another one."""
-    typed = job.params["confirm"]
-    if typed not in ("", job.name):
-        hint = "type the name of the StatefulSet: ``pc_confirm``"
-        raise BadInput("confirm", typed, f"is not the cluster's name {job.name}", hint, "not_confirmed")
-    return bool(typed)
+def is_confirmed(ctx: ModuleContext) -> bool:
+    """Return whether the user confirmed the operation by setting ``confirm`` to the cluster's name.
+
+    :raises BadInput: ``confirm`` is set to a different name.
+    """
+    confirmation = ctx.params["confirm"]
+    if confirmation not in ("", ctx.name):
+        hint = "Set ``pc_confirm`` to the name of the StatefulSet."
+        raise BadInput(
+            "confirm", confirmation, f"it must be the cluster's name, {ctx.name}.", hint, "not_confirmed"
+        )
+    return bool(confirmation)
 
 
-def build_next_member_pod(kube: Kube, live: Object, profile: Profile, ordinal: int) -> Object:
-    """The pod that the controller would make for an ordinal now. :raises Refused: nobody knows it."""
-    view = views.parse_statefulset(live, profile)
-    wanted = members.predict_pod_revision(ordinal, view)
-    if view.generation_observed and wanted == view.update_revision:
-        return pod_specs.build_member_pod(live, live["spec"]["template"], wanted, ordinal)
+def build_next_member_pod(kube: Kube, statefulset: Object, profile: Profile, ordinal: int) -> Object:
+    """Return the pod that the StatefulSet controller would create for an ordinal now.
 
-    # Below a partition the controller too has nothing but a revision's word, whose form nobody checks.
-    revisions = kube.list_objects("ControllerRevision", live["metadata"]["namespace"]).items
-    named = {each["metadata"]["name"]: each for each in history.list_owned_revisions(revisions, live)}
+    :raises Refused: the pod's ControllerRevision is missing or has no pod template.
+    """
+    sts = views.parse_statefulset(statefulset, profile)
+    revision_name = members.predict_pod_revision(ordinal, sts)
+    if sts.generation_observed and revision_name == sts.update_revision:
+        return pod_specs.build_member_pod(
+            statefulset, statefulset["spec"]["template"], revision_name, ordinal
+        )
+
+    # Below the partition, the controller also takes the pod template from a ControllerRevision. The API
+    # server does not validate a revision's data, so the data can have any shape.
+    revisions = kube.list_objects("ControllerRevision", statefulset["metadata"]["namespace"]).items
+    revisions_by_name = {
+        revision["metadata"]["name"]: revision
+        for revision in history.list_owned_revisions(revisions, statefulset)
+    }
     try:
-        return pod_specs.build_member_pod(live, history.get_revision_template(named[wanted]), wanted, ordinal)
-    except (KeyError, TypeError, AttributeError) as exc:
-        raise Refused("pause_impossible", f"revision {wanted} is gone, or has no pod template") from exc
+        return pod_specs.build_member_pod(
+            statefulset,
+            history.get_revision_template(revisions_by_name[revision_name]),
+            revision_name,
+            ordinal,
+        )
+    except (KeyError, TypeError, AttributeError) as error:
+        raise Refused(
+            "pause_impossible",
+            f"Cannot create the pod of member {ordinal}: ControllerRevision {revision_name} no longer"
+            " exists or has no pod template.",
+        ) from error
 
 
 class StepwiseOperation(Operation[StepState]):
-    """An operation says what it refuses, plans and does next; all else is here."""
+    """An operation made of single writes. A subclass supplies the preconditions, plan and next action."""
 
     final_action_types = (Done,)
     poll_interval_seconds = 0.5
     options: StepOptions
 
-    operation_name: str  # as Lease and receipt name it
-    ignored_reason_codes: tuple[str, ...] = ()  # codes that speak against health by its own doing
-    required_permissions: tuple[tuple[str, str], ...] = ()  # verb and kind, asked for before the first write
+    operation_name: str  # shown in the Lease, the receipt and error messages
+    ignored_reason_codes: tuple[str, ...] = ()  # health problems that the operation itself causes
+    required_permissions: tuple[tuple[str, str], ...] = ()  # (verb, kind), checked before the first write
 
-    def __init__(self, job: ModuleContext) -> None:
-        self.ctx = job
-        self.options = read_step_options(job)
-        self.run_context = RunContext(job, self.operation_name, blocks_evictions=True)
-        self.progress = job.progress
+    def __init__(self, ctx: ModuleContext) -> None:
+        self.ctx = ctx
+        self.options = read_step_options(ctx)
+        self.run_context = RunContext(ctx, self.operation_name, blocks_evictions=True)
+        self.progress = ctx.progress
         self.observer = self.run_context.observer
         self.completed_writes: list[WriteAction] = []
         self._initial_write_rate = content.WriteRate()
         self._last_progress_key = ""
 
     @abc.abstractmethod
-    def check_preconditions(self, look: StepState) -> t.Iterable[Reason]:
-        """Why it neither begins nor goes on."""
+    def check_preconditions(self, state: StepState) -> t.Iterable[Reason]:
+        """Return the reasons why the operation cannot start or continue; empty if it can."""
 
     @abc.abstractmethod
-    def describe_plan(self, look: StepState) -> list[str]:
-        """What is left to do and what it costs, line by line; nothing where all is as wanted."""
+    def describe_plan(self, state: StepState) -> list[str]:
+        """Return lines that describe the remaining steps and their impact; empty if nothing is left to do."""
 
     @abc.abstractmethod
-    def choose_next_action(self, look: StepState) -> Action:
-        """The next action. Pure."""
+    def choose_next_action(self, state: StepState) -> Action:
+        """Return the next action. This method must not do any I/O."""
 
-    def read_extra_objects(self, look: StepState) -> t.Iterable[Object | None]:
-        """What else its rules stand on."""
+    def read_extra_objects(self, state: StepState) -> t.Iterable[Object | None]:
+        """Read any objects that the decisions need besides the StatefulSet, pods and PVCs."""
         return ()
 
-    # One run
+    # Running the operation
 
     def observe_initial_state(self) -> StepState:
-        """The look that a plan stands on: an election is waited for, and writers are measured."""
-        look = self._observe_once(Stability())
+        """Return the state on which the plan is based.
+
+        Wait for elections and starting members first. Measure the write rate if the server's raft snapshots
+        are incomplete.
+        """
+        state = self._observe_once(Stability())
         for _attempt in poll_until_timeout(self.options.stuck_timeout, self.poll_interval_seconds):
             if not any(
-                get_rule(r.code).is_transient or r.code in STARTUP_REASON_CODES for r in look.health.reasons
+                get_rule(reason.code).is_transient or reason.code in STARTUP_REASON_CODES
+                for reason in state.health.reasons
             ):
                 break
-            look = self._observe_once(look.stability)
+            state = self._observe_once(state.stability)
 
         if (
-            content.has_incomplete_snapshots(look.observation.snapshot_behavior)
-            and look.health.groups
-            and not look.stability.write_rate.entries_per_second
+            content.has_incomplete_snapshots(state.observation.snapshot_behavior)
+            and state.health.groups
+            and not state.stability.write_rate.entries_per_second
         ):
             time.sleep(content.MIN_RATE_SAMPLE_SECONDS)
-            look = self._observe_once(look.stability)
-        self._initial_write_rate = look.stability.write_rate
-        return look
+            state = self._observe_once(state.stability)
+        self._initial_write_rate = state.stability.write_rate
+        return state
 
-    def run(self, look: StepState, at_rest: str) -> Object:
-        """A module's result. :param at_rest: its summary where nothing is to be done.
+    def run(self, state: StepState, idle_summary: str) -> Object:
+        """Run the operation from its initial state and return the module's result.
 
-        :raises PcError: it is refused, or holds.
+        :param idle_summary: the summary to return if there is nothing to do.
+        :raises PcError: a precondition failed, or the operation stopped.
         """
-        return run_procedure(_StepwiseProcedure(self, look, at_rest))
+        return run_procedure(_StepwiseProcedure(self, state, idle_summary))
 
-    # One pass
+    # One loop iteration
 
-    def observe(self, before: Iteration[StepState] | None) -> StepState:
-        """One look, judged and remembered."""
-        if before is None:
+    def observe(self, previous: Iteration[StepState] | None) -> StepState:
+        """Observe the cluster, and carry the history over from the previous iteration."""
+        if previous is None:
             return self._observe_once(Stability(write_rate=self._initial_write_rate))
-        return self._observe_once(before.state.stability, before.did_write)
+        return self._observe_once(previous.state.stability, previous.did_write)
 
-    def _observe_once(self, earlier: Stability, wrote: bool = False) -> StepState:
-        """Objects are read before the members are asked: their versions are never newer than the verdict."""
+    def _observe_once(self, previous_stability: Stability, did_write: bool = False) -> StepState:
+        """Read the cluster, evaluate its health and return the new state.
+
+        The Kubernetes objects are read before the members are queried, so the resourceVersion that guards a
+        write is never newer than the health result.
+        """
         kube, namespace = self.ctx.kube, self.ctx.namespace
-        live = require_statefulset(kube, namespace, self.ctx.name)
-        listed = _index_by_kind_and_name(
-            each for kind in ("Pod", PVC_KIND) for each in kube.list_objects(kind, namespace).items
+        statefulset = require_statefulset(kube, namespace, self.ctx.name)
+        objects = _index_by_kind_and_name(
+            obj for kind in ("Pod", PVC_KIND) for obj in kube.list_objects(kind, namespace).items
         )
-        seen = self.observer.observe()
-        if seen.sts is None or seen.sts.terminating:
-            raise Refused("set_missing", f"StatefulSet {self.ctx.name} is being deleted")
+        observation = self.observer.observe()
+        if observation.sts is None or observation.sts.terminating:
+            raise Refused("set_missing", f"StatefulSet {self.ctx.name} is being deleted.")
 
-        verdict = without_reasons(
-            evaluate_health(seen, self.options.health_limits), self.ignored_reason_codes
+        health = without_reasons(
+            evaluate_health(observation, self.options.health_limits), self.ignored_reason_codes
         )
-        tracked = model.update_stability(earlier, seen, verdict)
-        look = StepState(seen, verdict, live, listed, self.options, tracked, tuple(self.completed_writes))
-        roll = model.record_progress(earlier, tracked, steps.list_progress_facts(look), wrote)
+        stability = model.update_stability(previous_stability, observation, health)
+        state = StepState(
+            observation, health, statefulset, objects, self.options, stability, tuple(self.completed_writes)
+        )
+        stability_with_progress = model.record_progress(
+            previous_stability, stability, steps.list_progress_facts(state), did_write
+        )
         return replace(
-            look, stability=roll, objects=listed | _index_by_kind_and_name(self.read_extra_objects(look))
+            state,
+            stability=stability_with_progress,
+            objects=objects | _index_by_kind_and_name(self.read_extra_objects(state)),
         )
 
     def decide(self, state: StepState) -> Action:
-        """The next action; a write only as long as writes gain anything."""
+        """Return the next action, or a Hold instead of a write if earlier writes made no progress."""
         action = self.choose_next_action(state)
         if not isinstance(action, WriteAction):
             return action
@@ -196,53 +234,57 @@ class StepwiseOperation(Operation[StepState]):
         )
 
     def format_progress_lines(self, state: StepState, action: Action) -> t.Iterator[str]:
-        """Each write, and each new thing that is waited for."""
+        """Yield a line for the action, unless it repeats the previous write or reason code."""
         if isinstance(action, (Wait, Hold)):
-            first = action.reasons[0]
-            news = f"{'waits' if isinstance(action, Wait) else 'holds'}: {first.code}"
-            line = f"{news}: {first.message}"
+            reason = action.reasons[0]
+            progress_key = f"{'waiting' if isinstance(action, Wait) else 'stopped'}: {reason.code}"
+            line = f"{progress_key}: {reason.message}"
         else:
-            news = line = action.description if isinstance(action, WriteAction) else action.summary
+            progress_key = line = action.description if isinstance(action, WriteAction) else action.summary
 
-        if news != self._last_progress_key:
-            self._last_progress_key = news
+        if progress_key != self._last_progress_key:
+            self._last_progress_key = progress_key
             yield line
 
-    def wait_for_next_iteration(self, done: Iteration[StepState]) -> Iteration[StepState]:
-        """Until a pod changes."""
-        if not done.did_write:
+    def wait_for_next_iteration(self, iteration: Iteration[StepState]) -> Iteration[StepState]:
+        """Block until a pod changes or the poll interval ends. Return immediately after a write."""
+        if not iteration.did_write:
             self.ctx.kube.wait_for_change(
                 "Pod",
                 self.ctx.namespace,
-                done.state.observation.pods_resource_version,
+                iteration.state.observation.pods_resource_version,
                 self.poll_interval_seconds,
             )
-        return done
+        return iteration
 
     def act(self, action: WriteAction, state: StepState) -> bool:
-        """One write, or one call to the leader."""
+        """Carry out one API write or one request to the raft leader. Return False if the request failed."""
         if not isinstance(action, Ask):
             self.apply_write(action, state)
-        elif words := self._request_membership_change(action, state):
+        elif error_text := self._request_membership_change(action, state):
             self.progress.log_changes(
-                [f"{state.get_pod_name(action.leader_ordinal)} does not do it: {words}"]
+                [f"{state.get_pod_name(action.leader_ordinal)}  raft membership change failed: {error_text}"]
             )
             return False
         self.completed_writes.append(action)
         return True
 
-    def _request_membership_change(self, action: Ask, look: StepState) -> str:
-        job = self.ctx
+    def _request_membership_change(self, action: Ask, state: StepState) -> str:
+        """Send the request to the raft leader. Return the error text, or an empty string on success."""
+        ctx = self.ctx
         try:
-            said = calls.request_membership_change(
-                job.kube, job.namespace, look.get_pod_name(action.leader_ordinal), job.profile, action.call
+            response = calls.request_membership_change(
+                ctx.kube, ctx.namespace, state.get_pod_name(action.leader_ordinal), ctx.profile, action.call
             )
-        except Unreachable as silence:
-            return str(silence)
-        return "" if said.acknowledged else said.message
+        except Unreachable as error:
+            return str(error)
+        return "" if response.acknowledged else response.message
 
-    def apply_write(self, action: WriteAction, look: StepState) -> None:
-        """:raises Conflict: its object has changed since it was read."""
+    def apply_write(self, action: WriteAction, state: StepState) -> None:
+        """Send one write to the API server.
+
+        :raises Conflict: the target object has changed since it was read.
+        """
         kube = self.ctx.kube
         if isinstance(action, Patch):
             self._apply_patch(action.target, action.patch)
@@ -251,39 +293,44 @@ class StepwiseOperation(Operation[StepState]):
         elif isinstance(action, Delete):
             kube.delete(action.target)
         elif isinstance(action, MakePod):
-            kube.create(build_next_member_pod(kube, look.statefulset, look.profile, action.ordinal))
+            kube.create(build_next_member_pod(kube, state.statefulset, state.profile, action.ordinal))
 
-    def _apply_patch(self, live: Object, change: Object) -> None:
-        kube, namespace, meta = self.ctx.kube, self.ctx.namespace, live["metadata"]
+    def _apply_patch(self, target: Object, change: Object) -> None:
+        kube, namespace, metadata = self.ctx.kube, self.ctx.namespace, target["metadata"]
         patch = {
             **change,
-            "metadata": {**change.get("metadata", {}), "resourceVersion": meta["resourceVersion"]},
+            "metadata": {**change.get("metadata", {}), "resourceVersion": metadata["resourceVersion"]},
         }
-        if live["kind"] == PV_KIND:
-            patch_owned_pv(kube, meta["name"], patch, lambda ref: ref.namespace == namespace)
-        elif live["kind"] == "StatefulSet" and "template" not in patch["spec"] and live["spec"]["replicas"]:
-            patch_without_restart(kube, live, patch)
+        if target["kind"] == PV_KIND:
+            patch_owned_pv(kube, metadata["name"], patch, lambda ref: ref.namespace == namespace)
+        elif (
+            target["kind"] == "StatefulSet" and "template" not in patch["spec"] and target["spec"]["replicas"]
+        ):
+            patch_without_restart(kube, target, patch)
         else:
-            kube.merge_patch(live["kind"], namespace, meta["name"], patch)
+            kube.merge_patch(target["kind"], namespace, metadata["name"], patch)
 
 
 class _StepwiseProcedure(Procedure[StepState]):
-    """Connects a Stepper to the runner."""
+    """The adapter that lets the runner run a ``StepwiseOperation``."""
 
-    def __init__(self, stepper: StepwiseOperation, first: StepState, idle_summary: str) -> None:
-        super().__init__(stepper.run_context)
-        self.title = stepper.operation_name
-        self._stepwise_operation = stepper
-        self._initial_state = first
+    def __init__(self, operation: StepwiseOperation, initial_state: StepState, idle_summary: str) -> None:
+        super().__init__(operation.run_context)
+        self.title = f"the {operation.operation_name} operation"
+        self._stepwise_operation = operation
+        self._initial_state = initial_state
         self._idle_summary = idle_summary
 
     def plan(self) -> Plan:
-        """Check the stepper's preconditions even if nothing is left to do: its plan assumes them."""
+        """Check the preconditions and return the plan.
+
+        The plan assumes the preconditions, so they are checked even if nothing is left to do.
+        """
         self.run.reject_unfinished_restore()
         raise_first(
             [
-                Refused(r.code, r.message)
-                for r in self._stepwise_operation.check_preconditions(self._initial_state)
+                Refused(reason.code, reason.message)
+                for reason in self._stepwise_operation.check_preconditions(self._initial_state)
             ]
         )
 
@@ -292,32 +339,40 @@ class _StepwiseProcedure(Procedure[StepState]):
         return Plan(bool(lines), {"summary": summary}, self._initial_state.observation.evictions_blocked)
 
     def check(self) -> None:
-        """Check the account's permissions, then show the plan."""
+        """Check the Kubernetes user's permissions, then log the plan."""
         raise_first(list(self._find_missing_permissions()))
         self.run.ctx.progress.log_changes([f"plan: {line}" for line in self.result["plan"]])
 
     def _find_missing_permissions(self) -> t.Iterator[Refused]:
-        job = self.run.ctx
+        ctx = self.run.ctx
         for verb, kind in self._stepwise_operation.required_permissions:
             group, plural = rest.get_group_and_plural(kind)
-            if not job.kube.is_allowed(verb, group, plural, "" if kind == PV_KIND else job.namespace):
-                hint = "grant ``docs/permissions/membership.yml``"
-                yield Refused("forbidden", f"this user may not {verb} {plural}", hint)
+            if not ctx.kube.is_allowed(verb, group, plural, "" if kind == PV_KIND else ctx.namespace):
+                hint = "Grant the Kubernetes user the permissions in ``docs/permissions/membership.yml``."
+                yield Refused(
+                    "forbidden",
+                    f"Cannot run {self.title}: the Kubernetes user may not {verb} {plural}.",
+                    hint,
+                )
 
     def start(self) -> StepwiseOperation:
-        """Return the stepper."""
+        """Return the stepwise operation for the loop to run."""
         return self._stepwise_operation
 
-    def describe_end(self, ended: LoopResult[StepState]) -> Ending:
-        """Use the summary of the last action."""
-        return Ending("done", ended.action.summary)
+    def describe_end(self, loop_result: LoopResult[StepState]) -> Ending:
+        """Return a successful Ending with the summary of the final action."""
+        return Ending("done", loop_result.action.summary)
 
     def build_receipt(self, ending: Ending, started_at: float, ended_at: float) -> Receipt:
-        """Return a receipt with the plan and every write."""
-        done = [write.description for write in self._stepwise_operation.completed_writes]
-        facts = {"cluster": self.run.ctx.name, "plan": self.result.get("plan", []), "done": done}
+        """Return a receipt that lists the plan and every completed write."""
+        write_descriptions = [write.description for write in self._stepwise_operation.completed_writes]
+        facts = {
+            "cluster": self.run.ctx.name,
+            "plan": self.result.get("plan", []),
+            "done": write_descriptions,
+        }
         return replace(super().build_receipt(ending, self._initial_state.at, ended_at), facts=facts)
 
 
-def _index_by_kind_and_name(found: t.Iterable[Object | None]) -> dict[tuple[str, str], Object]:
-    return {(each["kind"], each["metadata"]["name"]): each for each in found if each}
+def _index_by_kind_and_name(objects: t.Iterable[Object | None]) -> dict[tuple[str, str], Object]:
+    return {(obj["kind"], obj["metadata"]["name"]): obj for obj in objects if obj}

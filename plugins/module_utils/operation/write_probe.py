@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The canary: numbered writes through whoever leads, all the time, so that an operation knows what clients
-see of it.
+"""The write probe, which measures how an operation affects clients.
+
+The probe continuously writes increasing numbers through the raft leader. It records the gaps during which no
+write was acknowledged, and finally checks that no acknowledged write was lost.
 """
 
 from __future__ import annotations
@@ -11,10 +13,10 @@ import threading
 import time
 import typing as t
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor
-from concurrent.futures import wait as any_of
+from concurrent.futures import wait as wait_for_futures
 
 from ..cluster.model import Reason
-from ..errors import Forbidden, PcError, Unauthorized, Unreachable
+from ..errors import Forbidden, PcError, Unauthorized, Unreachable, end_sentence
 from ..k8s.client import Kube
 from ..k8s.transport import ConnectionLost
 from ..server import protocol
@@ -24,87 +26,85 @@ from ..untrusted import parse_non_negative_int
 from .write_probe_log import WriteLog, merge_overlapping_spans, sum_overlap_seconds
 
 PROBE_KEY_PREFIX = "placement-center-canary"
-FAILOVER_AFTER_SECONDS = 0.25  # seconds after which another member is asked, while the first may still answer
-MAX_REQUESTS_IN_FLIGHT = 8  # requests at once, when members hang
-PROCESS_PAUSE_THRESHOLD_SECONDS = (
-    0.2  # seconds; a thread that wakes so much too late shows that the process was kept from running
-)
-MIN_REPORTED_GAP_SECONDS = 0.25  # seconds; a shorter time without an acknowledgement is not told as a stop
-MAX_REPORTED_GAPS = 20  # stops told, the longest
-NOT_SENT_ERROR_TEXTS = (
-    "dial tcp",
-    "not found",
-)  # the API server's words where no connection to the pod came about
+FAILOVER_AFTER_SECONDS = 0.25  # then try another member, although the first may still answer
+MAX_REQUESTS_IN_FLIGHT = 8  # limits the concurrent requests when members hang
+PROCESS_PAUSE_THRESHOLD_SECONDS = 0.2  # if a thread wakes up this late, the whole process was paused
+MIN_REPORTED_GAP_SECONDS = 0.25  # a shorter time without an acknowledgement is not reported as a gap
+MAX_REPORTED_GAPS = 20  # the summary lists only the longest gaps
+# Parts of the API server's error text which show that it never connected to the pod.
+NOT_SENT_ERROR_TEXTS = ("dial tcp", "not found")
 
 
 monotonic_now = time.monotonic
 
 
 class WriteOutcome(t.NamedTuple):
-    """What became of one write; ``leader`` is the pod that the answer names."""
+    """The result of one probe write. ``leader_pod`` is the leader that the response named, if any."""
 
-    acknowledged: bool
+    acknowledged_count: bool
     leader_pod: str | None = None
     error_message: str = ""
 
 
 class WriteProbe:
-    """Writes numbers from ``start`` to ``stop``; ``verify`` reads them back."""
+    """Writes numbers in the background from ``start`` until ``stop``, and can then verify them."""
 
     def __init__(
         self,
         kube: Kube,
         namespace: str,
         profile: Profile,
-        pods: t.Sequence[str],
-        operation: str,
-        interval: float = 0.05,
+        pod_names: t.Sequence[str],
+        operation_id: str,
+        interval_seconds: float = 0.05,
     ) -> None:
-        """:param kube: a connection of its own, so that it never waits for anybody else. :param pods: of all
-        members, by ordinal.
+        """Prepare the probe. Nothing is written until ``start``.
+
+        :param kube: a dedicated API client, so that probe writes never wait behind other requests.
+        :param pod_names: the pods of all members, ordered by ordinal.
         """
         self._kube = kube
         self._namespace = namespace
         self._profile = profile
-        self._pod_names = list(pods)
+        self._pod_names = list(pod_names)
         self._leader_pod = self._pod_names[0]
-        self._operation_id = operation
-        self._interval_seconds = interval
+        self._operation_id = operation_id
+        self._interval_seconds = interval_seconds
 
         self._write_log = WriteLog()
         self._lock = threading.Lock()
         self._pool = ThreadPoolExecutor(max_workers=MAX_REQUESTS_IN_FLIGHT + 1, thread_name_prefix="canary")
         self._writes_in_flight: set[Future[WriteOutcome]] = set()
         self._threads = [
-            threading.Thread(target=loop, name="canary", daemon=True)
-            for loop in (self._write_until_stopped, self._detect_process_pauses)
+            threading.Thread(target=target, name="canary", daemon=True)
+            for target in (self._write_until_stopped, self._detect_process_pauses)
         ]
         self._stop_event = threading.Event()
 
         self._started_at = self._window_started_at = self._last_round_ended_at = monotonic_now()
         self._stopped_at: float | None = None
         self._last_api_failure_at: float | None = None
-        self.last_error = ""  # what the newest write that failed was told
+        self.last_error = ""  # the error text of the most recent failed write
 
-    # What it has seen
+    # Measurements
 
     @property
     def request_count(self) -> int:
-        """How many it has sent."""
+        """The number of API requests that the probe has sent."""
         return self._kube.request_count
 
     @property
     def acknowledged_count(self) -> int:
-        """How many writes were."""
+        """The number of probe writes that the cluster has acknowledged."""
         return len(self._write_log.acknowledgement_times)
 
     def start_measurement_window(self) -> None:
-        """``gap_ms`` counts from here on."""
+        """Start a new window for ``longest_gap_ms``, ``total_gap_ms`` and ``latency_ms``."""
         self._window_started_at = monotonic_now()
 
     @property
     def longest_gap_ms(self) -> int:
-        """The longest time without an acknowledged write since the mark, one that is under way included."""
+        """The longest time in the window without an acknowledged write, including an ongoing gap."""
         with self._lock:
             return round(
                 1000
@@ -115,7 +115,7 @@ class WriteProbe:
 
     @property
     def latency_ms(self) -> dict[str, float] | None:
-        """How long acknowledged writes took since the mark."""
+        """Latency percentiles of the acknowledged writes in the window; None if there were none."""
         with self._lock:
             return self._write_log.compute_latency_percentiles(
                 self._window_started_at, self._stopped_at or monotonic_now()
@@ -123,201 +123,224 @@ class WriteProbe:
 
     @property
     def total_gap_ms(self) -> int:
-        """Since the mark, the sum of the times of a quarter of a second and more without one."""
+        """The total length of the write gaps in the window that lasted 0.25 seconds or more."""
         with self._lock:
-            stops = self._write_log.list_write_gaps(
+            gaps = self._write_log.list_write_gaps(
                 self._window_started_at, self._stopped_at or monotonic_now(), MIN_REPORTED_GAP_SECONDS
             )
-        return round(1000 * sum(seconds for _at, seconds in stops))
+        return round(1000 * sum(seconds for _at, seconds in gaps))
 
     def build_summary(self) -> dict[str, t.Any]:
-        """The whole life of it, for a receipt; our own silence or the API server's is in ``excused_ms``."""
-        began = self._started_at
-        until = self._stopped_at or monotonic_now()
+        """Return the measurements of the probe's whole lifetime, for the receipt.
+
+        ``excused_ms`` is the time lost to pauses of this process or to API server failures.
+        """
+        started_at = self._started_at
+        ended_at = self._stopped_at or monotonic_now()
         with self._lock:
-            stops = self._write_log.list_write_gaps(began, until, MIN_REPORTED_GAP_SECONDS)
-            longest = self._write_log.find_longest_gap_seconds(began, until)
-            acknowledged = self.acknowledged_count
-            latency = self._write_log.compute_latency_percentiles(began, until)
-            excused = sum_overlap_seconds(
-                merge_overlapping_spans(self._write_log.excluded_intervals), began, until
+            gaps = self._write_log.list_write_gaps(started_at, ended_at, MIN_REPORTED_GAP_SECONDS)
+            longest_gap_seconds = self._write_log.find_longest_gap_seconds(started_at, ended_at)
+            acknowledged_count = self.acknowledged_count
+            latency = self._write_log.compute_latency_percentiles(started_at, ended_at)
+            excluded_seconds = sum_overlap_seconds(
+                merge_overlapping_spans(self._write_log.excluded_intervals), started_at, ended_at
             )
 
-        worst = sorted(stops, key=lambda stop: -stop[1])[:MAX_REPORTED_GAPS]
+        longest_gaps = sorted(gaps, key=lambda gap: -gap[1])[:MAX_REPORTED_GAPS]
         return {
-            "acknowledged": acknowledged,
-            "longest_gap_ms": round(1000 * longest),
-            "stopped_ms": round(1000 * sum(seconds for _at, seconds in stops)),
-            "excused_ms": round(1000 * excused),
+            "acknowledged": acknowledged_count,
+            "longest_gap_ms": round(1000 * longest_gap_seconds),
+            "stopped_ms": round(1000 * sum(seconds for _at, seconds in gaps)),
+            "excused_ms": round(1000 * excluded_seconds),
             "latency_ms": latency,
             "stops": [
-                {"after_ms": round(1000 * (at - began)), "ms": round(1000 * seconds)}
-                for at, seconds in sorted(worst)
+                {"after_ms": round(1000 * (at - started_at)), "ms": round(1000 * seconds)}
+                for at, seconds in sorted(longest_gaps)
             ],
             "requests": self.request_count,
         }
 
-    # Its life
+    # Starting, stopping and verifying
 
     def start(self) -> WriteProbe:
-        """Begin."""
+        """Start the background threads, and return the probe."""
         self._started_at = self._window_started_at = self._last_round_ended_at = monotonic_now()
         for thread in self._threads:
             thread.start()
         return self
 
     def stop(self) -> None:
-        """Write no more; what is under way is waited for, and counts."""
+        """Stop writing, and wait for the writes in flight, which still count in the measurements."""
         self._stop_event.set()
         for thread in self._threads:
             if thread.is_alive():
                 thread.join()
         self._stopped_at = self._stopped_at or monotonic_now()
-        any_of(self._writes_in_flight)
+        wait_for_futures(self._writes_in_flight)
 
-    def verify_acknowledged_writes(self, seconds: float = 60.0) -> tuple[Reason, ...]:
-        """After ``stop``: is everything acknowledged there? Read from the member that leads, behind a last
-        write; then the keys are removed.
+    def verify_acknowledged_writes(self, timeout_seconds: float = 60.0) -> tuple[Reason, ...]:
+        """Stop the probe and check that every acknowledged write is stored.
+
+        The keys are read from the leader after one final write. They are deleted if nothing was lost.
+
+        Return a reason for each key that lost a write, or one reason if the keys could not be read in time.
         """
         self.stop()
         self._write_log.switch_to_next_key()
-        end = monotonic_now() + seconds
-        words = "no write was acknowledged"
-        found: dict[int, int] | None = None
+        deadline = monotonic_now() + timeout_seconds
+        read_error = "No write was acknowledged."
+        stored_numbers: dict[int, int] | None = None
 
-        while monotonic_now() < end:
-            if (
-                self._write_through_any_member()
-            ):  # whoever acknowledges has applied all that was acknowledged before
+        while monotonic_now() < deadline:
+            # A member that acknowledges this write has applied every earlier acknowledged write.
+            if self._write_through_any_member():
                 try:
-                    found = self._read_stored_numbers()
+                    stored_numbers = self._read_stored_numbers()
                     break
-                except (PcError, MalformedReply) as exc:
-                    words = str(exc)
+                except (PcError, MalformedReply) as error:
+                    read_error = str(error)
             time.sleep(self._interval_seconds)
 
-        if found is None:
-            text = f"what the canary wrote could not be read back within {round(seconds)} s"
+        if stored_numbers is None:
+            message = (
+                f"The write probe's test writes could not be read back within {round(timeout_seconds)} s"
+            )
             reason = Reason(
-                "write_unverified", f"{text}: {self.last_error or words}", group=self._profile.kv_raft_group
+                "write_unverified",
+                end_sentence(f"{message}: {self.last_error or read_error}"),
+                group=self._profile.kv_raft_group,
             )
             return (reason,)
 
         self._pool.shutdown(wait=False)
-        missing = self._write_log.find_lost_writes(found)
-        if not missing:
-            self._delete_probe_keys(found)
+        lost_writes = self._write_log.find_lost_writes(stored_numbers)
+        if not lost_writes:
+            self._delete_probe_keys(stored_numbers)
         return tuple(
-            self._build_write_lost_reason(page, number, found[page]) for page, number in missing.items()
+            self._build_write_lost_reason(key_index, number, stored_numbers[key_index])
+            for key_index, number in lost_writes.items()
         )
 
-    def _build_write_lost_reason(self, page: int, number: int, found: int) -> Reason:
-        text = (
-            f"write {number} was acknowledged, but {self._build_key_name(page)} on {self._leader_pod} holds"
-            f" {found or 'nothing'}"
+    def _build_write_lost_reason(self, key_index: int, number: int, stored_number: int) -> Reason:
+        message = (
+            f"The cluster acknowledged test write {number} and then lost it: key"
+            f" {self._build_key_name(key_index)} on pod {self._leader_pod} contains"
+            f" {stored_number or 'nothing'}."
         )
-        return Reason("write_lost", text, group=self._profile.kv_raft_group)
+        return Reason("write_lost", message, group=self._profile.kv_raft_group)
 
     # Writing
 
     def _write_until_stopped(self) -> None:
         while not self._stop_event.is_set():
-            started = monotonic_now()
-            if started - self._last_round_ended_at > 2 * self._interval_seconds:
-                # We were kept from writing: no fault of the cluster's.
-                self._exclude_interval(self._last_round_ended_at + self._interval_seconds, started)
+            started_at = monotonic_now()
+            if started_at - self._last_round_ended_at > 2 * self._interval_seconds:
+                # This process was delayed, so the gap is not the cluster's fault.
+                self._exclude_interval(self._last_round_ended_at + self._interval_seconds, started_at)
             self._write_through_any_member()
             self._last_round_ended_at = monotonic_now()
             self._stop_event.wait(self._interval_seconds)
 
     def _detect_process_pauses(self) -> None:
+        """Exclude the times when this process was not running, which a late wake-up reveals."""
         while not self._stop_event.is_set():
-            before = monotonic_now()
+            sleep_started_at = monotonic_now()
             self._stop_event.wait(self._interval_seconds)
-            if monotonic_now() - before - self._interval_seconds > PROCESS_PAUSE_THRESHOLD_SECONDS:
-                self._exclude_interval(before + self._interval_seconds, monotonic_now())
+            if monotonic_now() - sleep_started_at - self._interval_seconds > PROCESS_PAUSE_THRESHOLD_SECONDS:
+                self._exclude_interval(sleep_started_at + self._interval_seconds, monotonic_now())
 
     def _exclude_interval(self, start: float, end: float) -> None:
         with self._lock:
             self._write_log.exclude_interval(start, end)
 
     def _write_through_any_member(self) -> bool:
-        """One write through the leader; if it fails, through the others, first the one it named."""
-        left = [self._leader_pod, *(p for p in self._pod_names if p != self._leader_pod)]
-        while left:
-            pod = left.pop(0)
+        """Write through the leader, and return whether any member acknowledged a write.
+
+        After a failure, try the other members, starting with the leader that the response named.
+        """
+        untried_pods = [self._leader_pod, *(name for name in self._pod_names if name != self._leader_pod)]
+        while untried_pods:
+            pod = untried_pods.pop(0)
             outcome = self._write_with_timeout(pod)
             if outcome.acknowledged:
                 self._leader_pod = pod
                 return True
 
             self.last_error = outcome.error_message
-            if outcome.leader_pod in left:
-                left.sort(key=lambda p: p != outcome.leader_pod)
+            if outcome.leader_pod in untried_pods:
+                untried_pods.sort(key=lambda name: name != outcome.leader_pod)
         return False
 
     def _write_with_timeout(self, pod: str) -> WriteOutcome:
-        """Its outcome, as far as it comes soon enough; a late one still counts when it comes."""
+        """Send one write and wait briefly for its outcome. A late acknowledgement is still recorded."""
         if len(self._writes_in_flight) >= MAX_REQUESTS_IN_FLIGHT:
-            any_of(self._writes_in_flight, self._kube.request_timeout, FIRST_COMPLETED)
+            wait_for_futures(self._writes_in_flight, self._kube.request_timeout, FIRST_COMPLETED)
 
         with self._lock:
-            number, page = self._write_log.allocate_write_number()
-        future = self._pool.submit(self._send_write, pod, page, number)
-        self._writes_in_flight = {f for f in self._writes_in_flight if not f.done()} | {future}
+            number, key_index = self._write_log.allocate_write_number()
+        future = self._pool.submit(self._send_write, pod, key_index, number)
+        self._writes_in_flight = {pending for pending in self._writes_in_flight if not pending.done()} | {
+            future
+        }
 
         try:
             return future.result(FAILOVER_AFTER_SECONDS)
         except TimeoutError:
             with self._lock:
-                self._write_log.record_unconfirmed(page, number)
+                self._write_log.record_unconfirmed(key_index, number)
             return WriteOutcome(
-                False, error_message=f"{pod} has not answered within {FAILOVER_AFTER_SECONDS} s"
+                False, error_message=f"Pod {pod} did not answer within {FAILOVER_AFTER_SECONDS} s."
             )
 
-    def _send_write(self, pod: str, page: int, number: int) -> WriteOutcome:
-        started = monotonic_now()
-        blind = False
-        body = protocol.encode_set_request(self._build_key_name(page), str(number))
+    def _send_write(self, pod: str, key_index: int, number: int) -> WriteOutcome:
+        started_at = monotonic_now()
+        is_api_failure = False
+        body = protocol.encode_set_request(self._build_key_name(key_index), str(number))
         try:
-            said = protocol.parse_write_reply(*self._call_kv_service(pod, "Set", body))
-        except (Forbidden, Unauthorized, Unreachable) as exc:
-            said = protocol.WriteResult(False, None, str(exc))
-            blind = self._is_api_server_failure(exc)
-            if any(words in said.message for words in NOT_SENT_ERROR_TEXTS) and not blind:
+            response = protocol.parse_write_reply(*self._call_kv_service(pod, "Set", body))
+        except (Forbidden, Unauthorized, Unreachable) as error:
+            response = protocol.WriteResult(False, None, str(error))
+            is_api_failure = self._is_api_server_failure(error)
+            if any(fragment in response.message for fragment in NOT_SENT_ERROR_TEXTS) and not is_api_failure:
                 self._last_api_failure_at = None
-                return WriteOutcome(False, error_message=said.message)
+                return WriteOutcome(False, error_message=response.message)
 
         with self._lock:
-            if said.acknowledged:
-                self._write_log.record_acknowledged(page, number, monotonic_now(), monotonic_now() - started)
-            else:
-                self._write_log.record_unconfirmed(page, number)
-            if blind:  # and so was the rest since the write before it, if that was blind too
-                self._write_log.exclude_interval(
-                    min(started, self._last_api_failure_at or started), monotonic_now()
+            if response.acknowledged:
+                self._write_log.record_acknowledged(
+                    key_index, number, monotonic_now(), monotonic_now() - started_at
                 )
-            self._last_api_failure_at = monotonic_now() if blind else None
-        return WriteOutcome(said.acknowledged, self._find_pod_for_raft_id(said.leader_id), said.message)
+            else:
+                self._write_log.record_unconfirmed(key_index, number)
+            # If the API server also failed the previous write, exclude the time between the two as well.
+            if is_api_failure:
+                self._write_log.exclude_interval(
+                    min(started_at, self._last_api_failure_at or started_at), monotonic_now()
+                )
+            self._last_api_failure_at = monotonic_now() if is_api_failure else None
+        return WriteOutcome(
+            response.acknowledged, self._find_pod_for_raft_id(response.leader_id), response.message
+        )
 
-    def _is_api_server_failure(self, exc: PcError) -> bool:
-        """Was it the way to the cluster that failed, and not the member?"""
-        if isinstance(exc, (Forbidden, Unauthorized)):
+    def _is_api_server_failure(self, error: PcError) -> bool:
+        """Return whether the error came from the API server or the connection to it, not from the member."""
+        if isinstance(error, (Forbidden, Unauthorized)):
             return True
-        if "status" in exc.partial_result:  # the API server's own words; all but these are about itself
-            return "error trying to reach service" not in str(exc) and exc.partial_result["status"] != 404
-        refused = isinstance(exc.__cause__, ConnectionLost) and exc.__cause__.never_sent
-        return refused or not self._kube.is_reachable()
+        # The API server answered with an error. Only a proxy error or a 404 is about the member.
+        if "status" in error.partial_result:
+            return "error trying to reach service" not in str(error) and error.partial_result["status"] != 404
+        was_never_sent = isinstance(error.__cause__, ConnectionLost) and error.__cause__.never_sent
+        return was_never_sent or not self._kube.is_reachable()
 
     def _find_pod_for_raft_id(self, raft_id: int | None) -> str | None:
         if raft_id is None or not 0 < raft_id <= len(self._pod_names):
             return None
         return self._pod_names[raft_id - 1]
 
-    # The server's calls
+    # Calls to the server's key-value service
 
-    def _build_key_name(self, page: int) -> str:
-        return f"{PROBE_KEY_PREFIX}/{self._operation_id}/{page}"
+    def _build_key_name(self, key_index: int) -> str:
+        return f"{PROBE_KEY_PREFIX}/{self._operation_id}/{key_index}"
 
     def _call_kv_service(self, pod: str, method: str, body: bytes) -> tuple[int, t.Mapping[str, str], bytes]:
         path = f"{self._profile.kv_service}/{method}"
@@ -326,18 +349,18 @@ class WriteProbe:
         )
 
     def _read_stored_numbers(self) -> dict[int, int]:
-        """The number that stands in each key which holds something acknowledged; 0 where there is none."""
-        found = {}
-        for page, written in enumerate(self._write_log.writes_by_key):
-            if written.last_acknowledged:
-                key = protocol.encode_key_request(self._build_key_name(page))
-                value = protocol.parse_get_reply(*self._call_kv_service(self._leader_pod, "Get", key))
-                found[page] = parse_non_negative_int(value) or 0
-        return found
+        """Return the stored number by key index, for keys with an acknowledged write; 0 if it is absent."""
+        stored_numbers = {}
+        for key_index, writes in enumerate(self._write_log.writes_by_key):
+            if writes.last_acknowledged:
+                request = protocol.encode_key_request(self._build_key_name(key_index))
+                value = protocol.parse_get_reply(*self._call_kv_service(self._leader_pod, "Get", request))
+                stored_numbers[key_index] = parse_non_negative_int(value) or 0
+        return stored_numbers
 
-    def _delete_probe_keys(self, pages: t.Iterable[int]) -> None:
-        for page in pages:
-            with contextlib.suppress(PcError):  # a key that stays is no harm
+    def _delete_probe_keys(self, key_indexes: t.Iterable[int]) -> None:
+        for key_index in key_indexes:
+            with contextlib.suppress(PcError):  # a leftover key is harmless
                 self._call_kv_service(
-                    self._leader_pod, "Delete", protocol.encode_key_request(self._build_key_name(page))
+                    self._leader_pod, "Delete", protocol.encode_key_request(self._build_key_name(key_index))
                 )

@@ -206,7 +206,7 @@ def test_a_receipt_that_cannot_be_stored_is_a_warning_and_hides_no_failure():
 
 def test_a_stop_returns_all_its_reasons():
     error = run_to_failure(Scripted(FakeKube(), [STOP]))
-    assert error.partial_result["state"] == "held" and "It lags." in str(error)
+    assert error.partial_result["state"] == "held" and str(error) == "The test stopped: It lags."
     assert error.partial_result["reasons"] == [
         {"code": "lagging", "member": 1, "group": "g0", "message": "It lags."},
         {"code": "no_leader", "member": None, "group": None, "message": "There is no leader."},
