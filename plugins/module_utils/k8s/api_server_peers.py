@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where the API server's questions to pods come from, as a network policy has it. Pure."""
+"""NetworkPolicy peers that let the API server reach pods. Pure."""
 
 from __future__ import annotations
 
@@ -8,10 +8,10 @@ import typing as t
 
 from ..aliases import Object
 
-API_SERVERS_ANNOTATION = (
-    "placement-center.robustmq.io/api-servers"  # annotation of a network policy: their addresses
-)
-# In GKE, AKS and others it asks through pods of its own, of any address; nobody else runs pods there.
+# NetworkPolicy annotation that lists the API servers' CIDRs, separated by commas.
+API_SERVERS_ANNOTATION = "placement-center.robustmq.io/api-servers"
+# On GKE, AKS and others, the API server reaches pods through Konnectivity agents, which can have any address.
+# Selecting the agents by label is safe because tenants do not run pods in kube-system.
 KONNECTIVITY_PEERS: tuple[Object, ...] = tuple(
     {
         "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "kube-system"}},
@@ -21,32 +21,38 @@ KONNECTIVITY_PEERS: tuple[Object, ...] = tuple(
 )
 
 
-def build_api_server_peers(servers: t.Iterable[str]) -> list[Object]:
-    """The sources of an API server that has these addresses; none where nobody knows them."""
-    found: list[Object] = [{"ipBlock": {"cidr": cidr}} for cidr in servers]
-    return [*found, *KONNECTIVITY_PEERS] if found else []
+def build_api_server_peers(server_cidrs: t.Iterable[str]) -> list[Object]:
+    """Return the NetworkPolicy peers for these API server CIDRs and Konnectivity; empty without CIDRs."""
+    peers: list[Object] = [{"ipBlock": {"cidr": cidr}} for cidr in server_cidrs]
+    return [*peers, *KONNECTIVITY_PEERS] if peers else []
 
 
-def find_api_server_peers(policy: Object, servers: t.Container[str]) -> list[Object]:
-    """The sources of a network policy that are the API server's.
+def find_api_server_peers(policy: Object, server_cidrs: t.Container[str]) -> list[Object]:
+    """Return the ingress peers of a NetworkPolicy that admit the API server.
 
-    :param servers: where it comes from, as far as that is known. The policy itself may name another way of
-        it, as a tunnel. One that names none and has none of these lets all its addresses count: shut out, the
-        API server asks no member any more.
+    A peer counts if it selects Konnectivity agents, or if its CIDR is in ``server_cidrs`` or in the policy's
+    annotation. If no CIDR matches, all ``ipBlock`` peers count, because an API server that is locked out can
+    no longer reach any member.
+
+    :param server_cidrs: the API server's addresses, as far as they are known.
     """
-    said = (policy.get("metadata", {}).get("annotations") or {}).get(API_SERVERS_ANNOTATION, "")
-    named = str(said).split(",")
-    found: list[Object] = []
-    tunnels: list[Object] = []
+    annotation = (policy.get("metadata", {}).get("annotations") or {}).get(API_SERVERS_ANNOTATION, "")
+    annotated_cidrs = str(annotation).split(",")
+    ip_peers: list[Object] = []
+    tunnel_peers: list[Object] = []
     for rule in policy["spec"].get("ingress") or []:
-        for source in rule.get("from") or []:
-            kind = tunnels if source in KONNECTIVITY_PEERS else found
-            if source not in kind and (source in KONNECTIVITY_PEERS or "ipBlock" in source):
-                kind.append(source)
-    theirs = [each for each in found if get_peer_cidr(each) in servers or get_peer_cidr(each) in named]
-    return [*(theirs or found), *tunnels]
+        for peer in rule.get("from") or []:
+            peers = tunnel_peers if peer in KONNECTIVITY_PEERS else ip_peers
+            if peer not in peers and (peer in KONNECTIVITY_PEERS or "ipBlock" in peer):
+                peers.append(peer)
+    server_peers = [
+        peer
+        for peer in ip_peers
+        if get_peer_cidr(peer) in server_cidrs or get_peer_cidr(peer) in annotated_cidrs
+    ]
+    return [*(server_peers or ip_peers), *tunnel_peers]
 
 
-def get_peer_cidr(source: Object) -> str:
-    """The address of a source; empty where it has none."""
-    return str((source.get("ipBlock") or {}).get("cidr", ""))
+def get_peer_cidr(peer: Object) -> str:
+    """Return the CIDR of a NetworkPolicy peer, or an empty string if it has no ``ipBlock``."""
+    return str((peer.get("ipBlock") or {}).get("cidr", ""))

@@ -1,11 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where the cluster is and who asks, by the options, environment and kubeconfig of kubernetes.core; and what
-is wrong with these.
+"""Read and diagnose connection settings from kubernetes.core's options, environment and kubeconfig.
 
-What is plain is read here, because importing the Kubernetes client costs as much as a whole look at a
-cluster. Whatever goes beyond it (exec plugins, proxies, impersonation, in-cluster configuration, a broken
-file) is left to kubernetes.core, word for word.
+Simple settings are read here, because importing the Kubernetes client takes as long as a complete observation
+of a cluster. Everything else (credential plugins, proxies, impersonation, in-cluster configuration, a broken
+file) is passed to kubernetes.core unchanged.
 """
 
 from __future__ import annotations
@@ -21,8 +20,7 @@ import typing as t
 from ..aliases import ReadOnlyDict
 from ..redact import Redactor
 
-# The options that are read here -> kubernetes.core's other name for it, which the environment may use as
-# well.
+# Each option that is read here -> its alias in kubernetes.core. Environment variables may use either name.
 AUTH_OPTION_ALIASES = {
     "kubeconfig": "kubeconfig",
     "context": "context",
@@ -52,31 +50,29 @@ SUPPORTED_USER_KEYS = {
 }
 
 
-# Names that look like a secret's: a path, and a table that has more than secrets.
+# Keys that only look secret: client-key is a path, and auth-provider also contains public values.
 _NON_SECRET_KEYS = ("client-key", "auth-provider")
 
 
 class ConnectionSettings(t.NamedTuple):
-    """A plain connection."""
+    """Connection settings that are simple enough to use without the Kubernetes client."""
 
     host: str
     token: str | None = None
     verify: bool = True
     tls_server_name: str | None = None
-    ca: str | bytes | None = None  # a path, or what would be in the file; so are the next two
+    ca: str | bytes | None = None  # ca, cert and key are each a path (str) or PEM content (bytes)
     cert: str | bytes | None = None
     key: str | bytes | None = None
-    is_auto_renewed: bool = False  # somebody puts a new token where this one was found, before it ends
+    is_auto_renewed: bool = False  # the token comes from a file that is refreshed before the token expires
 
 
 class _UnsupportedSettings(Exception):
-    """Not plain."""
+    """Raised for connection settings that only kubernetes.core can interpret."""
 
 
 def read_simple_settings(options: ReadOnlyDict, env: ReadOnlyDict) -> ConnectionSettings | None:
-    """The settings where they are plain, else None: kubernetes.core knows what they mean, or what is wrong
-    with them.
-    """
+    """Return the connection settings, or None if kubernetes.core must interpret or reject them."""
     try:
         return _build_settings(_merge_options_with_env(options, env), env)
     except Exception:
@@ -84,27 +80,27 @@ def read_simple_settings(options: ReadOnlyDict, env: ReadOnlyDict) -> Connection
 
 
 def find_option_overridden_by_env(options: ReadOnlyDict, env: ReadOnlyDict) -> tuple[str, str] | None:
-    """The option that names a cluster, and the words for it, where the environment names another one.
+    """Return the name and printable value of an option that ``K8S_AUTH_HOST`` would override, or None.
 
-    kubernetes.core takes each option that is not given from the environment, and a host before any
-    kubeconfig: each of many clusters would be the one of the environment.
+    kubernetes.core reads every unset option from the environment, and a host takes precedence over any
+    kubeconfig. A run over many clusters would therefore reach the environment's cluster every time.
     """
     host = env.get("K8S_AUTH_HOST")
-    named = next((name for name in ("context", "kubeconfig") if options.get(name)), None)
-    if not host or options.get("host") or named is None:
+    option = next((name for name in ("context", "kubeconfig") if options.get(name)), None)
+    if not host or options.get("host") or option is None:
         return None
-    value = options[named] if isinstance(options[named], str) else "(a content)"
-    return named, value
+    value = options[option] if isinstance(options[option], str) else "(inline kubeconfig)"
+    return option, value
 
 
 def format_token_hint(options: ReadOnlyDict, env: ReadOnlyDict) -> str:
-    """What to do where a token is not taken that somebody has given beside the kubeconfig."""
-    token, said_by = _get_option_with_source(options, env, "api_key")
-    return f"give another token: {said_by}, which in AWX is the job's credential" if token else ""
+    """Return the hint for a rejected ``api_key`` token, or an empty string if ``api_key`` is not set."""
+    token, source = _get_option_with_source(options, env, "api_key")
+    return f"Provide a valid token in {source}. In AWX, update the job's credential." if token else ""
 
 
 def find_kubeconfig_secrets(kubeconfig: object) -> set[str]:
-    """The secret strings of a kubeconfig given as a dictionary, for Ansible's censor."""
+    """Return the secret values in an inline kubeconfig, so that Ansible can mask them in its output."""
     text = json.dumps(kubeconfig, default=str)
     for name in _NON_SECRET_KEYS:
         text = text.replace(f'"{name}":', '"open":')
@@ -114,16 +110,20 @@ def find_kubeconfig_secrets(kubeconfig: object) -> set[str]:
 
 
 def _merge_options_with_env(options: ReadOnlyDict, env: ReadOnlyDict) -> dict[str, t.Any]:
-    """The options that have a value, the environment's included."""
-    names = {f"K8S_AUTH_{name.upper()}" for pair in AUTH_OPTION_ALIASES.items() for name in pair}
-    foreign = any(value is not None and name not in AUTH_OPTION_ALIASES for name, value in options.items())
-    unread = any(name.startswith("K8S_AUTH_") and name not in names for name in env)
-    # macOS keeps proxies in its own settings.
-    proxied = sys.platform == "darwin" or any(name.lower().endswith("_proxy") for name in env)
-    if foreign or unread or proxied:
+    """Return the options that are set, using ``K8S_AUTH_*`` variables for those that are not."""
+    supported_variables = {
+        f"K8S_AUTH_{name.upper()}" for pair in AUTH_OPTION_ALIASES.items() for name in pair
+    }
+    has_other_option = any(
+        value is not None and name not in AUTH_OPTION_ALIASES for name, value in options.items()
+    )
+    has_other_variable = any(name.startswith("K8S_AUTH_") and name not in supported_variables for name in env)
+    # macOS stores proxies in its system settings, not in the environment.
+    may_use_proxy = sys.platform == "darwin" or any(name.lower().endswith("_proxy") for name in env)
+    if has_other_option or has_other_variable or may_use_proxy:
         raise _UnsupportedSettings
 
-    given = {}
+    merged = {}
     for name, alias in AUTH_OPTION_ALIASES.items():
         value = options.get(name)
         if value is None:
@@ -133,12 +133,12 @@ def _merge_options_with_env(options: ReadOnlyDict, env: ReadOnlyDict) -> dict[st
         if value == "":
             raise _UnsupportedSettings
         if value is not None:
-            given[name] = value
-    return given
+            merged[name] = value
+    return merged
 
 
-def _build_settings(given: ReadOnlyDict, env: ReadOnlyDict) -> ConnectionSettings:
-    own = {
+def _build_settings(options: ReadOnlyDict, env: ReadOnlyDict) -> ConnectionSettings:
+    option_by_field = {
         "ca": "ca_cert",
         "cert": "client_cert",
         "key": "client_key",
@@ -146,34 +146,34 @@ def _build_settings(given: ReadOnlyDict, env: ReadOnlyDict) -> ConnectionSetting
         "token": "api_key",
         "host": "host",
     }
-    over = {field: given[name] for field, name in own.items() if name in given}
-    if "host" in over:
-        over["host"] = over["host"].rstrip("/")
-    if "host" in over and ("token" in over or ("cert" in over and "key" in over)):
-        return ConnectionSettings(**over)
-    if "kubeconfig" not in given and "context" not in given and "KUBERNETES_SERVICE_HOST" in env:
+    overrides = {field: options[name] for field, name in option_by_field.items() if name in options}
+    if "host" in overrides:
+        overrides["host"] = overrides["host"].rstrip("/")
+    if "host" in overrides and ("token" in overrides or ("cert" in overrides and "key" in overrides)):
+        return ConnectionSettings(**overrides)
+    if "kubeconfig" not in options and "context" not in options and "KUBERNETES_SERVICE_HOST" in env:
         raise _UnsupportedSettings
-    config = given.get("kubeconfig", env.get("KUBECONFIG", "~/.kube/config"))
+    config = options.get("kubeconfig", env.get("KUBECONFIG", "~/.kube/config"))
     folder = ""
     if isinstance(config, str):
         path = os.path.expanduser(config)
         folder = os.path.abspath(os.path.dirname(path))
-        import yaml  # here, not above: host and api_key need none
+        import yaml  # imported late: a connection with host and api_key does not need PyYAML
 
-        with open(path, encoding="utf-8") as file:  # several paths in one are no file, and so not plain
+        with open(path, encoding="utf-8") as file:  # fails for a list of paths, which kubernetes.core handles
             config = yaml.load(file, getattr(yaml, "CSafeLoader", yaml.SafeLoader))
-    found = _settings_from_kubeconfig(config, given.get("context"), folder)
-    if found.token and over:
-        raise _UnsupportedSettings  # which of them wins differs by version of the client
-    return found._replace(**over)
+    settings = _settings_from_kubeconfig(config, options.get("context"), folder)
+    if settings.token and overrides:
+        raise _UnsupportedSettings  # precedence differs between versions of the Kubernetes client
+    return settings._replace(**overrides)
 
 
 def _settings_from_kubeconfig(config: ReadOnlyDict, context: str | None, folder: str) -> ConnectionSettings:
-    def named(kind: str, name: str) -> dict[str, t.Any]:
-        (found,) = (entry[kind] for entry in config[f"{kind}s"] if entry["name"] == name)
-        return found
+    def get_entry(kind: str, name: str) -> dict[str, t.Any]:
+        (match,) = (entry[kind] for entry in config[f"{kind}s"] if entry["name"] == name)
+        return match
 
-    def pem(entry: ReadOnlyDict, key: str) -> str | bytes | None:
+    def resolve_pem(entry: ReadOnlyDict, key: str) -> str | bytes | None:
         if key not in entry and f"{key}-data" not in entry:
             return None
         data, path = (
@@ -184,162 +184,166 @@ def _settings_from_kubeconfig(config: ReadOnlyDict, context: str | None, folder:
             raise _UnsupportedSettings
         return data or path
 
-    chosen = named("context", config["current-context"] if context is None else context)
+    context_entry = get_entry("context", config["current-context"] if context is None else context)
     cluster, user = (
-        named("cluster", chosen["cluster"]),
-        named("user", chosen["user"]) if chosen.get("user") else {},
+        get_entry("cluster", context_entry["cluster"]),
+        get_entry("user", context_entry["user"]) if context_entry.get("user") else {},
     )
-    odd = [
+    unsupported_keys = [
         key
-        for entry, known in ((cluster, SUPPORTED_CLUSTER_KEYS), (user, SUPPORTED_USER_KEYS))
+        for entry, supported_keys in ((cluster, SUPPORTED_CLUSTER_KEYS), (user, SUPPORTED_USER_KEYS))
         for key, value in entry.items()
-        if key not in known or value in (None, "")
+        if key not in supported_keys or value in (None, "")
     ]
     insecure, token = cluster.get("insecure-skip-tls-verify", False), user.get("token")
-    if odd or not isinstance(insecure, bool):
+    if unsupported_keys or not isinstance(insecure, bool):
         raise _UnsupportedSettings
-    renewed = token is None and "tokenFile" in user
-    if renewed:
+    is_auto_renewed = token is None and "tokenFile" in user
+    if is_auto_renewed:
         with open(os.path.join(folder, user["tokenFile"]), encoding="utf-8") as file:
             token = file.read().strip()
-    found = ConnectionSettings(
+    settings = ConnectionSettings(
         cluster["server"].rstrip("/"),
         token,
         not insecure,
         cluster.get("tls-server-name"),
-        is_auto_renewed=renewed,
+        is_auto_renewed=is_auto_renewed,
     )
-    if not found.host.startswith("https"):
-        return found
-    return found._replace(
-        ca=pem(cluster, "certificate-authority"),
-        cert=pem(user, "client-certificate"),
-        key=pem(user, "client-key"),
+    if not settings.host.startswith("https"):
+        return settings
+    return settings._replace(
+        ca=resolve_pem(cluster, "certificate-authority"),
+        cert=resolve_pem(user, "client-certificate"),
+        key=resolve_pem(user, "client-key"),
     )
 
 
-# What is wrong
-
+# Diagnosis of connection settings
 PEM_KEYS_BY_SECTION = {"cluster": ("certificate-authority",), "user": ("client-certificate", "client-key")}
-OTHER_KUBECONFIG_HINT = "-e pc_kubeconfig=PATH names another"
-REFETCH_KUBECONFIG_HINT = "fetch it anew from the cluster"
+OTHER_KUBECONFIG_HINT = "To use a different kubeconfig, pass ``-e pc_kubeconfig=PATH``."
+REFETCH_KUBECONFIG_HINT = "Download the kubeconfig from the cluster again."
 
 
 class _KubeconfigError(Exception):
-    """The problem, and what to type."""
+    """A problem with the kubeconfig. The arguments are the message and the hint."""
 
 
 def diagnose_kubeconfig(options: ReadOnlyDict, env: ReadOnlyDict) -> tuple[str, str] | None:
-    """The first thing that is wrong, and what to type; None where it is another one's fault than the
-    kubeconfig's.
-    """
+    """Return the message and hint for the first problem in the kubeconfig, or None if none is found."""
     try:
         _check_kubeconfig(options, env)
     except _KubeconfigError as exc:
-        words, hint = exc.args
-        return words, hint
-    except Exception:  # a form that nobody has thought of; the client's own words are better than none
+        message, hint = exc.args
+        return message, hint
+    except Exception:  # unexpected structure: let the caller report the Kubernetes client's own error
         return None
     return None
 
 
 def _check_kubeconfig(options: ReadOnlyDict, env: ReadOnlyDict) -> None:
-    config, said_by = _get_option_with_source(options, env, "kubeconfig")
+    config, source = _get_option_with_source(options, env, "kubeconfig")
     context = _get_option_with_source(options, env, "context")[0]
     if isinstance(config, t.Mapping):
-        return _check_kubeconfig_content(config, context, "the kubeconfig", "")
+        return _check_kubeconfig_content(config, context, "(given inline)", "")
     if not config:
-        config, said_by = "~/.kube/config", "the default"
+        config, source = "~/.kube/config", "the default location"
         if env.get("KUBECONFIG"):
-            config, said_by = env["KUBECONFIG"], "KUBECONFIG"
+            config, source = env["KUBECONFIG"], "KUBECONFIG"
         if _get_option_with_source(options, env, "host")[0]:
             return _check_host_has_credentials(options, env, config)
-    first, *more = [os.path.expanduser(each) for each in config.split(os.pathsep) if each]
-    if more:  # several files make one, those that exist; what they make together is the client's matter
-        for each in (first, *more):
-            if os.path.exists(each):
-                _parse_kubeconfig(_read_kubeconfig_file(each, said_by), each)
+    first_path, *other_paths = [os.path.expanduser(path) for path in config.split(os.pathsep) if path]
+    if other_paths:  # the Kubernetes client merges the files that exist, so check only that each one parses
+        for path in (first_path, *other_paths):
+            if os.path.exists(path):
+                _parse_kubeconfig(_read_kubeconfig_file(path, source), path)
         return None
 
-    parsed = _parse_kubeconfig(_read_kubeconfig_file(first, said_by), first)
-    folder = os.path.dirname(os.path.abspath(first))
-    return _check_kubeconfig_content(parsed, context, first, folder)
+    parsed = _parse_kubeconfig(_read_kubeconfig_file(first_path, source), first_path)
+    folder = os.path.dirname(os.path.abspath(first_path))
+    return _check_kubeconfig_content(parsed, context, first_path, folder)
 
 
 def _check_host_has_credentials(options: ReadOnlyDict, env: ReadOnlyDict, config: str) -> None:
-    """With a host, what logs in may come from options or from a kubeconfig; with neither the client speaks of
-    a file that nobody has meant.
+    """Check that a connection by host has credentials, either from options or from a kubeconfig.
+
+    Without either, the Kubernetes client complains about a kubeconfig that the user never meant to use.
     """
-    by_options = any(
+    has_credential_option = any(
         _get_option_with_source(options, env, name)[0]
         for name in ("api_key", "username", "client_cert", "cert_file")
     )
-    paths = [os.path.expanduser(each) for each in config.split(os.pathsep)]
-    by_file = any(os.path.exists(path) for path in paths)
-    if not by_options and not by_file:
+    paths = [os.path.expanduser(path) for path in config.split(os.pathsep)]
+    has_kubeconfig = any(os.path.exists(path) for path in paths)
+    if not has_credential_option and not has_kubeconfig:
         raise _KubeconfigError(
-            "there is a host and nothing to log in with",
-            "K8S_AUTH_API_KEY, or K8S_AUTH_CLIENT_CERT and K8S_AUTH_CLIENT_KEY, or a kubeconfig",
+            "An API server host is set, but there are no credentials for it.",
+            "Set K8S_AUTH_API_KEY, or set K8S_AUTH_CLIENT_CERT and K8S_AUTH_CLIENT_KEY, or provide a"
+            " kubeconfig.",
         )
 
 
 def _get_option_with_source(options: ReadOnlyDict, env: ReadOnlyDict, name: str) -> tuple[t.Any, str]:
-    """An option's value and who has said it."""
+    """Return an option's value and its source: the module option or the environment variable."""
     variable = f"K8S_AUTH_{name.upper()}"
     if options.get(name):
         return options[name], f"the option {name}"
     return env.get(variable), variable
 
 
-def _read_kubeconfig_file(path: str, said_by: str) -> str:
+def _read_kubeconfig_file(path: str, source: str) -> str:
     try:
         with open(path, encoding="utf-8") as file:
             text = file.read()
     except FileNotFoundError:
-        raise _KubeconfigError(f"{path} does not exist ({said_by})", OTHER_KUBECONFIG_HINT) from None
-    except (OSError, UnicodeDecodeError) as exc:
-        said = exc.strerror if isinstance(exc, OSError) else "it is no text"
         raise _KubeconfigError(
-            f"{path} cannot be read: {said} ({said_by})", f"see ls -l {path}; {OTHER_KUBECONFIG_HINT}"
+            f"Kubeconfig {path} (from {source}) does not exist.", OTHER_KUBECONFIG_HINT
+        ) from None
+    except (OSError, UnicodeDecodeError) as exc:
+        cause = exc.strerror if isinstance(exc, OSError) else "it is not UTF-8 text"
+        raise _KubeconfigError(
+            f"Kubeconfig {path} (from {source}) cannot be read: {cause}.",
+            f"Check the file with ``ls -l {path}``. {OTHER_KUBECONFIG_HINT}",
         ) from None
     if not text.strip():
         raise _KubeconfigError(
-            f"{path} is empty ({said_by})", f"{REFETCH_KUBECONFIG_HINT}; {OTHER_KUBECONFIG_HINT}"
+            f"Kubeconfig {path} (from {source}) is empty.",
+            f"{REFETCH_KUBECONFIG_HINT} {OTHER_KUBECONFIG_HINT}",
         )
     return text
 
 
 def _parse_kubeconfig(text: str, path: str) -> ReadOnlyDict:
-    import yaml  # here, as above: who gives host and api_key needs none
+    import yaml  # imported late: a connection with host and api_key does not need PyYAML
 
     try:
-        found = yaml.safe_load(text)
-    except yaml.YAMLError as exc:  # its words would show the line, and with it a token
+        config = yaml.safe_load(text)
+    except yaml.YAMLError as exc:  # PyYAML's message quotes the line, which may contain a token
         mark = getattr(exc, "problem_mark", None)
         raise _KubeconfigError(
-            f"{path} is not YAML{f', line {mark.line + 1}' if mark else ''}",
-            f"{REFETCH_KUBECONFIG_HINT}; {OTHER_KUBECONFIG_HINT}",
+            f"Kubeconfig {path} is not valid YAML{f' (line {mark.line + 1})' if mark else ''}.",
+            f"{REFETCH_KUBECONFIG_HINT} {OTHER_KUBECONFIG_HINT}",
         ) from None
-    except (ValueError, RecursionError):  # a date that is none, a nest without end
-        found = None
-    if not isinstance(found, t.Mapping):
-        raise _KubeconfigError(f"{path} is no kubeconfig", OTHER_KUBECONFIG_HINT)
-    return found
+    except (ValueError, RecursionError):  # an invalid date, or nesting that is too deep
+        config = None
+    if not isinstance(config, t.Mapping):
+        raise _KubeconfigError(f"File {path} is not a valid kubeconfig.", OTHER_KUBECONFIG_HINT)
+    return config
 
 
 def _check_kubeconfig_content(config: ReadOnlyDict, context: str | None, path: str, folder: str) -> None:
-    wanted = _resolve_context_name(config, context, path)
-    chosen = next(entry["context"] for entry in config["contexts"] if entry["name"] == wanted)
+    context_name = _resolve_context_name(config, context, path)
+    context_entry = next(entry["context"] for entry in config["contexts"] if entry["name"] == context_name)
     for kind, keys in PEM_KEYS_BY_SECTION.items():
-        name = chosen.get(kind)
+        name = context_entry.get(kind)
         if not name and kind == "user":
             continue
 
         entries = config.get(f"{kind}s") or []
-        entry = next((each[kind] for each in entries if each["name"] == name), None)
+        entry = next((candidate[kind] for candidate in entries if candidate["name"] == name), None)
         if entry is None:
             raise _KubeconfigError(
-                f"{path} has no {kind} {name}, which its context {wanted} names", REFETCH_KUBECONFIG_HINT
+                f"Kubeconfig {path} does not define {kind} {name}, which context {context_name} refers to.",
+                REFETCH_KUBECONFIG_HINT,
             )
 
         for key in keys:
@@ -348,49 +352,59 @@ def _check_kubeconfig_content(config: ReadOnlyDict, context: str | None, path: s
 
 
 def _resolve_context_name(config: ReadOnlyDict, context: str | None, path: str) -> t.Any:
-    """That which is asked for, else the current one."""
+    """Return the requested context's name, or else the current context's, after checking that it exists."""
     names = [str(entry["name"]) for entry in config.get("contexts") or []]
     if not names:
-        raise _KubeconfigError(f"{path} is no kubeconfig: it has no contexts", OTHER_KUBECONFIG_HINT)
+        raise _KubeconfigError(f"Kubeconfig {path} defines no contexts.", OTHER_KUBECONFIG_HINT)
 
-    wanted = context or config.get("current-context")
-    there = ", ".join(names)
-    if not wanted:
-        raise _KubeconfigError(f"{path} has no current context", f"-e pc_context=NAME, one of {there}")
-    if wanted not in names:
-        near = difflib.get_close_matches(str(wanted), names, n=1) or ["NAME"]
-        raise _KubeconfigError(f"{path} has no context {wanted}", f"-e pc_context={near[0]}; it has {there}")
-    return wanted
+    context_name = context or config.get("current-context")
+    available = ", ".join(names)
+    if not context_name:
+        raise _KubeconfigError(
+            f"Kubeconfig {path} has no current context.",
+            f"Choose a context with ``-e pc_context=NAME``. Available contexts: {available}.",
+        )
+    if context_name not in names:
+        close_matches = difflib.get_close_matches(str(context_name), names, n=1) or ["NAME"]
+        raise _KubeconfigError(
+            f"Kubeconfig {path} has no context named {context_name}.",
+            f"Choose a context with ``-e pc_context={close_matches[0]}``. Available contexts: {available}.",
+        )
+    return context_name
 
 
 def _check_credential_plugin(entry: ReadOnlyDict, path: str, folder: str) -> None:
-    program = (entry.get("exec") or {}).get("command")
-    if not program:
+    command = (entry.get("exec") or {}).get("command")
+    if not command:
         return
 
-    place = os.path.join(folder, program) if os.sep in program else program
-    if not shutil.which(place):
-        text = f"{path}: the program {program}, which is to log in, cannot be found"
-        raise _KubeconfigError(text, f"install {program}, or add its folder to PATH")
+    executable = os.path.join(folder, command) if os.sep in command else command
+    if not shutil.which(executable):
+        message = f"Kubeconfig {path} uses the credential plugin {command}, which cannot be found."
+        raise _KubeconfigError(message, f"Install {command}, or add its directory to PATH.")
 
 
 def _check_pem(entry: ReadOnlyDict, key: str, path: str, folder: str) -> None:
-    """A certificate or key is there, and looks like one."""
+    """Check that a certificate or key in the kubeconfig exists and looks like PEM."""
     if entry.get(f"{key}-data"):
         try:
-            text = base64.b64decode(entry[f"{key}-data"], validate=True)
+            content = base64.b64decode(entry[f"{key}-data"], validate=True)
         except ValueError:
-            raise _KubeconfigError(f"{path}: {key}-data is not base64", REFETCH_KUBECONFIG_HINT) from None
-        where = f"{path}: {key}-data"
-    elif entry.get(key):
-        where = os.path.normpath(os.path.join(folder, entry[key]))
-        if not os.path.isfile(where):
             raise _KubeconfigError(
-                f"{where} does not exist, which {path} names as {key}", REFETCH_KUBECONFIG_HINT
+                f"{key}-data in kubeconfig {path} is not valid base64.", REFETCH_KUBECONFIG_HINT
+            ) from None
+        location = f"{key}-data in kubeconfig {path}"
+    elif entry.get(key):
+        location = os.path.normpath(os.path.join(folder, entry[key]))
+        if not os.path.isfile(location):
+            raise _KubeconfigError(
+                f"File {location}, the {key} in kubeconfig {path}, does not exist.", REFETCH_KUBECONFIG_HINT
             )
-        with open(where, "rb") as file:
-            text = file.read()
+        with open(location, "rb") as file:
+            content = file.read()
     else:
         return
-    if b"-----BEGIN" not in text:
-        raise _KubeconfigError(f"{where} is no certificate or key in PEM", REFETCH_KUBECONFIG_HINT)
+    if b"-----BEGIN" not in content:
+        raise _KubeconfigError(
+            f"{location} is not a certificate or key in PEM format.", REFETCH_KUBECONFIG_HINT
+        )

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""When a login ends, as far as its certificate or token says so. Pure."""
+"""Read the expiry time of client certificates and tokens. Pure."""
 
 from __future__ import annotations
 
@@ -12,37 +12,37 @@ from datetime import datetime
 from ..compat import UTC
 from ..untrusted import parse_json
 
-EXPIRY_WARNING_DAYS = 30  # days
+EXPIRY_WARNING_DAYS = 30
 
 PEM_CERTIFICATE_PATTERN = re.compile(rb"-----BEGIN CERTIFICATE-----(.+?)-----END CERTIFICATE-----", re.DOTALL)
 DER_SEQUENCE_TAG, DER_VERSION_TAG, DER_UTC_TIME_TAG = 0x30, 0xA0, 0x17
 
 
 def describe_expired(pem: bytes, token: str, now: float) -> str:
-    """Which of the two ended when, in words; nothing where none has, or none can be read."""
-    return "; ".join(
-        f"{what} has expired on {end:%Y-%m-%d at %H:%M} UTC"
-        for what, end in _read_expiry_times(pem, token).items()
-        if end.timestamp() < now
+    """Return a sentence for each credential that has expired; empty if none is known to have expired."""
+    return " ".join(
+        f"The Kubernetes {credential} expired on {expiry:%Y-%m-%d at %H:%M} UTC."
+        for credential, expiry in _read_expiry_times(pem, token).items()
+        if expiry.timestamp() < now
     )
 
 
 def describe_expiring_soon(pem: bytes, token: str, now: float) -> str:
-    """Which of the two ends within the next days, in words; nothing where neither does."""
-    return "; ".join(
-        f"{what} of this login ends on {end:%Y-%m-%d at %H:%M} UTC"
-        for what, end in _read_expiry_times(pem, token).items()
-        if now <= end.timestamp() < now + EXPIRY_WARNING_DAYS * 86400
+    """Return a sentence for each credential that expires within ``EXPIRY_WARNING_DAYS``, or nothing."""
+    return " ".join(
+        f"The Kubernetes {credential} expires on {expiry:%Y-%m-%d at %H:%M} UTC."
+        for credential, expiry in _read_expiry_times(pem, token).items()
+        if now <= expiry.timestamp() < now + EXPIRY_WARNING_DAYS * 86400
     )
 
 
 def _read_expiry_times(pem: bytes, token: str) -> dict[str, datetime]:
-    ends = {"the client's certificate": read_certificate_expiry(pem), "the token": read_token_expiry(token)}
-    return {what: end for what, end in ends.items() if end}
+    expiries = {"client certificate": read_certificate_expiry(pem), "token": read_token_expiry(token)}
+    return {credential: expiry for credential, expiry in expiries.items() if expiry}
 
 
 def read_token_expiry(token: str) -> datetime | None:
-    """The end that a JSON web token names, as a service account's does; other tokens say nothing."""
+    """Return the expiry time of a JSON Web Token, such as a ServiceAccount token; None for other tokens."""
     try:
         claims = parse_json(base64.urlsafe_b64decode(token.split(".")[1] + "=="))
         return datetime.fromtimestamp(claims["exp"], UTC)
@@ -51,38 +51,40 @@ def read_token_expiry(token: str) -> datetime | None:
 
 
 def read_certificate_expiry(pem: bytes) -> datetime | None:
-    """The end of the first certificate's time, or None where there is no certificate that could be read."""
-    found = PEM_CERTIFICATE_PATTERN.search(pem)
+    """Return the expiry time of the first certificate, or None if there is no readable certificate."""
+    match = PEM_CERTIFICATE_PATTERN.search(pem)
     try:
-        return _parse_not_after(base64.b64decode(found[1])) if found else None
+        return _parse_not_after(base64.b64decode(match[1])) if match else None
     except (ValueError, IndexError, StopIteration):
         return None
 
 
 def _parse_not_after(der: bytes) -> datetime:
-    """certificate > tbsCertificate > version (may be missing), serial, algorithm, issuer, validity >
-    notBefore, notAfter.
-    """
-    _kind, certificate = next(_iter_der_elements(der))
-    _kind, body = next(_iter_der_elements(certificate))
-    fields = [part for part in _iter_der_elements(body) if part[0] != DER_VERSION_TAG]
-    validity = fields[3][1]
-    _before, (kind, after) = _iter_der_elements(validity)
+    """Return the ``notAfter`` time of a DER-encoded X.509 certificate.
 
-    form = "%y%m%d%H%M%SZ" if kind == DER_UTC_TIME_TAG else "%Y%m%d%H%M%SZ"
-    end = datetime.strptime(after.decode(), form)
-    return end.replace(tzinfo=UTC)
+    The certificate starts with tbsCertificate, whose fields are version (optional), serial number, algorithm,
+    issuer and validity. The validity field contains notBefore and notAfter.
+    """
+    _tag, certificate = next(_iter_der_elements(der))
+    _tag, tbs_certificate = next(_iter_der_elements(certificate))
+    fields = [element for element in _iter_der_elements(tbs_certificate) if element[0] != DER_VERSION_TAG]
+    validity = fields[3][1]
+    _not_before, (tag, not_after) = _iter_der_elements(validity)
+
+    time_format = "%y%m%d%H%M%SZ" if tag == DER_UTC_TIME_TAG else "%Y%m%d%H%M%SZ"
+    expiry = datetime.strptime(not_after.decode(), time_format)
+    return expiry.replace(tzinfo=UTC)
 
 
 def _iter_der_elements(data: bytes) -> t.Iterator[tuple[int, bytes]]:
-    """What stands one after the other in DER: tag and content of each."""
-    at = 0
-    while at < len(data):
-        tag, length = data[at], data[at + 1]
-        at += 2
+    """Yield the tag and content of each consecutive DER element."""
+    offset = 0
+    while offset < len(data):
+        tag, length = data[offset], data[offset + 1]
+        offset += 2
         if length & 0x80:
-            size = length & 0x7F
-            length = int.from_bytes(data[at : at + size], "big")
-            at += size
-        yield tag, data[at : at + length]
-        at += length
+            length_bytes = length & 0x7F
+            length = int.from_bytes(data[offset : offset + length_bytes], "big")
+            offset += length_bytes
+        yield tag, data[offset : offset + length]
+        offset += length

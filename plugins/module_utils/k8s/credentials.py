@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Certificates and keys as files and as text, and what a program that logs in has said."""
+"""Helpers for PEM certificates and keys, and for running kubeconfig credential plugins."""
 
 from __future__ import annotations
 
@@ -10,15 +10,15 @@ import tempfile
 import threading
 import typing as t
 
-from ..errors import Unauthorized
+from ..errors import Unauthorized, end_sentence
 from ..redact import format_safe_excerpt
 
 T = t.TypeVar("T")
-CREDENTIAL_PLUGIN_TIMEOUT_SECONDS = 60.0  # for a program that logs in; one that asks the cloud takes a few
+CREDENTIAL_PLUGIN_TIMEOUT_SECONDS = 60.0  # a plugin that calls a cloud API takes a few seconds
 
 
 def read_pem(pem: str | bytes | None) -> bytes:
-    """What is in it: a path, or the text itself."""
+    """Return PEM content, given either a path (str) or the content itself (bytes); empty for None."""
     if not isinstance(pem, str):
         return pem or b""
     with open(pem, "rb") as file:
@@ -27,7 +27,7 @@ def read_pem(pem: str | bytes | None) -> bytes:
 
 @contextlib.contextmanager
 def pem_as_file(pem: str | bytes) -> t.Iterator[str]:
-    """The path of it, for a moment where it is a text."""
+    """Yield a path to the PEM data. Content given as bytes is written to a temporary file."""
     if not isinstance(pem, bytes):
         yield pem
         return
@@ -38,8 +38,9 @@ def pem_as_file(pem: str | bytes) -> t.Iterator[str]:
 
 
 class CredentialErrorHandler(logging.Handler):
-    """Why the program that is to log in has given nothing: the Kubernetes client goes on without a login, and
-    only logs it.
+    """A log handler that captures the error of a credential plugin.
+
+    When a plugin fails, the Kubernetes client only logs the error and continues without credentials.
     """
 
     def __init__(self) -> None:
@@ -47,47 +48,55 @@ class CredentialErrorHandler(logging.Handler):
         self._last_message = ""
 
     def emit(self, record: logging.LogRecord) -> None:
-        """Keep the last."""
+        """Remember the most recent error message."""
         self._last_message = record.getMessage()
 
     @property
     def error_message(self) -> str:
-        """In a sentence; empty where nothing was said."""
-        words = format_safe_excerpt(self._last_message.removeprefix("exec: "))
-        return f"the program that logs in has failed: {words}" if words else ""
+        """Return the plugin's error as a sentence, or an empty string if no error was logged."""
+        excerpt = format_safe_excerpt(self._last_message.removeprefix("exec: "))
+        return end_sentence(f"The kubeconfig's credential plugin failed: {excerpt}") if excerpt else ""
 
 
 @contextlib.contextmanager
 def capture_credential_errors() -> t.Iterator[CredentialErrorHandler]:
-    """Listen to the client while this lasts."""
-    heard = CredentialErrorHandler()
-    logging.getLogger().addHandler(heard)
+    """Capture the errors that the Kubernetes client logs inside the ``with`` block."""
+    handler = CredentialErrorHandler()
+    logging.getLogger().addHandler(handler)
     try:
-        yield heard
+        yield handler
     finally:
-        logging.getLogger().removeHandler(heard)
+        logging.getLogger().removeHandler(handler)
 
 
-def authenticate_with_timeout(login: t.Callable[[], T], seconds: float) -> T:
-    """What it returns. A program that logs in may wait for a person, who sees nothing of it here.
+def authenticate_with_timeout(authenticate: t.Callable[[], T], timeout_seconds: float) -> T:
+    """Call ``authenticate`` in a thread and return its result.
 
-    :raises Unauthorized: it has not ended in time. It is left behind: nobody but the client knows it.
+    A credential plugin may wait for interactive input, and the user cannot see its prompt here.
+
+    :raises Unauthorized: the call timed out. The plugin keeps running, because only the Kubernetes client
+        knows its process.
     """
-    found: list[T] = []
-    failed: list[Exception] = []
+    results: list[T] = []
+    errors: list[Exception] = []
 
     def run() -> None:
         try:
-            found.append(login())
+            results.append(authenticate())
         except Exception as exc:
-            failed.append(exc)
+            errors.append(exc)
 
-    waits = threading.Thread(target=run, name="login", daemon=True)
-    waits.start()
-    waits.join(seconds)
-    if failed:
-        raise failed[0]
-    if not found:
-        text = f"the program that logs in has not ended after {seconds:.0f} s: it may wait for a person"
-        raise Unauthorized(text, "log in by hand first: ``kubectl config view --minify`` shows the program")
-    return found[0]
+    thread = threading.Thread(target=run, name="login", daemon=True)
+    thread.start()
+    thread.join(timeout_seconds)
+    if errors:
+        raise errors[0]
+    if not results:
+        message = (
+            f"The kubeconfig's credential plugin did not finish within {timeout_seconds:.0f} s."
+            " It may be waiting for interactive input."
+        )
+        raise Unauthorized(
+            message, "Log in manually first. ``kubectl config view --minify`` shows the plugin's command."
+        )
+    return results[0]

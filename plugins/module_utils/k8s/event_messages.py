@@ -6,16 +6,16 @@ from __future__ import annotations
 
 from ..aliases import Object
 
-GENERIC_KUBELET_ERROR_PREFIX = (
-    "Error: "  # a kubelet's words for a state that the pod has anyway, as ImagePullBackOff
-)
+# Kubelet Events with this prefix only repeat the pod's status, for example "Error: ImagePullBackOff".
+GENERIC_KUBELET_ERROR_PREFIX = "Error: "
 
 
 def find_pod_creation_error(events: list[Object]) -> str:
-    """The controller's words, when its newest attempt to create a pod failed; ``events`` are those of the
-    set.
+    """Return the controller's error if its latest attempt to create a pod failed, else an empty string.
+
+    :param events: the Events of the StatefulSet or Job that owns the pods.
     """
-    attempts = [e for e in events if e.get("reason") in ("FailedCreate", "SuccessfulCreate")]
+    attempts = [event for event in events if event.get("reason") in ("FailedCreate", "SuccessfulCreate")]
     newest = max(attempts, key=get_event_timestamp, default={})
     if newest.get("reason") != "FailedCreate":
         return ""
@@ -23,7 +23,7 @@ def find_pod_creation_error(events: list[Object]) -> str:
 
 
 def get_event_timestamp(event: Object) -> str:
-    """When it was last seen, as the API server says it; empty where it does not."""
+    """Return the time at which the Event last occurred, or an empty string if it has no timestamp."""
     return str(
         (event.get("series") or {}).get("lastObservedTime")
         or event.get("lastTimestamp")
@@ -33,16 +33,20 @@ def get_event_timestamp(event: Object) -> str:
 
 
 def format_relevant_event(events: list[Object], uid: str) -> str:
-    """The newest warning about an object, else the newest event: a refusal is not hidden by the waiting that
-    follows it.
-    """
-    newest = find_relevant_event(events, uid)
-    return f"{newest.get('reason')}: {newest.get('message')}" if newest else ""
+    """Return "reason: message" of the object's most relevant Event, or an empty string if it has none."""
+    event = find_relevant_event(events, uid)
+    return f"{event.get('reason')}: {event.get('message')}" if event else ""
 
 
 def find_relevant_event(events: list[Object], uid: str) -> Object:
-    """That which ``event_words`` are taken from; empty where there is none."""
-    mine = [e for e in events if e["involvedObject"].get("uid") == uid]
-    loud = [e for e in mine if e.get("type") == "Warning"]
-    telling = [e for e in loud if not str(e.get("message")).startswith(GENERIC_KUBELET_ERROR_PREFIX)]
-    return max(telling or loud or mine, key=get_event_timestamp, default={})
+    """Return the object's newest Warning, or else its newest Event; empty if the object has no Events.
+
+    Warnings come first so that a failure is not hidden by the "waiting" Events that follow it. Warnings that
+    only repeat the pod's status are used only if there are no others.
+    """
+    object_events = [event for event in events if event["involvedObject"].get("uid") == uid]
+    warnings = [event for event in object_events if event.get("type") == "Warning"]
+    specific_warnings = [
+        event for event in warnings if not str(event.get("message")).startswith(GENERIC_KUBELET_ERROR_PREFIX)
+    ]
+    return max(specific_warnings or warnings or object_events, key=get_event_timestamp, default={})

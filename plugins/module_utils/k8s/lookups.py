@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What was said of an object, where the API server's questions come from, and how pods look names up."""
+"""Small API lookups: the API server's addresses, the cluster domain, node autoscalers and Events."""
 
 from __future__ import annotations
 
@@ -14,19 +14,21 @@ from .client import Kube
 
 
 def list_api_server_cidrs(kube: Kube) -> tuple[str, ...]:
-    """Where the API server's pod proxy comes from, as a network policy has it.
+    """Return the CIDRs from which the API server's pod proxy connects, for use in a NetworkPolicy.
 
-    :raises Forbidden: that may not be read.
+    :raises Forbidden: the user may not list EndpointSlices in the ``default`` namespace.
     """
-    found: set[str] = set()
-    for each in kube.list_objects("EndpointSlice", "default", "kubernetes.io/service-name=kubernetes").items:
-        for endpoint in each.get("endpoints") or []:
-            found.update(str(ipaddress.ip_network(address)) for address in endpoint["addresses"])
-    return tuple(sorted(found))
+    cidrs: set[str] = set()
+    for endpoint_slice in kube.list_objects(
+        "EndpointSlice", "default", "kubernetes.io/service-name=kubernetes"
+    ).items:
+        for endpoint in endpoint_slice.get("endpoints") or []:
+            cidrs.update(str(ipaddress.ip_network(address)) for address in endpoint["addresses"])
+    return tuple(sorted(cidrs))
 
 
 def list_api_server_cidrs_if_allowed(kube: Kube) -> tuple[str, ...] | None:
-    """The same; None where it may not be read."""
+    """Return the API server's CIDRs, or None if the user is not allowed to read them."""
     try:
         return list_api_server_cidrs(kube)
     except Forbidden:
@@ -34,35 +36,36 @@ def list_api_server_cidrs_if_allowed(kube: Kube) -> tuple[str, ...] | None:
 
 
 def read_cluster_domain(kube: Kube, nodes: t.Sequence[Object]) -> str:
-    """Under which domain pods look names up, as the kubelet writes it into their resolver's file; empty where
-    nobody may ask one, or none answers.
+    """Return the cluster's DNS domain, which the kubelet writes into each pod's resolv.conf.
+
+    The result is empty if the user may not query the first node's kubelet, or if it does not respond.
     """
     for node in nodes[:1]:
         with contextlib.suppress(PcError):
-            settings = kube.read_kubelet_config(node["metadata"]["name"])
-            domain = str(settings.get("clusterDomain") or "")
+            kubelet_config = kube.read_kubelet_config(node["metadata"]["name"])
+            domain = str(kubelet_config.get("clusterDomain") or "")
             return domain.strip(".").lower()
     return ""
 
 
-# API groups of whoever makes nodes as large as waiting pods need: Karpenter, also in EKS and AKS, and GKE's
-# Autopilot.
+# API groups of autoscalers that create nodes large enough for pending pods: Karpenter (also used by EKS and
+# AKS) and GKE Autopilot.
 NODE_AUTOSCALER_API_GROUPS = ("karpenter.sh", "auto.gke.io")
 
 
 def ignore_node_size_if_autoscaled(kube: Kube, refusals: list[Refused]) -> list[Refused]:
-    """These, without those that no node is large enough, where somebody makes larger ones."""
-    others = [each for each in refusals if each.reason != "node_too_small"]
-    if len(others) == len(refusals):
+    """Return the refusals, without ``node_too_small`` if an autoscaler can create larger nodes."""
+    other_refusals = [refusal for refusal in refusals if refusal.reason != "node_too_small"]
+    if len(other_refusals) == len(refusals):
         return refusals
     with contextlib.suppress(Forbidden):
         if any(map(kube.has_api_group, NODE_AUTOSCALER_API_GROUPS)):
-            return others
+            return other_refusals
     return refusals
 
 
 def list_object_events(kube: Kube, namespace: str, uid: str) -> list[Object]:
-    """What was said of an object lately; nothing where that may not be read."""
+    """Return the recent Events of the object with this UID, or an empty list if they cannot be read."""
     try:
         return kube.list_objects("Event", namespace, field_selector=f"involvedObject.uid={uid}").items
     except PcError:

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the LimitRanges and quotas of a namespace leave to its pods and claims. Pure."""
+"""Check pods and PVCs against the LimitRanges and ResourceQuotas of a namespace. Pure."""
 
 from __future__ import annotations
 
@@ -12,143 +12,153 @@ from ..aliases import Object
 from .quantities import parse_quantity
 from .selectors import matches_selector
 
-SMALLEST_UNITS_BY_RESOURCE = {
-    "cpu": 1000,
-    "memory": 1,
-}  # resource -> how much of it is written as 1 of its smallest part
-POD_LIMIT_RANGE_TYPES = ("Container", "Pod")  # a pod of ours has one container
+# Resource -> the number of its smallest units (millicores, bytes) in a quantity of 1.
+SMALLEST_UNITS_BY_RESOURCE = {"cpu": 1000, "memory": 1}
+POD_LIMIT_RANGE_TYPES = ("Container", "Pod")  # equivalent, because this collection's pods have one container
 
 
-def fit_to_limit_ranges(resources: Object, ranges: t.Sequence[Object]) -> Object:
-    """A container's resources, as near to these as every LimitRange allows: what asks for little is refused
-    by a least request, or by the most that a limit may be of it.
+def fit_to_limit_ranges(resources: Object, limit_ranges: t.Sequence[Object]) -> Object:
+    """Return a container's resources, adjusted as little as possible to satisfy every LimitRange.
+
+    Even a small request can be rejected, either by ``min`` or by ``maxLimitRequestRatio``.
     """
     requests = dict(resources.get("requests") or {})
     limits = dict(resources.get("limits") or {})
-    for each in ranges:
-        for item in each["spec"].get("limits") or ():
+    for limit_range in limit_ranges:
+        for item in limit_range["spec"].get("limits") or ():
             for resource in SMALLEST_UNITS_BY_RESOURCE if item["type"] in POD_LIMIT_RANGE_TYPES else ():
                 _clamp_resource(requests, limits, resource, item)
 
-    found = dict(resources)
+    fitted = dict(resources)
     if requests:
-        found["requests"] = requests
+        fitted["requests"] = requests
     if limits:
-        found["limits"] = limits
-    return found
+        fitted["limits"] = limits
+    return fitted
 
 
 def _clamp_resource(requests: Object, limits: Object, resource: str, item: Object) -> None:
-    def bound(kind: str) -> Fraction | None:
-        said = (item.get(kind) or {}).get(resource)
-        return None if said is None else parse_quantity(said)
+    def get_bound(kind: str) -> Fraction | None:
+        quantity = (item.get(kind) or {}).get(resource)
+        return None if quantity is None else parse_quantity(quantity)
 
-    least, most, ratio = bound("min"), bound("max"), bound("maxLimitRequestRatio")
-    default = (item.get("default") or {}).get(resource)  # it is given to a container without a limit
-    within = []
-    for value in (requests.get(resource), limits.get(resource, default)):
-        if value is not None and least is not None and parse_quantity(value) < least:
-            value = _format_quantity(resource, least)
-        if value is not None and most is not None and parse_quantity(value) > most:
-            value = _format_quantity(resource, most)
-        within.append(value)
+    minimum, maximum, max_ratio = get_bound("min"), get_bound("max"), get_bound("maxLimitRequestRatio")
+    default_limit = (item.get("default") or {}).get(resource)  # applies to a container without a limit
+    clamped = []
+    for value in (requests.get(resource), limits.get(resource, default_limit)):
+        if value is not None and minimum is not None and parse_quantity(value) < minimum:
+            value = _format_quantity(resource, minimum)
+        if value is not None and maximum is not None and parse_quantity(value) > maximum:
+            value = _format_quantity(resource, maximum)
+        clamped.append(value)
 
-    request, limit = within
+    request, limit = clamped
     if request is not None and limit is not None:
-        if ratio and parse_quantity(limit) > parse_quantity(request) * ratio:
-            request = _format_quantity(resource, parse_quantity(limit) / ratio)
+        if max_ratio and parse_quantity(limit) > parse_quantity(request) * max_ratio:
+            request = _format_quantity(resource, parse_quantity(limit) / max_ratio)
         if parse_quantity(limit) < parse_quantity(request):
             limit = request
-    for kept, value in ((requests, request), (limits, limit)):
+    for target, value in ((requests, request), (limits, limit)):
         if value is not None:
-            kept[resource] = value
+            target[resource] = value
 
 
 def _format_quantity(resource: str, amount: Fraction) -> str:
-    """A quantity that is no smaller, as Kubernetes writes it."""
-    whole = math.ceil(amount * SMALLEST_UNITS_BY_RESOURCE[resource])
-    return f"{whole}m" if resource == "cpu" else str(whole)
+    """Format an amount as a Kubernetes quantity, rounded up to whole millicores or bytes."""
+    units = math.ceil(amount * SMALLEST_UNITS_BY_RESOURCE[resource])
+    return f"{units}m" if resource == "cpu" else str(units)
 
 
-QuotaDemand = dict[str, Fraction]  # resource, as a quota names it -> how much more of it
+QuotaDemand = dict[str, Fraction]  # ResourceQuota resource name -> additional amount needed
 
 
 def compute_pvc_quota_demand(storage_class: str, size: str, count: int) -> QuotaDemand:
-    """What so many more claims take, of the namespace's share and of their class's."""
-    need = {"persistentvolumeclaims": parse_quantity(count), "requests.storage": parse_quantity(size) * count}
-    of_class = {f"{storage_class}.storageclass.storage.k8s.io/{name}": value for name, value in need.items()}
-    return need | of_class
+    """Return the quota that ``count`` new PVCs need, both in total and for their StorageClass."""
+    demand = {
+        "persistentvolumeclaims": parse_quantity(count),
+        "requests.storage": parse_quantity(size) * count,
+    }
+    class_demand = {
+        f"{storage_class}.storageclass.storage.k8s.io/{name}": value for name, value in demand.items()
+    }
+    return demand | class_demand
 
 
-def filter_applicable_quotas(quotas: t.Iterable[Object], pod: Object | None = None) -> list[Object]:
-    """Those that take in our claims, and pods like this one: a scope is for some pods only. What a scope that
-    is not known here takes in is the API server's to say.
+def filter_applicable_quotas(quotas: t.Iterable[Object], pod_spec: Object | None = None) -> list[Object]:
+    """Return the ResourceQuotas whose scopes cover this collection's PVCs or a pod with this spec.
 
-    :param pod: the spec of a template; None where no pod is to be made.
+    A quota with an unknown scope is omitted and left for the API server to enforce.
+
+    :param pod_spec: the spec of a pod template, or None if no pod will be created.
     """
 
-    def counts(quota: Object) -> bool:
+    def is_applicable(quota: Object) -> bool:
         spec = quota.get("spec", {})
         rules = [{"scopeName": name, "operator": "Exists"} for name in spec.get("scopes") or ()]
         selector = spec.get("scopeSelector") or {}
         rules += selector.get("matchExpressions") or ()
-        return all(_matches_quota_scope(rule, pod) for rule in rules)
+        return all(_matches_quota_scope(rule, pod_spec) for rule in rules)
 
-    return [quota for quota in quotas if counts(quota)]
+    return [quota for quota in quotas if is_applicable(quota)]
 
 
-def _matches_quota_scope(rule: Object, pod: Object | None) -> bool:
-    name = rule["scopeName"]
-    if name == "VolumeAttributesClass":  # of claims; ours have none
+def _matches_quota_scope(rule: Object, pod_spec: Object | None) -> bool:
+    scope = rule["scopeName"]
+    if scope == "VolumeAttributesClass":  # a scope for PVCs; this collection's PVCs have no such class
         return _matches_class_scope(rule, "")
-    if pod is None:
+    if pod_spec is None:
         return False
-    if name == "PriorityClass":
-        return _matches_class_scope(rule, pod.get("priorityClassName", ""))
+    if scope == "PriorityClass":
+        return _matches_class_scope(rule, pod_spec.get("priorityClassName", ""))
 
-    ends = pod.get("activeDeadlineSeconds") is not None
-    containers = (*(pod.get("initContainers") or ()), *pod["containers"])
-    modest = not any(_has_cpu_or_memory_resources(each) for each in containers)
-    fits = {
-        "Terminating": ends,
-        "NotTerminating": not ends,
-        "BestEffort": modest,
-        "NotBestEffort": not modest,
+    has_deadline = pod_spec.get("activeDeadlineSeconds") is not None
+    containers = (*(pod_spec.get("initContainers") or ()), *pod_spec["containers"])
+    is_best_effort = not any(_has_cpu_or_memory_resources(container) for container in containers)
+    matches_by_scope = {
+        "Terminating": has_deadline,
+        "NotTerminating": not has_deadline,
+        "BestEffort": is_best_effort,
+        "NotBestEffort": not is_best_effort,
     }
-    return fits.get(name, False)
+    return matches_by_scope.get(scope, False)
 
 
-def _matches_class_scope(rule: Object, name: str) -> bool:
-    return matches_selector({"matchExpressions": [{**rule, "key": "class"}]}, {"class": name} if name else {})
+def _matches_class_scope(rule: Object, class_name: str) -> bool:
+    return matches_selector(
+        {"matchExpressions": [{**rule, "key": "class"}]}, {"class": class_name} if class_name else {}
+    )
 
 
 def _has_cpu_or_memory_resources(container: Object) -> bool:
-    """Does it ask for processors or memory?"""
     resources = container.get("resources") or {}
     requests = resources.get("requests") or {}
     limits = resources.get("limits") or {}
-    asked = {*requests, *limits}
-    return "cpu" in asked or "memory" in asked
+    resource_names = {*requests, *limits}
+    return "cpu" in resource_names or "memory" in resource_names
 
 
 def find_exceeded_quotas(
-    quotas: t.Iterable[Object], need: QuotaDemand, pod: Object | None = None
+    quotas: t.Iterable[Object], demand: QuotaDemand, pod_spec: Object | None = None
 ) -> t.Iterator[tuple[str, Fraction]]:
-    """Each quota and resource that it does not allow, in words, and how much more is needed. :param pod: as
-    above.
+    """Yield a description and the demanded amount for each ResourceQuota limit that would be exceeded.
+
+    The description has no full stop, so that the caller can continue the sentence.
+
+    :param pod_spec: the spec of a pod template, or None if no pod will be created.
     """
-    for quota in filter_applicable_quotas(quotas, pod):
+    for quota in filter_applicable_quotas(quotas, pod_spec):
         name = quota["metadata"]["name"]
         status = quota.get("status", {})
         for resource, hard in status.get("hard", {}).items():
-            wanted = need.get(resource.removeprefix("count/"))  # pods and claims are counted under two names
-            if wanted is None:
+            # A quota can count pods and PVCs with or without the "count/" prefix.
+            additional = demand.get(resource.removeprefix("count/"))
+            if additional is None:
                 continue
 
             used = status.get("used", {}).get(resource, "0")
-            would_use = parse_quantity(used) + wanted
+            would_use = parse_quantity(used) + additional
             if would_use > parse_quantity(hard):
-                yield f"quota {name} allows {hard} of {resource}, {used} are used", wanted
+                yield f"ResourceQuota {name} limits {resource} to {hard} ({used} in use)", additional
 
 
 def is_quota_error(error: Exception) -> bool:

@@ -7,14 +7,14 @@ from __future__ import annotations
 from ..aliases import Object
 
 
-def get_desired_ordinals(set_object: Object) -> range:
-    """The ordinals that a StatefulSet wants to have."""
-    spec = set_object["spec"]
+def get_desired_ordinals(statefulset: Object) -> range:
+    """Return the pod ordinals that a StatefulSet's spec requests."""
+    spec = statefulset["spec"]
     first = spec.get("ordinals", {}).get("start", 0)
     return range(first, first + spec.get("replicas", 1))
 
 
-# of a pod that resolves no name
+# Pod spec fields that make every DNS lookup fail quickly.
 DISABLED_DNS_SETTINGS = {
     "dnsPolicy": "None",
     "dnsConfig": {
@@ -24,31 +24,32 @@ DISABLED_DNS_SETTINGS = {
 }
 
 
-# What a kubelet says of a container that was not there when its pod was ended: its program has not ended.
+# The kubelet's termination reason for a container that it could not find when the pod was terminated. The
+# exit code that comes with this reason is not from the container's process.
 CONTAINER_STATUS_UNKNOWN = "ContainerStatusUnknown"
 
 
 def get_owner_uids(obj: Object) -> set[str]:
-    """The UIDs of those that it goes with."""
-    return {each.get("uid", "") for each in obj["metadata"].get("ownerReferences") or ()}
+    """Return the UIDs in the object's ``ownerReferences``."""
+    return {owner.get("uid", "") for owner in obj["metadata"].get("ownerReferences") or ()}
 
 
 def get_true_conditions(obj: Object) -> set[str]:
-    """Those that are true of an object, as ``Ready`` of a pod."""
-    every = obj.get("status", {}).get("conditions") or []
-    return {each["type"] for each in every if each.get("status") == "True"}
+    """Return the types of the object's conditions whose status is True, such as a pod's ``Ready``."""
+    conditions = obj.get("status", {}).get("conditions") or []
+    return {condition["type"] for condition in conditions if condition.get("status") == "True"}
 
 
 def get_container_status(pod: Object, name: str) -> Object:
-    """What the kubelet says of one container. By its name: others may stand beside it, and before it."""
-    every = pod.get("status", {}).get("containerStatuses") or []
-    found: Object = next((each for each in every if each["name"] == name), {})
-    return found
+    """Return the status of the named container, or an empty dict. Sidecars may be listed before it."""
+    statuses = pod.get("status", {}).get("containerStatuses") or []
+    container_status: Object = next((status for status in statuses if status["name"] == name), {})
+    return container_status
 
 
 def get_exit_code(pod: Object, name: str) -> int | None:
-    """With which a container has ended; None where it has not, or was taken away."""
-    ended = get_container_status(pod, name).get("state", {}).get("terminated")
-    if not ended or ended.get("reason") == CONTAINER_STATUS_UNKNOWN:
+    """Return a container's exit code, or None if it has not exited or the kubelet could not find it."""
+    terminated = get_container_status(pod, name).get("state", {}).get("terminated")
+    if not terminated or terminated.get("reason") == CONTAINER_STATUS_UNKNOWN:
         return None
-    return int(ended["exitCode"])
+    return int(terminated["exitCode"])

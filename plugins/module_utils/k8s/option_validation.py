@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Sizes and images that somebody has asked for. Pure."""
+"""Validate sizes, container resources, images and string maps in module options. Pure."""
 
 from __future__ import annotations
 
@@ -10,35 +10,42 @@ from ..aliases import Object, ReadOnlyDict
 from ..errors import BadInput
 from .quantities import parse_quantity
 
-MIN_SIZE_BYTES = 2**20  # bytes: nothing here runs or is kept in less, so that a unit was forgotten
+MIN_SIZE_BYTES = 2**20  # no usable volume or memory size is smaller, so the unit must be missing or wrong
 
 
 def validate_size(option: str, value: object) -> str:
-    """A quantity of bytes, for a volume or as memory.
+    """Return a volume or memory size as a validated Kubernetes quantity.
 
-    :raises BadInput: it is none, or as ``20`` and ``512m`` are.
+    :raises BadInput: the value is not a quantity, or is less than 1Mi (such as ``20`` or ``512m``).
     """
-    said = str(value).strip()
-    problem = "is no size"
+    size = str(value).strip()
+    problem = "it is not a valid size."
     try:
-        if parse_quantity(said) >= MIN_SIZE_BYTES:
-            return said
-        problem = "is less than 1Mi"
+        if parse_quantity(size) >= MIN_SIZE_BYTES:
+            return size
+        problem = "it is less than 1Mi."
     except ValueError:
         pass
-    raise BadInput(option, value, problem, "write it as 20Gi or 512Mi", "size_invalid")
+    raise BadInput(
+        option,
+        value,
+        problem,
+        "Write the size with a unit, for example ``20Gi`` or ``512Mi``.",
+        "size_invalid",
+    )
 
 
-def validate_resources(option: str, given: ReadOnlyDict) -> Object:
-    """Requests and limits of a container.
+def validate_resources(option: str, resources: ReadOnlyDict) -> Object:
+    """Validate the memory request and limit of a container, and return a copy of its resources.
 
-    :raises BadInput: their memory is no size. Kubernetes takes any quantity, and the container never starts.
+    :raises BadInput: a memory value is not a valid size. Kubernetes would accept any quantity, but the
+        container would never start.
     """
     for kind in ("requests", "limits"):
-        asked = given.get(kind)
-        if isinstance(asked, dict) and "memory" in asked:
-            validate_size(f"{option}.{kind}.memory", asked["memory"])
-    return dict(given)
+        quantities = resources.get(kind)
+        if isinstance(quantities, dict) and "memory" in quantities:
+            validate_size(f"{option}.{kind}.memory", quantities["memory"])
+    return dict(resources)
 
 
 _IMAGE_TAG_PATTERN = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}")
@@ -46,41 +53,45 @@ _IMAGE_DIGEST_PATTERN = re.compile(r"[a-z0-9]+:[0-9a-f]{32,}")
 
 
 def validate_pinned_image(option: str, value: str, example: str) -> str:
-    """An image that will be the same tomorrow: a tag other than ``latest``, or a digest.
+    """Return the image if it is pinned by a digest or by a tag other than ``latest``.
 
-    :raises BadInput: it names neither.
+    :raises BadInput: the image is not pinned.
     """
     name, _at, digest = value.partition("@")
-    last = name.rpartition("/")[2]
-    tag = last.partition(":")[2]
-    fixed = (
+    last_segment = name.rpartition("/")[2]
+    tag = last_segment.partition(":")[2]
+    is_pinned = (
         _IMAGE_DIGEST_PATTERN.fullmatch(digest)
         if digest
         else _IMAGE_TAG_PATTERN.fullmatch(tag) and tag != "latest"
     )
-    if not fixed or not last.partition(":")[0]:
-        hint = f"name the version, as {example}, or the digest"
-        raise BadInput(option, value, "names no fixed tag and no digest", hint, "image_unpinned")
+    if not is_pinned or not last_segment.partition(":")[0]:
+        hint = f"Specify a version tag, for example ``{example}``, or a digest."
+        raise BadInput(
+            option, value, "the image must have a digest or a tag other than latest.", hint, "image_unpinned"
+        )
 
     return value
 
 
-def stringify_values(option: str, given: ReadOnlyDict) -> dict[str, str]:
-    """Values that Kubernetes wants as strings, of what YAML has made of them: a truth value is ``true`` or
-    ``false``, as its readers compare it.
+def stringify_values(option: str, values: ReadOnlyDict) -> dict[str, str]:
+    """Convert YAML scalar values to the strings that Kubernetes requires.
 
-    :raises BadInput: one has no text; it is not told, since it may be a secret.
+    Booleans become lower-case ``true`` or ``false``, which is what the programs that read them expect.
+
+    :raises BadInput: a value is null, a list or a dictionary. The message omits the value, which may be a
+        secret.
     """
-    found = {}
-    for name, value in given.items():
+    strings = {}
+    for name, value in values.items():
         if isinstance(value, bool):
-            found[str(name)] = str(value).lower()
+            strings[str(name)] = str(value).lower()
         elif isinstance(value, (str, int, float)):
-            found[str(name)] = str(value)
+            strings[str(name)] = str(value)
         else:
-            kind = "a table" if isinstance(value, dict) else "a list"
-            hint = "write the text that it is to have"
+            type_name = "a dictionary" if isinstance(value, dict) else "a list"
+            hint = "Write the value as a quoted string."
             if value is None:
-                kind, hint = "null", f'write {name}: "" for an empty one'
-            raise BadInput(f"{option}.{name}", "...", f"is {kind}, and has to be a string", hint)
-    return found
+                type_name, hint = "null", f'For an empty value, write ``{name}: ""``.'
+            raise BadInput(f"{option}.{name}", "...", f"it must be a string, but is {type_name}.", hint)
+    return strings

@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What looking at a cluster and collecting evidence need of RBAC. The Roles in docs/permissions grant exactly
-this, which a test compares.
+"""The RBAC permissions needed to observe a cluster and to collect a support bundle.
+
+A test checks that the Roles in docs/permissions grant exactly these permissions.
 """
 
 from __future__ import annotations
@@ -10,7 +11,7 @@ import typing as t
 
 
 class Permission(t.NamedTuple):
-    """One verb on one resource, in the cluster's namespace or (``everywhere``) at the cluster scope."""
+    """One RBAC verb on one resource, either in the cluster's namespace or at cluster scope."""
 
     verb: str
     resource: str
@@ -33,17 +34,18 @@ HEALTH_PERMISSIONS = (
 )
 
 
-PVC_GUARD_PERMISSION = Permission("patch", "persistentvolumeclaims")  # of a deployment that guards claims
+# Needed to deploy a cluster whose PVCs are protected from deletion.
+PVC_GUARD_PERMISSION = Permission("patch", "persistentvolumeclaims")
 
 
-# Of a deployment whose server has an administrator.
+# Needed to deploy a server version that has an administrator account.
 ADMIN_SECRET_PERMISSIONS = (Permission("get", "secrets"), Permission("create", "secrets"))
 
 
 HISTORY_PERMISSIONS = (Permission("list", "controllerrevisions", "apps"),)
 
 
-# Beside HEALTH and HISTORY. The program gets a pod before its log.
+# Needed in addition to HEALTH_PERMISSIONS and HISTORY_PERMISSIONS. The CLI gets a pod before reading its log.
 EVIDENCE_PERMISSIONS = (
     Permission("get", "pods"),
     Permission("get", "pods/log"),

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What keeps a pod from running, from being Ready, or from going, in Kubernetes' own words. Pure."""
+"""Explain from a pod's status why it is not running, not Ready, or stuck in Terminating. Pure."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ..redact import format_safe_excerpt
 from .objects import get_container_status
 
 CRASH_LOOP_BACKOFF = "CrashLoopBackOff"
-# What Kubernetes says of a container that waits -> our stable code.
+# A container's waiting reason in Kubernetes -> this collection's reason code.
 CODE_BY_WAITING_REASON = {
     CRASH_LOOP_BACKOFF: "pod_crashing",
     "CreateContainerConfigError": "pod_config",
@@ -25,51 +25,51 @@ CODE_BY_WAITING_REASON = {
 }
 
 
-def diagnose_pod(pod: Object, mine: Object, ready: bool) -> tuple[str, str]:
-    """Our stable code, empty where it may pass by itself; and the words.
+def diagnose_pod(pod: Object, member_status: Object, is_ready: bool) -> tuple[str, str]:
+    """Return the reason code and message for a pod's problem.
 
-    :param mine: the status of the member's container.
+    The code is empty if there is no problem, or if the problem may resolve by itself.
+
+    :param member_status: the status of the member's container.
     """
     status = pod.get("status", {})
-    conditions = {c["type"]: c for c in status.get("conditions", [])}
-    code, words = _diagnose_container(conditions, mine)
-    if code or ready:
-        return code, words
-    beside = _diagnose_other_containers(status, mine)
-    if beside:
-        return beside
-    if status.get("reason"):  # as Evicted
-        words = f"{status['reason']}: {status.get('message', '')}"
-    elif words in ("", "PodInitializing"):
-        words = _describe_pod_blocker(pod["metadata"], conditions, mine) or words
-    return "", words
+    conditions = {condition["type"]: condition for condition in status.get("conditions", [])}
+    code, message = _diagnose_container(conditions, member_status)
+    if code or is_ready:
+        return code, message
+    other_problem = _diagnose_other_containers(status, member_status)
+    if other_problem:
+        return other_problem
+    if status.get("reason"):  # for example Evicted
+        message = f"{status['reason']}: {status.get('message', '')}"
+    elif message in ("", "PodInitializing"):
+        message = _describe_pod_blocker(pod["metadata"], conditions, member_status) or message
+    return "", message
 
 
-def format_termination(how: Object | None) -> str:
-    """How a container ended before, in words; empty where it did not."""
-    if not how:
+def format_termination(terminated: Object | None) -> str:
+    """Format the exit code, reason and time of a container's termination; empty if there was none."""
+    if not terminated:
         return ""
-    reason = how.get("reason", "")
-    why = f" ({reason})" if reason else ""
-    return f"exit code {how.get('exitCode')}{why} at {how.get('finishedAt', '?')}"
+    reason = terminated.get("reason", "")
+    reason_suffix = f" ({reason})" if reason else ""
+    return f"exit code {terminated.get('exitCode')}{reason_suffix} at {terminated.get('finishedAt', '?')}"
 
 
 OOM_KILLED = "OOMKilled"
-START_FAILURE_REASONS = (
-    "StartError",
-    "ContainerCannotRun",
-)  # its image lacks the program, or has it for another processor
+# The image does not contain the binary, or the binary is built for another CPU architecture.
+START_FAILURE_REASONS = ("StartError", "ContainerCannotRun")
 
 
-def describe_abnormal_termination(pod: Object, name: str) -> str:
-    """Why Kubernetes has ended a container or its pod, or could not begin it; empty where it has not."""
-    ended = get_container_status(pod, name).get("state", {}).get("terminated") or {}
-    if ended.get("reason") == OOM_KILLED:
-        return f"{OOM_KILLED}: it took more memory than it may"
-    if ended.get("reason") in START_FAILURE_REASONS:
-        return f"{ended['reason']}: {format_safe_excerpt(ended.get('message') or 'no words')}"
+def describe_abnormal_termination(pod: Object, container_name: str) -> str:
+    """Return why Kubernetes killed or could not start a container or its pod; empty if neither happened."""
+    terminated = get_container_status(pod, container_name).get("state", {}).get("terminated") or {}
+    if terminated.get("reason") == OOM_KILLED:
+        return f"{OOM_KILLED}: the container exceeded its memory limit"
+    if terminated.get("reason") in START_FAILURE_REASONS:
+        return f"{terminated['reason']}: {format_safe_excerpt(terminated.get('message') or 'no message')}"
     status = pod.get("status", {})
-    return f"{status['reason']}: {status.get('message', 'no words')}" if status.get("reason") else ""
+    return f"{status['reason']}: {status.get('message', 'no message')}" if status.get("reason") else ""
 
 
 def _diagnose_container(conditions: Object, container: Object) -> tuple[str, str]:
@@ -82,40 +82,49 @@ def _diagnose_container(conditions: Object, container: Object) -> tuple[str, str
     if reason not in CODE_BY_WAITING_REASON:
         return "", str(reason)
 
-    text = f"{reason}: {waiting.get('message', '')}"
-    last = container.get("lastState", {}).get("terminated", {})
-    if "exitCode" in last:
-        why = "" if last.get("reason") in (None, "Error", "Completed") else f" ({last['reason']})"
-        text += f"; last exit code {last['exitCode']}{why}"
-        if said := format_safe_excerpt(
-            last.get("message") or ""
-        ):  # of a program that never began there is no log
-            text += f": {said}"
-    return CODE_BY_WAITING_REASON[reason], text
+    message = f"{reason}: {waiting.get('message', '')}"
+    last_termination = container.get("lastState", {}).get("terminated", {})
+    if "exitCode" in last_termination:
+        reason_suffix = (
+            ""
+            if last_termination.get("reason") in (None, "Error", "Completed")
+            else f" ({last_termination['reason']})"
+        )
+        message += f"; last exit code {last_termination['exitCode']}{reason_suffix}"
+        # A process that never started has no log, so the termination message is the only explanation.
+        if excerpt := format_safe_excerpt(last_termination.get("message") or ""):
+            message += f": {excerpt}"
+    return CODE_BY_WAITING_REASON[reason], message
 
 
-def _diagnose_other_containers(status: Object, mine: Object) -> tuple[str, str] | None:
-    """What another container of the pod waits for, without which the member does not start, or is not
-    Ready.
+def _diagnose_other_containers(status: Object, member_status: Object) -> tuple[str, str] | None:
+    """Return the reason code and message of a failing init container or sidecar, or None.
+
+    Such a container keeps the member from starting or from becoming Ready.
     """
     for kind, key in (("init container", "initContainerStatuses"), ("container", "containerStatuses")):
-        for each in status.get(key) or []:
-            trouble, message = _diagnose_container({}, each) if each is not mine else ("", "")
-            if trouble:
-                return trouble, f"{kind} {each['name']}: {message}"
+        for container in status.get(key) or []:
+            code, message = _diagnose_container({}, container) if container is not member_status else ("", "")
+            if code:
+                return code, f"{kind} {container['name']}: {message}"
     return None
 
 
-def _describe_pod_blocker(meta: Object, conditions: t.Mapping[str, Object], mine: Object) -> str:
-    """What else keeps a pod from being Ready, or from going: an init container that runs on, a sidecar, a
-    gate, a finalizer. In Kubernetes' words.
+def _describe_pod_blocker(meta: Object, conditions: t.Mapping[str, Object], member_status: Object) -> str:
+    """Return any other reason why a pod is not Ready or not yet deleted, or an empty string.
+
+    Examples are an init container that is still running, a sidecar, a readiness gate and a finalizer.
     """
     finalizers = meta.get("finalizers") or ()
-    if "deletionTimestamp" in meta and finalizers and "running" not in mine.get("state", {}):
-        return f"it has ended, and its finalizers keep it: {', '.join(finalizers)}"
-    for kind in ("Initialized", "Ready"):
-        condition = conditions.get(kind, {})
-        said = str(condition.get("message") or "")
-        if condition.get("status") == "False" and said and not said.endswith(f"[{mine.get('name')}]"):
-            return said
+    if "deletionTimestamp" in meta and finalizers and "running" not in member_status.get("state", {}):
+        return f"the pod has stopped, but finalizers block its deletion: {', '.join(finalizers)}"
+    for condition_type in ("Initialized", "Ready"):
+        condition = conditions.get(condition_type, {})
+        message = str(condition.get("message") or "")
+        if (
+            condition.get("status") == "False"
+            and message
+            and not message.endswith(f"[{member_status.get('name')}]")
+        ):
+            return message
     return ""

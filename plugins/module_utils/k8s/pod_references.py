@@ -8,33 +8,38 @@ import typing as t
 
 from ..aliases import Object
 
-KindAndName = tuple[str, str]  # kind, name
+KindAndName = tuple[str, str]
 
 
 def find_config_references(template: Object) -> dict[KindAndName, bool]:
-    """ConfigMaps and Secrets that a pod of this template mounts or takes variables from; False for those that
-    it can do without.
+    """Return the ConfigMaps and Secrets that a pod template uses for volumes or environment variables.
+
+    Each value is True if the object is required, and False if every reference to it is optional.
     """
     spec = template.get("spec", {})
-    found: dict[KindAndName, bool] = {}
-    wanted = list(_iter_volume_references(spec.get("volumes") or []))
+    is_required: dict[KindAndName, bool] = {}
+    references = list(_iter_volume_references(spec.get("volumes") or []))
     for container in [*(spec.get("initContainers") or []), *(spec.get("containers") or [])]:
-        wanted += _iter_env_references(container)
+        references += _iter_env_references(container)
 
-    for kind, name, optional in wanted:
+    for kind, name, optional in references:
         if name:
-            found[kind, name] = found.get((kind, name), False) or not optional
-    return found
+            is_required[kind, name] = is_required.get((kind, name), False) or not optional
+    return is_required
 
 
 def _iter_volume_references(volumes: t.Iterable[Object]) -> t.Iterator[tuple[str, str, bool]]:
     for volume in volumes:
         projected = (volume.get("projected") or {}).get("sources") or []
-        for each in [volume, *projected]:
-            if "configMap" in each:
-                yield "ConfigMap", each["configMap"].get("name", ""), bool(each["configMap"].get("optional"))
-            if "secret" in each:
-                secret = each["secret"]
+        for source in [volume, *projected]:
+            if "configMap" in source:
+                yield (
+                    "ConfigMap",
+                    source["configMap"].get("name", ""),
+                    bool(source["configMap"].get("optional")),
+                )
+            if "secret" in source:
+                secret = source["secret"]
                 yield (
                     "Secret",
                     secret.get("secretName") or secret.get("name", ""),
@@ -43,12 +48,12 @@ def _iter_volume_references(volumes: t.Iterable[Object]) -> t.Iterator[tuple[str
 
 
 def _iter_env_references(container: Object) -> t.Iterator[tuple[str, str, bool]]:
-    sources = [each.get("valueFrom") or {} for each in container.get("env") or []]
-    for each in [*sources, *(container.get("envFrom") or [])]:
+    sources = [variable.get("valueFrom") or {} for variable in container.get("env") or []]
+    for source in [*sources, *(container.get("envFrom") or [])]:
         for kind, keys in (
             ("ConfigMap", ("configMapKeyRef", "configMapRef")),
             ("Secret", ("secretKeyRef", "secretRef")),
         ):
             for key in keys:
-                if key in each:
-                    yield kind, each[key].get("name", ""), bool(each[key].get("optional"))
+                if key in source:
+                    yield kind, source[key].get("name", ""), bool(source[key].get("optional"))

@@ -12,23 +12,23 @@ _MULTIPLIER_BY_SUFFIX = {
     "n": Fraction(1, 10**9),
     "u": Fraction(1, 10**6),
     "m": Fraction(1, 1000),
-    **{s: Fraction(1000**i) for i, s in enumerate(["k", "M", "G", "T", "P", "E"], 1)},
-    **{s: Fraction(1024**i) for i, s in enumerate(["Ki", "Mi", "Gi", "Ti", "Pi", "Ei"], 1)},
+    **{suffix: Fraction(1000**power) for power, suffix in enumerate(["k", "M", "G", "T", "P", "E"], 1)},
+    **{suffix: Fraction(1024**power) for power, suffix in enumerate(["Ki", "Mi", "Gi", "Ti", "Pi", "Ei"], 1)},
 }
-MAX_QUANTITY_LENGTH = 50  # characters of a quantity
+MAX_QUANTITY_LENGTH = 50  # characters
 _QUANTITY_PATTERN = re.compile(r"([0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:[eE]([+-]?[0-9]{1,2}))?([numkMGTPE]i?|Ki)?")
 
 
-def parse_quantity(text: object) -> Fraction:
-    """A Kubernetes quantity (``20Gi``, ``500m``, ``1e3``) as an exact number.
+def parse_quantity(value: object) -> Fraction:
+    """Parse a Kubernetes quantity (``20Gi``, ``500m``, ``1e3``) into an exact number.
 
-    :raises ValueError: it is none.
+    :raises ValueError: the value is not a valid quantity.
     """
-    said = str(text).strip()
-    match = _QUANTITY_PATTERN.fullmatch(said) if len(said) <= MAX_QUANTITY_LENGTH else None
+    text = str(value).strip()
+    match = _QUANTITY_PATTERN.fullmatch(text) if len(text) <= MAX_QUANTITY_LENGTH else None
     if match is not None:
         number, exponent, suffix = match.groups(default="")
         if suffix in _MULTIPLIER_BY_SUFFIX and not (exponent and suffix):
             power = Fraction(10) ** int(exponent or 0)
             return Fraction(number) * power * _MULTIPLIER_BY_SUFFIX[suffix]
-    raise ValueError(f"{said[:MAX_QUANTITY_LENGTH]!r} is no Kubernetes quantity")
+    raise ValueError(f"{text[:MAX_QUANTITY_LENGTH]!r} is not a valid Kubernetes quantity.")

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The API server's REST, without a socket: where a kind lives, and what a refusal means."""
+"""Build REST paths for the Kubernetes API, and interpret its error responses. Pure."""
 
 from __future__ import annotations
 
@@ -18,6 +18,7 @@ from ..errors import (
     PcError,
     Unauthorized,
     Unreachable,
+    end_sentence,
 )
 from ..redact import format_safe_excerpt
 from ..untrusted import parse_json
@@ -30,7 +31,7 @@ API_RESOURCE_BY_KIND: dict[str, tuple[str, str, bool]] = {
     "ConfigMap": ("api/v1", "configmaps", True),
     "ControllerRevision": ("apis/apps/v1", "controllerrevisions", True),
     "CSIDriver": ("apis/storage.k8s.io/v1", "csidrivers", False),
-    "DaemonSet": ("apis/apps/v1", "daemonsets", False),  # asked for in all namespaces
+    "DaemonSet": ("apis/apps/v1", "daemonsets", False),  # always listed across all namespaces
     "EndpointSlice": ("apis/discovery.k8s.io/v1", "endpointslices", True),
     "Event": ("api/v1", "events", True),
     "Job": ("apis/batch/v1", "jobs", True),
@@ -59,42 +60,48 @@ API_RESOURCE_BY_KIND: dict[str, tuple[str, str, bool]] = {
 }
 
 
-LOG_IN_AGAIN_HINT = "log in again, or fetch the kubeconfig anew"
-CREDENTIALS_REJECTED_MESSAGE = "the credentials are missing, wrong or expired"
-SLOW_REAUTHENTICATION_MESSAGE = "the new login came after the time of this write"
-# What stands in the words of a connection that failed -> what to do; the first that fits.
+LOG_IN_AGAIN_HINT = "Log in again, or download the kubeconfig again."
+CREDENTIALS_REJECTED_MESSAGE = "The Kubernetes credentials are missing, wrong or expired."
+SLOW_REAUTHENTICATION_MESSAGE = "the write was not retried, because renewing the credentials took too long"
+# Text in a connection error -> hint. The first match is used.
 HINT_BY_CONNECTION_ERROR = {
-    SLOW_REAUTHENTICATION_MESSAGE: "run again; a program that is slow to log in needs more request_timeout",
-    "alert certificate expired": f"the client's certificate has expired: {LOG_IN_AGAIN_HINT}",
-    "certificate has expired": (
-        "the API server's certificate has expired: renew it (kubeadm certs renew apiserver), or set this"
-        " host's clock: date"
+    SLOW_REAUTHENTICATION_MESSAGE: (
+        "Run the playbook again. If the credential plugin is slow, increase the module option"
+        " request_timeout."
     ),
-    "certificate is not yet valid": "set this host's clock: date",
+    "alert certificate expired": f"The client certificate has expired. {LOG_IN_AGAIN_HINT}",
+    "certificate has expired": (
+        "The API server's certificate has expired. Renew it (``kubeadm certs renew apiserver``), or correct"
+        " this host's clock if ``date`` shows the wrong time."
+    ),
+    "certificate is not yet valid": "Check this host's clock with ``date``, and correct it.",
     "certificate is not valid for": (
-        "take an address that the certificate names, or name it in the kubeconfig: tls-server-name"
+        "Use an address that is listed in the API server's certificate, or set tls-server-name in the"
+        " kubeconfig to a listed name."
     ),
     "mismatch, certificate": (
-        "take an address that the certificate names, or name it in the kubeconfig: tls-server-name"
+        "Use an address that is listed in the API server's certificate, or set tls-server-name in the"
+        " kubeconfig to a listed name."
     ),
     "certificate verify failed": (
-        "the API server's certificate is not signed by the kubeconfig's authority: fetch the kubeconfig anew,"
-        " or name it: K8S_AUTH_CA_CERT=PATH"
+        "The API server's certificate is not signed by the kubeconfig's CA. Download the kubeconfig again, or"
+        " set ``K8S_AUTH_CA_CERT=PATH`` to the right CA file."
     ),
     "wrong version number": (
-        "nothing speaks TLS there: correct the port, or https, of server in the kubeconfig"
+        "The server does not use TLS on this port. Correct the port or the scheme (https) of the server URL"
+        " in the kubeconfig."
     ),
     "Failed to resolve": (
-        "no such host: correct server in the kubeconfig; ``kubectl config view --minify`` shows it"
+        "The API server's host name does not resolve. Correct the server URL in the kubeconfig."
+        " ``kubectl config view --minify`` shows that URL."
     ),
 }
-MAX_ATTEMPTS = (
-    10  # attempts; of 20 requests that each fail with 30 %, all succeed but once in ten thousand times
-)
+# If 30% of all attempts fail, a series of 20 requests still fails only about once in 10,000 runs.
+MAX_ATTEMPTS = 10
 
 
 class HttpResponse(t.NamedTuple):
-    """One HTTP answer, whole."""
+    """An HTTP response whose body has been read."""
 
     status: int
     headers: t.Mapping[str, str]
@@ -102,15 +109,19 @@ class HttpResponse(t.NamedTuple):
 
 
 def get_group_and_plural(kind: str) -> tuple[str, str]:
-    """API group and plural of a kind, as RBAC names them; the core group is an empty string."""
+    """Return a kind's API group and plural name as RBAC uses them. The core group is an empty string."""
     prefix, plural, _namespaced = API_RESOURCE_BY_KIND[kind]
     return prefix.split("/")[1] if prefix.startswith("apis/") else "", plural
 
 
 def build_path(
-    kind: str, namespace: str = "", name: str = "", query: t.Mapping[str, str] | None = None, part: str = ""
+    kind: str,
+    namespace: str = "",
+    name: str = "",
+    query: t.Mapping[str, str] | None = None,
+    subresource: str = "",
 ) -> str:
-    """Where the API server keeps an object, a subresource (``part``), or with no name all of a kind."""
+    """Return the URL path of an object or its subresource or, without a name, of the kind's collection."""
     prefix, plural, namespaced = API_RESOURCE_BY_KIND[kind]
     parts = [prefix]
     if namespaced:
@@ -118,131 +129,158 @@ def build_path(
     parts.append(plural)
     if name:
         parts.append(quote(name, safe=""))
-    if part:
-        parts.append(part)
+    if subresource:
+        parts.append(subresource)
 
-    where = "/" + "/".join(parts)
-    return f"{where}?{urlencode(query)}" if query else where
+    path = "/" + "/".join(parts)
+    return f"{path}?{urlencode(query)}" if query else path
 
 
-# Its words for a field that is unknown or of another type, which it tells as a failure of its own (500).
+# The API server's message for an unknown or wrongly typed field. It reports this client error as HTTP 500.
 SCHEMA_MISMATCH_MESSAGE = "failed to create typed patch object"
 
 
 def parse_status_object(body: bytes) -> Object | None:
-    """The API server's own failure (``kind: Status``), or None where the body is somebody else's."""
+    """Return the body as a Kubernetes ``Status`` object, or None if the body is anything else."""
     try:
-        found = parse_json(body)
+        parsed = parse_json(body)
     except ValueError:
         return None
-    is_status = isinstance(found, dict) and (found.get("kind"), found.get("apiVersion")) == ("Status", "v1")
-    return found if is_status else None
+    is_status = isinstance(parsed, dict) and (parsed.get("kind"), parsed.get("apiVersion")) == (
+        "Status",
+        "v1",
+    )
+    return parsed if is_status else None
 
 
-# What an API server says of those behind it, which it has to ask and which do not answer as they should.
+# The API server's messages for a failure in something that it depends on: a webhook or etcd.
 BACKEND_FAILURE_PATTERN = re.compile(
     r"failed calling (admission )?webhook|conversion webhook for|database space exceeded"
 )
-ANONYMOUS_USER = "system:anonymous"  # whom an API server sees that has been shown nothing
-# With this number answers whoever stands in front of a server, as a balancer.
+ANONYMOUS_USER = "system:anonymous"  # the username of a request without credentials
+# Statuses that a load balancer or gateway in front of a server returns.
 GATEWAY_ERROR_STATUSES = (502, 503, 504)
 
 
-def is_authentication_failure(reply: HttpResponse, path: str) -> bool:
-    """Does the API server, or who stands in front of it, want another login? A member and a kubelet have
-    words of their own.
+def is_authentication_failure(response: HttpResponse, path: str) -> bool:
+    """Return whether the API server, or a gateway in front of it, rejected the credentials.
+
+    A 401 that a member or a kubelet sends through the API server's proxy does not count.
     """
-    if reply.status == 403:
-        return ANONYMOUS_USER in str((parse_status_object(reply.body) or {}).get("message"))
-    return reply.status == 401 and ("/proxy/" not in path or parse_status_object(reply.body) is not None)
+    if response.status == 403:
+        return ANONYMOUS_USER in str((parse_status_object(response.body) or {}).get("message"))
+    return response.status == 401 and (
+        "/proxy/" not in path or parse_status_object(response.body) is not None
+    )
 
 
-def is_access_denied(reply: HttpResponse, path: str) -> bool:
-    """Does the API server say that this user may not, or is none?"""
-    if reply.status != 403:
-        return is_authentication_failure(reply, path)
-    status = parse_status_object(reply.body) or {}
+def is_access_denied(response: HttpResponse, path: str) -> bool:
+    """Return whether the request failed authentication or was denied by RBAC."""
+    if response.status != 403:
+        return is_authentication_failure(response, path)
+    status = parse_status_object(response.body) or {}
     return "User " in str(status.get("message"))
 
 
-def is_certificate_error(words: str) -> bool:
-    """Did a handshake fail because one side does not accept the other's certificate?"""
-    return "certificate" in words or "unknown ca" in words
+def is_certificate_error(error_text: str) -> bool:
+    """Return whether a TLS handshake failed because one side rejected the other's certificate."""
+    return "certificate" in error_text or "unknown ca" in error_text
 
 
 HTML_TAG_PATTERN = re.compile(r"<(style|script).*?</\1>|<[^>]*>", re.DOTALL)
-MAX_ERROR_PAGE_BYTES, MAX_ERROR_PAGE_EXCERPT_LENGTH = (
-    4000,
-    200,
-)  # bytes of another's page that are read, and characters that are told
-MAX_RETRY_AFTER_SECONDS = 1.0  # of several API servers another may answer at once
+# How many bytes of a gateway's error page are read, and how many characters of it are shown.
+MAX_ERROR_PAGE_BYTES, MAX_ERROR_PAGE_EXCERPT_LENGTH = 4000, 200
+MAX_RETRY_AFTER_SECONDS = 1.0  # short, because another API server replica may respond immediately
 
 
-def read_retry_after_seconds(reply: HttpResponse) -> float:
-    """After how many seconds a busy server wants to be asked again; 0 where it does not say."""
-    wish = str(reply.headers.get("Retry-After") or "")
-    return min(MAX_RETRY_AFTER_SECONDS, float(wish)) if wish.isascii() and wish.isdigit() else 0.0
+def read_retry_after_seconds(response: HttpResponse) -> float:
+    """Return the Retry-After delay, capped at ``MAX_RETRY_AFTER_SECONDS``; 0 if the response has none."""
+    header = str(response.headers.get("Retry-After") or "")
+    return min(MAX_RETRY_AFTER_SECONDS, float(header)) if header.isascii() and header.isdigit() else 0.0
 
 
-def get_max_attempts(reply: HttpResponse, safe: bool, member: bool) -> int:
-    """How often a request that ended so may be sent altogether.
+def get_max_attempts(response: HttpResponse, is_idempotent: bool, is_proxied: bool) -> int:
+    """Return the total number of attempts allowed for a request that got this response.
 
-    :param safe: sending it twice changes nothing. :param member: it went on to a member, whose own words are
-        final.
+    :param is_idempotent: sending the request twice is harmless.
+    :param is_proxied: the request was proxied to a member. A response from the member itself is final.
     """
-    if member:
-        status = parse_status_object(reply.body)
+    if is_proxied:
+        status = parse_status_object(response.body)
         if status is None:
-            return MAX_ATTEMPTS if reply.status in GATEWAY_ERROR_STATUSES and not _is_json(reply.body) else 1
-        if reply.status != 429 and reply.status < 500:
+            return (
+                MAX_ATTEMPTS
+                if response.status in GATEWAY_ERROR_STATUSES and not _is_json(response.body)
+                else 1
+            )
+        if response.status != 429 and response.status < 500:
             return 1
-        stale = "error trying to reach service" in str(status.get("message"))  # as its old connection may be
-        return 2 if stale else MAX_ATTEMPTS
-    if reply.status == 429:
+        # The API server may have reused a stale connection to the pod, so one retry is worthwhile.
+        may_be_stale = "error trying to reach service" in str(status.get("message"))
+        return 2 if may_be_stale else MAX_ATTEMPTS
+    if response.status == 429:
         return MAX_ATTEMPTS
     return (
         MAX_ATTEMPTS
-        if safe and reply.status >= 500 and SCHEMA_MISMATCH_MESSAGE.encode() not in reply.body
+        if is_idempotent and response.status >= 500 and SCHEMA_MISMATCH_MESSAGE.encode() not in response.body
         else 1
     )
 
 
-def build_api_error(reply: HttpResponse, doing: str, host: str) -> PcError:
-    """The error that a refusal means; ``doing`` completes "could not"."""
-    status = parse_status_object(reply.body)
-    said = "" if status is None else str(status.get("message") or f"HTTP {reply.status} from {host}")
-    text = f"could not {doing}: {said or _format_error_page(reply, host)}"
+def build_api_error(response: HttpResponse, action: str, host: str) -> PcError:
+    """Return the exception for an error response.
 
-    if reply.status == 401:
-        return Unauthorized(text, f"{CREDENTIALS_REJECTED_MESSAGE}: {LOG_IN_AGAIN_HINT}")
-    if reply.status == 403 and status is None:
-        return Forbidden(text, "Kubernetes has not said this: ask who keeps the gateway or proxy before it")
-    if reply.status == 403 and "User " in said:  # else admission speaks: a quota, a namespace that ends
-        return Forbidden(text, "grant that verb on that resource to this user")
-    if reply.status == 409 and status is not None:
-        return _build_conflict_error(status, text)
-    if SCHEMA_MISMATCH_MESSAGE in said:
-        return InvalidObject(text, "correct the name or the type of the field at the end of these words")
-    if 400 <= reply.status < 500 and reply.status != 429:
-        return InvalidObject(text)
-    return ApiServerFailing(text) if BACKEND_FAILURE_PATTERN.search(said) else Unreachable(text)
+    :param action: what the request tried to do. It follows "Cannot" in the message.
+    """
+    status = parse_status_object(response.body)
+    server_message = (
+        "" if status is None else str(status.get("message") or f"HTTP {response.status} from {host}")
+    )
+    message = end_sentence(f"Cannot {action}: {server_message or _format_error_page(response, host)}")
+
+    if response.status == 401:
+        return Unauthorized(message, f"{CREDENTIALS_REJECTED_MESSAGE} {LOG_IN_AGAIN_HINT}")
+    if response.status == 403 and status is None:
+        return Forbidden(
+            message,
+            "A gateway or proxy in front of the API server denied the request. Contact its administrator.",
+        )
+    # Any other 403 comes from admission control, for example for a quota or a terminating namespace.
+    if response.status == 403 and "User " in server_message:
+        return Forbidden(
+            message, "Grant this user the RBAC permission (verb and resource) named in the error."
+        )
+    if response.status == 409 and status is not None:
+        return _build_conflict_error(status, message)
+    if SCHEMA_MISMATCH_MESSAGE in server_message:
+        return InvalidObject(message, "Correct the name or type of the field named at the end of the error.")
+    if 400 <= response.status < 500 and response.status != 429:
+        return InvalidObject(message)
+    return (
+        ApiServerFailing(message) if BACKEND_FAILURE_PATTERN.search(server_message) else Unreachable(message)
+    )
 
 
-def _build_conflict_error(status: Object, text: str) -> Conflict:
+def _build_conflict_error(status: Object, message: str) -> Conflict:
     causes = status.get("details", {}).get("causes", [])
-    owners = [str(c.get("message")) for c in causes if c.get("reason") == "FieldManagerConflict"]
-    if not owners:
-        return Conflict(text, "run again: the state is read afresh")
-    own = all(f'conflict with "{FIELD_MANAGER}"' in owner for owner in owners)
-    hint = "say ``force: true`` (``pc_force=true``) to take these fields over, or leave them to their owner"
-    return FieldConflict(text, hint, own)
+    conflicts = [
+        str(cause.get("message")) for cause in causes if cause.get("reason") == "FieldManagerConflict"
+    ]
+    if not conflicts:
+        return Conflict(message, "Run the playbook again. It will read the object's current state.")
+    is_own_manager = all(f'conflict with "{FIELD_MANAGER}"' in conflict for conflict in conflicts)
+    hint = (
+        "Set ``pc_force=true`` (module option ``force: true``) to take ownership of the conflicting fields,"
+        " or leave them to their current field manager."
+    )
+    return FieldConflict(message, hint, is_own_manager)
 
 
-def _format_error_page(reply: HttpResponse, host: str) -> str:
-    """An answer that is none of the API server's, in words: a gateway's, a balancer's, a proxy's."""
-    page = reply.body[:MAX_ERROR_PAGE_BYTES].decode(errors="replace")
-    said = format_safe_excerpt(HTML_TAG_PATTERN.sub(" ", page), MAX_ERROR_PAGE_EXCERPT_LENGTH)
-    return f"HTTP {reply.status} from {host}{said and f': {said}'}"
+def _format_error_page(response: HttpResponse, host: str) -> str:
+    """Summarize an error page from a gateway, load balancer or proxy in one line."""
+    page = response.body[:MAX_ERROR_PAGE_BYTES].decode(errors="replace")
+    excerpt = format_safe_excerpt(HTML_TAG_PATTERN.sub(" ", page), MAX_ERROR_PAGE_EXCERPT_LENGTH)
+    return f"HTTP {response.status} from {host}{excerpt and f': {excerpt}'}"
 
 
 def _is_json(body: bytes) -> bool:
@@ -253,14 +291,14 @@ def _is_json(body: bytes) -> bool:
     return True
 
 
-def get_connection_hint(words: str, host: str) -> str:
-    """What to do about an API server that could not be asked."""
+def get_connection_hint(error_text: str, host: str) -> str:
+    """Return the hint for a failed connection to the API server."""
     return next(
-        (way for mark, way in HINT_BY_CONNECTION_ERROR.items() if mark in words),
-        f"is the API server up, and this its address? curl -k -m 5 {host}/version",
+        (hint for fragment, hint in HINT_BY_CONNECTION_ERROR.items() if fragment in error_text),
+        f"Check that the API server is running at this address: ``curl -k -m 5 {host}/version``.",
     )
 
 
 def format_urllib3_error(exc: Exception) -> str:
-    """urllib3's message without the pool object in front."""
+    """Return urllib3's error message without the leading description of the pool object."""
     return str(exc).split(">: ", 1)[-1]

@@ -10,42 +10,50 @@ from ..untrusted import parse_non_negative_int
 CONTAINER_SECURITY_CONTEXT = {"allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]}}
 
 
-def build_pod_security_context(user: int) -> Object:
-    """Unprivileged, and the owner of the volume; where root is meant no kubelet would start it otherwise."""
+def build_pod_security_context(uid: int) -> Object:
+    """Return an unprivileged pod security context in which ``uid`` owns the volume.
+
+    ``runAsNonRoot`` is false for UID 0, because the kubelet would otherwise refuse to start the pod.
+    """
     return {
-        "runAsNonRoot": user != 0,
-        "runAsUser": user,
-        "runAsGroup": user,
-        "fsGroup": user,
+        "runAsNonRoot": uid != 0,
+        "runAsUser": uid,
+        "runAsGroup": uid,
+        "fsGroup": uid,
         "fsGroupChangePolicy": "OnRootMismatch",
         "seccompProfile": {"type": "RuntimeDefault"},
     }
 
 
-DEFAULT_RUN_AS_USER = 1000  # of the members, where nobody says another
-OPENSHIFT_UID_RANGE_ANNOTATION = "openshift.io/sa.scc.uid-range"  # annotation of a project: first/number
+DEFAULT_RUN_AS_USER = 1000  # the members' UID unless another one is configured
+OPENSHIFT_UID_RANGE_ANNOTATION = "openshift.io/sa.scc.uid-range"  # project annotation: "FIRST_UID/COUNT"
 INHERITED_SECURITY_FIELDS = ("runAsGroup", "fsGroup", "supplementalGroups", "seLinuxOptions")
 
 
 def get_openshift_project_uid(namespace: Object | None) -> int | None:
-    """The first user that an OpenShift project lets its pods run as, which those without one get; None
-    elsewhere.
+    """Return the first UID of an OpenShift project's range, or None outside OpenShift.
+
+    OpenShift assigns this UID to pods that do not specify one.
     """
-    given = ((namespace or {}).get("metadata", {}).get("annotations") or {}).get(
+    uid_range = ((namespace or {}).get("metadata", {}).get("annotations") or {}).get(
         OPENSHIFT_UID_RANGE_ANNOTATION, ""
     )
-    return parse_non_negative_int(str(given).partition("/")[0].partition("-")[0])
+    return parse_non_negative_int(str(uid_range).partition("/")[0].partition("-")[0])
 
 
-def inherit_security_context(pod: Object, container: Object, user: int = DEFAULT_RUN_AS_USER) -> Object:
-    """Of a pod that reads and writes what a member does: unprivileged, as its user, with its groups and its
-    label of SELinux.
+def inherit_security_context(
+    pod_spec: Object, container: Object, default_uid: int = DEFAULT_RUN_AS_USER
+) -> Object:
+    """Return a security context for a helper pod that reads and writes a member's files.
 
-    :param pod: the member's, or its template's, specification. :param container: the member's, whose word
-        counts before the pod's. :param user: where neither names one.
+    The helper is unprivileged and has the member's user, groups and SELinux label.
+
+    :param pod_spec: the spec of the member's pod or pod template.
+    :param container: the member's container. Its settings take precedence over the pod's.
+    :param default_uid: the UID to use if neither the pod nor the container sets one.
     """
-    given = {**(pod.get("securityContext") or {}), **(container.get("securityContext") or {})}
-    own = given.get("runAsUser", user)
-    return build_pod_security_context(own) | {
-        key: given[key] for key in INHERITED_SECURITY_FIELDS if key in given
+    member_context = {**(pod_spec.get("securityContext") or {}), **(container.get("securityContext") or {})}
+    uid = member_context.get("runAsUser", default_uid)
+    return build_pod_security_context(uid) | {
+        key: member_context[key] for key in INHERITED_SECURITY_FIELDS if key in member_context
     }

@@ -10,27 +10,27 @@ from ..aliases import Object
 
 
 def matches_selector(selector: Object | None, labels: t.Mapping[str, str]) -> bool:
-    """Does a label selector take in what has these labels? None takes in nothing, an empty one everything."""
+    """Return whether the labels match a selector. None matches nothing, and an empty selector matches all."""
     if selector is None:
         return False
-    tests: dict[str, t.Callable[[str | None, list[str]], bool]] = {
+    test_by_operator: dict[str, t.Callable[[str | None, list[str]], bool]] = {
         "In": lambda value, values: value in values,
         "NotIn": lambda value, values: value not in values,
         "Exists": lambda value, values: value is not None,
         "DoesNotExist": lambda value, values: value is None,
     }
 
-    def fits(rule: Object) -> bool:
-        test = tests[rule["operator"]]
+    def matches_expression(rule: Object) -> bool:
+        test = test_by_operator[rule["operator"]]
         return test(labels.get(rule["key"]), rule.get("values") or [])
 
-    wanted: Object = selector.get("matchLabels") or {}
-    if any(labels.get(key) != value for key, value in wanted.items()):
+    match_labels: Object = selector.get("matchLabels") or {}
+    if any(labels.get(key) != value for key, value in match_labels.items()):
         return False
-    return all(fits(rule) for rule in selector.get("matchExpressions") or [])
+    return all(matches_expression(rule) for rule in selector.get("matchExpressions") or [])
 
 
-# Where an object says which pods it is about.
+# Kind -> the spec field that selects its pods.
 SELECTOR_FIELD_BY_KIND = {
     "Service": "selector",
     "PodDisruptionBudget": "selector",
@@ -39,8 +39,10 @@ SELECTOR_FIELD_BY_KIND = {
 
 
 def selects_other_pods(obj: Object, labels: t.Mapping[str, str]) -> bool:
-    """Is it about other pods than these? Whoever moves to another cluster leads the clients' service there,
-    and takes the one before down.
+    """Return whether the object has a pod selector that does not match these labels.
+
+    This happens in a migration: the user points the client Service at the new cluster, and then destroys the
+    old cluster.
     """
     kind = obj["kind"]
     selector = (obj.get("spec") or {}).get(SELECTOR_FIELD_BY_KIND.get(kind, ""))

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""VolumeSnapshots: made of a claim, kept whatever becomes of their namespace, bound again where that is gone,
-and removed for good.
+"""Create, import and delete VolumeSnapshots.
+
+Snapshots are retained in the storage backend even if their namespace is deleted, and can be imported again
+afterwards.
 """
 
 from __future__ import annotations
@@ -12,89 +14,97 @@ import typing as t
 from dataclasses import dataclass
 
 from ..aliases import Object
-from ..errors import Conflict, PcError, Refused, TimedOut, retry_on_conflict
+from ..errors import Conflict, PcError, Refused, TimedOut, end_sentence, retry_on_conflict
 from ..wait import Waiter
 from .client import Kube
 from .volume_specs import ReadySnapshot
 from .volumes import set_pv_to_delete_with_pvc
 
 SNAPSHOT_API_VERSION = "snapshot.storage.k8s.io/v1"
-DEFAULT_CLASS_ANNOTATION = "snapshot.storage.kubernetes.io/is-default-class"  # annotation of a class
+DEFAULT_CLASS_ANNOTATION = "snapshot.storage.kubernetes.io/is-default-class"  # on a VolumeSnapshotClass
 POLL_INTERVAL_SECONDS = 0.2
-DRIVER_ERROR_TIMEOUT_SECONDS = 10.0  # seconds that a driver may go on failing: it repeats by itself
-SNAPSHOT_CONTROLLER_TIMEOUT_SECONDS = (
-    60.0  # seconds in which a snapshot controller would have put its finalizer on a new one
-)
+DRIVER_ERROR_TIMEOUT_SECONDS = 10.0  # how long to tolerate an error, because the CSI driver retries
+# A running snapshot controller adds its finalizer to a new VolumeSnapshot within this time.
+SNAPSHOT_CONTROLLER_TIMEOUT_SECONDS = 60.0
 
 
 @dataclass(frozen=True)
 class VolumeSnapshotClient:
-    """The snapshots of one namespace."""
+    """A client for the VolumeSnapshots of one namespace."""
 
     kube: Kube
     namespace: str
     waiter: Waiter
 
-    def choose_snapshot_class(self, driver: str, wanted: str) -> str:
-        """The class to use: the one that is named, else the only one of the driver or its default.
+    def choose_snapshot_class(self, driver: str, requested: str) -> str:
+        """Return the requested VolumeSnapshotClass, else the driver's default, else its first by name.
 
-        :raises Refused: there is none.
+        :raises Refused: the CSI driver has no class, or none with the requested name.
         """
-        every = self.kube.list_objects("VolumeSnapshotClass").items
-        found = {each["metadata"]["name"]: each for each in every if each.get("driver") == driver}
-        if wanted:
-            if wanted not in found:
-                there = ", ".join(sorted(found)) or "none"
-                text = f"VolumeSnapshotClass {wanted} is none of {driver}'s: {there}"
-                raise Refused("no_snapshot_class", text)
-            return wanted
+        all_classes = self.kube.list_objects("VolumeSnapshotClass").items
+        driver_classes = {
+            snapshot_class["metadata"]["name"]: snapshot_class
+            for snapshot_class in all_classes
+            if snapshot_class.get("driver") == driver
+        }
+        if requested:
+            if requested not in driver_classes:
+                available = ", ".join(sorted(driver_classes)) or "none"
+                message = (
+                    f"CSI driver {driver} has no VolumeSnapshotClass named {requested}."
+                    f" Available classes: {available}."
+                )
+                raise Refused("no_snapshot_class", message)
+            return requested
 
-        if not found:
-            raise Refused("no_snapshot_class", f"no VolumeSnapshotClass names the driver {driver}")
-        for name, each in found.items():
-            if each["metadata"].get("annotations", {}).get(DEFAULT_CLASS_ANNOTATION) == "true":
+        if not driver_classes:
+            raise Refused("no_snapshot_class", f"No VolumeSnapshotClass exists for CSI driver {driver}.")
+        for name, snapshot_class in driver_classes.items():
+            if snapshot_class["metadata"].get("annotations", {}).get(DEFAULT_CLASS_ANNOTATION) == "true":
                 return name
-        return min(found)
+        return min(driver_classes)
 
     def create_and_wait_until_ready(
-        self, name: str, claim: str, snapshot_class: str, labels: t.Mapping[str, str]
+        self, name: str, pvc_name: str, snapshot_class: str, labels: t.Mapping[str, str]
     ) -> ReadySnapshot:
-        """Snapshot a claim, and wait until it can be used and would outlive its namespace.
+        """Snapshot a PVC, wait until the snapshot is ready, and set it to outlive its namespace.
 
-        :raises Refused: the driver fails; the words are its own. :raises TimedOut: it does not get ready.
+        :raises Refused: the CSI driver reports an error, which the message quotes.
+        :raises TimedOut: the snapshot does not become ready in time.
         """
-        self.kube.create(self.build_snapshot_object(name, claim, snapshot_class, labels))
+        self.kube.create(self.build_snapshot_object(name, pvc_name, snapshot_class, labels))
         return self.wait_until_ready(name, labels)
 
     def create_and_wait_until_taken(
-        self, name: str, claim: str, snapshot_class: str, labels: t.Mapping[str, str]
+        self, name: str, pvc_name: str, snapshot_class: str, labels: t.Mapping[str, str]
     ) -> None:
         """Snapshot a PVC, and return once its content is fixed. It may need minutes more to get ready."""
-        self.kube.create(self.build_snapshot_object(name, claim, snapshot_class, labels))
+        self.kube.create(self.build_snapshot_object(name, pvc_name, snapshot_class, labels))
         self._wait_for_status_field(name, "creationTime", "readyToUse")
 
     def build_snapshot_object(
-        self, name: str, claim: str, snapshot_class: str, labels: t.Mapping[str, str]
+        self, name: str, pvc_name: str, snapshot_class: str, labels: t.Mapping[str, str]
     ) -> Object:
-        """The VolumeSnapshot of a claim, as it is made."""
-        spec = {"volumeSnapshotClassName": snapshot_class, "source": {"persistentVolumeClaimName": claim}}
+        """Return the VolumeSnapshot object to create for a PVC."""
+        spec = {"volumeSnapshotClassName": snapshot_class, "source": {"persistentVolumeClaimName": pvc_name}}
         meta = {"name": name, "namespace": self.namespace, "labels": dict(labels)}
         return {"apiVersion": SNAPSHOT_API_VERSION, "kind": "VolumeSnapshot", "metadata": meta, "spec": spec}
 
     def import_snapshot(
         self, name: str, handle: str, driver: str, labels: t.Mapping[str, str]
     ) -> ReadySnapshot:
-        """Make a snapshot that the storage still has known here again; one that is bound already is as
-        good.
+        """Create a VolumeSnapshot and its content for a snapshot that exists in the storage backend.
+
+        Objects that already exist are reused.
         """
-        content = f"{self.namespace}-{name}"
+        content_name = f"{self.namespace}-{name}"
         spec: Object = {
             "deletionPolicy": "Retain",
             "driver": driver,
             "source": {"snapshotHandle": handle},
             "volumeSnapshotRef": {"name": name, "namespace": self.namespace},
         }
-        meta: Object = {"name": content, "labels": dict(labels)}
+        meta: Object = {"name": content_name, "labels": dict(labels)}
         with contextlib.suppress(Conflict):
             self.kube.create(
                 {
@@ -105,7 +115,7 @@ class VolumeSnapshotClient:
                 }
             )
 
-        spec = {"source": {"volumeSnapshotContentName": content}}
+        spec = {"source": {"volumeSnapshotContentName": content_name}}
         meta = {"name": name, "namespace": self.namespace, "labels": dict(labels)}
         with contextlib.suppress(Conflict):
             self.kube.create(
@@ -115,163 +125,194 @@ class VolumeSnapshotClient:
 
     def wait_until_ready(self, name: str, labels: t.Mapping[str, str]) -> ReadySnapshot:
         """Wait until a snapshot can be used, and set it to outlive its namespace."""
-        found = self._wait_for_status_field(name, "readyToUse")
-        return self._retain_content(name, found["status"]["boundVolumeSnapshotContentName"], found, labels)
+        snapshot = self._wait_for_status_field(name, "readyToUse")
+        return self._retain_content(
+            name, snapshot["status"]["boundVolumeSnapshotContentName"], snapshot, labels
+        )
 
     def _wait_for_status_field(self, name: str, *fields: str) -> Object:
         """Return the VolumeSnapshot once it is bound and one of these status fields is set."""
-        start = asked = time.monotonic()
-        failing = 0.0
-        behind = ""
+        start = content_checked_at = time.monotonic()
+        failing_since = 0.0
+        content_error = ""
         while True:
             self.waiter.check()
-            found = self.require_snapshot(name)
-            status = found.get("status", {})
-            content = status.get("boundVolumeSnapshotContentName", "")
-            if content and any(map(status.get, fields)):
-                return found
+            snapshot = self.require_snapshot(name)
+            status = snapshot.get("status", {})
+            content_name = status.get("boundVolumeSnapshotContentName", "")
+            if content_name and any(map(status.get, fields)):
+                return snapshot
 
             now = time.monotonic()
-            if now - asked > DRIVER_ERROR_TIMEOUT_SECONDS:  # some drivers' words stay on the storage's side
-                asked, behind = now, self._read_content_error(content)
-            words = status.get("error", {}).get("message", "") or behind
-            if not words:
-                failing = 0.0
-            elif not failing:
-                failing = now
-            if words and now - failing > DRIVER_ERROR_TIMEOUT_SECONDS:
-                raise Refused("snapshot_failed", f"VolumeSnapshot {name}: {words}")
+            # Some drivers report errors only on the VolumeSnapshotContent.
+            if now - content_checked_at > DRIVER_ERROR_TIMEOUT_SECONDS:
+                content_checked_at, content_error = now, self._read_content_error(content_name)
+            error = status.get("error", {}).get("message", "") or content_error
+            if not error:
+                failing_since = 0.0
+            elif not failing_since:
+                failing_since = now
+            if error and now - failing_since > DRIVER_ERROR_TIMEOUT_SECONDS:
+                raise Refused("snapshot_failed", end_sentence(f"VolumeSnapshot {name} failed: {error}"))
 
             if (
                 now - start > SNAPSHOT_CONTROLLER_TIMEOUT_SECONDS
                 and not status
-                and not found["metadata"].get("finalizers")
+                and not snapshot["metadata"].get("finalizers")
             ):
-                text = f"VolumeSnapshot {name}: no snapshot controller has looked at it for {SNAPSHOT_CONTROLLER_TIMEOUT_SECONDS:.0f} s"
-                raise Refused("snapshot_failed", text, "install one, or bring it back; then run again")
+                message = (
+                    f"No snapshot controller has processed VolumeSnapshot {name} within"
+                    f" {SNAPSHOT_CONTROLLER_TIMEOUT_SECONDS:.0f} s."
+                )
+                raise Refused(
+                    "snapshot_failed",
+                    message,
+                    "Install or repair the CSI snapshot controller, then run the playbook again.",
+                )
             if now - start > self.waiter.timeout_seconds:
-                text = f"VolumeSnapshot {name} is not ready after {self.waiter.timeout_seconds:.0f} s"
-                raise TimedOut(text, "look after the snapshot controller and the driver; then run again")
+                message = f"VolumeSnapshot {name} is not ready after {self.waiter.timeout_seconds:.0f} s."
+                raise TimedOut(
+                    message, "Check the snapshot controller and the CSI driver, then run the playbook again."
+                )
 
-            version = found["metadata"]["resourceVersion"]
+            version = snapshot["metadata"]["resourceVersion"]
             self.kube.wait_for_change("VolumeSnapshot", self.namespace, version, POLL_INTERVAL_SECONDS, name)
 
-    def _read_content_error(self, content: str) -> str:
-        """What a driver says of a snapshot beside its content, where that may be read."""
-        live = None
+    def _read_content_error(self, content_name: str) -> str:
+        """Return the error in a VolumeSnapshotContent's status; empty if absent or unreadable."""
+        content = None
         with contextlib.suppress(PcError):
-            live = self.kube.get("VolumeSnapshotContent", content) if content else None
-        return str((live or {}).get("status", {}).get("error", {}).get("message", ""))
+            content = self.kube.get("VolumeSnapshotContent", content_name) if content_name else None
+        return str((content or {}).get("status", {}).get("error", {}).get("message", ""))
 
     def require_snapshot(self, name: str) -> Object:
-        """One that nobody is deleting.
+        """Return a VolumeSnapshot that must exist.
 
-        :raises Refused: somebody is, or has.
+        :raises Refused: the VolumeSnapshot is missing or is being deleted.
         """
-        found = self.waiter.retry(lambda: self.kube.get("VolumeSnapshot", name, self.namespace))
-        if found is None or "deletionTimestamp" in found["metadata"]:
-            raise Refused("snapshot_gone", f"VolumeSnapshot {name} was deleted by somebody")
-        return found
+        snapshot = self.waiter.retry(lambda: self.kube.get("VolumeSnapshot", name, self.namespace))
+        if snapshot is None or "deletionTimestamp" in snapshot["metadata"]:
+            raise Refused(
+                "snapshot_gone", f"VolumeSnapshot {name} was deleted by another user or controller."
+            )
+        return snapshot
 
     def _retain_content(
-        self, name: str, content: str, found: Object, labels: t.Mapping[str, str]
+        self, name: str, content_name: str, snapshot: Object, labels: t.Mapping[str, str]
     ) -> ReadySnapshot:
-        """Whatever the class says, this one is not deleted with its object."""
+        """Label the VolumeSnapshotContent and set its deletion policy to Retain, regardless of its class."""
         patch = {"metadata": {"labels": dict(labels)}, "spec": {"deletionPolicy": "Retain"}}
-        live = self._patch_content_or_fail(content, name, patch)
+        content = self._patch_content_or_fail(content_name, name, patch)
         return ReadySnapshot(
             name=name,
-            content_name=content,
-            handle=get_snapshot_handle(live) or "",
-            driver=live["spec"]["driver"],
-            creation_time=found.get("status", {}).get("creationTime", ""),
-            restore_size_bytes=int(live.get("status", {}).get("restoreSize") or 0),
+            content_name=content_name,
+            handle=get_snapshot_handle(content) or "",
+            driver=content["spec"]["driver"],
+            creation_time=snapshot.get("status", {}).get("creationTime", ""),
+            restore_size_bytes=int(content.get("status", {}).get("restoreSize") or 0),
         )
 
-    def annotate_content(self, content: str, snapshot: str, annotations: t.Mapping[str, str]) -> None:
-        """Keep these words on the storage's side, where they outlive the namespace.
+    def annotate_content(
+        self, content_name: str, snapshot_name: str, annotations: t.Mapping[str, str]
+    ) -> None:
+        """Add annotations to a VolumeSnapshotContent, where they survive the deletion of the namespace.
 
-        :raises Refused: the content is gone, or another snapshot's.
+        :raises Refused: the content no longer exists, or belongs to another VolumeSnapshot.
         """
-        self._patch_content_or_fail(content, snapshot, {"metadata": {"annotations": dict(annotations)}})
+        self._patch_content_or_fail(
+            content_name, snapshot_name, {"metadata": {"annotations": dict(annotations)}}
+        )
 
-    def delete_snapshot(self, snapshot: Object, keep: bool = False) -> None:
-        """Delete one with what the storage keeps of it, or (``keep``) only its objects here."""
-        content = snapshot.get("status", {}).get("boundVolumeSnapshotContentName")
-        if not content:
-            content = f"snapcontent-{snapshot['metadata']['uid']}"
+    def delete_snapshot(self, snapshot: Object, keep_data: bool = False) -> None:
+        """Delete a VolumeSnapshot, its content and, unless ``keep_data`` is set, the stored snapshot."""
+        content_name = snapshot.get("status", {}).get("boundVolumeSnapshotContentName")
+        if not content_name:
+            content_name = f"snapcontent-{snapshot['metadata']['uid']}"
         name = snapshot["metadata"]["name"]
         uid = snapshot["metadata"]["uid"]
-        # First: a run that ends here is finished by the next, which still finds the snapshot.
-        self._patch_content(content, name, _build_deletion_policy_patch(keep), uid)
+        # Set the policy first. If the run is interrupted here, the next run still finds the VolumeSnapshot
+        # and finishes the deletion.
+        self._patch_content(content_name, name, _build_deletion_policy_patch(keep_data), uid)
         self.kube.delete({**snapshot, "kind": "VolumeSnapshot"})
-        self.delete_content(content, name, keep, uid)
+        self.delete_content(content_name, name, keep_data, uid)
 
-    def delete_content(self, content: str, snapshot: str, keep: bool = False, uid: str = "") -> None:
-        """Delete what stands for a snapshot in the storage, with it or (``keep``) without.
+    def delete_content(
+        self, content_name: str, snapshot_name: str, keep_data: bool = False, snapshot_uid: str = ""
+    ) -> None:
+        """Delete a VolumeSnapshotContent and, unless ``keep_data`` is set, the stored snapshot.
 
-        :param snapshot: name of that VolumeSnapshot, and ``uid`` where it is known: a content that is
-            another's stays as it is.
+        A content that belongs to another VolumeSnapshot is left unchanged.
+
+        :param snapshot_uid: the UID of the VolumeSnapshot, or an empty string if it is unknown.
         """
-        live = self._patch_content(content, snapshot, _build_deletion_policy_patch(keep), uid)
-        if live is not None:
-            self.kube.delete({**live, "kind": "VolumeSnapshotContent"})
+        content = self._patch_content(
+            content_name, snapshot_name, _build_deletion_policy_patch(keep_data), snapshot_uid
+        )
+        if content is not None:
+            self.kube.delete({**content, "kind": "VolumeSnapshotContent"})
 
     def delete_with_storage(self, objects: t.Iterable[Object]) -> None:
-        """Delete what was made for a copy, in this order, with the volumes and snapshots behind it."""
-        for each in objects:
-            if each["kind"] == "VolumeSnapshot":
-                self.delete_snapshot(each)
+        """Delete the objects in the given order, including the volumes and stored snapshots behind them."""
+        for obj in objects:
+            if obj["kind"] == "VolumeSnapshot":
+                self.delete_snapshot(obj)
                 continue
-            if each["kind"] == "VolumeSnapshotContent":
-                self.delete_content(each["metadata"]["name"], each["spec"]["volumeSnapshotRef"]["name"])
+            if obj["kind"] == "VolumeSnapshotContent":
+                self.delete_content(obj["metadata"]["name"], obj["spec"]["volumeSnapshotRef"]["name"])
                 continue
-            if each["kind"] == "PersistentVolumeClaim":
-                set_pv_to_delete_with_pvc(self.kube, each)
-            self.kube.delete(each)
+            if obj["kind"] == "PersistentVolumeClaim":
+                set_pv_to_delete_with_pvc(self.kube, obj)
+            self.kube.delete(obj)
 
-    def _patch_content_or_fail(self, content: str, snapshot: str, patch: Object) -> Object:
-        live = self._patch_content(content, snapshot, patch)
-        if live is None:
-            text = f"VolumeSnapshotContent {content} is gone, or does not belong to {snapshot}"
-            raise Refused("snapshot_gone", text)
-        return live
+    def _patch_content_or_fail(self, content_name: str, snapshot_name: str, patch: Object) -> Object:
+        content = self._patch_content(content_name, snapshot_name, patch)
+        if content is None:
+            message = (
+                f"VolumeSnapshotContent {content_name} no longer exists, or does not belong to"
+                f" VolumeSnapshot {snapshot_name}."
+            )
+            raise Refused("snapshot_gone", message)
+        return content
 
-    def _patch_content(self, content: str, snapshot: str, patch: Object, uid: str = "") -> Object | None:
-        """Patch a content, which has no namespace, under the version that was seen to be our snapshot's; None
-        where it is gone or is not.
+    def _patch_content(
+        self, content_name: str, snapshot_name: str, patch: Object, snapshot_uid: str = ""
+    ) -> Object | None:
+        """Patch a VolumeSnapshotContent. Return None if it is gone or belongs to another VolumeSnapshot.
+
+        A content is cluster-scoped, so its owner is checked first. The resourceVersion that was checked is
+        the patch's precondition.
         """
 
-        def write() -> Object | None:
-            live = self.kube.get("VolumeSnapshotContent", content) if content else None
-            if live is None or not self._is_content_of_snapshot(live, snapshot, uid):
+        def try_patch() -> Object | None:
+            content = self.kube.get("VolumeSnapshotContent", content_name) if content_name else None
+            if content is None or not self._is_content_of_snapshot(content, snapshot_name, snapshot_uid):
                 return None
-            meta = {**patch.get("metadata", {}), "resourceVersion": live["metadata"]["resourceVersion"]}
+            meta = {**patch.get("metadata", {}), "resourceVersion": content["metadata"]["resourceVersion"]}
             try:
                 return self.kube.merge_patch(
-                    "VolumeSnapshotContent", "", content, {**patch, "metadata": meta}
+                    "VolumeSnapshotContent", "", content_name, {**patch, "metadata": meta}
                 )
             except Conflict:
                 raise
             except PcError:
-                if self.kube.get("VolumeSnapshotContent", content) is not None:
+                if self.kube.get("VolumeSnapshotContent", content_name) is not None:
                     raise
-                return None  # the snapshot controller has been quicker
+                return None  # the snapshot controller deleted the content in the meantime
 
-        return retry_on_conflict(write)
+        return retry_on_conflict(try_patch)
 
-    def _is_content_of_snapshot(self, content: Object, snapshot: str, uid: str) -> bool:
+    def _is_content_of_snapshot(self, content: Object, snapshot_name: str, snapshot_uid: str) -> bool:
         ref = content["spec"].get("volumeSnapshotRef") or {}
-        same_name = (ref.get("namespace"), ref.get("name")) == (self.namespace, snapshot)
-        another_uid = uid and ref.get("uid") not in (None, "", uid)
-        return same_name and not another_uid
+        has_same_name = (ref.get("namespace"), ref.get("name")) == (self.namespace, snapshot_name)
+        has_other_uid = snapshot_uid and ref.get("uid") not in (None, "", snapshot_uid)
+        return has_same_name and not has_other_uid
 
 
-def _build_deletion_policy_patch(keep: bool) -> Object:
-    return {"spec": {"deletionPolicy": "Retain" if keep else "Delete"}}
+def _build_deletion_policy_patch(keep_data: bool) -> Object:
+    return {"spec": {"deletionPolicy": "Retain" if keep_data else "Delete"}}
 
 
 def get_snapshot_handle(content: Object) -> str | None:
-    """The storage's own name of a snapshot."""
+    """Return the storage backend's ID of a snapshot, or None if the content does not have one yet."""
     status, source = content.get("status", {}), content["spec"].get("source", {})
     return status.get("snapshotHandle") or source.get("snapshotHandle")

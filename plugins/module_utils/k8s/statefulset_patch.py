@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Writes to a StatefulSet that are no matter of its pods."""
+"""Patch a StatefulSet without restarting its pods."""
 
 from __future__ import annotations
 
@@ -9,22 +9,25 @@ from ..errors import Refused
 from .client import Kube
 
 
-def patch_without_restart(kube: Kube, live: Object, patch: Object) -> Object:
-    """Patch a set whose pods are to stay as they are.
+def patch_without_restart(kube: Kube, statefulset: Object, patch: Object) -> Object:
+    """Patch a StatefulSet after a server-side dry run has shown that its pod template stays the same.
 
-    Every write goes through admission. A policy that came since the last may change the pod template with it,
-    and Kubernetes would restart all members by their readiness alone.
+    Every write passes through admission control. A mutating policy that was added since the last write may
+    change the pod template. Kubernetes would then restart all members, checking only their readiness.
 
-    :raises Refused: it would.
+    :raises Refused: the patch would change the pod template.
     """
-    meta = live["metadata"]
-    what = "StatefulSet", meta["namespace"], meta["name"], patch
-    would_be = kube.merge_patch(*what, dry_run=True)
-    if would_be["spec"]["template"] != live["spec"]["template"]:
-        text = (
-            f"a policy of the cluster changes the pod template of StatefulSet {meta['name']} with any write,"
-            " and Kubernetes would restart all members for this one"
+    meta = statefulset["metadata"]
+    patch_args = "StatefulSet", meta["namespace"], meta["name"], patch
+    dry_run_result = kube.merge_patch(*patch_args, dry_run=True)
+    if dry_run_result["spec"]["template"] != statefulset["spec"]["template"]:
+        message = (
+            f"Cannot patch StatefulSet {meta['name']}: an admission policy or webhook changes its pod"
+            " template on every write, so Kubernetes would restart all members."
         )
-        hint = "run ``deploy``, which moves them to it one by one behind proof; then run again"
-        raise Refused("template_changed", text, hint)
-    return kube.merge_patch(*what)
+        hint = (
+            "Run the ``deploy`` playbook, which moves the members to the changed pod template one at a time"
+            " with health checks. Then try again."
+        )
+        raise Refused("template_changed", message, hint)
+    return kube.merge_patch(*patch_args)

@@ -14,8 +14,8 @@ def version_warnings(git_version: str) -> list[str]:
 
     :param git_version: as the API server reports it, for example ``v1.28.15-eks-d96d92f``.
     """
-    found = re.match(r"v?(\d+)\.(\d+)", git_version)
-    if not found or (int(found[1]), int(found[2])) >= OLDEST_TESTED:
+    match = re.match(r"v?(\d+)\.(\d+)", git_version)
+    if not match or (int(match[1]), int(match[2])) >= OLDEST_TESTED:
         return []
     oldest, newest = (f"{major}.{minor}" for major, minor in (OLDEST_TESTED, NEWEST_TESTED))
     warning = (

@@ -20,38 +20,40 @@ with contextlib.suppress(ImportError):  # opening a connection reports the missi
     import urllib3
 
 
-# So many requests at once share as many connections. The next waits for one of these for so many seconds: a
-# handshake costs more than a quick answer, and a hanging member must not hold up the others.
+# Requests beyond the limit wait for a free connection, because a TLS handshake takes longer than a fast
+# response. They wait only briefly, so that a hanging member does not delay requests to the others.
 MAX_CONCURRENT_REQUESTS, REQUEST_SLOT_WAIT_SECONDS = 4, 0.1
-REAUTHENTICATION_INTERVAL_SECONDS = (
-    5.0  # seconds until a login that could not be made anew is tried once more
-)
+REAUTHENTICATION_INTERVAL_SECONDS = 5.0  # minimum time between attempts to renew the credentials
 SHORT_ATTEMPT_SECONDS = 1.0  # a request that had less time may have timed out on a healthy server
-STREAM_CHUNK_BYTES = 1 << 16  # bytes of an answer that somebody reads as it comes
-# What was allowed before and is refused now is asked again for so many seconds: an API server that has just
-# started does not know everybody yet.
+STREAM_CHUNK_BYTES = 1 << 16  # chunk size for streamed responses
+# How long, and at what interval, to retry a request that was allowed earlier and is now denied. An API server
+# that has just started does not know all users and permissions yet.
 ACCESS_DENIED_RETRY_SECONDS, ACCESS_DENIED_PAUSE_SECONDS = 10.0, 0.5
 
 
 class ConnectionLost(Exception):
-    """No answer: could not connect, was cut off, or took too long. ``refused``: the request was never
-    sent. ``distrusted``: nor was it heard, for a certificate, of which there may be a newer one.
+    """A request got no response: the connection failed, was closed, or timed out.
+
+    ``never_sent`` means that the request was not sent. ``is_certificate_error`` means that the TLS handshake
+    failed on a certificate: the server did not see the request, and a newer certificate may be available.
     """
 
-    def __init__(self, words: str, never_sent: bool = False, is_certificate_error: bool = False) -> None:
-        super().__init__(words)
+    def __init__(self, message: str, never_sent: bool = False, is_certificate_error: bool = False) -> None:
+        super().__init__(message)
         self.never_sent = never_sent
         self.is_certificate_error = is_certificate_error
 
 
 class Transport:
-    """Requests to one API server; safe to use from several threads."""
+    """A thread-safe sender of HTTP requests to one API server."""
 
     def __init__(self, options: t.Mapping[str, t.Any], request_timeout: float) -> None:
-        """:param options: kubernetes.core's connection options. :param deadline: seconds for one request with
-            all its repetitions.
-        :raises Unreachable: they say nothing that could be used. :raises MissingLibrary: only kubernetes.core
-            could tell.
+        """Open the connection.
+
+        :param options: kubernetes.core's connection options.
+        :param request_timeout: timeout in seconds for one request, including its retries.
+        :raises Unreachable: the options contain no usable connection settings.
+        :raises MissingLibrary: the settings need kubernetes.core or a library that is not installed.
         """
         self.request_timeout = request_timeout
         self.request_count = 0
@@ -60,23 +62,21 @@ class Transport:
         self._request_slots = threading.Semaphore(MAX_CONCURRENT_REQUESTS)
         self._reauthentication_lock = threading.Lock()
         self._last_reauthentication_at = float("-inf")
-        self._previously_allowed_requests: set[tuple[str, str]] = (
-            set()
-        )  # method and path of what was not refused
+        self._previously_allowed_requests: set[tuple[str, str]] = set()  # (method, path)
         self._connection = open_connection(options)
         self._authentication_error = self._connection.credential_plugin_error
         self.host = self._connection.host
 
     def diagnose_rejected_credentials(self) -> str:
-        """What is wrong with a login that is not taken, as far as it tells by itself, and what to do."""
-        if problem := auth.diagnose_kubeconfig(self._options, os.environ):
-            return ": ".join(problem)
-        said = (
+        """Return the likely reason why the API server rejected the credentials, and what to do about it."""
+        if diagnosis := auth.diagnose_kubeconfig(self._options, os.environ):
+            return " ".join(diagnosis)
+        cause = (
             self._authentication_error
             or self._describe_expired_credentials()
             or rest.CREDENTIALS_REJECTED_MESSAGE
         )
-        return f"{said}: {auth.format_token_hint(self._options, os.environ) or rest.LOG_IN_AGAIN_HINT}"
+        return f"{cause} {auth.format_token_hint(self._options, os.environ) or rest.LOG_IN_AGAIN_HINT}"
 
     def _describe_expired_credentials(self) -> str:
         return credential_expiry.describe_expired(
@@ -84,43 +84,46 @@ class Transport:
         )
 
     def describe_expiring_credentials(self) -> str:
-        """Which part of the login ends within days, in words; nothing where another takes its place by
-        itself.
-        """
-        way = self._connection
+        """Return a warning about credentials that expire soon; empty if none do or they renew themselves."""
+        connection = self._connection
         return (
             ""
-            if way.is_auto_renewed
-            else credential_expiry.describe_expiring_soon(way.client_cert, way.bearer_token, time.time())
+            if connection.is_auto_renewed
+            else credential_expiry.describe_expiring_soon(
+                connection.client_cert, connection.bearer_token, time.time()
+            )
         )
 
-    def _try_reauthenticate(self, before: Connection) -> bool:
-        """Is there another login than ``before``, which was refused? Whoever gave that one is asked again."""
+    def _try_reauthenticate(self, rejected: Connection) -> bool:
+        """Reload the credentials from their source, and return whether there are new ones to retry with.
+
+        :param rejected: the connection whose credentials were rejected.
+        """
         with self._reauthentication_lock:
-            if self._connection is not before:  # another request has seen to it
+            if self._connection is not rejected:  # another thread has already renewed the credentials
                 return True
             if time.monotonic() - self._last_reauthentication_at < REAUTHENTICATION_INTERVAL_SECONDS:
                 return False
             self._last_reauthentication_at = time.monotonic()
             try:
-                fresh = open_connection(self._options)
+                renewed = open_connection(self._options)
             except PcError as exc:
                 self._authentication_error = str(exc)
-                if isinstance(exc, Unauthorized):  # nobody comes
+                if isinstance(exc, Unauthorized):  # the credential plugin timed out, so do not run it again
                     self._last_reauthentication_at = float("inf")
                 return False
-            self._authentication_error = fresh.credential_plugin_error
-            # A login that is half written, or was not given, is none. Of a kubeconfig that means another
-            # cluster meanwhile, nothing is taken.
-            nobody = not (fresh.bearer_token or fresh.client_cert)
+            self._authentication_error = renewed.credential_plugin_error
+            # Ignore credentials that are missing or only partly written. Also ignore a kubeconfig that now
+            # points to a different cluster.
+            has_no_credentials = not (renewed.bearer_token or renewed.client_cert)
             if (
-                nobody
-                or fresh.credential_plugin_error
-                or fresh.credential_identity == before.credential_identity
-                or fresh.host != before.host
+                has_no_credentials
+                or renewed.credential_plugin_error
+                or renewed.credential_identity == rejected.credential_identity
+                or renewed.host != rejected.host
             ):
                 return False
-            self._connection = fresh
+            self._connection = renewed
             return True
 
     def send_with_retries(
@@ -134,64 +137,70 @@ class Transport:
         max_bytes: int = 1 << 26,
         timeout_seconds: float | None = None,
     ) -> HttpResponse:
-        """The last answer within ``seconds``, else the deadline; ``safe`` and ``member`` as ``rest.tries``
-        has them.
+        """Send a request, retry it when that may help, and return the last response.
 
-        :raises ConnectionLost: there is none.
+        :param is_idempotent: sending the request twice is harmless.
+        :param is_proxied: the request is proxied to a member. A response from the member itself is final.
+        :param timeout_seconds: overrides the request timeout.
+        :raises ConnectionLost: the last attempt got no response.
         """
         start = time.monotonic()
-        end = start + (timeout_seconds or self.request_timeout)
-        what = method, path.partition("?")[0]
+        deadline = start + (timeout_seconds or self.request_timeout)
+        request_key = method, path.partition("?")[0]
         attempt = 0
         failure: ConnectionLost | None = None
         while True:
             attempt += 1
-            earlier, failure = failure, None
-            wish = 0.0
-            left = max(0.01, end - time.monotonic())
+            previous_failure, failure = failure, None
+            retry_after_seconds = 0.0
+            remaining_seconds = max(0.01, deadline - time.monotonic())
             try:
-                reply = self.send_once(
-                    method, path, data, headers, left, max_bytes, is_idempotent=is_idempotent
+                response = self.send_once(
+                    method, path, data, headers, remaining_seconds, max_bytes, is_idempotent=is_idempotent
                 )
-                tries = rest.get_max_attempts(reply, is_idempotent, is_proxied)
-                wish = rest.read_retry_after_seconds(reply)
-                # No write lands late: another may have the cluster by then.
-                last = (
+                max_attempts = rest.get_max_attempts(response, is_idempotent, is_proxied)
+                retry_after_seconds = rest.read_retry_after_seconds(response)
+                # Never retry a write after its deadline: another run may own the Lease by then.
+                denial_deadline = (
                     start + ACCESS_DENIED_RETRY_SECONDS
                     if is_idempotent and not is_proxied
-                    else min(end, start + ACCESS_DENIED_RETRY_SECONDS)
+                    else min(deadline, start + ACCESS_DENIED_RETRY_SECONDS)
                 )
-                if self._wait_if_denial_is_transient(what, reply, last):
-                    end, attempt = max(end, last), 0
+                if self._wait_if_denial_is_transient(request_key, response, denial_deadline):
+                    deadline, attempt = max(deadline, denial_deadline), 0
                     continue
             except ConnectionLost as exc:
                 # An attempt that the deadline cut short must not hide why the one before it failed.
-                is_cut_short = time.monotonic() >= end and left < SHORT_ATTEMPT_SECONDS
-                failure = earlier if earlier and is_cut_short else exc
-                tries = rest.MAX_ATTEMPTS if is_idempotent or exc.never_sent else 1
-            if attempt < tries and _sleep_before_retry(attempt, end, wish):
+                is_cut_short = time.monotonic() >= deadline and remaining_seconds < SHORT_ATTEMPT_SECONDS
+                failure = previous_failure if previous_failure and is_cut_short else exc
+                max_attempts = rest.MAX_ATTEMPTS if is_idempotent or exc.never_sent else 1
+            if attempt < max_attempts and _sleep_before_retry(attempt, deadline, retry_after_seconds):
                 continue
             if failure:
                 raise failure
-            return reply
+            return response
 
-    def _wait_if_denial_is_transient(self, what: tuple[str, str], reply: HttpResponse, end: float) -> bool:
-        """Wait, where somebody is refused what was allowed before. An API server that has just started, or
-        cannot ask who a token is, refuses everybody for a moment. No login that has ended comes back.
+    def _wait_if_denial_is_transient(
+        self, request_key: tuple[str, str], response: HttpResponse, deadline: float
+    ) -> bool:
+        """Pause and return True if a request that was allowed earlier is now denied and worth retrying.
+
+        An API server briefly denies all requests after it starts, or while it cannot verify tokens. Expired
+        credentials do not recover, so they are not retried.
         """
-        if not rest.is_access_denied(reply, what[1]):
-            self._previously_allowed_requests.add(what)
+        if not rest.is_access_denied(response, request_key[1]):
+            self._previously_allowed_requests.add(request_key)
             return False
-        if what not in self._previously_allowed_requests:
+        if request_key not in self._previously_allowed_requests:
             return False
 
-        ended = (
-            reply.status == 401
+        has_expired = (
+            response.status == 401
             and not self._connection.is_auto_renewed
             and self._describe_expired_credentials()
         )
-        if ended or time.monotonic() + ACCESS_DENIED_PAUSE_SECONDS >= end:
-            self._previously_allowed_requests.discard(what)
+        if has_expired or time.monotonic() + ACCESS_DENIED_PAUSE_SECONDS >= deadline:
+            self._previously_allowed_requests.discard(request_key)
             return False
         time.sleep(ACCESS_DENIED_PAUSE_SECONDS)
         return True
@@ -202,119 +211,134 @@ class Transport:
         path: str,
         data: bytes | None,
         headers: t.Mapping[str, str],
-        seconds: float,
+        timeout_seconds: float,
         max_bytes: int,
         sink: t.Callable[[bytes], None] | None = None,
         is_idempotent: bool = False,
     ) -> HttpResponse:
-        """One request, sent once; at most ``limit`` bytes of its answer. One that the API server refuses for
-        its login has done nothing: it is sent again where there is another login.
+        """Send a request once and read at most ``max_bytes`` of the response.
 
-        :param sink: gets the body of a good answer piece by piece, and nothing of it is kept.
-        :param safe: it changes nothing, so that it may come late; as any GET.
-        :raises ConnectionLost: no answer.
+        A request whose credentials were rejected had no effect. It is sent a second time if new credentials
+        are available.
+
+        :param sink: receives the body of a successful response in chunks. The returned body is then empty.
+        :param is_idempotent: the request changes nothing, so it may arrive late. This is assumed for every
+            GET.
+        :raises ConnectionLost: there was no response.
         """
-        way = self._connection
-        end = time.monotonic() + seconds
+        connection = self._connection
+        deadline = time.monotonic() + timeout_seconds
         try:
-            reply = self._send_on_connection(way, method, path, data, headers, seconds, max_bytes, sink)
+            response = self._send_on_connection(
+                connection, method, path, data, headers, timeout_seconds, max_bytes, sink
+            )
         except ConnectionLost as exc:
-            if not exc.is_certificate_error or not self._try_reauthenticate(way):
+            if not exc.is_certificate_error or not self._try_reauthenticate(connection):
                 raise
         else:
-            if not rest.is_authentication_failure(reply, path) or not self._try_reauthenticate(way):
-                return reply
-        # A program that logs in may take longer than a request may: a question has the whole time once more.
+            if not rest.is_authentication_failure(response, path) or not self._try_reauthenticate(connection):
+                return response
+        # A credential plugin may use up the timeout. A read gets the full timeout again, but a write gets
+        # only the time that is left.
         if not is_idempotent and method != "GET":
-            seconds = end - time.monotonic()
-            if seconds <= 0:
+            timeout_seconds = deadline - time.monotonic()
+            if timeout_seconds <= 0:
                 raise ConnectionLost(rest.SLOW_REAUTHENTICATION_MESSAGE, never_sent=True)
         return self._send_on_connection(
-            self._connection, method, path, data, headers, seconds, max_bytes, sink
+            self._connection, method, path, data, headers, timeout_seconds, max_bytes, sink
         )
 
     def _send_on_connection(
         self,
-        way: Connection,
+        connection: Connection,
         method: str,
         path: str,
         data: bytes | None,
         headers: t.Mapping[str, str],
-        seconds: float,
-        limit: int,
+        timeout_seconds: float,
+        max_bytes: int,
         sink: t.Callable[[bytes], None] | None,
     ) -> HttpResponse:
         with self._request_count_lock:
             self.request_count += 1
-        end = time.monotonic() + seconds
-        mine = self._request_slots.acquire(timeout=min(REQUEST_SLOT_WAIT_SECONDS, seconds))
+        deadline = time.monotonic() + timeout_seconds
+        has_slot = self._request_slots.acquire(timeout=min(REQUEST_SLOT_WAIT_SECONDS, timeout_seconds))
         try:
-            reply = way.pool.request(
+            response = connection.pool.request(
                 method,
                 self.host + path,
                 body=data,
-                headers={**way.headers, **headers},
-                timeout=urllib3.Timeout(connect=min(3.0, seconds), total=seconds),
+                headers={**connection.headers, **headers},
+                timeout=urllib3.Timeout(connect=min(3.0, timeout_seconds), total=timeout_seconds),
                 retries=False,
                 redirect=False,
                 preload_content=False,
             )
-            body = _read_body(reply, limit, end, sink if reply.status == 200 else None)
-            return HttpResponse(reply.status, reply.headers, body)
+            body = _read_body(response, max_bytes, deadline, sink if response.status == 200 else None)
+            return HttpResponse(response.status, response.headers, body)
         except urllib3.exceptions.HTTPError as exc:
-            words = rest.format_urllib3_error(exc)
+            message = rest.format_urllib3_error(exc)
             never_sent = isinstance(exc, urllib3.exceptions.NewConnectionError)
-            distrusted = isinstance(exc, urllib3.exceptions.SSLError) and rest.is_certificate_error(words)
-            raise ConnectionLost(words, never_sent, distrusted) from exc
+            is_certificate_error = isinstance(exc, urllib3.exceptions.SSLError) and rest.is_certificate_error(
+                message
+            )
+            raise ConnectionLost(message, never_sent, is_certificate_error) from exc
         finally:
-            if mine:
+            if has_slot:
                 self._request_slots.release()
 
 
-def _sleep_before_retry(attempt: int, end: float, wish: float = 0.0) -> bool:
-    """Wait for the next attempt; False where no time is left for one, as it may turn out afterwards.
+def _sleep_before_retry(attempt: int, deadline: float, retry_after_seconds: float = 0.0) -> bool:
+    """Sleep before the next attempt. Return False if the deadline leaves no time for that attempt.
 
-    :param wish: seconds that the server has asked for.
+    :param retry_after_seconds: the delay that the server requested.
     """
     now = time.monotonic()
-    usual = min(0.2, 0.02 * 2**attempt) * random.uniform(0.5, 1.0)
-    pause = max(usual, min(wish, (end - now) / 2))  # a wish costs no attempt for which there is time
-    if now + pause >= end:
+    backoff_seconds = min(0.2, 0.02 * 2**attempt) * random.uniform(0.5, 1.0)
+    # Retry-After may use at most half of the remaining time, so that it does not prevent another attempt.
+    pause_seconds = max(backoff_seconds, min(retry_after_seconds, (deadline - now) / 2))
+    if now + pause_seconds >= deadline:
         return False
-    time.sleep(pause)
-    return time.monotonic() < end
+    time.sleep(pause_seconds)
+    return time.monotonic() < deadline
 
 
 def _read_body(
-    reply: urllib3.BaseHTTPResponse, limit: int, end: float, sink: t.Callable[[bytes], None] | None
+    response: urllib3.BaseHTTPResponse,
+    max_bytes: int,
+    deadline: float,
+    sink: t.Callable[[bytes], None] | None,
 ) -> bytes:
-    """At most ``limit`` bytes, and none after ``end``, however slowly they drip; empty where a ``sink`` has
-    them.
+    """Read at most ``max_bytes`` of the body, and fail at ``deadline`` even if data is still arriving.
 
-    They are taken as they come: nobody is asked to compress, and a megabyte can stand for a thousand.
+    The result is empty if a ``sink`` receives the data. The body is never decompressed: the client does not
+    request compression, and one compressed megabyte can expand to a gigabyte.
     """
-    read = getattr(reply, "read1", reply.read)  # an older urllib3 reads on until it has all
+    read = getattr(
+        response, "read1", response.read
+    )  # older urllib3 lacks read1 and waits for the full amount
     body = bytearray()
-    taken = 0
+    bytes_read = 0
     try:
-        while taken < limit:
-            if sock := getattr(reply.connection, "sock", None):
-                sock.settimeout(max(0.01, end - time.monotonic()))
-            more = read(
-                min(limit - taken, STREAM_CHUNK_BYTES) if sink else limit - taken, decode_content=False
+        while bytes_read < max_bytes:
+            if sock := getattr(response.connection, "sock", None):
+                sock.settimeout(max(0.01, deadline - time.monotonic()))
+            chunk = read(
+                min(max_bytes - bytes_read, STREAM_CHUNK_BYTES) if sink else max_bytes - bytes_read,
+                decode_content=False,
             )
-            taken += len(more)
+            bytes_read += len(chunk)
             if sink:
-                sink(more)
+                sink(chunk)
             else:
-                body += more
-            if not more:
-                reply.release_conn()
+                body += chunk
+            if not chunk:
+                response.release_conn()
                 return bytes(body)
-            if time.monotonic() > end:
-                raise urllib3.exceptions.TimeoutError("Read timed out: the answer drips")
+            if time.monotonic() > deadline:
+                raise urllib3.exceptions.TimeoutError("Read timed out: the response is arriving too slowly")
     except BaseException:
-        reply.close()
+        response.close()
         raise
-    reply.close()  # there may be more: this connection cannot be used again
+    response.close()  # unread data may remain, so this connection cannot be reused
     return bytes(body)

@@ -12,17 +12,17 @@ from .volume_specs import build_reclaim_policy_patch
 
 
 def format_delete_pv_command(name: str) -> str:
-    """The command by which a person lets a volume that was kept go, together with its data."""
+    """Return the kubectl command that lets Kubernetes delete a retained PersistentVolume and its data."""
     return _format_patch_pv_command(name, build_reclaim_policy_patch("Delete"))
 
 
 def format_retain_pv_command(name: str) -> str:
-    """The command by which a person has a volume outlive its claim."""
+    """Return the kubectl command that makes a PersistentVolume outlive its PVC."""
     return _format_patch_pv_command(name, build_reclaim_policy_patch("Retain"))
 
 
 def format_unbind_pv_command(names: t.Iterable[str]) -> str:
-    """The command by which a person has volumes wait for new claims of the names that they belonged to."""
+    """Return the kubectl command that lets PersistentVolumes bind to new PVCs with their old PVCs' names."""
     return _format_patch_pv_command(
         " ".join(names), {"spec": {"claimRef": {"uid": None, "resourceVersion": None}}}
     )

@@ -9,61 +9,66 @@ import typing as t
 from ..aliases import Object, ReadOnlyDict
 
 
-def build_reclaim_policy_patch(policy: str, version: str = "") -> Object:
-    """The patch by which a volume outlives its claim (``Retain``) or goes with it (``Delete``).
+def build_reclaim_policy_patch(policy: str, resource_version: str = "") -> Object:
+    """Return a patch that sets a PersistentVolume's reclaim policy to ``Retain`` or ``Delete``.
 
-    :param version: the precondition, where there is one.
+    :param resource_version: the patch's precondition, or an empty string for none.
     """
     patch: Object = {"spec": {"persistentVolumeReclaimPolicy": policy}}
-    return {"metadata": {"resourceVersion": version}, **patch} if version else patch
+    return {"metadata": {"resourceVersion": resource_version}, **patch} if resource_version else patch
 
 
-def build_reserve_for_pvc_patch(version: str, namespace: str, claim: str) -> Object:
-    """The patch by which a volume waits for this claim and no other, whoever makes it."""
+def build_reserve_for_pvc_patch(resource_version: str, namespace: str, pvc_name: str) -> Object:
+    """Return a patch that reserves a PersistentVolume for any PVC with this namespace and name."""
     reference = {
         "apiVersion": "v1",
         "kind": "PersistentVolumeClaim",
         "namespace": namespace,
-        "name": claim,
+        "name": pvc_name,
         "uid": None,
         "resourceVersion": None,
     }
-    return {"metadata": {"resourceVersion": version}, "spec": {"claimRef": reference}}
+    return {"metadata": {"resourceVersion": resource_version}, "spec": {"claimRef": reference}}
 
 
-def build_delete_with_pvc_patch(version: str, claim_uid: str) -> Object:
-    """The patch by which a volume goes with its claim. One that only waits for a claim was never released: it
-    gets a claim that is gone.
+def build_delete_with_pvc_patch(resource_version: str, pvc_uid: str) -> Object:
+    """Return a patch that makes Kubernetes delete a PersistentVolume together with its PVC.
+
+    A volume that is only reserved (empty ``pvc_uid``) would never be released. The patch therefore gives its
+    ``claimRef`` the UID of a PVC that does not exist.
     """
-    patch = build_reclaim_policy_patch("Delete", version)
-    if not claim_uid:
+    patch = build_reclaim_policy_patch("Delete", resource_version)
+    if not pvc_uid:
         patch["spec"]["claimRef"] = {"uid": "discarded"}
     return patch
 
 
 def build_pvc(
-    namespace: str, name: str, labels: t.Mapping[str, str], like: ReadOnlyDict, snapshot: str = ""
+    namespace: str, name: str, labels: t.Mapping[str, str], settings: ReadOnlyDict, snapshot_name: str = ""
 ) -> Object:
-    """A PersistentVolumeClaim of this ``size``, ``class`` and ``mode``: empty, or of a VolumeSnapshot."""
+    """Return a PVC object for an empty volume, or for a volume restored from a VolumeSnapshot.
+
+    :param settings: the ``size``, the StorageClass (``class``) and the access ``mode``.
+    """
     spec: Object = {
-        "accessModes": [like["mode"] or "ReadWriteOnce"],
-        "resources": {"requests": {"storage": like["size"]}},
+        "accessModes": [settings["mode"] or "ReadWriteOnce"],
+        "resources": {"requests": {"storage": settings["size"]}},
     }
-    if like["class"]:
-        spec["storageClassName"] = like["class"]
-    if snapshot:
+    if settings["class"]:
+        spec["storageClassName"] = settings["class"]
+    if snapshot_name:
         group = "snapshot.storage.k8s.io"
-        spec["dataSource"] = {"apiGroup": group, "kind": "VolumeSnapshot", "name": snapshot}
+        spec["dataSource"] = {"apiGroup": group, "kind": "VolumeSnapshot", "name": snapshot_name}
     meta = {"name": name, "namespace": namespace, "labels": dict(labels)}
     return {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": meta, "spec": spec}
 
 
 class ReadySnapshot(t.NamedTuple):
-    """A VolumeSnapshot that can be used."""
+    """A VolumeSnapshot that is ready to use."""
 
     name: str
     content_name: str
     handle: str
     driver: str
-    creation_time: str  # RFC 3339, when the driver cut it
-    restore_size_bytes: int  # bytes that a volume made of it needs at least; 0 is unknown
+    creation_time: str  # when the CSI driver took the snapshot, in RFC 3339 format
+    restore_size_bytes: int  # minimum size of a volume restored from the snapshot; 0 if unknown

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The one way to write a PersistentVolume: it has no namespace, so that its name alone does not tell whose it
-is. Whoever makes a claim, or a ConfigMap that names a volume, may name any.
+"""Patch PersistentVolumes after checking their owner. All writes to PersistentVolumes go through here.
+
+A PersistentVolume is cluster-scoped, so its name does not show who owns it. Anyone who can create a PVC, or a
+ConfigMap that refers to a volume, can put any volume's name there.
 """
 
 from __future__ import annotations
@@ -15,69 +17,72 @@ from .volume_specs import build_reclaim_policy_patch
 
 
 class ClaimRef(t.NamedTuple):
-    """The claim that a volume is for."""
+    """The PVC that a PersistentVolume is bound to or reserved for."""
 
     namespace: str
     name: str
-    uid: str = ""  # empty: whoever has the name
+    uid: str = ""  # empty means any PVC with this name
 
 
 def get_claim_ref(volume: Object) -> ClaimRef:
-    """The claim that the volume itself names; empty words where it names none."""
-    found = volume["spec"].get("claimRef") or {}
-    return ClaimRef(*(str(found.get(part) or "") for part in ClaimRef._fields))
+    """Return a PersistentVolume's ``claimRef``. Missing fields are empty strings."""
+    claim_ref = volume["spec"].get("claimRef") or {}
+    return ClaimRef(*(str(claim_ref.get(field) or "") for field in ClaimRef._fields))
 
 
-def make_claim_ref_matcher(claim: ClaimRef) -> t.Callable[[ClaimRef], bool]:
-    """Does a volume belong to this claim, or wait for it?"""
+def make_claim_ref_matcher(pvc: ClaimRef) -> t.Callable[[ClaimRef], bool]:
+    """Return a predicate that checks whether a volume's ``claimRef`` refers to this PVC."""
 
-    def names_it(ref: ClaimRef) -> bool:
-        if ref[:2] != claim[:2]:
+    def matches(ref: ClaimRef) -> bool:
+        if ref[:2] != pvc[:2]:
             return False
-        both_known = ref.uid and claim.uid
-        return ref.uid == claim.uid or not both_known
+        has_both_uids = ref.uid and pvc.uid
+        return ref.uid == pvc.uid or not has_both_uids
 
-    return names_it
+    return matches
 
 
 def patch_owned_pv(
-    kube: Kube, name: str, patch: Object, ours: t.Callable[[ClaimRef], bool], dry_run: bool = False
+    kube: Kube, name: str, patch: Object, is_own_pvc: t.Callable[[ClaimRef], bool], dry_run: bool = False
 ) -> None:
-    """Patch a volume, if the claim that it names is ours.
+    """Patch a PersistentVolume if ``is_own_pvc`` accepts its ``claimRef``.
 
-    :param patch: under the version that it has, else under the one that is judged here.
-    :raises Refused: it is another's. :raises Conflict: it is gone, or was changed meanwhile.
+    :param patch: a merge patch. If it has no resourceVersion, the version that was checked is the
+        precondition.
+    :raises Refused: the volume does not belong to an accepted PVC.
+    :raises Conflict: the volume no longer exists, or has changed in the meantime.
     """
-    live = kube.get("PersistentVolume", name)
-    if live is None:
-        raise Conflict(f"volume {name} is gone")
-    ref = get_claim_ref(live)
-    if not ours(ref):
-        whose = f"claim {ref.namespace}/{ref.name}" if ref.name else "no claim"
-        text = f"volume {name} belongs to {whose}, and is left as it is"
-        raise Refused("volume_foreign", text)
-    _merge_patch_pv(kube, live, patch, dry_run)
+    volume = kube.get("PersistentVolume", name)
+    if volume is None:
+        raise Conflict(f"PersistentVolume {name} no longer exists.")
+    ref = get_claim_ref(volume)
+    if not is_own_pvc(ref):
+        owner = f"PVC {ref.namespace}/{ref.name}" if ref.name else "no PVC"
+        message = f"Cannot change PersistentVolume {name}: it belongs to {owner}, not to this operation."
+        raise Refused("volume_foreign", message)
+    _merge_patch_pv(kube, volume, patch, dry_run)
 
 
-def _merge_patch_pv(kube: Kube, live: Object, patch: Object, dry_run: bool = False) -> None:
-    name = live["metadata"]["name"]
-    meta = {"resourceVersion": live["metadata"]["resourceVersion"], **patch.get("metadata", {})}
+def _merge_patch_pv(kube: Kube, volume: Object, patch: Object, dry_run: bool = False) -> None:
+    name = volume["metadata"]["name"]
+    meta = {"resourceVersion": volume["metadata"]["resourceVersion"], **patch.get("metadata", {})}
     kube.merge_patch("PersistentVolume", "", name, {**patch, "metadata": meta}, dry_run)
 
 
-def set_pv_to_delete_with_pvc(kube: Kube, claim: Object) -> None:
-    """Have a claim's volume go with it, whatever its class says. A volume that the claim names without being
-    bound to it stays as it is.
+def set_pv_to_delete_with_pvc(kube: Kube, pvc: Object) -> None:
+    """Set the reclaim policy of a PVC's volume to Delete, regardless of its StorageClass.
+
+    A volume that the PVC names but is not bound to is left unchanged.
     """
-    volume = claim["spec"].get("volumeName")
-    if not volume or claim.get("status", {}).get("phase") != "Bound":
+    volume_name = pvc["spec"].get("volumeName")
+    if not volume_name or pvc.get("status", {}).get("phase") != "Bound":
         return
-    meta = claim["metadata"]
-    own = ClaimRef(meta["namespace"], meta["name"], meta["uid"])
+    meta = pvc["metadata"]
+    pvc_ref = ClaimRef(meta["namespace"], meta["name"], meta["uid"])
 
-    def write() -> None:
-        live = kube.get("PersistentVolume", volume)
-        if live is not None and get_claim_ref(live) == own:
-            _merge_patch_pv(kube, live, build_reclaim_policy_patch("Delete"))
+    def try_patch() -> None:
+        volume = kube.get("PersistentVolume", volume_name)
+        if volume is not None and get_claim_ref(volume) == pvc_ref:
+            _merge_patch_pv(kube, volume, build_reclaim_policy_patch("Delete"))
 
-    retry_on_conflict(write)
+    retry_on_conflict(try_patch)
