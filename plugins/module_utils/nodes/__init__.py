@@ -1,3 +1,3 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The nodes under a cluster: how members are spread, and what a drain or an outage costs."""
+"""Placement of members on nodes: topology spread, node drains, and the impact of an outage."""

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Nodes that are to be free of members: who has to leave them, and where to. Pure."""
+"""Plan a node drain: which members must leave the nodes, and where they can move. Pure."""
 
 from __future__ import annotations
 
@@ -10,104 +10,138 @@ from ..aliases import Object
 from ..cluster import scheduling
 from ..errors import Refused
 
-MAX_NODE_NAMES_SHOWN = 3  # names of nodes in a line
+MAX_NODE_NAMES_SHOWN = 3  # per line of output
 
 
 class NodeLayout(t.NamedTuple):
-    """What a drain is decided on, as the API server has it."""
+    """The Node, pod and PersistentVolume objects that determine where members can run."""
 
     nodes: t.Mapping[str, Object]
-    pods: t.Mapping[int, Object]  # of the members, by ordinal
-    volumes: t.Mapping[int, Object | None]  # likewise
+    pods: t.Mapping[int, Object]  # member pods by ordinal
+    volumes: t.Mapping[int, Object | None]  # the members' PersistentVolumes by ordinal
 
 
 class MemberMove(t.NamedTuple):
-    """A member, the node that it has to leave, and those that would take its pod and its volume."""
+    """A member, the node that it must leave, and the nodes that could take both its pod and its volume."""
 
     ordinal: int
     node: str
     to: tuple[str, ...]
-    bound: bool = False  # another node would take its pod, and none its volume
+    bound: bool = False  # another node could run the pod, but none of those can access the volume
 
 
-def plan_member_moves(around: NodeLayout, leaving: t.Collection[str]) -> list[MemberMove]:
-    """Who has to leave these nodes, which take no new pods then; whoever has the fewest ways chooses first,
-    and its place is taken for the others.
+def plan_member_moves(layout: NodeLayout, drained_nodes: t.Collection[str]) -> list[MemberMove]:
+    """Return a move for each member on the drained nodes, which are treated as cordoned.
+
+    The member with the fewest possible destinations is placed first. Its new node then counts as occupied for
+    the remaining members.
     """
-    nodes = [_copy_as_cordoned(node) if name in leaving else node for name, node in around.nodes.items()]
-    place = {ordinal: _get_node_name(pod) for ordinal, pod in around.pods.items()}
+    nodes = [
+        _copy_as_cordoned(node) if name in drained_nodes else node for name, node in layout.nodes.items()
+    ]
+    node_by_ordinal = {ordinal: _get_node_name(pod) for ordinal, pod in layout.pods.items()}
 
-    def ways(ordinal: int, volume: Object | None) -> tuple[str, ...]:
-        taken = [node for other, node in place.items() if other != ordinal]
-        return tuple(scheduling.list_schedulable_nodes(around.pods[ordinal], volume, nodes, taken))
+    def list_destinations(ordinal: int, volume: Object | None) -> tuple[str, ...]:
+        occupied_nodes = [node for other, node in node_by_ordinal.items() if other != ordinal]
+        return tuple(scheduling.list_schedulable_nodes(layout.pods[ordinal], volume, nodes, occupied_nodes))
 
-    found = []
-    going = [ordinal for ordinal in sorted(place) if place[ordinal] in leaving]
-    for ordinal in sorted(going, key=lambda ordinal: len(ways(ordinal, around.volumes.get(ordinal)))):
-        to = ways(ordinal, around.volumes.get(ordinal))
-        found.append(MemberMove(ordinal, place[ordinal], to, not to and bool(ways(ordinal, None))))
-        if to:
-            place[ordinal] = to[0]
-    return sorted(found)
+    moves = []
+    moving_ordinals = [
+        ordinal for ordinal in sorted(node_by_ordinal) if node_by_ordinal[ordinal] in drained_nodes
+    ]
+    for ordinal in sorted(
+        moving_ordinals, key=lambda ordinal: len(list_destinations(ordinal, layout.volumes.get(ordinal)))
+    ):
+        destinations = list_destinations(ordinal, layout.volumes.get(ordinal))
+        moves.append(
+            MemberMove(
+                ordinal,
+                node_by_ordinal[ordinal],
+                destinations,
+                not destinations and bool(list_destinations(ordinal, None)),
+            )
+        )
+        if destinations:
+            node_by_ordinal[ordinal] = destinations[0]
+    return sorted(moves)
 
 
 def check_drain_preconditions(
-    sts: str, around: NodeLayout, leaving: t.Iterable[str], cordon: bool, wanted: t.Iterable[MemberMove]
+    sts_name: str,
+    layout: NodeLayout,
+    drained_nodes: t.Iterable[str],
+    will_cordon: bool,
+    moves: t.Iterable[MemberMove],
 ) -> t.Iterator[Refused]:
-    """Why these nodes cannot be freed. :param sts: name of the set. :param cordon: they are to be cordoned
-    first.
-    """
-    for name in leaving:
-        if name not in around.nodes:
-            yield Refused("node_missing", f"there is no node {name}")
+    """Yield a refusal for each reason why the members cannot be moved off these nodes.
 
-    for move in wanted:
-        node, pod = around.nodes.get(move.node), around.pods[move.ordinal]
+    :param will_cordon: the nodes will be cordoned before the drain.
+    """
+    for name in drained_nodes:
+        if name not in layout.nodes:
+            yield Refused("node_missing", f"Node {name} does not exist.")
+
+    for move in moves:
+        node, pod = layout.nodes.get(move.node), layout.pods[move.ordinal]
         if node is None:
             continue
         if not scheduling.explain_blocking_taint(_copy_as_cordoned(node), pod):
-            text = f"member {move.ordinal} tolerates a cordon, so that it could come back to node {move.node}"
-            yield Refused("node_open", text, "take that toleration out of the set's pod template")
-        elif not cordon and not scheduling.explain_blocking_taint(node, pod):
-            text = f"node {move.node} takes new pods, so that member {move.ordinal} could come back to it"
-            yield Refused("node_open", text)
+            message = (
+                f"Cannot drain node {move.node}: member {move.ordinal} tolerates the taint of a cordoned"
+                " node, so its pod could be scheduled there again."
+            )
+            yield Refused(
+                "node_open",
+                message,
+                "Remove the toleration that matches node.kubernetes.io/unschedulable from the StatefulSet's"
+                " pod template.",
+            )
+        elif not will_cordon and not scheduling.explain_blocking_taint(node, pod):
+            message = (
+                f"Cannot drain node {move.node}: it is not cordoned, so member {move.ordinal} could be"
+                " scheduled there again."
+            )
+            yield Refused("node_open", message)
         elif not move.to:
-            yield _build_no_destination_error(sts, move)
+            yield _build_no_destination_error(sts_name, move)
 
 
-def _build_no_destination_error(sts: str, move: MemberMove) -> Refused:
-    text = f"member {move.ordinal} cannot leave node {move.node}: "
+def _build_no_destination_error(sts_name: str, move: MemberMove) -> Refused:
+    message = f"Cannot move member {move.ordinal} off node {move.node}: "
     if not move.bound:
-        text += "no other would take its pod and its volume"
-        return Refused("nowhere_to_go", text, "add a node, or open one: ``kubectl uncordon NODE``")
+        message += "no other node can take its pod and its volume."
+        return Refused(
+            "nowhere_to_go", message, "Add a node, or uncordon one with ``kubectl uncordon NODE``."
+        )
     hint = (
-        f"give it a new volume elsewhere: ``kubectl cordon {move.node}``, then ``replace_member`` with"
-        f" ``pc_ordinal={move.ordinal}`` and ``pc_discard={sts}-{move.ordinal}``"
+        f"To give the member a new volume on another node, run ``kubectl cordon {move.node}``. Then run the"
+        f" ``replace_member`` playbook with ``pc_ordinal={move.ordinal}`` and"
+        f" ``pc_discard={sts_name}-{move.ordinal}``."
     )
-    return Refused("nowhere_to_go", f"{text}no other reaches its volume", hint)
+    return Refused("nowhere_to_go", f"{message}no other node can access its volume.", hint)
 
 
-def format_move_plan(name: str, wanted: t.Iterable[MemberMove]) -> list[str]:
-    """Who goes where, for people. :param name: the StatefulSet's."""
+def format_move_plan(sts_name: str, moves: t.Iterable[MemberMove]) -> list[str]:
+    """Return one plan line for each member that must move."""
     return [
-        f"plan: {name}-{move.ordinal} leaves {move.node}, and {describe_destinations(move)}"
-        for move in wanted
+        f"plan: {sts_name}-{move.ordinal} leaves node {move.node} and {describe_destinations(move)}"
+        for move in moves
     ]
 
 
 def describe_destinations(move: MemberMove) -> str:
-    """Where it can go, as the end of a sentence."""
+    """Describe where a member can move, as a phrase that follows the member's name."""
     if not move.to:
-        return "needs a new volume elsewhere" if move.bound else "can go nowhere"
-    others = len(move.to) - MAX_NODE_NAMES_SHOWN
-    return f"can go to {', '.join(move.to[:MAX_NODE_NAMES_SHOWN])}" + (
-        f" or {others} more" if others > 0 else ""
+        return "needs a new volume on another node" if move.bound else "cannot move to any other node"
+    hidden_count = len(move.to) - MAX_NODE_NAMES_SHOWN
+    return f"can move to {', '.join(move.to[:MAX_NODE_NAMES_SHOWN])}" + (
+        f" or {hidden_count} more" if hidden_count > 0 else ""
     )
 
 
-def is_node_schedulable(around: NodeLayout, name: str) -> bool:
-    """Nobody has cordoned it."""
-    return name in around.nodes and not (around.nodes[name].get("spec") or {}).get("unschedulable")
+def is_node_schedulable(layout: NodeLayout, name: str) -> bool:
+    """Return whether the node exists and is not cordoned."""
+    return name in layout.nodes and not (layout.nodes[name].get("spec") or {}).get("unschedulable")
 
 
 def _get_node_name(pod: Object) -> str:

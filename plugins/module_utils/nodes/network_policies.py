@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Does anything enforce network policies? Kubernetes takes them either way; names are all there is. Pure."""
+"""Detect whether a network plugin enforces NetworkPolicies. Pure.
+
+Kubernetes accepts a NetworkPolicy even if nothing enforces it, so detection relies on well-known names.
+"""
 
 from __future__ import annotations
 
@@ -9,7 +12,7 @@ import typing as t
 from ..aliases import Object
 from ..cluster.model import Reason
 
-# What the DaemonSets of network plugins that do are called, at their beginning.
+# DaemonSet name prefixes of the network plugins that enforce NetworkPolicies.
 POLICY_AGENT_NAME_PREFIXES = (
     "anetd",
     "antrea-agent",
@@ -26,7 +29,7 @@ POLICY_AGENT_NAME_PREFIXES = (
     "sdn",
     "weave-net",
 )
-# Any tenant could take such a name elsewhere.
+# Only these namespaces count, because any tenant could create a DaemonSet with such a name elsewhere.
 NETWORK_PLUGIN_NAMESPACES = (
     "calico-system",
     "cilium",
@@ -35,19 +38,27 @@ NETWORK_PLUGIN_NAMESPACES = (
     "openshift-sdn",
     "ovn-kubernetes",
 )
-AWS_NETWORK_POLICY_FLAG = "--enable-network-policy=true"  # of Amazon's agent, which runs without that too
-K3S_VERSION_MARKER = "+k3s"  # in a kubelet's version
+# Amazon's node agent also runs when enforcement is off, so its name is not enough.
+AWS_NETWORK_POLICY_FLAG = "--enable-network-policy=true"
+K3S_VERSION_MARKER = "+k3s"  # in the kubelet version; k3s has built-in enforcement
 
 
 def find_unenforced_policy_warning(
     daemon_sets: t.Iterable[Object], nodes: t.Iterable[Object]
 ) -> Reason | None:
-    """The concern, unless a plugin that is known to enforce them runs somewhere."""
-    versions = [node.get("status", {}).get("nodeInfo", {}).get("kubeletVersion", "") for node in nodes]
-    if any(map(_is_enforcing_daemonset, daemon_sets)) or any(K3S_VERSION_MARKER in each for each in versions):
+    """Return a warning, or None if a plugin that is known to enforce NetworkPolicies is running."""
+    kubelet_versions = [
+        node.get("status", {}).get("nodeInfo", {}).get("kubeletVersion", "") for node in nodes
+    ]
+    if any(map(_is_enforcing_daemonset, daemon_sets)) or any(
+        K3S_VERSION_MARKER in version for version in kubelet_versions
+    ):
         return None
-    text = "no plugin is seen that enforces network policies: any pod may write to the members"
-    return Reason("policies_unenforced", text)
+    message = (
+        "No network plugin that enforces NetworkPolicies was detected. Without one, any pod can write to"
+        " the members."
+    )
+    return Reason("policies_unenforced", message)
 
 
 def _is_enforcing_daemonset(daemon_set: Object) -> bool:
@@ -56,5 +67,5 @@ def _is_enforcing_daemonset(daemon_set: Object) -> bool:
     ):
         return False
     containers = daemon_set["spec"]["template"]["spec"]["containers"]
-    switched_on = any(AWS_NETWORK_POLICY_FLAG in (each.get("args") or ()) for each in containers)
-    return switched_on or daemon_set["metadata"]["name"].startswith(POLICY_AGENT_NAME_PREFIXES)
+    has_aws_flag = any(AWS_NETWORK_POLICY_FLAG in (container.get("args") or ()) for container in containers)
+    return has_aws_flag or daemon_set["metadata"]["name"].startswith(POLICY_AGENT_NAME_PREFIXES)

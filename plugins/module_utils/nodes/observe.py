@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads nodes, and who stands on them."""
+"""Read the nodes, and the member pods and volumes on them, from the API server."""
 
 from __future__ import annotations
 
@@ -17,46 +17,54 @@ from .drain import NodeLayout
 
 
 def try_list_nodes(kube: Kube) -> tuple[Object, ...] | None:
-    """All of them; None where they may not be listed, or are too many: a check less, and no failure."""
-    found = value_or_none(call_or_describe_error(Reason, kube.list_objects, "Node"))
-    return tuple(found.items) if found else None
+    """Return all nodes, or None if they may not be listed or are too many. Callers then skip a check."""
+    listing = value_or_none(call_or_describe_error(Reason, kube.list_objects, "Node"))
+    return tuple(listing.items) if listing else None
 
 
-def read_node_layout(kube: Kube, live: Object, seen: Observation) -> NodeLayout:
-    """Every node, and the pods and volumes of a set's members.
+def read_node_layout(kube: Kube, statefulset: Object, observation: Observation) -> NodeLayout:
+    """Read all nodes, and the pods and PersistentVolumes of a StatefulSet's members.
 
-    :raises Forbidden: nodes may not be listed.
+    :raises Forbidden: the user may not list nodes.
     """
-    claims = {m.ordinal: m.pvc for m in seen.members if m.pvc and m.pvc.volume}
-    volumes = {ordinal: kube.get("PersistentVolume", claim.volume) for ordinal, claim in claims.items()}
+    pvcs = {member.ordinal: member.pvc for member in observation.members if member.pvc and member.pvc.volume}
+    volumes = {ordinal: kube.get("PersistentVolume", pvc.volume) for ordinal, pvc in pvcs.items()}
     return NodeLayout(
-        _index_nodes_by_name(kube.list_objects("Node").items), _read_member_pods(kube, live), volumes
+        _index_nodes_by_name(kube.list_objects("Node").items), _read_member_pods(kube, statefulset), volumes
     )
 
 
-def read_layout_without_volumes(kube: Kube, live: Object) -> NodeLayout:
-    """The same without volumes, and with as many nodes as this account may read."""
-    pods = _read_member_pods(kube, live)
+def read_layout_without_volumes(kube: Kube, statefulset: Object) -> NodeLayout:
+    """Read the member pods and as many nodes as the user is allowed to read, but no PersistentVolumes."""
+    pods = _read_member_pods(kube, statefulset)
     nodes = try_list_nodes(kube)
     if nodes is None:
-        own = {pod["spec"].get("nodeName") for pod in pods.values()} - {None}
+        member_node_names = {pod["spec"].get("nodeName") for pod in pods.values()} - {None}
         nodes = tuple(
             filter(
-                None, (value_or_none(call_or_describe_error(Reason, kube.get, "Node", name)) for name in own)
+                None,
+                (
+                    value_or_none(call_or_describe_error(Reason, kube.get, "Node", name))
+                    for name in member_node_names
+                ),
             )
         )
     return NodeLayout(_index_nodes_by_name(nodes), pods, {})
 
 
 def check_network_policy_enforcement(kube: Kube, nodes: t.Iterable[Object]) -> list[Reason]:
-    """The concern about network policies; none where DaemonSets may not be listed."""
-    found = value_or_none(call_or_describe_error(Reason, kube.list_objects, "DaemonSet"))
-    concern = network_policies.find_unenforced_policy_warning(found.items, nodes) if found else None
-    return [concern] if concern else []
+    """Return a warning if NetworkPolicies seem to be unenforced; empty if DaemonSets cannot be listed."""
+    daemon_sets = value_or_none(call_or_describe_error(Reason, kube.list_objects, "DaemonSet"))
+    warning = (
+        network_policies.find_unenforced_policy_warning(daemon_sets.items, nodes) if daemon_sets else None
+    )
+    return [warning] if warning else []
 
 
-def _read_member_pods(kube: Kube, live: Object) -> t.Mapping[int, Object]:
-    return views.find_owned_pods(kube.list_objects("Pod", live["metadata"]["namespace"]).items, live)
+def _read_member_pods(kube: Kube, statefulset: Object) -> t.Mapping[int, Object]:
+    return views.find_owned_pods(
+        kube.list_objects("Pod", statefulset["metadata"]["namespace"]).items, statefulset
+    )
 
 
 def _index_nodes_by_name(nodes: t.Iterable[Object]) -> dict[str, Object]:

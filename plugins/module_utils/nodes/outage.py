@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the loss of a node or a zone would cost. Pure."""
+"""Predict the impact of losing a node or a zone. Pure."""
 
 from __future__ import annotations
 
@@ -17,104 +17,145 @@ from . import drain, spread
 from .drain import MemberMove, NodeLayout
 
 
-def find_placement_warnings(around: NodeLayout, live: Object) -> t.Iterator[Reason]:
-    """Members that one failure takes together, or that nothing keeps from coming together."""
-    members = live["spec"]["replicas"]
-    shared = _find_colocated_members(around)
-    for ordinals, place in shared.items():
-        cost = (
+def find_placement_warnings(layout: NodeLayout, statefulset: Object) -> t.Iterator[Reason]:
+    """Yield warnings about members that share a node or zone, or that could be scheduled onto one node."""
+    replicas = statefulset["spec"]["replicas"]
+    colocated = _find_colocated_members(layout)
+    for ordinals, failure_domain in colocated.items():
+        impact = (
             "stops all writes"
-            if 2 * len(ordinals) >= members
-            else f"leaves {members - len(ordinals)} of {members}"
+            if 2 * len(ordinals) >= replicas
+            else f"leaves {replicas - len(ordinals)} of {replicas} members"
         )
         yield Reason(
             "voters_together",
-            f"members {_join_with_commas(ordinals)} are in one place: losing {place} {cost}",
+            f"Members {_join_with_commas(ordinals)} are colocated: losing {failure_domain} {impact}.",
         )
 
-    template = live["spec"]["template"]
-    rules = template["spec"].get(spread.SPREAD_CONSTRAINTS_KEY) or ()
-    if {each["whenUnsatisfiable"] for each in rules} != {spread.SCHEDULE_ANYWAY}:
+    template = statefulset["spec"]["template"]
+    constraints = template["spec"].get(spread.SPREAD_CONSTRAINTS_KEY) or ()
+    if {constraint["whenUnsatisfiable"] for constraint in constraints} != {spread.SCHEDULE_ANYWAY}:
         return
 
-    taken = {pod["spec"].get("nodeName") for pod in around.pods.values()} - {None}
-    usable = len(spread.list_eligible_nodes(template, list(around.nodes.values())))
-    if usable > len(taken) == members > 1:
-        text = f"two members may come to one node, and with {usable} nodes that could be ruled out"
-        yield Reason("spread_possible", text)
+    occupied_nodes = {pod["spec"].get("nodeName") for pod in layout.pods.values()} - {None}
+    eligible_count = len(spread.list_eligible_nodes(template, list(layout.nodes.values())))
+    if eligible_count > len(occupied_nodes) == replicas > 1:
+        message = (
+            f"Two members could be scheduled on the same node. With {eligible_count} eligible nodes,"
+            " a hard topology spread constraint could prevent that."
+        )
+        yield Reason("spread_possible", message)
 
 
-def _find_colocated_members(around: NodeLayout) -> dict[tuple[int, ...], str]:
-    """Ordinals -> the smallest place that has them all, where they are several."""
-    nodes: dict[str, list[int]] = {}
-    zones: dict[str, list[int]] = {}
-    for ordinal, pod in sorted(around.pods.items()):
+def _find_colocated_members(layout: NodeLayout) -> dict[tuple[int, ...], str]:
+    """Map each group of two or more colocated ordinals to the node they share, or else to their zone."""
+    ordinals_by_node: dict[str, list[int]] = {}
+    ordinals_by_zone: dict[str, list[int]] = {}
+    for ordinal, pod in sorted(layout.pods.items()):
         name = pod["spec"].get("nodeName")
         if name:
-            nodes.setdefault(f"node {name}", []).append(ordinal)
-        if name in around.nodes and (zone := scheduling.get_zone(around.nodes[name])):
-            zones.setdefault(f"zone {zone}", []).append(ordinal)
-    return {tuple(ordinals): place for place, ordinals in (zones | nodes).items() if len(ordinals) > 1}
+            ordinals_by_node.setdefault(f"node {name}", []).append(ordinal)
+        if name in layout.nodes and (zone := scheduling.get_zone(layout.nodes[name])):
+            ordinals_by_zone.setdefault(f"zone {zone}", []).append(ordinal)
+    return {
+        tuple(ordinals): failure_domain
+        for failure_domain, ordinals in (ordinals_by_zone | ordinals_by_node).items()
+        if len(ordinals) > 1
+    }
 
 
 class OutageImpact(t.NamedTuple):
-    """A node or a zone that is lost without warning, as the cluster is now."""
+    """The predicted effect of suddenly losing a node or zone, given the cluster's current state."""
 
     place: str
-    moves: tuple[MemberMove, ...]  # of the members that are there
-    stopped: tuple[str, ...]  # groups that are left without a majority of members that are well
-    elections: tuple[str, ...]  # other groups that lose their leader
-    topics: tuple[str, ...] | None = ()  # with shards whose good copies are all there; None: unknown
+    moves: tuple[MemberMove, ...]  # one for each member in the lost node or zone
+    stopped: tuple[str, ...]  # raft groups that are left without a majority of healthy members
+    elections: tuple[str, ...]  # other raft groups that lose their leader
+    # Topics with a shard whose good copies are all in the lost node or zone; None if that is unknown.
+    topics: tuple[str, ...] | None = ()
 
 
 def simulate_outage(
-    place: str,
-    around: NodeLayout,
-    seen: Observation,
-    verdict: Health,
+    node_or_zone: str,
+    layout: NodeLayout,
+    observation: Observation,
+    health: Health,
     placement: ShardPlacement | None = NO_SHARDS,
 ) -> OutageImpact:
-    """:raises Refused: there is no such node or zone."""
-    lost = [
-        name for name, node in around.nodes.items() if place and place in (name, scheduling.get_zone(node))
+    """Predict the effect of losing a node or zone on the members, raft groups and topics.
+
+    :raises Refused: no node or zone has this name.
+    """
+    lost_nodes = [
+        name
+        for name, node in layout.nodes.items()
+        if node_or_zone and node_or_zone in (name, scheduling.get_zone(node))
     ]
-    if not lost:
-        raise Refused("node_missing", f"there is no node or zone {place}", "correct ``pc_what_if``")
+    if not lost_nodes:
+        raise Refused(
+            "node_missing",
+            f"No node or zone is named {node_or_zone}.",
+            "Set ``pc_what_if`` to the name of an existing node or zone.",
+        )
 
-    moves = drain.plan_member_moves(around, lost)
-    gone = {m.id for m in seen.members if m.ordinal in {move.ordinal for move in moves}}
-    unwell = {reason.member for reason in verdict.reasons}
-    left = {m.id for m in seen.members if m.ordinal not in unwell} - gone
+    moves = drain.plan_member_moves(layout, lost_nodes)
+    lost_ids = {
+        member.id for member in observation.members if member.ordinal in {move.ordinal for move in moves}
+    }
+    unhealthy_ordinals = {reason.member for reason in health.reasons}
+    surviving_ids = {
+        member.id for member in observation.members if member.ordinal not in unhealthy_ordinals
+    } - lost_ids
 
-    stopped = [g.name for g in verdict.groups if not has_quorum((frozenset(g.voters),), left)]
-    elections = [g.name for g in verdict.groups if g.leader in gone and g.name not in stopped]
-    nodes = {m.id: m.ordinal for m in seen.members if m.id in gone}
-    loss = shard_loss.find_replacement_loss(placement, nodes, hands_over=True)
-    topics = None if loss.unknown and nodes else loss.only_copy_topics
+    stopped = [
+        group.name for group in health.groups if not has_quorum((frozenset(group.voters),), surviving_ids)
+    ]
+    elections = [
+        group.name for group in health.groups if group.leader in lost_ids and group.name not in stopped
+    ]
+    lost_ordinal_by_id = {
+        member.id: member.ordinal for member in observation.members if member.id in lost_ids
+    }
+    loss = shard_loss.find_replacement_loss(placement, lost_ordinal_by_id, hands_over=True)
+    topics = None if loss.unknown and lost_ordinal_by_id else loss.only_copy_topics
     return OutageImpact(
-        place, tuple(moves), tuple(stopped if verdict.groups else ["all groups"]), tuple(elections), topics
+        node_or_zone,
+        tuple(moves),
+        tuple(stopped if health.groups else ["all groups"]),
+        tuple(elections),
+        topics,
     )
 
 
-def format_outage_impact(name: str, outage: OutageImpact, election_ms: int) -> list[str]:
-    """It for people. :param name: the StatefulSet's."""
-    cost = "writes go on"
+def format_outage_impact(sts_name: str, outage: OutageImpact, election_ms: int) -> list[str]:
+    """Return the lines that describe a simulated outage: a summary, followed by indented details."""
+    write_impact = "writes continue"
     if outage.stopped:
-        cost = f"writes stop, for want of a majority that is well in {_join_with_commas(outage.stopped)}"
+        write_impact = (
+            f"writes stop, because no healthy majority remains in {_join_with_commas(outage.stopped)}"
+        )
     elif outage.elections:
-        cost = f"writes wait some {election_ms / 1000:.0f} s for a new leader of {_join_with_commas(outage.elections)}"
+        write_impact = (
+            f"writes wait about {election_ms / 1000:.0f} s for a new leader of"
+            f" {_join_with_commas(outage.elections)}"
+        )
 
-    members = [
-        f"    {name}-{move.ordinal} is on {move.node}, and {drain.describe_destinations(move)}"
+    detail_lines = [
+        f"    {sts_name}-{move.ordinal} is on node {move.node} and {drain.describe_destinations(move)}"
         for move in outage.moves
     ]
     if outage.topics is None:
-        members.append("    it is unknown which topics have their only copy there")
+        detail_lines.append("    it is unknown which topics have their only copy in this node or zone")
     elif outage.topics:
         topics = format_topics(outage.topics)
-        members.append(f"    messages are unavailable, and lost if the volumes are lost: {topics}")
-    return [f"without {outage.place}: {cost}", *(members or ["    no member is there"])]
+        detail_lines.append(
+            f"    messages in these topics become unavailable, and are lost if the volumes are lost: {topics}"
+        )
+    return [
+        f"if {outage.place} fails: {write_impact}",
+        *(detail_lines or ["    no member runs in this node or zone"]),
+    ]
 
 
-def _join_with_commas(things: t.Iterable[object]) -> str:
-    return ", ".join(map(str, things))
+def _join_with_commas(items: t.Iterable[object]) -> str:
+    return ", ".join(map(str, items))
