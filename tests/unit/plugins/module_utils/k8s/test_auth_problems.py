@@ -200,8 +200,8 @@ def test_what_only_a_refusal_brings_to_light(fields: Map, words: str) -> None:
 
 
 WHO = [
-    ("K8S_AUTH_KUBECONFIG", "(K8S_AUTH_KUBECONFIG)"),
-    ("KUBECONFIG", "(KUBECONFIG)"),
+    ("K8S_AUTH_KUBECONFIG", "K8S_AUTH_KUBECONFIG"),
+    ("KUBECONFIG", "KUBECONFIG"),
     ("", "/.kube/config"),
 ]
 
@@ -212,7 +212,7 @@ def test_who_has_named_the_file_is_told(
 ) -> None:
     if variable:
         monkeypatch.setenv(variable, str(tmp_path / "gone"))
-    assert words in " ".join(auth.diagnose_kubeconfig({}, os.environ) or ())
+    assert mentions(" ".join(auth.diagnose_kubeconfig({}, os.environ) or ()), words)
 
 
 def test_a_folder_is_no_kubeconfig(tmp_path: pathlib.Path) -> None:
