@@ -1,3 +1,3 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The playbooks deploy and destroy."""
+"""Implementation of the ``deploy`` and ``destroy`` playbooks."""

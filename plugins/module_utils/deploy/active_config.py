@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read the configurations that members use, and keep the NetworkPolicy in step with their engine port."""
+"""Read the configurations that members use, and keep their engine port open in the NetworkPolicy."""
 
 from __future__ import annotations
 
@@ -20,24 +20,34 @@ from .preserved_settings import ActiveConfigs, MemberConfig
 
 
 def read_member_configs(
-    kube: Kube, profile: Profile, namespace: str, pods: t.Iterable[Object], coming: t.Iterable[Object] = ()
+    kube: Kube,
+    profile: Profile,
+    namespace: str,
+    pods: t.Iterable[Object],
+    pending_config_maps: t.Iterable[Object] = (),
 ) -> tuple[MemberConfig, ...]:
     """Return the configuration of each pod or pod template.
 
-    :param coming: ConfigMaps that are about to be written.
+    :param pending_config_maps: ConfigMaps that are about to be written and cannot be read yet.
     """
-    known: dict[str, Object | None] = {"": None, **{each["metadata"]["name"]: each for each in coming}}
-    found = []
+    config_maps: dict[str, Object | None] = {
+        "": None,
+        **{config_map["metadata"]["name"]: config_map for config_map in pending_config_maps},
+    }
+    configs = []
     for pod in pods:
         name = views.find_config_volume(pod)["configMap"].get("name", "")
-        if name not in known:
-            known[name] = kube.get("ConfigMap", name, namespace)
-        found.append(preserved_settings.build_member_config(profile, pod["spec"], name, known[name]))
-    return tuple(found)
+        if name not in config_maps:
+            config_maps[name] = kube.get("ConfigMap", name, namespace)
+        configs.append(preserved_settings.build_member_config(profile, pod["spec"], name, config_maps[name]))
+    return tuple(configs)
 
 
 def read_active_configs(kube: Kube, profile: Profile, statefulset: Object) -> ActiveConfigs:
-    """Return the configurations of the pod template and the pods; none for a server without an engine."""
+    """Return the configurations of the StatefulSet's pod template and pods.
+
+    The result is empty if the server has no storage engine.
+    """
     if profile.engine_port is None:
         return ActiveConfigs()
     namespace, spec = statefulset["metadata"]["namespace"], statefulset["spec"]
@@ -58,69 +68,82 @@ def read_template_config(kube: Kube, profile: Profile, statefulset: Object) -> M
 
 
 def has_shard_failover(kube: Kube, profile: Profile, namespace: str, name: str) -> bool:
-    """Return whether the server gives the shards of a stopped member to other replicas; True if unknown."""
-    live = kube.get("StatefulSet", name, namespace) if profile.engine_port else None
-    if live is None:
+    """Return whether the server moves the shards of a stopped member to other replicas; True if unknown."""
+    statefulset = kube.get("StatefulSet", name, namespace) if profile.engine_port else None
+    if statefulset is None:
         return True
     return defaults.has_failover(
-        preserved_settings.get_effective_settings(profile, read_template_config(kube, profile, live))
+        preserved_settings.get_effective_settings(profile, read_template_config(kube, profile, statefulset))
     )
 
 
-def read_broker_access(kube: Kube, profile: Profile, meta: Object, config: MemberConfig) -> Object:
-    """Return what a broker needs to connect; a part that this account may not read is unknown.
+def read_broker_access(kube: Kube, profile: Profile, sts_metadata: Object, config: MemberConfig) -> Object:
+    """Return the settings that a broker needs to connect to the cluster.
 
-    :param meta: of the StatefulSet.
+    The client pod labels are reported as unknown if this account may not read the NetworkPolicy.
     """
     try:
-        policy = kube.get("NetworkPolicy", meta["name"], meta["namespace"])
+        policy = kube.get("NetworkPolicy", sts_metadata["name"], sts_metadata["namespace"])
     except Forbidden:
         return broker_access.build_connection_info(profile, config, None, policy_known=False)
     return broker_access.build_connection_info(profile, config, policy, policy_known=True)
 
 
 class TemplateChange:
-    """What a new pod template means for the settings that a cluster keeps."""
+    """The effect of a new pod template on the raft group counts and the engine port of a cluster."""
 
     def __init__(
-        self, kube: Kube, profile: Profile, live: Object, template: Object, coming: t.Iterable[Object] = ()
+        self,
+        kube: Kube,
+        profile: Profile,
+        statefulset: Object,
+        template: Object,
+        pending_config_maps: t.Iterable[Object] = (),
     ) -> None:
-        """:param coming: ConfigMaps that are written together with the template."""
-        self._kube, self._profile, self._statefulset_metadata = kube, profile, live["metadata"]
-        configs = read_active_configs(kube, profile, live).configs
+        """Read the current settings and the settings of the new template.
+
+        :param pending_config_maps: ConfigMaps that are written together with the template.
+        """
+        self._kube, self._profile, self._statefulset_metadata = kube, profile, statefulset["metadata"]
+        configs = read_active_configs(kube, profile, statefulset).configs
         desired = read_member_configs(
-            kube, profile, self._statefulset_metadata["namespace"], [template] if configs else [], coming
+            kube,
+            profile,
+            self._statefulset_metadata["namespace"],
+            [template] if configs else [],
+            pending_config_maps,
         )
         self._current_settings = [
-            preserved_settings.get_effective_settings(profile, each) for each in configs
+            preserved_settings.get_effective_settings(profile, config) for config in configs
         ]
         self._desired_settings = (
             preserved_settings.get_effective_settings(profile, desired[0]) if desired else {}
         )
 
     def list_refusals(self) -> list[Refused]:
-        """Return the reasons why members cannot move to the template."""
+        """Return an error for each raft group count that the new pod template would change."""
         return preserved_settings.check_raft_group_counts(self._current_settings, self._desired_settings)
 
     def open_engine_port(self, dry_run: bool) -> list[str]:
-        """Open a new engine port before the first member listens on it; return warnings."""
+        """Open a new engine port in the NetworkPolicy before a member listens on it; return warnings."""
         port = self._desired_settings.get(ENGINE_PORT_KEY)
-        current = {each[ENGINE_PORT_KEY] for each in self._current_settings if each}
-        if port is None or current <= {port}:
+        current_ports = {settings[ENGINE_PORT_KEY] for settings in self._current_settings if settings}
+        if port is None or current_ports <= {port}:
             return []
         try:
             _update_policy_engine_ports(
                 self._kube,
                 self._profile,
                 self._statefulset_metadata,
-                lambda now: {*now, *current, port},
+                lambda open_ports: {*open_ports, *current_ports, port},
                 dry_run,
             )
         except Forbidden:
             warning = (
                 f"The engine port changes to {port}, but this account cannot update NetworkPolicy"
-                f" {self._statefulset_metadata['name']}. If that policy exists, it blocks message traffic until you run the"
-                " playbook deploy. The Role in docs/permissions/upgrade.yml has the missing permission."
+                f" {self._statefulset_metadata['name']}. If that policy exists, it blocks message traffic"
+                " until you run the deploy playbook. The Role in docs/permissions/upgrade.yml has the"
+                " missing permission."
             )
             return [warning]
         return []
@@ -131,34 +154,43 @@ def close_unused_engine_ports(kube: Kube, profile: Profile, namespace: str, name
     if profile.engine_port is None:
         return False
 
-    def still_used(open_now: list[int]) -> set[int]:
-        live = kube.get("StatefulSet", name, namespace) if len(open_now) > 1 else None
-        if live is None:
-            return set(open_now)
+    def find_ports_in_use(open_ports: list[int]) -> set[int]:
+        statefulset = kube.get("StatefulSet", name, namespace) if len(open_ports) > 1 else None
+        if statefulset is None:
+            return set(open_ports)
         return set(
-            preserved_settings.list_engine_ports(profile, read_active_configs(kube, profile, live), open_now)
+            preserved_settings.list_engine_ports(
+                profile, read_active_configs(kube, profile, statefulset), open_ports
+            )
         )
 
     with contextlib.suppress(Forbidden):  # the next deploy closes them
         return _update_policy_engine_ports(
-            kube, profile, {"namespace": namespace, "name": name}, still_used, False
+            kube, profile, {"namespace": namespace, "name": name}, find_ports_in_use, False
         )
     return False
 
 
 def _update_policy_engine_ports(
-    kube: Kube, profile: Profile, meta: Object, ports: t.Callable[[list[int]], set[int]], dry_run: bool
+    kube: Kube,
+    profile: Profile,
+    sts_metadata: Object,
+    choose_ports: t.Callable[[list[int]], set[int]],
+    dry_run: bool,
 ) -> bool:
-    """Give the cluster's NetworkPolicy the engine ports that ``ports`` derives from the open ones."""
+    """Update the engine ports of the cluster's NetworkPolicy; return whether they changed.
 
-    def write(namespace: str, name: str) -> bool:
+    :param choose_ports: takes the ports that are open now and returns the ports that must be open.
+    """
+
+    def patch_policy(namespace: str, name: str) -> bool:
         policy = kube.get("NetworkPolicy", name, namespace)
-        open_now = network.list_open_engine_ports(policy, profile)
-        desired = ports(open_now) if open_now else set()
-        if policy is None or desired == set(open_now):
+        open_ports = network.list_open_engine_ports(policy, profile)
+        desired = choose_ports(open_ports) if open_ports else set()
+        if policy is None or desired == set(open_ports):
             return False
         patch = network.build_engine_ports_patch(policy, profile, sorted(desired))
         kube.merge_patch("NetworkPolicy", namespace, name, patch, dry_run)
         return True
 
-    return retry_on_conflict(functools.partial(write, meta["namespace"], meta["name"]))
+    return retry_on_conflict(functools.partial(patch_policy, sts_metadata["namespace"], sts_metadata["name"]))

@@ -1,11 +1,13 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The administrator's login of a server that has one: from a Secret, by an immutable copy, into the members'
-environment. Pure.
+"""Validate the administrator credentials and build the Secrets that pass them to members. Does no I/O.
 
-The server replaces the text behind ``key =`` in its file by that of a variable, before it reads the file
-as TOML. So what a variable holds is a TOML string with its quotes. Where the variable is not valid UTF-8
-the server leaves the file's own text, without a word.
+The credentials come from the administrator Secret. The pod template references an immutable copy of that
+Secret through environment variables.
+
+The server substitutes a variable for the text after ``key =`` in its configuration file before it parses the
+file as TOML. Each variable therefore contains a TOML string, including the quotes. If a variable is not valid
+UTF-8, the server silently keeps the text from the file.
 """
 
 from __future__ import annotations
@@ -25,18 +27,17 @@ from ..server.profiles import Profile
 from .settings import ClusterSpec
 
 SECRET_KEYS = ("username", "password", "jwt_secret")
-# What every copy of the server's own template says, so that everybody knows it.
+# The values in the server's own configuration template. They are publicly known.
 PUBLIC_DEFAULT_VALUES = {"password": "admin", "jwt_secret": "robustmq-change-me-in-production"}
-MIN_JWT_SECRET_BYTES = (
-    32  # bytes: it is the key of the tokens' HMAC-SHA256, and of the hash in the copy's name
-)
-MIN_JWT_SECRET_DISTINCT_CHARS = 8  # different characters in it
-MAX_VALUE_BYTES = 4096  # bytes of one value: the kernel takes no variable of more than 128 KiB
+# jwt_secret is the HMAC-SHA256 key for the server's tokens and for the hash in the name of the Secret copy.
+MIN_JWT_SECRET_BYTES = 32
+MIN_JWT_SECRET_DISTINCT_CHARS = 8
+MAX_VALUE_BYTES = 4096  # per value; the kernel rejects environment variables larger than 128 KiB
 
 
 @dataclass(frozen=True)
 class Credentials:
-    """What the server asks of an administrator, and the key of its tokens. Its text shows none of it."""
+    """The administrator's username and password, and the token signing key. ``repr`` hides both secrets."""
 
     username: str
     password: str = field(repr=False)
@@ -45,71 +46,79 @@ class Credentials:
 
 @dataclass(frozen=True)
 class AdminSecret:
-    """The administrator's Secret, and whether it is still to be made."""
+    """The administrator Secret, and whether it still has to be created."""
 
     secret: Object = field(repr=False)
     needs_creation: bool = False
-    is_recovered: bool = False  # it is to be made, with the values that members have
+    is_recovered: bool = False  # it was deleted and is recreated with the values that the members use
 
     @property
     def name(self) -> str:
-        """The Secret's."""
+        """Return the name of the Secret."""
         return str(self.secret["metadata"]["name"])
 
 
-def validate_secret_name(where: ClusterSpec, given: str) -> None:
-    """:raises BadInput: a Secret is named that cannot be the administrator's."""
-    if not given:
+def validate_secret_name(cluster: ClusterSpec, secret_name: str) -> None:
+    """Validate the ``admin_secret`` option. An empty value is valid.
+
+    :raises BadInput: the server has no administrator, or the name is invalid or belongs to a Secret copy.
+    """
+    if not secret_name:
         return
-    if not where.profile.admin_credential_env_vars:
-        problem, way = (
-            f"is for a server with an administrator, and the profile {where.profile.name} has none",
-            "leave it away, or correct the profile",
+    if not cluster.profile.admin_credential_env_vars:
+        problem, hint = (
+            f"the server of profile {cluster.profile.name} has no administrator account.",
+            "Unset ``pc_admin_secret``, or correct ``pc_profile``.",
         )
-        raise BadInput("statefulset.admin_secret", given, problem, way, "admin_unknown")
-    if is_admin_secret_copy(given, where.name):
-        way = "name the Secret that it was made of, or leave it away"
-        raise BadInput(
-            "statefulset.admin_secret", given, "is a copy that this collection makes", way, "admin_unknown"
-        )
-    if not re.fullmatch(r"[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?", given):
+        raise BadInput("statefulset.admin_secret", secret_name, problem, hint, "admin_unknown")
+    if is_admin_secret_copy(secret_name, cluster.name):
+        hint = "Set ``pc_admin_secret`` to the Secret from which the copy was created, or unset it."
         raise BadInput(
             "statefulset.admin_secret",
-            given,
-            "is no valid name",
-            "use lower case letters, digits, dashes and dots",
+            secret_name,
+            "it names an immutable Secret copy that this collection manages.",
+            hint,
+            "admin_unknown",
+        )
+    if not re.fullmatch(r"[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?", secret_name):
+        raise BadInput(
+            "statefulset.admin_secret",
+            secret_name,
+            "it is not a valid Secret name.",
+            "Use only lower-case letters, digits, dashes and dots.",
             "name_invalid",
         )
 
 
-def reject_credentials_in_env(profile: Profile, given: t.Iterable[str]) -> None:
-    """:raises BadInput: a variable of the operator would put a login into the template, for everybody to
-    read, in place of the Secret's.
+def reject_credentials_in_env(profile: Profile, env_names: t.Iterable[str]) -> None:
+    """Reject user-defined environment variables that set the administrator credentials.
+
+    :raises BadInput: a variable would override the Secret and expose a credential in the pod template.
     """
-    for name in given:
+    for name in env_names:
         if name in profile.admin_credential_env_vars.values():
-            way = "put it into the Secret that admin_secret (pc_admin_secret) names"
+            hint = "Put the value into the Secret that ``admin_secret`` (``pc_admin_secret``) names."
             raise BadInput(
                 f"env.{name}",
                 "...",
-                "is a secret, and this would be in the pod template",
-                way,
+                "it is an administrator credential and would be readable in the pod template.",
+                hint,
                 "admin_secret_in_config",
             )
 
 
 def parse_credentials(secret: Object) -> Credentials:
-    """The login that a Secret holds.
+    """Return the credentials that a Secret contains.
 
-    :raises Refused: it lacks a key, or a value could not be the server's or is everybody's; names the key,
+    :raises Refused: a key is missing, or a value is unusable or publicly known. The message names the key,
         never its value.
     """
     name = secret["metadata"]["name"]
     data = secret.get("data") or {}
     missing = [key for key in SECRET_KEYS if key not in data]
     if missing:
-        there = ", ".join(sorted(data)) or "none"
-        text = f"Secret {name} has no {', '.join(missing)}; its keys: {there}"
+        present_keys = ", ".join(sorted(data)) or "none"
+        text = f"Secret {name} is missing required keys: {', '.join(missing)}. Keys present: {present_keys}."
         raise Refused("admin_secret_incomplete", text)
 
     return Credentials(**{key: _decode_and_validate_value(name, key, data[key]) for key in SECRET_KEYS})
@@ -120,191 +129,215 @@ def _decode_and_validate_value(name: str, key: str, encoded: str) -> str:
         raw = base64.b64decode(encoded or "", validate=True)
         value = raw.decode()
     except ValueError:
-        raise _build_invalid_value_error(name, key, "is no UTF-8 text, which the server ignores") from None
+        raise _build_invalid_value_error(
+            name, key, "is not valid UTF-8, so the server would ignore it"
+        ) from None
 
     if value[-1:] in ("\n", "\r"):
-        raise Refused("secret_line_end", f"Secret {name}: {key} ends with a line end")
+        raise Refused("secret_line_end", f"The value of key {key} in Secret {name} ends with a line break.")
     if not value:
         raise _build_invalid_value_error(name, key, "is empty")
     if re.search(r"[\x00-\x1f\x7f]", value):
         raise _build_invalid_value_error(
             name,
             key,
-            "has a line end, NUL or another control character in it, which a line of the server's file cannot"
-            " hold",
+            "contains a line break, NUL or another control character, which the server's configuration file"
+            " cannot store",
         )
     if len(raw) > MAX_VALUE_BYTES:
         raise _build_invalid_value_error(name, key, f"is longer than {MAX_VALUE_BYTES} bytes")
     if value == PUBLIC_DEFAULT_VALUES.get(key):
         raise Refused(
             "admin_published",
-            f"Secret {name}: {key} is the one of the server's own template, which everybody knows",
+            f"The value of key {key} in Secret {name} is the server's publicly known default.",
         )
     if key == "jwt_secret" and (
         len(raw) < MIN_JWT_SECRET_BYTES or len(set(value)) < MIN_JWT_SECRET_DISTINCT_CHARS
     ):
         raise Refused(
             "jwt_secret_weak",
-            f"Secret {name}: jwt_secret is shorter than {MIN_JWT_SECRET_BYTES} bytes, or of too few characters",
+            f"The value of key jwt_secret in Secret {name} is too weak: it needs at least"
+            f" {MIN_JWT_SECRET_BYTES} bytes and {MIN_JWT_SECRET_DISTINCT_CHARS} different characters.",
         )
     return value
 
 
-def _build_invalid_value_error(name: str, key: str, what: str) -> Refused:
-    return Refused("admin_secret_invalid", f"Secret {name}: {key} {what}")
+def _build_invalid_value_error(name: str, key: str, problem: str) -> Refused:
+    return Refused("admin_secret_invalid", f"The value of key {key} in Secret {name} {problem}.")
 
 
-def build_missing_secret_error(where: ClusterSpec, name: str) -> Refused:
-    """A Secret that was named is not there: it is never made under a name that somebody else chose."""
+def build_missing_secret_error(cluster: ClusterSpec, name: str) -> Refused:
+    """Return the error for a missing Secret that the user named. Such a Secret is never generated."""
     return Refused(
         "admin_secret_missing",
-        f"Secret {name} does not exist in namespace {where.namespace}",
+        f"Secret {name} does not exist in namespace {cluster.namespace}.",
     )
 
 
-def build_admin_secret(where: ClusterSpec, password: str, jwt_secret: str) -> Object:
-    """The Secret of a first deployment that named none. :param password: random, as the other."""
+def build_admin_secret(cluster: ClusterSpec, password: str, jwt_secret: str) -> Object:
+    """Return the administrator Secret for a first deployment in which the user did not name a Secret.
+
+    The caller must generate ``password`` and ``jwt_secret`` randomly.
+    """
     return _build_secret(
-        where,
-        admin_secret_name(where.name),
+        cluster,
+        admin_secret_name(cluster.name),
         {"username": "admin", "password": password, "jwt_secret": jwt_secret},
     )
 
 
-def build_secret_copy_name(where: ClusterSpec, login: Credentials) -> str:
-    """The name of the immutable copy; whoever reads it can try no password, since the hash takes the secret
-    of the tokens.
+def build_secret_copy_name(cluster: ClusterSpec, credentials: Credentials) -> str:
+    """Return the name of the immutable Secret copy, which ends in a hash of the credentials.
+
+    The hash is keyed with ``jwt_secret``, so the name cannot be used to test password guesses.
     """
-    key = login.jwt_secret.encode()
-    text = "\0".join((login.username, login.password, login.jwt_secret))
+    key = credentials.jwt_secret.encode()
+    text = "\0".join((credentials.username, credentials.password, credentials.jwt_secret))
     digest = hmac.new(key, text.encode(), hashlib.sha256).hexdigest()
-    return f"{where.name}-admin-{digest[:ADMIN_HASH_LENGTH]}"
+    return f"{cluster.name}-admin-{digest[:ADMIN_HASH_LENGTH]}"
 
 
-def build_secret_copy(where: ClusterSpec, login: Credentials) -> Object:
-    """The copy that a pod template names: what the server's file is to hold, word for word."""
-    texts = {key: toml.quote_string(getattr(login, key)) for key in SECRET_KEYS}
-    return {**_build_secret(where, build_secret_copy_name(where, login), texts), "immutable": True}
+def build_secret_copy(cluster: ClusterSpec, credentials: Credentials) -> Object:
+    """Return the immutable Secret copy that the pod template references. Its values are TOML strings."""
+    quoted_values = {key: toml.quote_string(getattr(credentials, key)) for key in SECRET_KEYS}
+    return {
+        **_build_secret(cluster, build_secret_copy_name(cluster, credentials), quoted_values),
+        "immutable": True,
+    }
 
 
-def recover_secret_from_copy(where: ClusterSpec, copy: Object) -> Object | None:
-    """The Secret of which a copy was made, where somebody has deleted it; None where that cannot be told."""
-    texts = {}
+def recover_secret_from_copy(cluster: ClusterSpec, secret_copy: Object) -> Object | None:
+    """Rebuild a deleted administrator Secret from its immutable copy.
+
+    Return None if the copy cannot be decoded or its content does not match the hash in its name.
+    """
+    values = {}
     try:
         for key in SECRET_KEYS:
-            text = base64.b64decode(copy["data"][key], validate=True).decode()
-            texts[key] = toml.parse(f"it = {text}")["it"]
-        made = _build_secret(where, admin_secret_name(where.name), texts)
+            text = base64.b64decode(secret_copy["data"][key], validate=True).decode()
+            values[key] = toml.parse(f"it = {text}")["it"]
+        secret = _build_secret(cluster, admin_secret_name(cluster.name), values)
     except (KeyError, TypeError, ValueError, AttributeError):
         return None
-    return made if build_secret_copy_name(where, Credentials(**texts)) == copy["metadata"]["name"] else None
+    return (
+        secret
+        if build_secret_copy_name(cluster, Credentials(**values)) == secret_copy["metadata"]["name"]
+        else None
+    )
 
 
-def _build_secret(where: ClusterSpec, name: str, texts: t.Mapping[str, str]) -> Object:
+def _build_secret(cluster: ClusterSpec, name: str, values: t.Mapping[str, str]) -> Object:
     data = {}
-    for key, value in texts.items():
+    for key, value in values.items():
         data[key] = base64.b64encode(value.encode()).decode()
 
     return {
         "apiVersion": "v1",
         "kind": "Secret",
-        "metadata": {"name": name, "namespace": where.namespace, "labels": where.labels},
+        "metadata": {"name": name, "namespace": cluster.namespace, "labels": cluster.labels},
         "type": "Opaque",
         "data": data,
     }
 
 
-def uses_env_credentials(profile: Profile, data: t.Mapping[str, str]) -> bool:
-    """Does this configuration have the login come from the environment? One of an older generation does not.
+def uses_env_credentials(profile: Profile, files: t.Mapping[str, str]) -> bool:
+    """Return whether the configuration takes the administrator credentials from environment variables.
 
-    :param data: file by file.
+    A configuration that an older release of this collection rendered does not.
+
+    :param files: the content of the configuration files, by file name.
     """
     try:
-        config = toml.parse(data.get(profile.config_file, ""))
+        config = toml.parse(files.get(profile.config_file, ""))
     except ValueError:
         return False
-    table = config.get("admin") or {}
+    admin_table = config.get("admin") or {}
     return bool(profile.admin_credential_env_vars) and all(
-        table.get(key) is False for key in profile.admin_credential_env_vars
+        admin_table.get(key) is False for key in profile.admin_credential_env_vars
     )
 
 
-def build_env_vars(profile: Profile, copy: str) -> list[Object]:
-    """The members' variables; none where no copy is named."""
-    if not copy:
+def build_env_vars(profile: Profile, secret_name: str) -> list[Object]:
+    """Return the environment variables that read the credentials from a Secret; empty without a name."""
+    if not secret_name:
         return []
     return [
-        {"name": name, "valueFrom": {"secretKeyRef": {"name": copy, "key": key}}}
+        {"name": name, "valueFrom": {"secretKeyRef": {"name": secret_name, "key": key}}}
         for key, name in profile.admin_credential_env_vars.items()
     ]
 
 
 def get_referenced_secret_name(profile: Profile, template: Object) -> str:
-    """The copy that a pod template names; empty where none."""
-    return next((str(each.get("name", "")) for each in _list_secret_key_refs(profile, template)), "")
+    """Return the name of the Secret copy that a pod template references; empty if it references none."""
+    return next((str(key_ref.get("name", "")) for key_ref in _list_secret_key_refs(profile, template)), "")
 
 
 def set_referenced_secret_name(profile: Profile, template: Object, name: str) -> None:
-    """Let a pod template name another copy."""
-    for each in _list_secret_key_refs(profile, template):
-        each["name"] = name
+    """Change a pod template in place so that it reads the credentials from the Secret ``name``."""
+    for key_ref in _list_secret_key_refs(profile, template):
+        key_ref["name"] = name
 
 
 def _list_secret_key_refs(profile: Profile, template: Object) -> list[Object]:
-    """Where a pod template names the copy."""
-    variables = set(profile.admin_credential_env_vars.values())
-    found = []
+    """Return the ``secretKeyRef`` of each credential variable in a pod template."""
+    env_names = set(profile.admin_credential_env_vars.values())
+    key_refs = []
     for container in template["spec"]["containers"]:
-        for each in container.get("env") or []:
-            reference = (each.get("valueFrom") or {}).get("secretKeyRef")
-            if reference and each["name"] in variables:
-                found.append(reference)
-    return found
+        for env_var in container.get("env") or []:
+            key_ref = (env_var.get("valueFrom") or {}).get("secretKeyRef")
+            if key_ref and env_var["name"] in env_names:
+                key_refs.append(key_ref)
+    return key_refs
 
 
-# Of a deployment
+# Helpers for the deploy playbook
 
-HASH_PLACEHOLDER = "<hash>"  # in place of what only the values tell, which do not exist in a plan
+# Shown in check mode instead of the hash, which depends on values that have not been generated yet.
+HASH_PLACEHOLDER = "<hash>"
 
 
 def build_required_secrets(
-    where: ClusterSpec, source: AdminSecret | None, data: t.Mapping[str, str]
+    cluster: ClusterSpec, admin_secret: AdminSecret | None, files: t.Mapping[str, str]
 ) -> list[Object]:
-    """What is made for members of this configuration.
+    """Return the Secrets that members with these configuration files need; the immutable copy comes last.
 
-    :param data: file by file. :raises Refused: the Secret cannot be used; the message names the key.
+    :raises Refused: the administrator Secret is unusable. The message names the key.
     """
-    if source is None or not uses_env_credentials(where.profile, data):
+    if admin_secret is None or not uses_env_credentials(cluster.profile, files):
         return []
-    copy = build_secret_copy(where, parse_credentials(source.secret))
-    return [source.secret, copy] if source.needs_creation else [copy]
+    secret_copy = build_secret_copy(cluster, parse_credentials(admin_secret.secret))
+    return [admin_secret.secret, secret_copy] if admin_secret.needs_creation else [secret_copy]
 
 
 def get_secret_name_for_template(
-    where: ClusterSpec, source: AdminSecret | None, data: t.Mapping[str, str]
+    cluster: ClusterSpec, admin_secret: AdminSecret | None, files: t.Mapping[str, str]
 ) -> str:
-    """The copy that their template names; empty where there is none."""
-    made = build_required_secrets(where, source, data)
-    return str(made[-1]["metadata"]["name"]) if made else ""
+    """Return the name of the Secret copy that the pod template must reference; empty if it needs no copy."""
+    required_secrets = build_required_secrets(cluster, admin_secret, files)
+    return str(required_secrets[-1]["metadata"]["name"]) if required_secrets else ""
 
 
 def build_secret_name_masker(
-    where: ClusterSpec, source: AdminSecret | None, check_mode: bool
+    cluster: ClusterSpec, admin_secret: AdminSecret | None, check_mode: bool
 ) -> t.Callable[[str], str]:
-    """Plans of one deployment are alike: where the values would be random, the name that they lead to is not
-    told.
+    """Return a function that replaces the hash in the Secret copy's name with a placeholder.
+
+    It masks the hash only in check mode and only if the credentials are randomly generated. Repeated check
+    mode runs then give the same output.
     """
-    if source is None or source.is_recovered or not (source.needs_creation and check_mode):
+    if admin_secret is None or admin_secret.is_recovered or not (admin_secret.needs_creation and check_mode):
         return lambda text: text
-    name = build_secret_copy_name(where, parse_credentials(source.secret))
-    return lambda text: text.replace(name, f"{where.name}-admin-{HASH_PLACEHOLDER}")
+    name = build_secret_copy_name(cluster, parse_credentials(admin_secret.secret))
+    return lambda text: text.replace(name, f"{cluster.name}-admin-{HASH_PLACEHOLDER}")
 
 
-def build_secret_result(source: AdminSecret | None, kinds: t.Container[str]) -> Object:
-    """Where the login is, and whether it is new; nothing where this deployment gives the members none.
+def build_secret_result(admin_secret: AdminSecret | None, kinds: t.Container[str]) -> Object:
+    """Return the result key ``admin_secret``: the Secret's name and whether the credentials are new.
 
-    :param kinds: of the objects that it has.
+    The result is empty if this deployment gives the members no credentials.
+
+    :param kinds: the kinds of the objects in this deployment.
     """
-    if source is None or "Secret" not in kinds:
+    if admin_secret is None or "Secret" not in kinds:
         return {}
-    return {"name": source.name, "made": source.needs_creation and not source.is_recovered}
+    return {"name": admin_secret.name, "made": admin_secret.needs_creation and not admin_secret.is_recovered}

@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The administrator's Secret: the one that is there, or one with random values. No backup has it, so where a
-server is started from a copy it is found again, made anew, or refused by name.
+"""Read, recover or generate the administrator Secret.
+
+Backups do not contain this Secret. Before a server starts from a backup, the existing Secret is reused, a new
+one is generated, or the run fails with an error that names the Secret.
 """
 
 from __future__ import annotations
@@ -18,90 +20,104 @@ from .admin_credentials import AdminSecret
 from .settings import ClusterSpec
 
 
-def read_or_generate_secret(kube: Kube, where: ClusterSpec, given: str) -> AdminSecret | None:
-    """The administrator's Secret; None where this server has no administrator. One that somebody has deleted
-    is made again as members have it: another login would shut everybody out.
+def read_or_generate_secret(kube: Kube, cluster: ClusterSpec, configured_name: str) -> AdminSecret | None:
+    """Return the administrator Secret; None if this server has no administrator account.
 
-    :raises Refused: the one that was named does not exist.
+    A deleted Secret is rebuilt with the values that the members use, because new credentials would lock out
+    all users. Nothing is written.
+
+    :param configured_name: the ``admin_secret`` option; empty for the default name.
+    :raises Refused: the Secret that the user named does not exist.
     """
-    if not where.profile.admin_credential_env_vars:
+    if not cluster.profile.admin_credential_env_vars:
         return None
-    name = names.admin_secret_name(where.name, given)
-    live = kube.get("Secret", name, where.namespace)
-    if live is not None:
-        return AdminSecret(live)
-    if given:
-        raise admin_credentials.build_missing_secret_error(where, name)
-    before = _recover_deleted_secret(kube, where)
-    if before is not None:
-        return AdminSecret(before, needs_creation=True, is_recovered=True)
+    name = names.admin_secret_name(cluster.name, configured_name)
+    existing = kube.get("Secret", name, cluster.namespace)
+    if existing is not None:
+        return AdminSecret(existing)
+    if configured_name:
+        raise admin_credentials.build_missing_secret_error(cluster, name)
+    recovered = _recover_deleted_secret(kube, cluster)
+    if recovered is not None:
+        return AdminSecret(recovered, needs_creation=True, is_recovered=True)
     return AdminSecret(
-        admin_credentials.build_admin_secret(where, secrets.token_urlsafe(24), secrets.token_urlsafe(48)),
+        admin_credentials.build_admin_secret(cluster, secrets.token_urlsafe(24), secrets.token_urlsafe(48)),
         needs_creation=True,
     )
 
 
-def _recover_deleted_secret(kube: Kube, where: ClusterSpec) -> Object | None:
-    """The Secret of the login that the members have; None where that is known nowhere else."""
-    live = kube.get("StatefulSet", where.name, where.namespace)
+def _recover_deleted_secret(kube: Kube, cluster: ClusterSpec) -> Object | None:
+    """Rebuild the administrator Secret from the copy that members use; None if there is no usable copy."""
+    statefulset = kube.get("StatefulSet", cluster.name, cluster.namespace)
     name = (
-        admin_credentials.get_referenced_secret_name(where.profile, live["spec"]["template"]) if live else ""
+        admin_credentials.get_referenced_secret_name(cluster.profile, statefulset["spec"]["template"])
+        if statefulset
+        else ""
     )
-    copy = kube.get("Secret", name, where.namespace) if name else None
-    return admin_credentials.recover_secret_from_copy(where, copy) if copy else None
+    secret_copy = kube.get("Secret", name, cluster.namespace) if name else None
+    return admin_credentials.recover_secret_from_copy(cluster, secret_copy) if secret_copy else None
 
 
 def add_missing_secrets_to_manifest(
-    kube: Kube, where: ClusterSpec, paper: Object, live: Object | None, given: str
+    kube: Kube, cluster: ClusterSpec, manifest: Object, statefulset: Object | None, configured_name: str
 ) -> Object:
-    """A manifest's paper with the Secrets that its members need and the namespace lacks; the paper itself
-    where there are none.
+    """Return the backup manifest plus the Secrets that its members need and the namespace is missing.
 
-    A set that is made again takes the login that is there now, or a new one. One that is there names its
-    copy, which is made again only from the values that it had.
+    The manifest is returned unchanged if no Secret is missing. A StatefulSet that must be recreated gets the
+    current credentials, or new ones. An existing StatefulSet references a specific Secret copy, which can
+    only be recreated from its original values.
 
-    :param given: the administrator's Secret, where that was named.
-    :raises Refused: it cannot be made, and members would wait for it. :raises Forbidden: nobody may know.
+    :param configured_name: the ``admin_secret`` option; empty for the default name.
+    :raises Refused: the copy cannot be recreated, so the pods would never start.
+    :raises Forbidden: this account may not check whether the Secret exists.
     """
-    described = live or next((o for o in paper["objects"] if o["kind"] == "StatefulSet"), None)
-    wanted = (
-        admin_credentials.get_referenced_secret_name(where.profile, described["spec"]["template"])
-        if described
+    effective_sts = statefulset or next(
+        (obj for obj in manifest["objects"] if obj["kind"] == "StatefulSet"), None
+    )
+    referenced_name = (
+        admin_credentials.get_referenced_secret_name(cluster.profile, effective_sts["spec"]["template"])
+        if effective_sts
         else ""
     )
-    if not wanted or kube.exists("Secret", wanted, where.namespace, strict=True):
-        return paper
+    if not referenced_name or kube.exists("Secret", referenced_name, cluster.namespace, strict=True):
+        return manifest
 
-    there = read_or_generate_secret(kube, where, given)
-    if there is None:
-        return paper
-    made = admin_credentials.build_secret_copy(where, admin_credentials.parse_credentials(there.secret))
-    name = made["metadata"]["name"]
-    if name != wanted and live is not None:
-        why = "does not exist" if there.needs_creation else "holds other values"
+    admin_secret = read_or_generate_secret(kube, cluster, configured_name)
+    if admin_secret is None:
+        return manifest
+    secret_copy = admin_credentials.build_secret_copy(
+        cluster, admin_credentials.parse_credentials(admin_secret.secret)
+    )
+    name = secret_copy["metadata"]["name"]
+    if name != referenced_name and statefulset is not None:
+        problem = "does not exist either" if admin_secret.needs_creation else "now contains different values"
         text = (
-            f"the members need Secret {wanted}, which does not exist, and Secret {there.name}, of which it"
-            f" was made, {why}"
+            f"The members need Secret {referenced_name}, which does not exist. It cannot be recreated"
+            f" because its source, Secret {admin_secret.name}, {problem}."
         )
         raise Refused("named_missing", text)
 
-    found = {**paper, "objects": copy.deepcopy(paper["objects"])}
-    for obj in found["objects"]:
+    completed = {**manifest, "objects": copy.deepcopy(manifest["objects"])}
+    for obj in completed["objects"]:
         if obj["kind"] == "StatefulSet":
-            admin_credentials.set_referenced_secret_name(where.profile, obj["spec"]["template"], name)
-    found["objects"] += [there.secret, made] if there.needs_creation else [made]
-    return found
+            admin_credentials.set_referenced_secret_name(cluster.profile, obj["spec"]["template"], name)
+    completed["objects"] += (
+        [admin_secret.secret, secret_copy] if admin_secret.needs_creation else [secret_copy]
+    )
+    return completed
 
 
-def build_throwaway_secrets(where: ClusterSpec, sts: Object) -> list[Object]:
-    """For a cluster that lives for a proof alone: a login under the name that its template has, which nobody
-    is told.
+def build_throwaway_secrets(cluster: ClusterSpec, sts: Object) -> list[Object]:
+    """Return a Secret with random credentials for a temporary cluster that only verifies a backup.
+
+    The Secret has the name that the pod template references, and its values are never shown. The list is
+    empty if the template references no Secret.
     """
-    name = admin_credentials.get_referenced_secret_name(where.profile, sts["spec"]["template"])
+    name = admin_credentials.get_referenced_secret_name(cluster.profile, sts["spec"]["template"])
     if not name:
         return []
-    made = admin_credentials.build_secret_copy(
-        where, admin_credentials.Credentials("admin", secrets.token_urlsafe(24), secrets.token_urlsafe(48))
+    secret_copy = admin_credentials.build_secret_copy(
+        cluster, admin_credentials.Credentials("admin", secrets.token_urlsafe(24), secrets.token_urlsafe(48))
     )
-    made["metadata"]["name"] = name
-    return [made]
+    secret_copy["metadata"]["name"] = name
+    return [secret_copy]

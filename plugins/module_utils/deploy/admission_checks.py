@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the API server cannot rehearse as it is written: objects in a namespace that is only planned, and the
-pods that a controller will make.
+"""Dry-run the objects that a plain server-side dry run cannot cover.
+
+These are objects whose namespace does not exist yet, and the pods and PVCs that the StatefulSet controller
+will create.
 """
 
 from __future__ import annotations
@@ -11,7 +13,7 @@ import re
 import typing as t
 
 from ..aliases import Object
-from ..errors import Conflict, Forbidden, InvalidObject, PcError
+from ..errors import Conflict, Forbidden, InvalidObject, PcError, end_sentence
 from ..k8s import rest
 from ..k8s.client import Kube
 from ..operation.pod_specs import build_member_pvc, build_owner_reference
@@ -19,36 +21,40 @@ from ..wait import poll_until_timeout
 from . import plan
 from .plan import ObjectChange
 
-# Who refuses by the namespace: of another one that says nothing.
+# Policy denials. They can depend on the namespace, so a denial in one namespace says nothing about another.
 POLICY_DENIAL_PATTERN = re.compile(r"denied|admission webhook|\bis forbidden: ")
-# Of a rehearsal alone: a webhook that takes none, and the account that Kubernetes makes a moment later.
+# Errors that affect only the dry run: a webhook that does not support dry runs, and a default ServiceAccount
+# that Kubernetes has not created yet.
 DRY_RUN_UNSUPPORTED_PATTERN = re.compile(r"does not support dry.?run", re.IGNORECASE)
 MISSING_SERVICE_ACCOUNT_PATTERN = re.compile(r"service ?account .*not found", re.IGNORECASE)
-# What a namespace has that is in use, by kind: with which labels. Kubernetes puts ConfigMaps into each.
+# Kind -> label selector of the objects which show that a namespace is in use. ConfigMaps need a selector
+# because Kubernetes creates some in every namespace.
 NAMESPACE_IN_USE_SELECTORS = {"ConfigMap": "app=robustmq", "PersistentVolumeClaim": "", "Pod": ""}
-QUOTA_EXCEEDED_TEXT = "exceeded quota"  # which counts a member for as long as it runs
+QUOTA_EXCEEDED_TEXT = "exceeded quota"  # a quota counts a member for as long as its pod runs
 SERVICE_ACCOUNT_TIMEOUT_SECONDS = 5.0
 POLL_SECONDS = 0.1
 
 
 def dry_run_without_namespace(kube: Kube, obj: Object) -> ObjectChange:
-    """An object whose namespace is only planned: may it be written there, and is it right? The second is
-    asked in a namespace that always exists, whose own rules do not count.
+    """Check the permissions for an object whose namespace does not exist yet, and validate the object.
 
-    :raises Refused: a right is missing. :raises Invalid: the object is wrong.
+    The object is validated by a dry run in the ``default`` namespace. Policy denials there are ignored.
+
+    :raises Refused: a permission is missing.
+    :raises InvalidObject: the API server rejects the object.
     """
     kind = obj["kind"]
-    space = obj["metadata"]["namespace"]
+    namespace = obj["metadata"]["namespace"]
     group, plural = rest.get_group_and_plural(kind)
     for verb in ("create",) if kind == "Secret" else ("create", "patch"):
-        if not kube.is_allowed(verb, group, plural, space):
-            raise plan.build_permission_error(f"{verb} {plural} in namespace {space}")
+        if not kube.is_allowed(verb, group, plural, namespace):
+            raise plan.build_permission_error(f"{verb} {plural} in namespace {namespace}")
 
-    if kind != "Secret":  # what is in it goes nowhere else
+    if kind != "Secret":  # never send a Secret's data to another namespace
         try:
             kube.apply(copy_to_default_namespace(obj), dry_run=True, force=True)
         except Forbidden:
-            pass  # the same is said once the namespace is there
+            pass  # the dry run is repeated after the namespace is created
         except InvalidObject as exc:
             if not POLICY_DENIAL_PATTERN.search(str(exc)):
                 raise
@@ -56,131 +62,145 @@ def dry_run_without_namespace(kube: Kube, obj: Object) -> ObjectChange:
 
 
 def create_namespace_and_dry_run(
-    kube: Kube, steps: list[ObjectChange], rehearse: t.Callable[[list[Object]], list[ObjectChange]]
+    kube: Kube, changes: list[ObjectChange], dry_run: t.Callable[[list[Object]], list[ObjectChange]]
 ) -> list[ObjectChange]:
-    """Make the namespace that is planned, and rehearse in it all that is to be written there, before anything
-    else is. Where that is refused the namespace goes again.
+    """Create the planned namespace, dry-run all objects in it, and return the updated changes.
 
-    :raises PcError: the refusal.
+    This must happen before anything else is written. If the dry run fails, the namespace is deleted again.
+
+    :raises PcError: the dry run failed.
     """
-    planned = next((step for step in steps if step.desired["kind"] == "Namespace"), None)
-    if planned is None or planned.current is not None:
-        return steps
-    made = None
-    with contextlib.suppress(Conflict):  # somebody else has made it meanwhile, so it is not ours to remove
-        made = kube.create(planned.desired)
+    namespace_change = next((change for change in changes if change.desired["kind"] == "Namespace"), None)
+    if namespace_change is None or namespace_change.current is not None:
+        return changes
+    created = None
+    with contextlib.suppress(Conflict):  # another client created it first, so it must not be deleted
+        created = kube.create(namespace_change.desired)
 
-    inside = [step.desired for step in steps if "namespace" in step.desired["metadata"]]
+    namespaced_objects = [change.desired for change in changes if "namespace" in change.desired["metadata"]]
     try:
-        again = rehearse(inside)
-        check_member_admission(kube, again)
+        checked_changes = dry_run(namespaced_objects)
+        check_member_admission(kube, checked_changes)
     except PcError as exc:
-        if made is not None:
-            _delete_namespace_if_unused(kube, made, exc)
+        if created is not None:
+            _delete_namespace_if_unused(kube, created, exc)
         raise
-    return [step for step in steps if "namespace" not in step.desired["metadata"]] + again
+    return [change for change in changes if "namespace" not in change.desired["metadata"]] + checked_changes
 
 
-def _delete_namespace_if_unused(kube: Kube, made: Object, why: PcError) -> None:
-    """Another cluster may have been deployed into it meanwhile, and would go with it."""
-    name = made["metadata"]["name"]
-    stays = f"{why}; namespace {name}, which was made for it, stays"
+def _delete_namespace_if_unused(kube: Kube, namespace: Object, error: PcError) -> None:
+    """Delete a namespace that this run created, unless another deployment has started to use it.
+
+    If the namespace is not deleted, the reason is appended to ``error``.
+    """
+    name = namespace["metadata"]["name"]
+    prefix = (
+        f"{end_sentence(str(error))} Namespace {name} was created for this deployment and was not deleted"
+    )
     try:
         if any(
             kube.list_objects(kind, name, selector).items
             for kind, selector in NAMESPACE_IN_USE_SELECTORS.items()
         ):
-            why.args = (f"{stays}: somebody else is in it by now",)
+            error.args = (f"{prefix}: another workload now uses it.",)
         else:
-            kube.delete({**made, "kind": "Namespace"})
+            kube.delete({**namespace, "kind": "Namespace"})
     except PcError as exc:
-        why.args = (f"{stays}: {exc}",)
+        error.args = (f"{prefix}: {exc}",)
 
 
 def copy_to_default_namespace(obj: Object) -> Object:
-    """An object whose namespace is only planned, for the API server to read in one that always exists."""
+    """Return a renamed copy of the object for a dry run in the ``default`` namespace, which always exists."""
     name = f"{obj['metadata']['name']}-rehearsal"
     return {**obj, "metadata": {**obj["metadata"], "name": name, "namespace": "default"}}
 
 
-def find_pod_admission_error(kube: Kube, set_object: Object) -> str:
-    """Why a member of this set would not be let in once it has gone, in the API server's words: a policy that
-    has come since, an account or a priority that somebody has deleted. Empty where nothing is known.
+def find_pod_admission_error(kube: Kube, statefulset: Object) -> str:
+    """Return the error with which the API server would reject a new pod of this StatefulSet.
+
+    Typical causes are a new admission policy, or a deleted ServiceAccount or PriorityClass. The result is
+    empty if the pod is admitted or if that cannot be checked.
     """
-    made = build_dry_run_pod(set_object)
-    if not kube.is_allowed("create", "", "pods", made["metadata"]["namespace"]):
+    pod = build_dry_run_pod(statefulset)
+    if not kube.is_allowed("create", "", "pods", pod["metadata"]["namespace"]):
         return ""
     try:
-        kube.create(made, dry_run=True)
+        kube.create(pod, dry_run=True)
     except Forbidden:
         return ""
     except InvalidObject as exc:
-        words = str(exc)
-        return "" if _is_dry_run_only_error(words, already_in_quota=True) else words
+        message = str(exc)
+        return "" if _is_dry_run_only_error(message, already_in_quota=True) else message
     return ""
 
 
-def _is_dry_run_only_error(words: str, already_in_quota: bool) -> bool:
-    """Does this refuse the rehearsal alone? :param counted: a quota counts already what is rehearsed."""
-    return bool(DRY_RUN_UNSUPPORTED_PATTERN.search(words)) or (
-        already_in_quota and QUOTA_EXCEEDED_TEXT in words
+def _is_dry_run_only_error(message: str, already_in_quota: bool) -> bool:
+    """Return whether this error affects only the dry run and not the real request.
+
+    :param already_in_quota: the ResourceQuota already counts the object that the dry run stands for.
+    """
+    return bool(DRY_RUN_UNSUPPORTED_PATTERN.search(message)) or (
+        already_in_quota and QUOTA_EXCEEDED_TEXT in message
     )
 
 
-def build_dry_run_pod(sts: Object) -> Object:
-    """A pod as the controller would make it of a set, under a name that nobody has."""
-    template, meta = sts["spec"]["template"], sts["metadata"]
+def build_dry_run_pod(statefulset: Object) -> Object:
+    """Return a pod as the StatefulSet controller would create it, but with a generated name."""
+    template, meta = statefulset["spec"]["template"], statefulset["metadata"]
     volumes = list(template["spec"].get("volumes") or [])
-    for each in sts["spec"].get("volumeClaimTemplates") or []:
-        name = each["metadata"]["name"]
+    for pvc_template in statefulset["spec"].get("volumeClaimTemplates") or []:
+        name = pvc_template["metadata"]["name"]
         volumes.append({"name": name, "persistentVolumeClaim": {"claimName": f"{name}-{meta['name']}"}})
-    named: Object = {"generateName": f"{meta['name']}-rehearsal-", "namespace": meta["namespace"]}
-    if "uid" in meta:  # by which it is known for a member
-        named["ownerReferences"] = [{**build_owner_reference(sts), "controller": True}]
+    pod_metadata: Object = {"generateName": f"{meta['name']}-rehearsal-", "namespace": meta["namespace"]}
+    if "uid" in meta:  # the owner reference identifies the pod as a member
+        pod_metadata["ownerReferences"] = [{**build_owner_reference(statefulset), "controller": True}]
     return {
         "apiVersion": "v1",
         "kind": "Pod",
-        "metadata": {**(template.get("metadata") or {}), **named},
+        "metadata": {**(template.get("metadata") or {}), **pod_metadata},
         "spec": {**template["spec"], "volumes": volumes},
     }
 
 
-def build_dry_run_pvcs(sts: Object) -> t.Iterator[Object]:
-    """Claims as the controller would make them of a set, under names that nobody has."""
-    for each in sts["spec"].get("volumeClaimTemplates") or []:
-        yield build_member_pvc(sts, each, {"generateName": f"{each['metadata']['name']}-rehearsal-"})
+def build_dry_run_pvcs(statefulset: Object) -> t.Iterator[Object]:
+    """Yield PVCs as the StatefulSet controller would create them, but with generated names."""
+    for pvc_template in statefulset["spec"].get("volumeClaimTemplates") or []:
+        yield build_member_pvc(
+            statefulset, pvc_template, {"generateName": f"{pvc_template['metadata']['name']}-rehearsal-"}
+        )
 
 
 def check_member_admission(
-    kube: Kube, steps: t.Iterable[ObjectChange], already_in_quota: bool = False
+    kube: Kube, changes: t.Iterable[ObjectChange], already_in_quota: bool = False
 ) -> None:
-    """Would a pod and a claim of a new set be let in? The controller makes them, so that a refusal would only
-    be seen in its events.
+    """Check by dry run that the API server admits a pod and the PVCs of a new StatefulSet.
 
-    :param counted: a quota counts some of them already, which are met again.
-    :raises Invalid: a policy, a quota, a limit or a class that is missing speaks against it.
+    The controller creates these objects, so a rejection would otherwise appear only in its Events.
+
+    :param already_in_quota: some pods or PVCs are reused, and the ResourceQuota already counts them.
+    :raises InvalidObject: an admission policy, a quota, a LimitRange or a missing class causes a rejection.
     """
-    sets = [step for step in steps if step.desired["kind"] == "StatefulSet"]
-    wanted = next((step.dry_run_result for step in sets if step.current is None), None)
-    if wanted is None:
+    sts_changes = [change for change in changes if change.desired["kind"] == "StatefulSet"]
+    new_sts = next((change.dry_run_result for change in sts_changes if change.current is None), None)
+    if new_sts is None:
         return
-    for made in (build_dry_run_pod(wanted), *build_dry_run_pvcs(wanted)):
-        group, plural = rest.get_group_and_plural(made["kind"])
-        if kube.is_allowed("create", group, plural, made["metadata"]["namespace"]):
-            _dry_run_create(kube, made, already_in_quota)
+    for obj in (build_dry_run_pod(new_sts), *build_dry_run_pvcs(new_sts)):
+        group, plural = rest.get_group_and_plural(obj["kind"])
+        if kube.is_allowed("create", group, plural, obj["metadata"]["namespace"]):
+            _dry_run_create(kube, obj, already_in_quota)
 
 
-def _dry_run_create(kube: Kube, made: Object, counted: bool) -> None:
+def _dry_run_create(kube: Kube, obj: Object, already_in_quota: bool) -> None:
     for _attempt in poll_until_timeout(SERVICE_ACCOUNT_TIMEOUT_SECONDS, POLL_SECONDS):
         try:
-            kube.create(made, dry_run=True)
+            kube.create(obj, dry_run=True)
         except Forbidden:
             return
         except InvalidObject as exc:
-            said = str(exc)
-            if _is_dry_run_only_error(said, counted):
+            message = str(exc)
+            if _is_dry_run_only_error(message, already_in_quota):
                 return
-            if not MISSING_SERVICE_ACCOUNT_PATTERN.search(said):
+            if not MISSING_SERVICE_ACCOUNT_PATTERN.search(message):
                 raise
         else:
             return

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads what a deployment stands on, rehearses it, and carries it out."""
+"""Read the current state, build the desired objects, dry-run them and write them."""
 
 from __future__ import annotations
 
@@ -42,343 +42,383 @@ from .preserved_settings import ActiveConfigs
 from .settings import ClusterSpec
 
 
-def read_facts(kube: Kube, where: ClusterSpec, params: Options) -> DeployFacts:
-    """Everything that the plan stands on, read at once."""
-    kube.read_server_version()  # first and alone: an API server that is not there is said once, not a dozen times
+def read_facts(kube: Kube, cluster: ClusterSpec, params: Options) -> DeployFacts:
+    """Read everything that the deployment plan depends on, with parallel requests."""
+    # This request goes first, so that an unreachable API server is reported once and not by every request.
+    kube.read_server_version()
     storage = params["storage"]
-    members = params["statefulset"]
-    inside = members or params["config"]
+    sts_options = params["statefulset"]
+    needs_namespace = sts_options or params["config"]
     class_name = ""
     if storage:
         class_name = storage["name"]
-    elif members:
-        class_name = members["storage_class"]
-    # The health proof after a deployment needs these, and no rehearsed write would show it.
-    rights = _list_required_permissions(where, members) if members else ()
+    elif sts_options:
+        class_name = sts_options["storage_class"]
+    # The health check after the deployment needs these permissions, and no dry run would test them.
+    permissions = _list_required_permissions(cluster, sts_options) if sts_options else ()
 
     with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
 
-        def ask(needed: object, read: t.Callable[..., t.Any], *what: t.Any) -> Future[t.Any] | None:
-            return pool.submit(read, *what) if needed else None
+        def submit_if(needed: object, read: t.Callable[..., t.Any], *args: t.Any) -> Future[t.Any] | None:
+            return pool.submit(read, *args) if needed else None
 
-        space = where.namespace
-        namespace = ask(inside, kube.get, "Namespace", space)
-        stateful_set = ask(inside, kube.get, "StatefulSet", where.name, space)
-        config_map = ask(inside, kube.get, "ConfigMap", where.config_map_name, space)
-        recreate = ask(members, kube.get, "ConfigMap", names.recreate_config_map_name(where.name), space)
-        restore = ask(members, kube.get, "ConfigMap", names.restore_config_map_name(where.name), space)
-        admin = ask(
-            members, lambda: admin_secret.read_or_generate_secret(kube, where, members["admin_secret"])
+        namespace = cluster.namespace
+        namespace_future = submit_if(needs_namespace, kube.get, "Namespace", namespace)
+        sts_future = submit_if(needs_namespace, kube.get, "StatefulSet", cluster.name, namespace)
+        config_map_future = submit_if(
+            needs_namespace, kube.get, "ConfigMap", cluster.config_map_name, namespace
         )
-        storage_class = ask(class_name, kube.get, "StorageClass", class_name)
-        drivers = ask(storage, kube.list_objects, "CSIDriver")
-        claim_list = ask(inside, kube.list_objects, "PersistentVolumeClaim", space)
-        quotas = ask(members, kube.list_objects, "ResourceQuota", space)
-        nodes = ask(members, try_list_nodes, kube)
-        servers = ask(members, _find_api_server_cidrs, kube, members)
-        policies = ask(members and members["network_policy"], _list_network_policies, kube, space)
-        asked = {
-            right: pool.submit(
+        recreate_future = submit_if(
+            sts_options, kube.get, "ConfigMap", names.recreate_config_map_name(cluster.name), namespace
+        )
+        restore_future = submit_if(
+            sts_options, kube.get, "ConfigMap", names.restore_config_map_name(cluster.name), namespace
+        )
+        admin_secret_future = submit_if(
+            sts_options,
+            lambda: admin_secret.read_or_generate_secret(kube, cluster, sts_options["admin_secret"]),
+        )
+        storage_class_future = submit_if(class_name, kube.get, "StorageClass", class_name)
+        drivers_future = submit_if(storage, kube.list_objects, "CSIDriver")
+        pvcs_future = submit_if(needs_namespace, kube.list_objects, "PersistentVolumeClaim", namespace)
+        quotas_future = submit_if(sts_options, kube.list_objects, "ResourceQuota", namespace)
+        nodes_future = submit_if(sts_options, try_list_nodes, kube)
+        api_server_cidrs_future = submit_if(sts_options, _find_api_server_cidrs, kube, sts_options)
+        policies_future = submit_if(
+            sts_options and sts_options["network_policy"], _list_network_policies, kube, namespace
+        )
+        permission_futures = {
+            permission: pool.submit(
                 kube.is_allowed,
-                right.verb,
-                right.group,
-                right.resource,
-                "" if right.is_cluster_scoped else space,
+                permission.verb,
+                permission.group,
+                permission.resource,
+                "" if permission.is_cluster_scoped else namespace,
             )
-            for right in rights
+            for permission in permissions
         }
 
-        live = _get_future_result(stateful_set)
+        statefulset = _get_future_result(sts_future)
         orphans, revisions = (
-            _find_orphaned_pods_and_revisions(kube, where) if members and live is None else ({}, ())
+            _find_orphaned_pods_and_revisions(kube, cluster)
+            if sts_options and statefulset is None
+            else ({}, ())
         )
-        claims = {claim["metadata"]["name"]: claim for claim in _get_future_items(claim_list)}
-        left = (
-            _find_leftover_volumes(kube, where, claims)
-            if members and not orphans and _is_missing_or_scaled_to_zero(live)
+        pvcs = {pvc["metadata"]["name"]: pvc for pvc in _get_future_items(pvcs_future)}
+        leftovers = (
+            _find_leftover_volumes(kube, cluster, pvcs)
+            if sts_options and not orphans and _is_missing_or_scaled_to_zero(statefulset)
             else {}
         )
-        there = {
-            claim["metadata"]["name"]: claim
-            for claim in leftover_volumes.list_reusable_pvcs(where, claims, left)
+        reusable_pvcs = {
+            pvc["metadata"]["name"]: pvc
+            for pvc in leftover_volumes.list_reusable_pvcs(cluster, pvcs, leftovers)
         }
-        anew = plan.is_first_start_unfinished(where, live, claims)
-        first = members and (live is None or anew)
-        never_ran = anew and _has_server_never_run(kube, where, live, claims)
-        live_class = _get_future_result(storage_class)
-        driver_names = frozenset(driver["metadata"]["name"] for driver in _get_future_items(drivers))
-        lacks_storage = class_name and (
-            live_class is None or (storage and not driver_names >= {EBS_PROVISIONERS[0]})
+        is_first_start_unfinished = plan.is_first_start_unfinished(cluster, statefulset, pvcs)
+        is_first_deployment = sts_options and (statefulset is None or is_first_start_unfinished)
+        never_ran = is_first_start_unfinished and _has_server_never_run(kube, cluster, statefulset, pvcs)
+        storage_class = _get_future_result(storage_class_future)
+        driver_names = frozenset(driver["metadata"]["name"] for driver in _get_future_items(drivers_future))
+        is_storage_missing = class_name and (
+            storage_class is None or (storage and not driver_names >= {EBS_PROVISIONERS[0]})
         )
         facts = DeployFacts(
-            namespace=_get_future_result(namespace),
-            statefulset=live,
-            is_first_start_unfinished=anew,
+            namespace=_get_future_result(namespace_future),
+            statefulset=statefulset,
+            is_first_start_unfinished=is_first_start_unfinished,
             server_never_ran=never_ran,
-            storage_classes=_list_storage_classes(kube) if lacks_storage else None,
-            is_scaled_in=bool(members)
-            and not anew
-            and member_startup.is_scaled_in_with_volumes_intact(where, live, claims | there),
+            storage_classes=_list_storage_classes(kube) if is_storage_missing else None,
+            is_scaled_in=bool(sts_options)
+            and not is_first_start_unfinished
+            and member_startup.is_scaled_in_with_volumes_intact(cluster, statefulset, pvcs | reusable_pvcs),
             orphaned_pods=orphans,
-            leftover_volumes=left,
+            leftover_volumes=leftovers,
             controller_revisions=revisions,
-            cluster_domain=read_cluster_domain(kube, _get_future_result(nodes) or ()) if first else "",
-            storage_class=live_class,
-            config_map=_get_future_result(config_map),
-            is_recreate_pending=_get_future_result(recreate) is not None,
-            restoring_backup_id=names.get_unfinished_restore_backup(_get_future_result(restore)),
+            cluster_domain=read_cluster_domain(kube, _get_future_result(nodes_future) or ())
+            if is_first_deployment
+            else "",
+            storage_class=storage_class,
+            config_map=_get_future_result(config_map_future),
+            is_recreate_pending=_get_future_result(recreate_future) is not None,
+            restoring_backup_id=names.get_unfinished_restore_backup(_get_future_result(restore_future)),
             csi_drivers=driver_names,
-            pvcs=claims,
-            quotas=tuple(_get_future_items(quotas)),
-            nodes=_get_future_result(nodes),
-            api_server_cidrs=_get_future_result(servers) or (),
-            admin_secret=_get_future_result(admin),
-            active_configs=_read_active_configs(kube, where, live, orphans),
-            network_policies=_get_future_result(policies) or (),
+            pvcs=pvcs,
+            quotas=tuple(_get_future_items(quotas_future)),
+            nodes=_get_future_result(nodes_future),
+            api_server_cidrs=_get_future_result(api_server_cidrs_future) or (),
+            admin_secret=_get_future_result(admin_secret_future),
+            active_configs=_read_active_configs(kube, cluster, statefulset, orphans),
+            network_policies=_get_future_result(policies_future) or (),
             missing_permissions=tuple(
-                _format_permission(right, space) for right, answer in asked.items() if not answer.result()
+                _format_permission(permission, namespace)
+                for permission, future in permission_futures.items()
+                if not future.result()
             ),
         )
-    return replace(facts, needs_bootstrap=plan.needs_bootstrap(where, facts, bool(members)))
+    return replace(facts, needs_bootstrap=plan.needs_bootstrap(cluster, facts, bool(sts_options)))
 
 
-def build_desired_objects(where: ClusterSpec, params: Options, facts: DeployFacts) -> list[Object]:
-    """The objects of the parts that were asked for, in the order in which they are written.
+def build_desired_objects(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> list[Object]:
+    """Return the objects of the requested components, in the order in which they are written.
 
-    :raises BadInput: an option cannot work. :raises Refused: the members' configuration does not exist yet.
+    :raises BadInput: an option is invalid.
+    :raises Refused: the members' ConfigMap does not exist yet.
     """
     storage = params["storage"]
     config = params["config"]
-    members = params["statefulset"]
+    sts_options = params["statefulset"]
     objects: list[Object] = []
 
     if storage:
         provisioner = plan.choose_provisioner(storage["provisioner"], facts)
         objects.append(render.build_storage_class(storage, provisioner))
-    if (config or members) and params["create_namespace"] and facts.namespace is None:
-        objects.append(render.build_namespace(where))
+    if (config or sts_options) and params["create_namespace"] and facts.namespace is None:
+        objects.append(render.build_namespace(cluster))
     if config:
-        objects += config_plan.plan_config_maps(where, params, facts)
-    if not members:
+        objects += config_plan.plan_config_maps(cluster, params, facts)
+    if not sts_options:
         return objects
 
-    objects += network.build_services(where)
-    if members["disruption_budget"]:
-        objects.append(render.build_pdb(where))
-    if members["network_policy"]:
-        shut_in = network.is_egress_restricted(facts.network_policies, where)
-        clients, http = members["clients"], members["http_clients"]
-        engine = config_plan.list_required_engine_ports(where, params, facts)
+    objects += network.build_services(cluster)
+    if sts_options["disruption_budget"]:
+        objects.append(render.build_pdb(cluster))
+    if sts_options["network_policy"]:
+        egress_restricted = network.is_egress_restricted(facts.network_policies, cluster)
+        clients, http_clients = sts_options["clients"], sts_options["http_clients"]
+        engine_ports = config_plan.list_required_engine_ports(cluster, params, facts)
         objects.append(
-            network.build_network_policy(where, clients, http, facts.api_server_cidrs, shut_in, engine)
+            network.build_network_policy(
+                cluster, clients, http_clients, facts.api_server_cidrs, egress_restricted, engine_ports
+            )
         )
-    _name, data = config_plan.resolve_mounted_config(where, params, facts)
-    objects += admin_credentials.build_required_secrets(where, facts.admin_secret, data)
-    objects.append(_build_desired_statefulset(where, params, facts))
+    _name, files = config_plan.resolve_mounted_config(cluster, params, facts)
+    objects += admin_credentials.build_required_secrets(cluster, facts.admin_secret, files)
+    objects.append(_build_desired_statefulset(cluster, params, facts))
     return objects
 
 
 def _build_desired_statefulset(
-    where: ClusterSpec, params: Options, facts: DeployFacts, generation: int = deploy_config.LATEST_GENERATION
+    cluster: ClusterSpec,
+    params: Options,
+    facts: DeployFacts,
+    generation: int = deploy_config.LATEST_GENERATION,
 ) -> Object:
-    name, data = config_plan.resolve_mounted_config(where, params, facts)
-    admin = admin_credentials.get_secret_name_for_template(where, facts.admin_secret, data)
-    made = render.build_statefulset(where, params["statefulset"], name, data, generation, admin)
-    rules = plan.choose_spread_constraints(where, made, params["storage"], facts)
-    made["spec"]["template"]["spec"][spread.SPREAD_CONSTRAINTS_KEY] = spread.apply_spread_option(
-        rules, params["statefulset"]["spread"]
+    config_map_name, files = config_plan.resolve_mounted_config(cluster, params, facts)
+    secret_name = admin_credentials.get_secret_name_for_template(cluster, facts.admin_secret, files)
+    desired = render.build_statefulset(
+        cluster, params["statefulset"], config_map_name, files, generation, secret_name
+    )
+    constraints = plan.choose_spread_constraints(cluster, desired, params["storage"], facts)
+    desired["spec"]["template"]["spec"][spread.SPREAD_CONSTRAINTS_KEY] = spread.apply_spread_option(
+        constraints, params["statefulset"]["spread"]
     )
 
-    live = facts.statefulset
-    # The partition of an update that is under way is not a deployment's to move.
-    if live is not None and not facts.is_first_start_unfinished:
-        made["spec"]["updateStrategy"] = live["spec"]["updateStrategy"]
-    if live is not None and facts.is_scaled_in:  # ``bring_back`` does it, whoever has scaled it
-        made["spec"]["replicas"] = live["spec"]["replicas"]
-    made = object_defaults.apply_to_statefulset(made, object_defaults.defaults_from_options(params), live)
-    return bootstrap.build_bootstrapping_statefulset(made, live) if facts.needs_bootstrap else made
+    current = facts.statefulset
+    # A deployment must not change the partition of a rolling update that is in progress.
+    if current is not None and not facts.is_first_start_unfinished:
+        desired["spec"]["updateStrategy"] = current["spec"]["updateStrategy"]
+    if current is not None and facts.is_scaled_in:  # restore_replica_count() scales it back up later
+        desired["spec"]["replicas"] = current["spec"]["replicas"]
+    desired = object_defaults.apply_to_statefulset(
+        desired, object_defaults.defaults_from_options(params), current
+    )
+    return bootstrap.build_bootstrapping_statefulset(desired, current) if facts.needs_bootstrap else desired
 
 
-def list_default_credentials_warnings(where: ClusterSpec, params: Options, facts: DeployFacts) -> list[str]:
-    """Members that an older release of this collection gave no login of their own keep everybody's until a
-    change is asked for; this says so.
+def list_default_credentials_warnings(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> list[str]:
+    """Return a warning if the members use the server's publicly known default credentials.
+
+    Members that an older release of this collection deployed keep those until the user requests a change.
     """
     if (
         not params["statefulset"]
         or facts.admin_secret is None
         or admin_credentials.uses_env_credentials(
-            where.profile, config_plan.resolve_mounted_config(where, params, facts)[1]
+            cluster.profile, config_plan.resolve_mounted_config(cluster, params, facts)[1]
         )
     ):
         return []
-    text = "the members have the administrator's login of the server's own template, which everybody knows"
-    return [
-        f"{text}: make a Secret and name it (admin_secret, pc_admin_secret), which updates them one by one"
-    ]
+    text = "The members use the server's default administrator credentials, which are publicly known."
+    hint = (
+        "Create a Secret with your own credentials and name it in admin_secret (pc_admin_secret). The members"
+        " are then updated one at a time."
+    )
+    return [f"{text} {hint}"]
 
 
 def dry_run_objects(
-    kube: Kube, where: ClusterSpec, objects: list[Object], facts: DeployFacts, force: bool
+    kube: Kube, cluster: ClusterSpec, objects: list[Object], facts: DeployFacts, force: bool
 ) -> list[ObjectChange]:
-    """Ask the API server what each write would make, without writing: validation, admission and permission
-    included.
+    """Return the change that each write would make, using a server-side dry run.
 
-    :raises Refused: each alone is let in, and all of them are not.
+    The dry run covers validation, admission and permissions.
+
+    :raises Refused: a ResourceQuota allows each new object alone, but not all of them together.
     """
     with ThreadPoolExecutor(max_workers=MAX_POOL_CONNECTIONS) as pool:
-        asked = [pool.submit(_dry_run_object, kube, where, obj, facts, force) for obj in objects]
-    steps = [a.result() for a in asked]
-    raise_first(plan.check_object_count_quotas(steps, facts.quotas))
-    return steps
+        futures = [pool.submit(_dry_run_object, kube, cluster, obj, facts, force) for obj in objects]
+    changes = [future.result() for future in futures]
+    raise_first(plan.check_object_count_quotas(changes, facts.quotas))
+    return changes
 
 
 def avoid_needless_template_change(
     kube: Kube,
-    where: ClusterSpec,
+    cluster: ClusterSpec,
     params: Options,
     facts: DeployFacts,
-    steps: list[ObjectChange],
+    changes: list[ObjectChange],
     force: bool,
 ) -> list[ObjectChange]:
-    """The steps, with the set's template left as it is where an older generation of this collection made just
-    that of the same wishes.
+    """Return the changes, but keep a pod template that an older release built from the same options.
 
-    What a newer collection adds to a template comes with the next change that is asked for: to bring a newer
-    collection restarts nobody. Pods that a deleted set has left behind are taken over the same way.
+    Upgrading the collection therefore restarts no member. Additions to the template take effect with the next
+    change that the user requests. The pods of a deleted StatefulSet are adopted in the same way.
 
-    :raises Refused: those pods would be restarted.
+    :raises Refused: adopting the orphaned pods would restart them.
     """
 
-    def first() -> ObjectChange:
+    def dry_run_first_generation() -> ObjectChange:
         return _dry_run_object(
             kube,
-            where,
-            _build_desired_statefulset(where, params, facts, deploy_config.FIRST_GENERATION),
+            cluster,
+            _build_desired_statefulset(cluster, params, facts, deploy_config.FIRST_GENERATION),
             facts,
             force,
         )
 
     if facts.orphaned_pods and params["statefulset"]:
-        return member_startup.adopt_orphaned_pods(where, facts, steps, first)
-    changed = plan.find_template_change(steps)
-    if changed is None or facts.is_first_start_unfinished:
-        return steps
-    older = first()
-    if plan.find_template_change([older]):
-        return steps
-    return [older if step is changed else step for step in steps]
+        return member_startup.adopt_orphaned_pods(cluster, facts, changes, dry_run_first_generation)
+    template_change = plan.find_template_change(changes)
+    if template_change is None or facts.is_first_start_unfinished:
+        return changes
+    first_generation_change = dry_run_first_generation()
+    if plan.find_template_change([first_generation_change]):
+        return changes
+    return [first_generation_change if change is template_change else change for change in changes]
 
 
-def apply_changes(kube: Kube, steps: list[ObjectChange], force: bool) -> None:
-    """Write what differs; each write carries the version that the plan was made on."""
-    for step in steps:
-        if step.action == "unchanged":
+def apply_changes(kube: Kube, changes: list[ObjectChange], force: bool) -> None:
+    """Write the objects that differ. Each update carries the resourceVersion that the plan was based on."""
+    for change in changes:
+        if change.action == "unchanged":
             continue
-        obj = step.desired
+        obj = change.desired
         if obj["kind"] == "Secret":
             kube.create(obj)
             continue
-        if step.current is not None:
-            version = step.current["metadata"]["resourceVersion"]
+        if change.current is not None:
+            version = change.current["metadata"]["resourceVersion"]
             obj = {**obj, "metadata": {**obj["metadata"], "resourceVersion": version}}
         kube.apply(obj, force=force)
 
 
 def plan_pvc_guard_changes(
-    kube: Kube, where: ClusterSpec, on: bool, facts: DeployFacts
+    kube: Kube, cluster: ClusterSpec, enabled: bool, facts: DeployFacts
 ) -> list[ObjectChange]:
-    """The members' claims that are there, with the guard or without; each write is rehearsed, those that are
-    right are ``unchanged``.
+    """Dry-run adding or removing the guard finalizer on each existing member PVC; return the changes.
+
+    A PVC that is already in the desired state gets the action ``unchanged``.
     """
-    found = []
-    for name in where.pvcs:
-        claim = facts.pvcs.get(name)
-        if claim is None:
+    changes = []
+    for name in cluster.pvcs:
+        pvc = facts.pvcs.get(name)
+        if pvc is None:
             continue
-        live = {"apiVersion": "v1", "kind": "PersistentVolumeClaim", **claim}
-        kind = live["kind"]
-        meta = claim["metadata"]
-        named = {"name": meta["name"], "namespace": meta["namespace"]}
+        current = {"apiVersion": "v1", "kind": "PersistentVolumeClaim", **pvc}
+        kind = current["kind"]
+        meta = pvc["metadata"]
+        patch_metadata = {"name": meta["name"], "namespace": meta["namespace"]}
 
-        patch = names.build_guard_finalizer_patch(claim, on)
-        would_be = live
+        patch = names.build_guard_finalizer_patch(pvc, enabled)
+        dry_run_result = current
         if patch is not None:
-            named |= patch["metadata"]
-            would_be = kube.merge_patch(kind, meta["namespace"], meta["name"], patch, dry_run=True)
-        found.append(ObjectChange({"kind": kind, "metadata": named}, live, would_be))
-    return found
+            patch_metadata |= patch["metadata"]
+            dry_run_result = kube.merge_patch(kind, meta["namespace"], meta["name"], patch, dry_run=True)
+        changes.append(ObjectChange({"kind": kind, "metadata": patch_metadata}, current, dry_run_result))
+    return changes
 
 
-def apply_pvc_guard_changes(kube: Kube, steps: list[ObjectChange]) -> None:
-    """Write the guards that differ, each under the version that was read."""
-    for step in steps:
-        if step.action != "unchanged":
-            meta = step.desired["metadata"]
-            kube.merge_patch(step.desired["kind"], meta["namespace"], meta["name"], {"metadata": meta})
+def apply_pvc_guard_changes(kube: Kube, changes: list[ObjectChange]) -> None:
+    """Add or remove the guard finalizers. Each patch carries the resourceVersion that was read."""
+    for change in changes:
+        if change.action != "unchanged":
+            meta = change.desired["metadata"]
+            kube.merge_patch(change.desired["kind"], meta["namespace"], meta["name"], {"metadata": meta})
 
 
-def list_uncreated_pvcs(where: ClusterSpec, facts: DeployFacts) -> list[str]:
-    """Members' claims that Kubernetes is yet to make: nothing can be written on them."""
-    return [name for name in where.pvcs if name not in facts.pvcs]
+def list_uncreated_pvcs(cluster: ClusterSpec, facts: DeployFacts) -> list[str]:
+    """Return the names of the member PVCs that Kubernetes has not created yet."""
+    return [name for name in cluster.pvcs if name not in facts.pvcs]
 
 
-def _list_required_permissions(where: ClusterSpec, members: Options) -> tuple[Permission, ...]:
+def _list_required_permissions(cluster: ClusterSpec, sts_options: Options) -> tuple[Permission, ...]:
     return (
         *HEALTH_PERMISSIONS,
-        *([PVC_GUARD_PERMISSION] if members["guard_claims"] else []),
-        *(ADMIN_SECRET_PERMISSIONS if where.profile.admin_credential_env_vars else ()),
+        *([PVC_GUARD_PERMISSION] if sts_options["guard_claims"] else []),
+        *(ADMIN_SECRET_PERMISSIONS if cluster.profile.admin_credential_env_vars else ()),
     )
 
 
 def _dry_run_object(
-    kube: Kube, where: ClusterSpec, obj: Object, facts: DeployFacts, force: bool
+    kube: Kube, cluster: ClusterSpec, obj: Object, facts: DeployFacts, force: bool
 ) -> ObjectChange:
     kind = obj["kind"]
     meta = obj["metadata"]
-    space = meta.get("namespace", "")
-    if space and facts.namespace is None:  # nothing to rehearse in: its namespace is only planned
+    namespace = meta.get("namespace", "")
+    if namespace and facts.namespace is None:  # the namespace does not exist yet
         return admission_checks.dry_run_without_namespace(kube, obj)
 
     if kind == "Secret":
         return _dry_run_secret(kube, obj)
-    live = kube.get(kind, meta["name"], space)
-    if live and is_blocking_evictions(live):  # a budget, by an operation: not to be opened by the way
-        return ObjectChange(obj, live, live)
-    if live and facts.needs_bootstrap and bootstrap.differs_only_by_join_guard(where.profile, live, obj):
-        return ObjectChange(obj, live, live)
-    fitted = existing_objects.preserve_existing_fields(obj, live)
-    return ObjectChange(fitted, live, kube.apply(fitted, dry_run=True, force=force))
+    current = kube.get(kind, meta["name"], namespace)
+    # An operation uses this PodDisruptionBudget to block evictions. A deployment must not undo that.
+    if current and is_blocking_evictions(current):
+        return ObjectChange(obj, current, current)
+    if (
+        current
+        and facts.needs_bootstrap
+        and bootstrap.differs_only_by_join_guard(cluster.profile, current, obj)
+    ):
+        return ObjectChange(obj, current, current)
+    desired = existing_objects.preserve_existing_fields(obj, current)
+    return ObjectChange(desired, current, kube.apply(desired, dry_run=True, force=force))
 
 
-def _dry_run_secret(kube: Kube, wanted: Object) -> ObjectChange:
-    """A Secret is made once and never written over; none is read but by its name.
+def _dry_run_secret(kube: Kube, desired: Object) -> ObjectChange:
+    """Dry-run the creation of a Secret. An existing Secret is read only by name and is never overwritten.
 
-    :raises Refused: there is another under the copy's name.
+    :raises Refused: a Secret with the name of the copy exists and has different content.
     """
-    meta = wanted["metadata"]
-    live = kube.get("Secret", meta["name"], meta["namespace"])
-    if live is None:
-        return ObjectChange(wanted, None, kube.create(wanted, dry_run=True))
-    if live.get("data") != wanted["data"]:
-        text = f"Secret {meta['name']} exists, and does not hold what its name says"
-        removal = f"kubectl delete secret {meta['name']} -n {meta['namespace']}"
-        raise Refused("admin_copy_differs", text, f"delete that copy and run again: ``{removal}``")
-    return ObjectChange(wanted, live, live)
+    meta = desired["metadata"]
+    current = kube.get("Secret", meta["name"], meta["namespace"])
+    if current is None:
+        return ObjectChange(desired, None, kube.create(desired, dry_run=True))
+    if current.get("data") != desired["data"]:
+        text = f"Secret {meta['name']} exists, but its content does not match the hash in its name."
+        delete_command = f"kubectl delete secret {meta['name']} -n {meta['namespace']}"
+        raise Refused(
+            "admin_copy_differs", text, f"Delete the Secret copy and run again: ``{delete_command}``."
+        )
+    return ObjectChange(desired, current, current)
 
 
 def _has_server_never_run(
-    kube: Kube, where: ClusterSpec, live: Object, claims: t.Mapping[str, Object]
+    kube: Kube, cluster: ClusterSpec, statefulset: Object, pvcs: t.Mapping[str, Object]
 ) -> bool:
-    """Check the PVCs that the StatefulSet uses now, and those that it would use with the desired profile."""
-    used = {names.format_pvc_name(where.name, ordinal) for ordinal in get_desired_ordinals(live)} | set(
-        where.pvcs
-    )
+    """Return whether it is certain that no server has run on the cluster's PVCs.
+
+    This covers the PVCs that the StatefulSet uses now and those that it would use with the desired profile.
+    """
+    pvc_names = {
+        names.format_pvc_name(cluster.name, ordinal) for ordinal in get_desired_ordinals(statefulset)
+    } | set(cluster.pvcs)
     try:
-        pods = kube.list_objects("Pod", where.namespace).items
+        pods = kube.list_objects("Pod", cluster.namespace).items
     except Forbidden:
         return False
-    return not plan.is_externally_created(live) and unused_volumes.has_server_never_run(
-        [claims[name] for name in used & claims.keys()], pods
+    return not plan.is_externally_created(statefulset) and unused_volumes.has_server_never_run(
+        [pvcs[name] for name in pvc_names & pvcs.keys()], pods
     )
 
 
@@ -390,43 +430,42 @@ def _list_storage_classes(kube: Kube) -> tuple[Object, ...] | None:
 
 
 def _read_active_configs(
-    kube: Kube, where: ClusterSpec, live: Object | None, orphans: t.Mapping[int, Object]
+    kube: Kube, cluster: ClusterSpec, statefulset: Object | None, orphans: t.Mapping[int, Object]
 ) -> ActiveConfigs:
-    if live is not None:
-        return active_config.read_active_configs(kube, where.profile, live)
-    pods = orphans.values() if where.profile.engine_port else ()
-    return ActiveConfigs(active_config.read_member_configs(kube, where.profile, where.namespace, pods))
+    if statefulset is not None:
+        return active_config.read_active_configs(kube, cluster.profile, statefulset)
+    pods = orphans.values() if cluster.profile.engine_port else ()
+    return ActiveConfigs(active_config.read_member_configs(kube, cluster.profile, cluster.namespace, pods))
 
 
 def _find_orphaned_pods_and_revisions(
-    kube: Kube, where: ClusterSpec
+    kube: Kube, cluster: ClusterSpec
 ) -> tuple[dict[int, Object], tuple[Object, ...]]:
-    """The pods that a deleted set has left behind, and the revisions that may be theirs."""
+    """Return the pods of a deleted StatefulSet by ordinal, and the namespace's ControllerRevisions."""
     try:
         orphans = cluster_members.find_orphaned_pods(
-            kube.list_objects("Pod", where.namespace).items, where.name
+            kube.list_objects("Pod", cluster.namespace).items, cluster.name
         )
         return orphans, tuple(
-            kube.list_objects("ControllerRevision", where.namespace).items
+            kube.list_objects("ControllerRevision", cluster.namespace).items
         ) if orphans else ()
     except Forbidden:
-        return {}, ()  # the right to list pods is asked for anyway, and its absence refused
+        return {}, ()  # the permission check reports that this account cannot list pods
 
 
-def _is_missing_or_scaled_to_zero(live: Object | None) -> bool:
-    """Does no member run, or come by itself?"""
-    return live is None or live["spec"].get("replicas") == 0
+def _is_missing_or_scaled_to_zero(statefulset: Object | None) -> bool:
+    return statefulset is None or statefulset["spec"].get("replicas") == 0
 
 
 def _find_leftover_volumes(
-    kube: Kube, where: ClusterSpec, claims: t.Mapping[str, Object]
+    kube: Kube, cluster: ClusterSpec, pvcs: t.Mapping[str, Object]
 ) -> dict[str, leftover_volumes.LeftoverVolume]:
-    """Those of members' claims that are gone; none for whoever may not list volumes."""
-    if claims.keys() >= set(where.pvcs):
+    """Return the PersistentVolumes of deleted member PVCs; empty if this account may not list volumes."""
+    if pvcs.keys() >= set(cluster.pvcs):
         return {}
     try:
         return leftover_volumes.find_leftover_volumes(
-            where, claims, kube.list_objects("PersistentVolume").items
+            cluster, pvcs, kube.list_objects("PersistentVolume").items
         )
     except Forbidden:
         return {}
@@ -436,24 +475,25 @@ def _list_network_policies(kube: Kube, namespace: str) -> tuple[Object, ...]:
     try:
         return tuple(kube.list_objects("NetworkPolicy", namespace).items)
     except Forbidden:
-        return ()  # the members will say whether they find each other
+        return ()  # the health check shows later whether the members can reach each other
 
 
-def _find_api_server_cidrs(kube: Kube, members: Options) -> tuple[str, ...]:
-    """Where the API server's pod proxy comes from: named by the operator, else the endpoints of the service
-    kubernetes.
+def _find_api_server_cidrs(kube: Kube, sts_options: Options) -> tuple[str, ...]:
+    """Return the source CIDRs of the API server's pod proxy.
+
+    They come from the ``api_server_cidrs`` option, or else from the endpoints of the Service ``kubernetes``.
     """
-    named = members["api_server_cidrs"]
-    if named is not None or not members["network_policy"]:
-        return tuple(named or ())
+    configured_cidrs = sts_options["api_server_cidrs"]
+    if configured_cidrs is not None or not sts_options["network_policy"]:
+        return tuple(configured_cidrs or ())
 
     return list_api_server_cidrs(kube)
 
 
-def _format_permission(right: Permission, namespace: str) -> str:
+def _format_permission(permission: Permission, namespace: str) -> str:
     return (
-        f"{right.verb} {right.resource}"
-        f" {'at the cluster scope' if right.is_cluster_scoped else f'in namespace {namespace}'}"
+        f"{permission.verb} {permission.resource}"
+        f" {'at the cluster scope' if permission.is_cluster_scoped else f'in namespace {namespace}'}"
     )
 
 

@@ -1,12 +1,12 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The first start of a cluster: when the next member may start. Pure.
+"""Decide when the next member may start during the first start of a cluster. Does no I/O.
 
 A member that starts with an empty volume and reaches no peer bootstraps a cluster of its own. A readiness
 probe cannot prevent that, so a new StatefulSet starts with one replica and grows as raft confirms each
-member. An annotation holds the final number until the last member is a voter.
+member. An annotation stores the final number until the last member is a voter.
 
-An earlier member can still crash while the next one starts. Two things cover that case:
+An earlier member can still crash while the next one starts. Two measures cover that case:
 
 - The StatefulSet shrinks again if the newest member has no data and no earlier member answers.
 - On RobustMQ 0.4, the list of peers temporarily includes the member's own loopback address (the join guard).
@@ -29,20 +29,19 @@ from ..server.profiles import Profile
 from . import config
 from .preserved_settings import ConfigFiles, parse_config
 
-JOIN_GUARD_PEER_ID = (
-    "999"  # the server tries its peers in the text order of their ids, so this one comes last
-)
+# The server tries its peers in the text order of their ids, so this id comes last.
+JOIN_GUARD_PEER_ID = "999"
 UNFINISHED_JOIN_CODES = ("voter_missing", "not_voter", "membership_changing")
 
 
 class Scale(t.NamedTuple):
-    """Give the StatefulSet this number of replicas."""
+    """Action: scale the StatefulSet to this number of replicas."""
 
     replicas: int
 
 
 class FinishJoin(t.NamedTuple):
-    """Ask the leader to complete a join that a crash interrupted."""
+    """Action: ask the leader to complete a raft join that a crash interrupted."""
 
     leader_pod: str
     member_id: int
@@ -51,11 +50,11 @@ class FinishJoin(t.NamedTuple):
 
 
 class FinishBootstrap(t.NamedTuple):
-    """Remove the join guard and the annotation."""
+    """Action: remove the join guard and the bootstrap annotation."""
 
 
 class Wait(t.NamedTuple):
-    """Observe again; ``blocked`` means that waiting will not help."""
+    """Action: observe the cluster again. ``blocked`` means that waiting will not help."""
 
     reason: Reason
     blocked: bool = False
@@ -64,11 +63,11 @@ class Wait(t.NamedTuple):
 Action: t.TypeAlias = Scale | FinishJoin | FinishBootstrap | Wait
 
 
-def decide(observation: Observation, verdict: Health, target: int) -> Action:
+def decide(observation: Observation, health: Health, target: int) -> Action:
     """Return the next step of a bootstrap to ``target`` members."""
-    statefulset, started = observation.sts, observation.members
-    if statefulset is None or not statefulset.generation_observed:
-        return Wait(Reason("set_not_observed", "the controller has not yet observed the StatefulSet"))
+    sts, started = observation.sts, observation.members
+    if sts is None or not sts.generation_observed:
+        return Wait(Reason("set_not_observed", "The controller has not yet observed the StatefulSet."))
     if not started:
         return Scale(1)
 
@@ -78,19 +77,19 @@ def decide(observation: Observation, verdict: Health, target: int) -> Action:
 
     if _cannot_repeat_join(earlier, newest):
         text = (
-            f"the join of member {newest.ordinal} was interrupted. The leader cannot finish it without that"
-            " member, which exits because the leader rejects a second join"
+            f"The raft join of member {newest.ordinal} was interrupted. The leader cannot finish the join"
+            " without that member, and the member keeps exiting because the leader rejects a second join."
         )
         return Wait(Reason("join_blocked", text, newest.ordinal), blocked=True)
 
-    if against := _find_first_problem(observation, verdict):
-        return _find_unfinished_join(observation, verdict, against) or Wait(against)
+    if problem := _find_first_problem(observation, health):
+        return _find_unfinished_join(observation, health, problem) or Wait(problem)
     if len(started) >= target:
         return FinishBootstrap()
 
-    leaders = {group.leader for group in verdict.groups}
-    if len(leaders) > 1 and any(newest.id + 1 not in group.voters for group in verdict.groups):
-        text = "different members lead the raft groups, so the server cannot add the next member"
+    leaders = {group.leader for group in health.groups}
+    if len(leaders) > 1 and any(newest.id + 1 not in group.voters for group in health.groups):
+        text = "The server cannot add the next member because the raft groups have different leaders."
         return Wait(Reason("join_blocked", text), blocked=True)
     return Scale(len(started) + 1)
 
@@ -100,7 +99,7 @@ def _has_raft_data(member: Member) -> bool:
 
 
 def _cannot_repeat_join(earlier: t.Sequence[Member], newest: Member) -> bool:
-    """Detect a membership change that needs the newest member, which crashes before it receives any data."""
+    """Return whether a membership change needs the newest member, which crashes before it gets any data."""
     if newest.pod is None or newest.pod.problem_code != "pod_crashing" or _has_raft_data(newest):
         return False
     ids = {member.id for member in earlier}
@@ -108,26 +107,29 @@ def _cannot_repeat_join(earlier: t.Sequence[Member], newest: Member) -> bool:
     return any(len(view.voters) > 1 and not has_quorum(view.voters, ids) for view in views)
 
 
-def _find_first_problem(observation: Observation, verdict: Health) -> Reason | None:
-    """Return why the started members are not all working voters; None if they are."""
+def _find_first_problem(observation: Observation, health: Health) -> Reason | None:
+    """Return the first reason why the started members are not all working voters; None if they are."""
     outdated = members.list_outdated_members(observation, observation.sts) if observation.sts else []
     for member in observation.members:
         if member.raft is None or not members.is_serving(member):
-            own = (each for each in verdict.reasons if each.member == member.ordinal)
-            return next(own, Reason("pod_not_ready", f"member {member.ordinal} is not Ready", member.ordinal))
+            member_reasons = (reason for reason in health.reasons if reason.member == member.ordinal)
+            return next(
+                member_reasons,
+                Reason("pod_not_ready", f"Member {member.ordinal} is not Ready.", member.ordinal),
+            )
         if member in outdated:
-            text = f"member {member.ordinal} has an earlier pod template"
+            text = f"Member {member.ordinal} runs an outdated pod template."
             return Reason("revisions_differ", text, member.ordinal)
 
-    reasons = [each for each in verdict.reasons if each.code == "group_missing"]
-    for group in verdict.groups:
+    reasons = [reason for reason in health.reasons if reason.code == "group_missing"]
+    for group in health.groups:
         if not _needs_more_voters(observation.members, group):
-            reasons += [each for each in group.reasons if each.code != "voter_unexpected"]
+            reasons += [reason for reason in group.reasons if reason.code != "voter_unexpected"]
     return next(iter(reasons), None)
 
 
 def _needs_more_voters(started: t.Sequence[Member], group: GroupHealth) -> bool:
-    """Check whether the started members are voters of one group that has no majority without later members.
+    """Return whether the started members are voters of a group that needs later members for a quorum.
 
     RobustMQ 0.1 counts all configured members from the start, and so does a cluster on existing volumes.
     """
@@ -140,31 +142,36 @@ def _needs_more_voters(started: t.Sequence[Member], group: GroupHealth) -> bool:
     return ids <= frozenset().union(*voters) and not has_quorum(voters, ids)
 
 
-def _find_unfinished_join(observation: Observation, verdict: Health, against: Reason) -> FinishJoin | None:
-    """Detect a member that only some groups count as a voter: with data, it does not ask to join again."""
+def _find_unfinished_join(observation: Observation, health: Health, problem: Reason) -> FinishJoin | None:
+    """Return a FinishJoin action if only some raft groups count the newest member as a voter, else None.
+
+    A member that already has data does not ask to join again by itself.
+    """
     newest = observation.members[-1]
-    leaders = {group.leader for group in verdict.groups}
+    leaders = {group.leader for group in health.groups}
     leader = next((member for member in observation.members if {member.id} == leaders), None)
-    incomplete = any(each.code in UNFINISHED_JOIN_CODES for group in verdict.groups for each in group.reasons)
+    incomplete = any(
+        reason.code in UNFINISHED_JOIN_CODES for group in health.groups for reason in group.reasons
+    )
     if leader is None or leader.pod is None or not incomplete or not _has_raft_data(newest):
         return None
-    if any(each.code == "split_brain" for each in verdict.reasons):
+    if any(reason.code == "split_brain" for reason in health.reasons):
         return None
     addresses = [view.nodes[newest.id] for view in (leader.raft or {}).values() if newest.id in view.nodes]
-    return FinishJoin(leader.pod.name, newest.id, addresses[0], against) if addresses else None
+    return FinishJoin(leader.pod.name, newest.id, addresses[0], problem) if addresses else None
 
 
-def build_bootstrapping_statefulset(desired: Object, live: Object | None) -> Object:
-    """Return the StatefulSet as it is written during the bootstrap: with the members started so far."""
-    found = copy.deepcopy(desired)
-    found["metadata"]["annotations"][BOOTSTRAP_ANNOTATION] = str(desired["spec"]["replicas"])
-    found["spec"]["replicas"] = count_started_members(live)
-    return found
+def build_bootstrapping_statefulset(desired: Object, current: Object | None) -> Object:
+    """Return the StatefulSet to write during the bootstrap, scaled to the members started so far."""
+    statefulset = copy.deepcopy(desired)
+    statefulset["metadata"]["annotations"][BOOTSTRAP_ANNOTATION] = str(desired["spec"]["replicas"])
+    statefulset["spec"]["replicas"] = count_started_members(current)
+    return statefulset
 
 
-def count_started_members(live: Object | None) -> int:
+def count_started_members(current: Object | None) -> int:
     """Return the number of replicas with which a bootstrap begins or continues."""
-    return max(1, live["spec"].get("replicas", 1)) if live and get_bootstrap_replicas(live) else 1
+    return max(1, current["spec"].get("replicas", 1)) if current and get_bootstrap_replicas(current) else 1
 
 
 def preview_after_bootstrap(obj: Object) -> Object:
@@ -172,20 +179,23 @@ def preview_after_bootstrap(obj: Object) -> Object:
     target = get_bootstrap_replicas(obj) if obj.get("kind") == "StatefulSet" else 0
     if not target:
         return obj
-    found = copy.deepcopy(obj)
-    del found["metadata"]["annotations"][BOOTSTRAP_ANNOTATION]
-    found["spec"]["replicas"] = target
-    return found
+    preview = copy.deepcopy(obj)
+    del preview["metadata"]["annotations"][BOOTSTRAP_ANNOTATION]
+    preview["spec"]["replicas"] = target
+    return preview
 
 
 def supports_join_guard(profile: Profile, image: str) -> bool:
-    """Check whether the server exits, rather than bootstraps, if the only peer it reaches has no data."""
-    since, version = profile.join_guard_min_version, versions.parse_image_version(image)
-    return since is not None and (version is None or version >= since)
+    """Return whether the server exits, rather than bootstraps, if the only peer it reaches has no data."""
+    min_version, version = profile.join_guard_min_version, versions.parse_image_version(image)
+    return min_version is not None and (version is None or version >= min_version)
 
 
 def set_join_guard(profile: Profile, files: ConfigFiles, enabled: bool) -> ConfigFiles:
-    """Return the files with or without the join guard. Files that an administrator wrote are not changed."""
+    """Return the configuration files with the join guard added or removed.
+
+    Files that this collection did not render are returned unchanged.
+    """
     peers = {
         key: value
         for key, value in config.parse_peer_addresses(profile, {"data": files}).items()
@@ -197,10 +207,10 @@ def set_join_guard(profile: Profile, files: ConfigFiles, enabled: bool) -> Confi
     return config.replace_peer_addresses(profile, files, peers | guard)
 
 
-def differs_only_by_join_guard(profile: Profile, live: Object, desired: Object) -> bool:
-    """Check whether a ConfigMap differs from the desired one only because of the join guard."""
-    files = live.get("data") or {}
-    if desired["kind"] != "ConfigMap" or live.get("immutable"):
+def differs_only_by_join_guard(profile: Profile, current: Object, desired: Object) -> bool:
+    """Return whether a ConfigMap differs from the desired one only because of the join guard."""
+    files = current.get("data") or {}
+    if desired["kind"] != "ConfigMap" or current.get("immutable"):
         return False
     differs = desired.get("immutable") or files != desired["data"]
     return bool(differs) and set_join_guard(profile, files, False) == desired["data"]

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Carry out the first start of a cluster; ``bootstrap`` has the decisions."""
+"""Start the members of a new cluster one at a time. The ``bootstrap`` module makes the decisions."""
 
 from __future__ import annotations
 
@@ -9,8 +9,7 @@ import time
 import typing as t
 
 from ..aliases import Object, Options
-from ..cluster import evaluation as cluster_verdict
-from ..cluster import names, report
+from ..cluster import evaluation, names, report
 from ..cluster.model import Health, Observation, Reason, StatefulSetView
 from ..context import ModuleContext
 from ..errors import Conflict, PcError, Refused, Unreachable, retry_on_conflict
@@ -30,70 +29,69 @@ BOOTSTRAP_SPEC: dict[str, t.Any] = {
     "progress_file": {"type": "path"},
 }
 JOIN_STALL_SECONDS = 10.0  # a join that makes no progress for this long was interrupted
-DEFAULT_IMAGE_PULL_TIMEOUT_SECONDS = (
-    5.0  # the default image is not published, so further pull attempts rarely help
-)
+# The default image is not published, so further pull attempts rarely help.
+DEFAULT_IMAGE_PULL_TIMEOUT_SECONDS = 5.0
 START_OVER_HINT = (
-    "The cluster has never been complete. To discard its volumes and start again, run ``destroy`` with"
-    " ``pc_destroy_claims: true``, then ``deploy``."
+    "The cluster has never had all of its members. To discard its volumes and start again, run the"
+    " ``destroy`` playbook with ``pc_destroy_claims: true``, then the ``deploy`` playbook."
 )
 
 
 def make_config_map_mutable(
-    kube: Kube, where: ClusterSpec, name: str, files: ConfigFiles, started: int
+    kube: Kube, cluster: ClusterSpec, name: str, files: ConfigFiles, started_members: int
 ) -> None:
     """Make the members' ConfigMap writable for the join guard, before a pod mounts it.
 
-    A kubelet stops watching a ConfigMap once it has seen it immutable.
+    A kubelet stops watching a ConfigMap after it has read an immutable version of it.
     """
-    if name != where.config_map_name:
-        live = kube.get("ConfigMap", name, where.namespace)
-        if live and live.get("immutable"):
-            kube.delete({**live, "kind": "ConfigMap"})
-        if live is None or live.get("immutable"):
-            copy = render.build_config_maps(where, files, versioned=True)[-1]
-            kube.apply({key: value for key, value in copy.items() if key != "immutable"})
-    if started > 1:
-        _write_join_guard(kube, where.profile, where.namespace, where.name, name, enabled=True)
+    if name != cluster.config_map_name:
+        config_map = kube.get("ConfigMap", name, cluster.namespace)
+        if config_map and config_map.get("immutable"):
+            kube.delete({**config_map, "kind": "ConfigMap"})
+        if config_map is None or config_map.get("immutable"):
+            versioned_copy = render.build_config_maps(cluster, files, versioned=True)[-1]
+            kube.apply({key: value for key, value in versioned_copy.items() if key != "immutable"})
+    if started_members > 1:
+        _write_join_guard(kube, cluster.profile, cluster.namespace, cluster.name, name, enabled=True)
 
 
 def _write_join_guard(
-    kube: Kube, profile: Profile, namespace: str, cluster: str, name: str, enabled: bool
+    kube: Kube, profile: Profile, namespace: str, cluster_name: str, config_map_name: str, enabled: bool
 ) -> None:
-    """Add the join guard, or remove it and make a versioned copy immutable."""
+    """Add the join guard to a ConfigMap, or remove it and make a versioned ConfigMap immutable."""
 
-    def write() -> None:
-        live = kube.get("ConfigMap", name, namespace)
-        if live is None or live.get("immutable"):
+    def patch_config_map() -> None:
+        config_map = kube.get("ConfigMap", config_map_name, namespace)
+        if config_map is None or config_map.get("immutable"):
             return
-        files = bootstrap.set_join_guard(profile, live.get("data") or {}, enabled)
-        patch: Object = {} if files == (live.get("data") or {}) else {"data": files}
-        if not enabled and names.is_revision_config_copy({**live, "kind": "ConfigMap"}, cluster):
+        files = bootstrap.set_join_guard(profile, config_map.get("data") or {}, enabled)
+        patch: Object = {} if files == (config_map.get("data") or {}) else {"data": files}
+        if not enabled and names.is_revision_config_copy({**config_map, "kind": "ConfigMap"}, cluster_name):
             patch["immutable"] = True
         if patch:
-            version = {"resourceVersion": live["metadata"]["resourceVersion"]}
-            kube.merge_patch("ConfigMap", namespace, name, {"metadata": version, **patch})
+            version = {"resourceVersion": config_map["metadata"]["resourceVersion"]}
+            kube.merge_patch("ConfigMap", namespace, config_map_name, {"metadata": version, **patch})
 
-    retry_on_conflict(write)
+    retry_on_conflict(patch_config_map)
 
 
 class BootstrapState(t.NamedTuple):
-    """One observation and what follows from it; ``action`` is None once the bootstrap is over."""
+    """One observation, its health, and the next action. ``action`` is None once the bootstrap is over."""
 
     observation: Observation
     health: Health
     action: Action | None
 
 
-def start_members(job: ModuleContext) -> bool:
+def start_members(ctx: ModuleContext) -> bool:
     """Continue an unfinished bootstrap to its end; return whether anything was written.
 
     :raises Refused: a member is stuck, or the timeout has passed. The next run continues from there.
     """
-    live = job.kube.get("StatefulSet", job.name, job.namespace)
-    if live is None or not names.get_bootstrap_replicas(live):
+    statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
+    if statefulset is None or not names.get_bootstrap_replicas(statefulset):
         return False
-    run = Bootstrap(job, job.profile_for_statefulset(live))
+    run = Bootstrap(ctx, ctx.profile_for_statefulset(statefulset))
     try:
         run.run_to_completion()
     except PcError as exc:
@@ -103,79 +101,90 @@ def start_members(job: ModuleContext) -> bool:
 
 
 class Bootstrap:
-    """Observes, decides and writes until the last member is a voter.
+    """The loop that observes the cluster and adds members until the last member is a raft voter.
 
-    It takes no Lease: other operations reject a cluster with the annotation, and every write to the
-    StatefulSet carries the version that its decision was based on.
+    It takes no Lease. Other operations reject a cluster that has the bootstrap annotation, and every write to
+    the StatefulSet carries the resourceVersion that its decision was based on.
     """
 
-    def __init__(self, job: ModuleContext, profile: Profile) -> None:
-        self._ctx, self._profile = job, profile
-        self._observer = job.new_observer(profile)
-        self._health_limits = job.health_limits(profile)
-        self._progress = job.progress
+    def __init__(self, ctx: ModuleContext, profile: Profile) -> None:
+        self._ctx, self._profile = ctx, profile
+        self._observer = ctx.new_observer(profile)
+        self._health_limits = ctx.health_limits(profile)
+        self._progress = ctx.progress
         self._join_stall_timer = StuckDetector[BootstrapState](JOIN_STALL_SECONDS, _get_unfinished_join_code)
         self._pods_resource_version = ""
         self.changed = False
 
     def run_to_completion(self) -> None:
-        """:raises Refused: a member is stuck, or the timeout has passed."""
-        job, options = self._ctx, self._ctx.params
-        stuck = StuckDetector[BootstrapState](options["wait_patience"], _get_stuck_code)
-        unpublished = StuckDetector[BootstrapState](
+        """Start members until the bootstrap is finished.
+
+        :raises Refused: a member is stuck, or the timeout has passed.
+        """
+        ctx, params = self._ctx, self._ctx.params
+        is_stuck = StuckDetector[BootstrapState](params["wait_patience"], _get_stuck_code)
+        is_default_image_stuck = StuckDetector[BootstrapState](
             DEFAULT_IMAGE_PULL_TIMEOUT_SECONDS, _get_default_image_error_code
         )
-        waited = wait_until_stable(
+        outcome = wait_until_stable(
             self._observe_and_act,
             is_good=lambda state: state.action is None,
             stable_seconds=0,
-            timeout_seconds=options["wait_timeout"],
-            should_give_up=lambda state, seconds: stuck(state, seconds) | unpublished(state, seconds),
+            timeout_seconds=params["wait_timeout"],
+            should_give_up=lambda state, seconds: (
+                is_stuck(state, seconds) | is_default_image_stuck(state, seconds)
+            ),
             clock=Clock(
-                pause=lambda s: job.kube.wait_for_change("Pod", job.namespace, self._pods_resource_version, s)
+                pause=lambda seconds: ctx.kube.wait_for_change(
+                    "Pod", ctx.namespace, self._pods_resource_version, seconds
+                )
             ),
         )
-        if not waited.is_stable:
-            raise _build_failure(waited.last_observation, waited.elapsed_seconds, options)
+        if not outcome.is_stable:
+            raise _build_failure(outcome.last_observation, outcome.elapsed_seconds, params)
 
     def _observe_and_act(self) -> BootstrapState:
         if self._progress.abandoned:
-            raise Refused("abandoned", "Stopped starting members: ansible-playbook has ended")
+            raise Refused("abandoned", "Stopped starting members because ansible-playbook has exited.")
         observation = self._observer.observe()
         self._pods_resource_version = observation.pods_resource_version
-        verdict = cluster_verdict.evaluate_health(observation, self._health_limits)
-        verdict = cluster_verdict.without_reasons(verdict, {"bootstrap_unfinished"})
-        self._progress.log_changes(report.format_member_lines(observation, verdict))
+        health = evaluation.evaluate_health(observation, self._health_limits)
+        health = evaluation.without_reasons(health, {"bootstrap_unfinished"})
+        self._progress.log_changes(report.format_member_lines(observation, health))
 
-        statefulset = observation.sts
-        if statefulset is None or statefulset.terminating:
-            raise Refused("set_missing", f"StatefulSet {self._ctx.name} was deleted during its first start")
-        target = names.get_bootstrap_replicas({"metadata": {"annotations": statefulset.annotations}})
+        sts = observation.sts
+        if sts is None or sts.terminating:
+            raise Refused("set_missing", f"StatefulSet {self._ctx.name} was deleted during its first start.")
+        target = names.get_bootstrap_replicas({"metadata": {"annotations": sts.annotations}})
         state = BootstrapState(
-            observation, verdict, bootstrap.decide(observation, verdict, target) if target else None
+            observation, health, bootstrap.decide(observation, health, target) if target else None
         )
 
         stalled = self._join_stall_timer(state, time.monotonic())
-        with contextlib.suppress(Conflict):  # the next observation has the new version
+        with contextlib.suppress(Conflict):  # the next observation reads the new resourceVersion
             if isinstance(state.action, Scale):
-                self._scale_statefulset(statefulset, state.action.replicas)
+                self._scale_statefulset(sts, state.action.replicas)
             elif isinstance(state.action, FinishJoin) and stalled:
                 self._finish_join(state.action)
             elif isinstance(state.action, FinishBootstrap):
-                self._set_join_guard(statefulset, enabled=False)
-                self._patch_statefulset(statefulset, {names.BOOTSTRAP_ANNOTATION: None}, {})
+                self._set_join_guard(sts, enabled=False)
+                self._patch_statefulset(sts, {names.BOOTSTRAP_ANNOTATION: None}, {})
                 return state._replace(action=None)
         return state
 
-    def _scale_statefulset(self, statefulset: StatefulSetView, replicas: int) -> None:
+    def _scale_statefulset(self, sts: StatefulSetView, replicas: int) -> None:
         if replicas > 1:
-            self._set_join_guard(statefulset, enabled=True)
-        self._patch_statefulset(statefulset, {}, {"replicas": replicas})
-        if replicas < statefulset.replicas:
-            self._progress.log("no earlier member answers: the newest member stops until one is back")
+            self._set_join_guard(sts, enabled=True)
+        self._patch_statefulset(sts, {}, {"replicas": replicas})
+        if replicas < sts.replicas:
+            self._progress.log(
+                "no earlier member answers; stopping the newest member until an earlier one is back"
+            )
 
     def _finish_join(self, action: FinishJoin) -> None:
-        self._progress.log(f"raft id {action.member_id} joined only some raft groups: repeating its join")
+        self._progress.log(
+            f"the member with raft id {action.member_id} joined only some raft groups; repeating its join"
+        )
         self._join_stall_timer = StuckDetector[BootstrapState](JOIN_STALL_SECONDS, _get_unfinished_join_code)
         call = protocol.build_join_call(
             self._profile, action.member_id, action.address, range(1, action.member_id)
@@ -186,16 +195,14 @@ class Bootstrap:
             )
         self.changed = True
 
-    def _set_join_guard(self, statefulset: StatefulSetView, enabled: bool) -> None:
-        job = self._ctx
-        if bootstrap.supports_join_guard(self._profile, statefulset.image):
-            _write_join_guard(
-                job.kube, self._profile, job.namespace, job.name, statefulset.config_map, enabled
-            )
+    def _set_join_guard(self, sts: StatefulSetView, enabled: bool) -> None:
+        ctx = self._ctx
+        if bootstrap.supports_join_guard(self._profile, sts.image):
+            _write_join_guard(ctx.kube, self._profile, ctx.namespace, ctx.name, sts.config_map, enabled)
 
-    def _patch_statefulset(self, statefulset: StatefulSetView, annotations: Object, spec: Object) -> None:
+    def _patch_statefulset(self, sts: StatefulSetView, annotations: Object, spec: Object) -> None:
         patch = {
-            "metadata": {"resourceVersion": statefulset.resource_version, "annotations": annotations},
+            "metadata": {"resourceVersion": sts.resource_version, "annotations": annotations},
             "spec": spec,
         }
         self._ctx.kube.merge_patch("StatefulSet", self._ctx.namespace, self._ctx.name, patch)
@@ -203,11 +210,11 @@ class Bootstrap:
 
 
 def _get_stuck_code(state: BootstrapState) -> str:
-    """Return the code of a state that rarely ends by itself; empty if there is none."""
+    """Return the reason code of a problem that rarely resolves by itself; empty if there is none."""
     if isinstance(state.action, Wait) and state.action.blocked:
         return state.action.reason.code
-    split = (each.code for each in state.health.reasons if each.code == "split_brain")
-    return cluster_verdict.find_stuck_reason_code(state.health) or next(split, "")
+    split_brain_codes = (reason.code for reason in state.health.reasons if reason.code == "split_brain")
+    return evaluation.find_stuck_reason_code(state.health) or next(split_brain_codes, "")
 
 
 def _get_unfinished_join_code(state: BootstrapState) -> str:
@@ -216,34 +223,34 @@ def _get_unfinished_join_code(state: BootstrapState) -> str:
 
 def _get_default_image_error_code(state: BootstrapState) -> str:
     """Return ``pod_image`` if the default image cannot be pulled, else an empty string."""
-    statefulset = state.observation.sts
-    is_default = statefulset is not None and settings.is_default_image(statefulset.image)
+    sts = state.observation.sts
+    is_default = sts is not None and settings.is_default_image(sts.image)
     return (
-        "pod_image"
-        if is_default and cluster_verdict.find_stuck_reason_code(state.health) == "pod_image"
-        else ""
+        "pod_image" if is_default and evaluation.find_stuck_reason_code(state.health) == "pod_image" else ""
     )
 
 
-def _build_failure(state: BootstrapState, seconds: float, options: Options) -> Refused:
-    """Build the failure, with the facts that ``pc_health`` returns."""
-    observation, verdict, action = state
-    waiting = Reason("bootstrap_unfinished", "not all members have started")
+def _build_failure(state: BootstrapState, elapsed_seconds: float, params: Options) -> Refused:
+    """Return the error for a failed bootstrap, with the same result keys that ``pc_health`` returns."""
+    observation, health, action = state
+    wait_reason = Reason("bootstrap_unfinished", "Not all members have started.")
     if isinstance(action, (Wait, FinishJoin)):
-        waiting = action.reason
-    reason = next((each for each in verdict.reasons if each.code == _get_stuck_code(state)), waiting)
+        wait_reason = action.reason
+    reason = next(
+        (candidate for candidate in health.reasons if candidate.code == _get_stuck_code(state)), wait_reason
+    )
 
     hint = None
     if _get_default_image_error_code(state):
-        hint = settings.format_published_image_hint(options["namespace"], options["name"])
+        hint = settings.format_published_image_hint(params["namespace"], params["name"])
     elif reason.code in ("join_blocked", "split_brain"):
         hint = START_OVER_HINT
-    verdict = cluster_verdict.with_reasons(verdict, [] if verdict.reasons else [reason])
-    facts = {
-        "summary": report.format_health_summary(observation, verdict),
-        "screen": report.build_status_screen(observation, verdict),
-        "waited_seconds": round(seconds, 1),
-        **report.build_health_result(observation, verdict),
+    health = evaluation.with_reasons(health, [] if health.reasons else [reason])
+    partial_result = {
+        "summary": report.format_health_summary(observation, health),
+        "screen": report.build_status_screen(observation, health),
+        "waited_seconds": round(elapsed_seconds, 1),
+        **report.build_health_result(observation, health),
     }
-    text = f"the cluster has not started after {seconds:.0f} s: {reason.code}: {reason.message}"
-    return Refused(reason.code, text, hint, facts)
+    text = f"The cluster has not started after {elapsed_seconds:.0f} s. {reason.code}: {reason.message}"
+    return Refused(reason.code, text, hint, partial_result)

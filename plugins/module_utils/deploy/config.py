@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The server's configuration: what the profile asks for, with the operator's own on top. Pure."""
+"""Render and validate the server configuration: profile defaults plus the user's values. Does no I/O."""
 
 from __future__ import annotations
 
@@ -19,50 +19,51 @@ from ..server.profiles import LOG_LEVELS, Profile, Version
 from . import admin_credentials, node_address
 from .settings import ClusterSpec
 
-DEFAULT_MQTT_PASSWORD = "robustmq"  # the password of the first user, in the server's template and by default
+DEFAULT_MQTT_PASSWORD = "robustmq"  # the first MQTT user's default password, also in the server's template
 
 
-# Generations of what this collection renders. A cluster keeps the generation that it has until a change of it
-# is asked for.
+# Versions of the configuration and pod template that this collection renders. An existing cluster keeps its
+# generation until the user requests a change.
 FIRST_GENERATION, LATEST_GENERATION = 1, 2
 
-IMMUTABLE_COPY_KINDS = ("ConfigMap", "Secret")  # kinds of the immutable copies that a pod template names
+IMMUTABLE_COPY_KINDS = ("ConfigMap", "Secret")  # pod templates reference immutable copies of these
 
 
 def render_config_files(
-    where: ClusterSpec,
-    own: Options,
+    cluster: ClusterSpec,
+    overrides: Options,
     level: str,
     version: Version | None,
     generation: int = LATEST_GENERATION,
     settings: Settings | None = None,
     uses_dns_names: bool | None = None,
 ) -> dict[str, str]:
-    """The files of the configuration by name: the server's TOML, and where it needs one its logger's.
+    """Return the server's TOML file and, if the server needs one, its logger file, by file name.
 
-    :param own: the operator's keys, laid over the base. :param level: of the log; empty means the server's
-        usual one.
-    :param version: of the server, whose keys are known; None where nobody knows.
-    :param settings: written explicitly unless ``own`` has them; None means those of a new cluster.
-    :param uses_names: members register their DNS names; None means wherever the settings make that safe.
-    :raises BadInput: a key is unknown to the profile or the version, or is the collection's own.
+    :param overrides: the user's values, which are merged over the base configuration.
+    :param level: the log level; empty for the server's default.
+    :param version: the server version, which determines the valid keys; None if it is unknown.
+    :param settings: written explicitly unless ``overrides`` has them; None means those of a new cluster.
+    :param uses_dns_names: whether members register their DNS names; None means yes if the settings make that
+        safe.
+    :raises BadInput: a key is unknown to the profile or the version, or the collection manages it.
     """
-    profile = where.profile
-    base = profile.build_base_config(where.name, where.build_peer_addresses())
+    profile = cluster.profile
+    base = profile.build_base_config(cluster.name, cluster.build_peer_addresses())
     if generation > FIRST_GENERATION:
         base |= {**profile.build_log_config(), **profile.build_admin_config()}
-        settings = defaults.build_new_cluster_settings(profile, own) if settings is None else settings
+        settings = defaults.build_new_cluster_settings(profile, overrides) if settings is None else settings
         base = merge_settings(base, settings)
         if uses_dns_names is None:
             uses_dns_names = bool(settings) and node_address.is_dns_name_safe(
-                settings | defaults.read_explicit_settings(profile, own)
+                settings | defaults.read_explicit_settings(profile, overrides)
             )
         if uses_dns_names:
             base[profile.advertised_address_key] = node_address.ADDRESS_PLACEHOLDER
     if level and "level" in KEYS_BY_PROFILE[profile.name]["log"]:
         base = _deep_merge(base, {"log": {"level": level}})
 
-    files = {profile.config_file: render_config_with_overrides(where, base, own, version)}
+    files = {profile.config_file: render_config_with_overrides(cluster, base, overrides, version)}
     if generation > FIRST_GENERATION:
         files |= render_logger_config(profile, level)
     return files
@@ -74,139 +75,146 @@ def merge_settings(config: dict[str, t.Any], settings: Settings) -> dict[str, t.
 
 
 def render_logger_config(profile: Profile, level: str) -> dict[str, str]:
-    """The logger's file by its name; nothing where the server needs none."""
+    """Return the logger configuration file by file name; empty if the server does not need one."""
     tables = profile.build_logger_file_config(validate_log_level(level) or "info")
     return {profile.logger_config_file: toml.render(tables)} if tables else {}
 
 
 def validate_log_level(level: str) -> str:
-    """A level of the server's log.
+    """Return the log level unchanged if it is valid or empty.
 
-    :raises BadInput: it is none.
+    :raises BadInput: the server has no such log level.
     """
     if level and level not in LOG_LEVELS:
         raise BadInput(
             "config.log_level",
             level,
-            "is no level of a log",
-            f"one of {', '.join(LOG_LEVELS)}",
+            "it is not a valid log level.",
+            f"Use one of these log levels: {', '.join(LOG_LEVELS)}.",
             "log_level_invalid",
         )
     return level
 
 
 def render_config_with_overrides(
-    where: ClusterSpec, base: dict[str, t.Any], own: Options, version: Version | None
+    cluster: ClusterSpec, base: dict[str, t.Any], overrides: Options, version: Version | None
 ) -> str:
-    """The text of ``base`` with the operator's keys over it, known to the profile, and read back.
+    """Validate the user's values, merge them over ``base``, and return the result as TOML.
 
-    An unknown key would be ignored by the server without a word, so it is refused here.
+    Unknown keys are rejected, because the server would silently ignore them. The text is parsed again to
+    verify that no value changed.
     """
-    _reject_admin_credentials("config.values", own, where.profile)
-    _validate_keys_and_types("config.values", own, KEYS_BY_PROFILE[where.profile.name], version)
-    _reject_managed_key_overrides(own, base)
-    _check_settings(where.profile, own)
+    _reject_admin_credentials("config.values", overrides, cluster.profile)
+    _validate_keys_and_types("config.values", overrides, KEYS_BY_PROFILE[cluster.profile.name], version)
+    _reject_managed_key_overrides(overrides, base)
+    _check_settings(cluster.profile, overrides)
 
-    merged = _deep_merge(base, own)
-    _reject_default_mqtt_password(merged, where.profile)
-    _check_node_timeout(merged, where.profile)
+    merged = _deep_merge(base, overrides)
+    _reject_default_mqtt_password(merged, cluster.profile)
+    _check_node_timeout(merged, cluster.profile)
 
     text = toml.render(merged)
     if toml.parse(text) != merged:
         raise BadInput(
             "config.values",
-            dict(own),
-            "does not survive TOML",
-            "use strings, numbers, booleans, lists and tables",
+            dict(overrides),
+            "it contains a value that TOML cannot represent.",
+            "Use only strings, numbers, booleans, lists and dictionaries.",
             "config_invalid",
         )
     return text
 
 
-def _check_settings(profile: Profile, own: Options) -> None:
-    """:raises BadInput: a count is below one, or the engine port is not a free port."""
-    for path, value in defaults.read_explicit_settings(profile, own).items():
+def _check_settings(profile: Profile, overrides: Options) -> None:
+    """Raise BadInput if a count is below 1, or if the engine port is out of range or already in use."""
+    for path, value in defaults.read_explicit_settings(profile, overrides).items():
         if path == defaults.ENGINE_PORT_KEY and (
             value > 65535 or value in (profile.grpc_port, profile.http_port)
         ):
-            problem, hint = "is not a free port", "use a port up to 65535 other than the gRPC and HTTP ports"
+            problem, hint = (
+                "it is out of range, or the server already uses that port.",
+                "Use a port up to 65535 other than the gRPC and HTTP ports.",
+            )
         elif value < 1:
-            problem, hint = "is below 1", "use a number from 1"
+            problem, hint = "it is less than 1.", "Use a number that is 1 or more."
         else:
             continue
         raise BadInput(f"config.values.{path}", value, problem, hint, "config_invalid")
 
 
 def _check_node_timeout(merged: Options, profile: Profile) -> None:
-    """:raises BadInput: members would keep their DNS names with settings under which they reset shards."""
+    """Raise BadInput if members would keep their DNS names with settings that make them reset shards."""
     settings = defaults.read_explicit_settings(profile, merged)
     if node_address.has_address_placeholder(profile, merged) and not node_address.is_dns_name_safe(settings):
         raise BadInput(
             f"config.values.{defaults.NODE_TIMEOUT_KEY}",
             settings.get(defaults.NODE_TIMEOUT_KEY),
-            "would let a member with one replica per topic lose its messages after a restart",
-            "make this change with the playbook ``deploy``, which also changes the members' addresses",
+            "it would let a member lose its messages after a restart, because topics have only one replica.",
+            "Make this change with the ``deploy`` playbook, which also changes the members' addresses.",
             "config_invalid",
         )
 
 
-def _reject_admin_credentials(path: str, own: Options, profile: Profile) -> None:
-    """The administrator's login comes from a Secret: whoever may read ConfigMaps would have it from here. Its
-    value is not told.
+def _reject_admin_credentials(path: str, overrides: Options, profile: Profile) -> None:
+    """Raise BadInput if the user's values contain administrator credentials. The error omits the value.
+
+    The credentials must come from a Secret. In the configuration, anyone who may read ConfigMaps could see
+    them.
     """
-    given = own.get("admin")
+    admin_table = overrides.get("admin")
     for key in profile.admin_credential_env_vars:
-        if isinstance(given, t.Mapping) and key in given:
+        if isinstance(admin_table, t.Mapping) and key in admin_table:
             hint = (
-                "put it into a Secret with the keys username, password and jwt_secret, and name that:"
-                " admin_secret (pc_admin_secret)"
+                "Put the credentials into a Secret with the keys username, password and jwt_secret, and name"
+                " that Secret in ``admin_secret`` (``pc_admin_secret``)."
             )
             raise BadInput(
                 f"{path}.admin.{key}",
                 "...",
-                "is a secret, and this would be in a ConfigMap",
+                "it is an administrator credential and would be readable in a ConfigMap.",
                 hint,
                 "admin_secret_in_config",
             )
 
 
 def _reject_default_mqtt_password(merged: Options, profile: Profile) -> None:
-    """A broker makes its first MQTT user of this table, and everybody knows what the server's own template
-    has there.
-    """
+    """Raise BadInput if a broker would create its first MQTT user with the public default password."""
     if not profile.admin_credential_env_vars or "broker" not in (merged.get("roles") or ()):
         return
     runtime = merged.get("mqtt_runtime") or {}
-    login = runtime.get("auth") or runtime  # before v0.4.10 it stood in the table itself
-    if login.get("default_password", DEFAULT_MQTT_PASSWORD) == DEFAULT_MQTT_PASSWORD:
+    auth = runtime.get("auth") or runtime  # before v0.4.10 the keys were directly in mqtt_runtime
+    if auth.get("default_password", DEFAULT_MQTT_PASSWORD) == DEFAULT_MQTT_PASSWORD:
         raise BadInput(
             "config.values.mqtt_runtime.auth.default_password",
             "...",
-            "is the one of the server's own template, which everybody knows",
-            "give mqtt_runtime.auth a default_user and a default_password of your own (pc_config)",
+            "it is unset or equal to the server's default password, which is publicly known.",
+            "In ``pc_config``, set your own default_user and default_password under mqtt_runtime.auth.",
             "mqtt_published",
         )
 
 
-def has_logs_on_data_volume(profile: Profile, data: t.Mapping[str, str]) -> bool:
-    """Does the configuration name our logger's file, and a folder of logs on the volume? Then the server
-    writes nowhere else.
+def has_logs_on_data_volume(profile: Profile, files: t.Mapping[str, str]) -> bool:
+    """Return whether the configuration uses this collection's logger file and logs to the data volume.
+
+    If so, the server writes nothing outside that volume.
     """
     try:
-        log = toml.parse(data.get(profile.config_file, "")).get("log", {})
+        log = toml.parse(files.get(profile.config_file, "")).get("log", {})
     except ValueError:
         return False
-    ours = profile.build_log_config().get("log", {})
+    managed_log = profile.build_log_config().get("log", {})
     return (
-        bool(ours)
-        and log.get("log_config") == ours["log_config"]
+        bool(managed_log)
+        and log.get("log_config") == managed_log["log_config"]
         and str(log.get("log_path", "")).startswith(f"{profile.data_dir}/")
     )
 
 
 def find_unsupported_key(profile: Profile, config: Options, version: Version | None) -> str:
-    """The first key of a configuration that this version does not have and another one has; empty where there
-    is none. A setting is ignored if the version uses the same value without the key.
+    """Return the first key that only other server versions support; empty if there is none.
+
+    The key is followed by the versions that support it. A setting is ignored if this version uses the same
+    value without the key.
     """
     explicit = defaults.read_explicit_settings(profile, config)
     implied = defaults.resolve_effective_settings(profile, defaults.omit_settings(config, explicit), version)
@@ -220,7 +228,7 @@ def find_unsupported_key(profile: Profile, config: Options, version: Version | N
 
 
 def list_ignored_tables(profile: Profile, config: Options) -> list[str]:
-    """The tables of a configuration that no release of the server looks at."""
+    """Return the tables in the configuration that no release of the server reads."""
     keys = KEYS_BY_PROFILE[profile.name]
     return sorted(
         name
@@ -242,8 +250,8 @@ def _iter_unsupported_keys(
             yield from _iter_unsupported_keys(f"{path}{name}.", value, key.value_type, version)
 
 
-# Where members listen, meet and keep their data is the collection's: another value would be lost from the
-# volume, the probes or the peers.
+# The collection manages the ports, the peers and the data path. Other values would not match the probes, the
+# other members or the volume mount.
 _MANAGED_KEYS = (
     "data_path",
     "grpc_port",
@@ -255,165 +263,184 @@ _MANAGED_KEYS = (
 )
 
 
-MANAGED_KEY_HINT = "leave it away: the collection derives it from the cluster's name, size and profile"
-# A member's own: one value for all of them would make them one.
+MANAGED_KEY_HINT = "Remove the setting. The collection derives it from the cluster's name, size and profile."
+# These keys differ per member. One shared value would give all members the same identity.
 _PER_MEMBER_KEYS = ("broker_id", "node.node_id")
 
 
-def validate_user_env(profile: Profile, given: t.Iterable[str]) -> None:
-    """:raises BadInput: a variable of the operator would show a login, take the place of what members need,
-    or give all of them one id.
+def validate_user_env(profile: Profile, env_names: t.Iterable[str]) -> None:
+    """Validate the names of the user's environment variables.
+
+    :raises BadInput: a variable would expose a credential, override a setting that the collection manages, or
+        give all members the same id.
     """
-    admin_credentials.reject_credentials_in_env(profile, given)
+    admin_credentials.reject_credentials_in_env(profile, env_names)
     if profile.node_id_env_var is None:
         return
-    owned = {profile.node_id_env_var: ""}
+    managed_vars = {profile.node_id_env_var: ""}
     for path in _MANAGED_KEYS:
-        owned[profile.build_env_var_name(path)] = path
-    for name in given:
-        if name in owned:
-            text = "is the member's own, and stands in its pod" if not owned[name] else "would override it"
-            raise BadInput(f"env.{name}", "...", text, MANAGED_KEY_HINT, "config_owned")
+        managed_vars[profile.build_env_var_name(path)] = path
+    for name in env_names:
+        if name in managed_vars:
+            problem = (
+                "it differs for each member and is set in the member's pod."
+                if not managed_vars[name]
+                else "it would override a setting that the collection manages."
+            )
+            raise BadInput(f"env.{name}", "...", problem, MANAGED_KEY_HINT, "config_owned")
 
 
-def _reject_managed_key_overrides(own: Options, base: Options) -> None:
+def _reject_managed_key_overrides(overrides: Options, base: Options) -> None:
     for path in (*_MANAGED_KEYS, *_PER_MEMBER_KEYS):
-        wanted, given = _get_by_dotted_path(base, path), _get_by_dotted_path(own, path)
-        if isinstance(given, t.Mapping):  # YAML's raft ids are numbers, TOML's keys are words
-            given = {str(key): value for key, value in given.items()}
-        known = wanted is not None or path in _PER_MEMBER_KEYS
-        if known and given is not None and given != wanted:
+        required, override = _get_by_dotted_path(base, path), _get_by_dotted_path(overrides, path)
+        if isinstance(override, t.Mapping):  # raft ids are numbers in YAML, but TOML keys are strings
+            override = {str(key): value for key, value in override.items()}
+        is_managed = required is not None or path in _PER_MEMBER_KEYS
+        if is_managed and override is not None and override != required:
             raise BadInput(
                 f"config.values.{path}",
-                given,
-                f"differs from {wanted!r}, which the members need" if wanted else "is each member's own",
+                override,
+                f"the members need the value {required!r}."
+                if required
+                else "each member has its own value for this key.",
                 MANAGED_KEY_HINT,
                 "config_owned",
             )
-    if "meta" in base.get("roles", ()) and "meta" not in own.get("roles", ["meta"]):
+    if "meta" in base.get("roles", ()) and "meta" not in overrides.get("roles", ["meta"]):
         raise BadInput(
             "config.values.roles",
-            own["roles"],
-            "lacks meta: such a server is no member",
-            'add "meta"',
+            overrides["roles"],
+            "a server without the meta role is not a member of the cluster.",
+            'Add "meta" to the list of roles.',
             "config_owned",
         )
 
 
 def _get_by_dotted_path(config: Options, path: str) -> t.Any:
-    found: t.Any = config
+    value: t.Any = config
     for name in path.split("."):
-        found = found.get(name) if isinstance(found, t.Mapping) else None
-    return found
+        value = value.get(name) if isinstance(value, t.Mapping) else None
+    return value
 
 
 def _validate_keys_and_types(
-    path: str, given: Options, keys: t.Mapping[str, t.Any], version: Version | None
+    path: str, values: Options, keys: t.Mapping[str, t.Any], version: Version | None
 ) -> None:
-    for name, value in given.items():
-        at = f"{path}.{name}"
+    for name, value in values.items():
+        key_path = f"{path}.{name}"
         if name not in keys:
             raise BadInput(
-                at,
+                key_path,
                 value,
-                "is no key of this server's configuration",
+                "the server's configuration has no such key.",
                 suggest_closest_name(str(name), keys),
                 "config_unknown_key",
             )
         key = server_keys.to_config_key(keys[name])
         if version is not None and not key.is_supported_by(version):
-            hint = "leave it away, or name an image of such a release"
+            hint = "Remove the key, or set ``pc_image`` to a server version that supports it."
             raise BadInput(
-                at,
+                key_path,
                 value,
-                f"is no key of {server_keys.format_version(version)}: it is one {key.describe_supported_versions()}",
+                f"server version {server_keys.format_version(version)} does not have this key (supported:"
+                f" {key.describe_supported_versions()}).",
                 hint,
                 "config_other_version",
             )
         if isinstance(key.value_type, t.Mapping):
             if not isinstance(value, t.Mapping):
                 raise BadInput(
-                    at,
+                    key_path,
                     value,
-                    "must be a table",
-                    f"give it keys: {', '.join(sorted(key.value_type))}",
+                    "it must be a dictionary.",
+                    f"Use a dictionary with any of these keys: {', '.join(sorted(key.value_type))}.",
                     "config_invalid",
                 )
-            _validate_keys_and_types(at, value, key.value_type, version)
-        elif wanted := _describe_type_mismatch(value, key.value_type):
+            _validate_keys_and_types(key_path, value, key.value_type, version)
+        elif expected_type := _describe_type_mismatch(value, key.value_type):
             raise BadInput(
-                at, value, f"must be {wanted}", "write the value without quotes, or with", "config_invalid"
+                key_path,
+                value,
+                f"it must be {expected_type}.",
+                "Check the quoting. Numbers and booleans must not be quoted; a string that looks like one"
+                " must be.",
+                "config_invalid",
             )
 
 
-def _describe_type_mismatch(value: object, kind: t.Any) -> str:
-    """What a value must be and is not; empty where it is."""
-    if kind is FREE_FORM_TABLE:
-        return "" if isinstance(value, t.Mapping) else "a table"
-    if kind is STRING_LIST:
-        fits = isinstance(value, list) and all(isinstance(word, str) for word in value)
+def _describe_type_mismatch(value: object, value_type: t.Any) -> str:
+    """Return a description of the expected type if the value has another type; empty if it matches."""
+    if value_type is FREE_FORM_TABLE:
+        return "" if isinstance(value, t.Mapping) else "a dictionary"
+    if value_type is STRING_LIST:
+        fits = isinstance(value, list) and all(isinstance(item, str) for item in value)
         return "" if fits else "a list of strings"
 
-    is_bool = isinstance(value, bool)  # which Python takes for a number
-    if kind is float:
+    is_bool = isinstance(value, bool)  # bool is a subclass of int
+    if value_type is float:
         fits = isinstance(value, (int, float)) and not is_bool
         return "" if fits else "of type float"
 
-    fits = isinstance(value, kind) and not (kind is int and is_bool)
-    return "" if fits else f"of type {kind.__name__}"
+    fits = isinstance(value, value_type) and not (value_type is int and is_bool)
+    return "" if fits else f"of type {value_type.__name__}"
 
 
-def _deep_merge(base: dict[str, t.Any], own: Options) -> dict[str, t.Any]:
+def _deep_merge(base: dict[str, t.Any], overrides: Options) -> dict[str, t.Any]:
     merged = dict(base)
-    for name, value in own.items():
+    for name, value in overrides.items():
         key = str(name)
-        under = merged.get(key)
+        existing = merged.get(key)
         merged[key] = (
-            _deep_merge(under, value) if isinstance(under, dict) and isinstance(value, t.Mapping) else value
+            _deep_merge(existing, value)
+            if isinstance(existing, dict) and isinstance(value, t.Mapping)
+            else value
         )
     return merged
 
 
-def suggest_closest_name(word: str, known: t.Iterable[str]) -> str:
-    """The word that was perhaps meant, else all that there are."""
-    close = difflib.get_close_matches(word, list(known), n=1)
-    return f"did you mean {close[0]}?" if close else f"known: {', '.join(sorted(known))}"
+def suggest_closest_name(name: str, known_names: t.Iterable[str]) -> str:
+    """Return a hint that suggests the most similar known name, or lists all names if none is similar."""
+    matches = difflib.get_close_matches(name, list(known_names), n=1)
+    return f"Did you mean {matches[0]}?" if matches else f"Use one of: {', '.join(sorted(known_names))}."
 
 
 def list_unreferenced_copies(
-    there: t.Iterable[Object], cluster: str, templates: t.Iterable[Object], current: t.Container[KindAndName]
+    objects: t.Iterable[Object],
+    cluster_name: str,
+    templates: t.Iterable[Object],
+    current: t.Container[KindAndName],
 ) -> list[Object]:
-    """The immutable copies of configuration and login that go: no template names them, and they are not of
-    what holds now.
+    """Return the immutable ConfigMap and Secret copies that can be deleted.
 
-    :param templates: of every revision, of the set, and of what is about to be staged.
+    :param templates: the pod templates of the StatefulSet, of all its revisions, and of a pending update.
+    :param current: kind and name of the copies of the current configuration, which are always kept.
     """
-    kept = {each for template in templates for each in find_config_references(template)}
+    referenced = {ref for template in templates for ref in find_config_references(template)}
     return [
-        each
-        for each in there
-        if is_revision_config_copy(each, cluster)
-        and (each["kind"], each["metadata"]["name"]) not in kept
-        and (each["kind"], each["metadata"]["name"]) not in current
+        obj
+        for obj in objects
+        if is_revision_config_copy(obj, cluster_name)
+        and (obj["kind"], obj["metadata"]["name"]) not in referenced
+        and (obj["kind"], obj["metadata"]["name"]) not in current
     ]
 
 
 def parse_peer_addresses(profile: Profile, config_map: Object | None) -> dict[str, str]:
-    """Raft id -> address of the members that a configuration lists; none where it cannot be read."""
+    """Return the members' addresses in a ConfigMap by raft id; empty if they cannot be parsed."""
     text = ((config_map or {}).get("data") or {}).get(profile.config_file, "")
     try:
-        found = _get_by_dotted_path(toml.parse(text), ".".join(profile.peers_config_key))
+        peers = _get_by_dotted_path(toml.parse(text), ".".join(profile.peers_config_key))
     except ValueError:
         return {}
-    return {key: str(address) for key, address in found.items()} if isinstance(found, dict) else {}
+    return {key: str(address) for key, address in peers.items()} if isinstance(peers, dict) else {}
 
 
 def replace_peer_addresses(
-    profile: Profile, data: t.Mapping[str, str], listed: t.Mapping[str, str]
+    profile: Profile, files: t.Mapping[str, str], addresses: t.Mapping[str, str]
 ) -> dict[str, str]:
-    """The files of a configuration that lists members, with these in their place."""
-    config = toml.parse(data[profile.config_file])
+    """Return the configuration files with their existing peer list replaced by ``addresses``."""
+    config = toml.parse(files[profile.config_file])
     table = _get_by_dotted_path(config, ".".join(profile.peers_config_key))
     table.clear()
-    table.update(listed)
-    return {**data, profile.config_file: toml.render(config)}
+    table.update(addresses)
+    return {**files, profile.config_file: toml.render(config)}

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which configuration a deployment gives the members, from the options and what the cluster has. Pure."""
+"""Choose the members' configuration from the module options and the cluster's state. Does no I/O."""
 
 from __future__ import annotations
 
@@ -22,159 +22,172 @@ from .settings import ClusterSpec
 
 
 def resolve_mounted_config(
-    where: ClusterSpec, params: Options, facts: DeployFacts
+    cluster: ClusterSpec, params: Options, facts: DeployFacts
 ) -> tuple[str, t.Mapping[str, str]]:
-    """The ConfigMap that the members mount, and what is in it file by file."""
+    """Return the name of the ConfigMap that the members mount, and its files."""
     if params["config"]:
-        mounted = plan_config_maps(where, params, facts)[-1]
+        mounted = plan_config_maps(cluster, params, facts)[-1]
         return mounted["metadata"]["name"], mounted["data"]
 
-    name = _resolve_config_map_name(where, params["statefulset"], facts)
-    live = facts.config_map or {}
+    name = _resolve_config_map_name(cluster, params["statefulset"], facts)
+    config_map = facts.config_map or {}
     is_new = (facts.statefulset is None and not facts.orphaned_pods) or facts.server_never_ran
-    other = [each.name for each in PROFILES.values() if each.config_file in live.get("data", {})]
-    if is_new and other and where.profile.name not in other:
-        text = f"ConfigMap {where.config_map_name} has no {where.profile.config_file}: it is for profile {other[0]}"
-        hint = f"run the role config with the profile {where.profile.name} first"
+    matching_profiles = [
+        profile.name for profile in PROFILES.values() if profile.config_file in config_map.get("data", {})
+    ]
+    if is_new and matching_profiles and cluster.profile.name not in matching_profiles:
+        text = (
+            f"ConfigMap {cluster.config_map_name} has no file {cluster.profile.config_file}, because it was"
+            f" created for profile {matching_profiles[0]}."
+        )
+        hint = f"Run the config role with profile {cluster.profile.name} first."
         raise Refused("config_missing", text, hint)
-    return name, live.get("data", {})
+    return name, config_map.get("data", {})
 
 
-def plan_config_maps(where: ClusterSpec, params: Options, facts: DeployFacts) -> list[Object]:
-    """Return the ConfigMaps. Existing content stays if an older release rendered it from the same options."""
-    config, profile = params["config"], where.profile
+def plan_config_maps(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> list[Object]:
+    """Return the desired ConfigMaps.
+
+    Existing content is kept if an older release of this collection rendered it from the same options.
+    """
+    config, profile = params["config"], cluster.profile
     version = render.parse_image_version(params["statefulset"])
 
     def render_files(settings: Settings, generation: int = deploy_config.LATEST_GENERATION) -> dict[str, str]:
         values, level = config["values"], config["log_level"]
-        uses_names = _can_use_dns_names(
+        uses_dns_names = _can_use_dns_names(
             profile, facts, settings | defaults.read_explicit_settings(profile, values)
         )
         return deploy_config.render_config_files(
-            where, values, level, version, generation, settings, uses_names
+            cluster, values, level, version, generation, settings, uses_dns_names
         )
 
-    new = defaults.build_new_cluster_settings(profile, config["values"])
-    kept = next(iter(_list_current_settings(where, facts)), {})
-    runs = (facts.statefulset or facts.orphaned_pods) and not facts.is_first_start_unfinished
-    if runs and new:  # members whose configuration is unknown may rely on failover
-        kept = {defaults.NODE_TIMEOUT_KEY: defaults.DEFAULT_NODE_TIMEOUT_MS} | kept
-    acceptable = [render_files(new | kept)]
-    # A login that is named is a change that is asked for, also of a set that had none of its own.
-    if runs and not config["admin_secret"]:
+    new_cluster_settings = defaults.build_new_cluster_settings(profile, config["values"])
+    preserved = next(iter(_list_current_settings(cluster, facts)), {})
+    has_started = (facts.statefulset or facts.orphaned_pods) and not facts.is_first_start_unfinished
+    if has_started and new_cluster_settings:  # members whose configuration is unknown may rely on failover
+        preserved = {defaults.NODE_TIMEOUT_KEY: defaults.DEFAULT_NODE_TIMEOUT_MS} | preserved
+    acceptable = [render_files(new_cluster_settings | preserved)]
+    # Naming an administrator Secret is a requested change, even if the StatefulSet had no such Secret before.
+    if has_started and not config["admin_secret"]:
         acceptable.append(render_files({}, deploy_config.FIRST_GENERATION))
 
     mounted = facts.active_configs.configs[:1]
-    there = [*(each.files for each in mounted), (facts.config_map or {}).get("data", {})]
-    if mounted and not any(there):  # both ConfigMaps were deleted; the copy's name is a hash of its content
-        guesses = (render_files({}), render_files(new))
-        there = [
-            each
-            for each in guesses
-            if render.build_versioned_config_map_name(where, each) == mounted[0].config_map
+    existing = [*(candidate.files for candidate in mounted), (facts.config_map or {}).get("data", {})]
+    # If both ConfigMaps were deleted, recover the content from the hash in the name of the mounted copy.
+    if mounted and not any(existing):
+        guesses = (render_files({}), render_files(new_cluster_settings))
+        existing = [
+            candidate
+            for candidate in guesses
+            if render.build_versioned_config_map_name(cluster, candidate) == mounted[0].config_map
         ]
-        acceptable = there + acceptable
+        acceptable = existing + acceptable
 
     desired = _build_member_config_from_files(params, facts, acceptable[0])
-    for files in there if runs else ():
+    for files in existing if has_started else ():
         same_settings = preserved_settings.has_same_settings(profile, files, desired)
         if same_settings and any(
-            preserved_settings.has_same_content(profile, files, each) for each in acceptable
+            preserved_settings.has_same_content(profile, files, candidate) for candidate in acceptable
         ):
-            return render.build_config_maps(where, files, config["versioned"])
-    return render.build_config_maps(where, acceptable[0], config["versioned"])
+            return render.build_config_maps(cluster, files, config["versioned"])
+    return render.build_config_maps(cluster, acceptable[0], config["versioned"])
 
 
 def _can_use_dns_names(profile: Profile, facts: DeployFacts, settings: Settings) -> bool:
-    """Return whether the members are to register their DNS names."""
+    """Return whether the members should register their DNS names instead of their IP addresses."""
     configs = () if facts.server_never_ran else facts.active_configs.configs
-    unnamed = [each for each in configs if profile.advertised_address_env_var not in each.env]
-    # A pod that mounts a mutable ConfigMap would not start on a file that needs a variable it does not have.
-    if not settings or any(each.is_mutable for each in unnamed):
+    without_dns_name = [config for config in configs if profile.advertised_address_env_var not in config.env]
+    # A pod that mounts a mutable ConfigMap would fail to start if the new file needed a variable that it
+    # lacks.
+    if not settings or any(config.is_mutable for config in without_dns_name):
         return False
-    return node_address.is_dns_name_safe(settings, is_replicated=not unnamed)
+    return node_address.is_dns_name_safe(settings, is_replicated=not without_dns_name)
 
 
 def _build_member_config_from_files(
     params: Options, facts: DeployFacts, files: t.Mapping[str, str]
 ) -> MemberConfig:
-    """Describe a member that starts with these files, and with the image and variables that it is to have."""
-    members = params["statefulset"]
-    if members:
-        env = stringify_values("statefulset.env", members["env"])
-        return MemberConfig("", files, members["image"], env, not members["config_versioned"])
+    """Return the MemberConfig for these files, with the desired image and environment variables."""
+    sts_options = params["statefulset"]
+    if sts_options:
+        env = stringify_values("statefulset.env", sts_options["env"])
+        return MemberConfig("", files, sts_options["image"], env, not sts_options["config_versioned"])
     return next(iter(facts.active_configs.configs), MemberConfig("", {}, ""))._replace(files=files)
 
 
-def _list_current_settings(where: ClusterSpec, facts: DeployFacts) -> list[Settings]:
-    """Return the settings that the cluster has, the pod template's first; empty for a new cluster."""
-    profile = where.profile
+def _list_current_settings(cluster: ClusterSpec, facts: DeployFacts) -> list[Settings]:
+    """Return the settings that the cluster uses, those of the pod template first; empty for a new cluster."""
+    profile = cluster.profile
     if facts.server_never_ran:
         return []
-    if found := list(
+    if active_settings := list(
         filter(
             None,
             (
-                preserved_settings.get_effective_settings(profile, each)
-                for each in facts.active_configs.configs
+                preserved_settings.get_effective_settings(profile, config)
+                for config in facts.active_configs.configs
             ),
         )
     ):
-        return found
-    volumes = [each for each in facts.list_reusable_pvcs(where) if each["spec"].get("volumeName")]
-    if not volumes:
+        return active_settings
+    bound_pvcs = [pvc for pvc in facts.list_reusable_pvcs(cluster) if pvc["spec"].get("volumeName")]
+    if not bound_pvcs:
         return []
 
     images = [
-        each.image
-        for each in (*facts.active_configs.configs, *map(data_annotations.read_data_annotation, volumes))
-        if each
+        source.image
+        for source in (*facts.active_configs.configs, *map(data_annotations.read_data_annotation, bound_pvcs))
+        if source
     ]
     image = next(iter(images), "")
-    plain = MemberConfig(where.config_map_name, (facts.config_map or {}).get("data", {}), image)
-    recorded = () if facts.active_configs.configs else volumes  # the record is only current after a destroy
+    unversioned_config = MemberConfig(
+        cluster.config_map_name, (facts.config_map or {}).get("data", {}), image
+    )
+    # The settings that are recorded on the PVCs are only up to date after a destroy.
+    pvcs_with_record = () if facts.active_configs.configs else bound_pvcs
     return [
-        preserved_settings.get_effective_settings(profile, plain)
-        or preserved_settings.read_settings_from_pvcs(profile, recorded, image)
+        preserved_settings.get_effective_settings(profile, unversioned_config)
+        or preserved_settings.read_settings_from_pvcs(profile, pvcs_with_record, image)
     ]
 
 
-def list_settings_refusals(where: ClusterSpec, params: Options, facts: DeployFacts) -> list[Refused]:
-    """Return the reasons why the cluster cannot get the desired configuration."""
+def list_settings_refusals(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> list[Refused]:
+    """Return an error for each raft group count that the desired configuration would change."""
     if not params["config"] and not params["statefulset"]:
         return []
     settings = preserved_settings.get_effective_settings(
-        where.profile, build_desired_member_config(where, params, facts)
+        cluster.profile, build_desired_member_config(cluster, params, facts)
     )
-    return preserved_settings.check_raft_group_counts(_list_current_settings(where, facts), settings)
+    return preserved_settings.check_raft_group_counts(_list_current_settings(cluster, facts), settings)
 
 
-def build_desired_member_config(where: ClusterSpec, params: Options, facts: DeployFacts) -> MemberConfig:
-    """Describe a member as these options configure it."""
-    return _build_member_config_from_files(params, facts, resolve_mounted_config(where, params, facts)[1])
+def build_desired_member_config(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> MemberConfig:
+    """Return the MemberConfig that results from the module options."""
+    return _build_member_config_from_files(params, facts, resolve_mounted_config(cluster, params, facts)[1])
 
 
-def list_required_engine_ports(where: ClusterSpec, params: Options, facts: DeployFacts) -> list[int]:
+def list_required_engine_ports(cluster: ClusterSpec, params: Options, facts: DeployFacts) -> list[int]:
     """Return the engine ports in use now, and the port that members will use with these options."""
     if facts.server_never_ran:
         facts = replace(facts, active_configs=plan.NO_ACTIVE_CONFIGS)
     configs = facts.active_configs.configs
-    if not plan.is_adopted(where, facts):
-        configs += (build_desired_member_config(where, params, facts),)
-    policy = next((each for each in facts.network_policies if each["metadata"]["name"] == where.name), None)
-    open_now = network.list_open_engine_ports(policy, where.profile)
+    if not plan.is_adopted(cluster, facts):
+        configs += (build_desired_member_config(cluster, params, facts),)
+    policy = next(
+        (policy for policy in facts.network_policies if policy["metadata"]["name"] == cluster.name), None
+    )
+    open_ports = network.list_open_engine_ports(policy, cluster.profile)
     return preserved_settings.list_engine_ports(
-        where.profile, facts.active_configs._replace(configs=configs), open_now
+        cluster.profile, facts.active_configs._replace(configs=configs), open_ports
     )
 
 
-def _resolve_config_map_name(where: ClusterSpec, members: Options, facts: DeployFacts) -> str:
-    """The ConfigMap that the pods mount when the configuration is not part of this call: the one that is
-    there.
-    """
-    if not members["config_versioned"]:
-        return where.config_map_name
+def _resolve_config_map_name(cluster: ClusterSpec, sts_options: Options, facts: DeployFacts) -> str:
+    """Return the name of the existing ConfigMap that pods mount if this call has no ``config`` option."""
+    if not sts_options["config_versioned"]:
+        return cluster.config_map_name
     if facts.config_map is None:
-        hint = "make it with the role config, before the role statefulset"
-        raise Refused("config_missing", f"ConfigMap {where.config_map_name} does not exist", hint)
-    return render.build_versioned_config_map_name(where, facts.config_map.get("data", {}))
+        hint = "Run the config role before the statefulset role."
+        raise Refused("config_missing", f"ConfigMap {cluster.config_map_name} does not exist.", hint)
+    return render.build_versioned_config_map_name(cluster, facts.config_map.get("data", {}))

@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Takes a cluster down. What belongs to it is known by name, or by label and name together; never by label
-alone.
+"""Find and delete the Kubernetes objects of a cluster.
+
+Objects are identified by name, or by label and name together, but never by label alone.
 """
 
 from __future__ import annotations
@@ -41,76 +42,89 @@ from ..wait import Clock, Waiter, wait_until_stable
 from . import active_config, preserved_settings
 
 KINDS_DELETED_LAST = ("NetworkPolicy", protection.POLICY_KIND, protection.BINDING_KIND)
-PVC_POLL_SECONDS = 0.3  # seconds between two looks at claims that go
+PVC_POLL_SECONDS = 0.3  # interval between checks while waiting for PVCs to be deleted
 
 
 @dataclass(frozen=True)
 class ClusterResources:
-    """The cluster's objects in the order in which they go, its claims, and the UIDs of its pods."""
+    """The cluster's objects in deletion order, its PVCs, and the UIDs of its pods."""
 
     objects: list[Object]
     pvcs: list[Object]
     pod_uids: frozenset[str]
-    pvc_template_names: frozenset[str]  # by which its claims are named
-    kept_secret_names: tuple[str, ...] = ()  # that were made for it and stay
-    data_annotations: t.Mapping[str, DataAnnotation] = field(
-        default_factory=dict
-    )  # claim -> which server has written to it
-    temporary_copies: tuple[Object, ...] = ()  # that a replacement has left, in the order in which they go
-    unrelated_objects: tuple[str, ...] = ()  # what has its name, and is about other pods: it stays
+    pvc_template_names: frozenset[str]  # the volumeClaimTemplate names that prefix the PVC names
+    kept_secret_names: tuple[str, ...] = ()  # Secrets that were created for the cluster and are not deleted
+    # PVC name -> the server that has written to the PVC
+    data_annotations: t.Mapping[str, DataAnnotation] = field(default_factory=dict)
+    temporary_copies: tuple[Object, ...] = ()  # left behind by a member replacement; in deletion order
+    unrelated_objects: tuple[str, ...] = ()  # have the cluster's name but select other pods; not deleted
 
 
 def find_cluster_resources(kube: Kube, namespace: str, name: str) -> ClusterResources:
-    """Read what is there."""
+    """Read all objects that belong to the cluster."""
     objects = _read_objects_by_name(kube, namespace, name)
     objects += _list_config_maps(kube, namespace, name) + protection.find_policy_objects_if_permitted(
         kube, namespace, name
     )
-    logins = _list_admin_secrets(kube, namespace, name)
-    objects += [each for each in logins if names.is_revision_config_copy(each, name)]
+    secrets = _list_admin_secrets(kube, namespace, name)
+    objects += [obj for obj in secrets if names.is_revision_config_copy(obj, name)]
 
-    restore = kube.get("ConfigMap", names.restore_config_map_name(name), namespace)
-    if restore and not names.get_unfinished_restore_backup(
-        restore
-    ):  # else it alone knows the volumes of before
-        objects.append({**restore, "kind": "ConfigMap"})
+    restore_journal = kube.get("ConfigMap", names.restore_config_map_name(name), namespace)
+    # Keep the journal of an unfinished restore: it is the only record of the previous volumes.
+    if restore_journal and not names.get_unfinished_restore_backup(restore_journal):
+        objects.append({**restore_journal, "kind": "ConfigMap"})
 
-    every = kube.list_objects("Pod", namespace).items
-    live = next((each for each in objects if each["kind"] == "StatefulSet"), None)
-    if live:
-        uid = live["metadata"]["uid"]
-        pods = [pod for pod in every if uid in get_owner_uids(pod)]
-    else:  # somebody has deleted the set without its pods
-        pods = list(members.find_orphaned_pods(every, name).values())
+    all_pods = kube.list_objects("Pod", namespace).items
+    statefulset = next((obj for obj in objects if obj["kind"] == "StatefulSet"), None)
+    if statefulset:
+        uid = statefulset["metadata"]["uid"]
+        pods = [pod for pod in all_pods if uid in get_owner_uids(pod)]
+    else:  # the StatefulSet was deleted without its pods
+        pods = list(members.find_orphaned_pods(all_pods, name).values())
         objects += [{**pod, "kind": "Pod"} for pod in pods]
-    uids = frozenset(pod["metadata"]["uid"] for pod in pods)
+    pod_uids = frozenset(pod["metadata"]["uid"] for pod in pods)
 
-    all_claims = kube.list_objects("PersistentVolumeClaim", namespace).items
-    claims = names.filter_cluster_pvcs(all_claims, name, live, every)
-    templates = {DEFAULT_PVC_TEMPLATE}
-    for claim in claims:
-        template, _ordinal = names.split_pvc_name(claim["metadata"]["name"], name)
-        templates.add(template)
-    wrote = data_annotations.build_annotations_from_pods(pods, claims, PROFILES[names.DEFAULT_PROFILE], live)
-    if live and names.get_bootstrap_replicas(live):  # the cluster was never complete
-        wrote = {name: note._replace(members=0) for name, note in wrote.items()}
+    all_pvcs = kube.list_objects("PersistentVolumeClaim", namespace).items
+    pvcs = names.filter_cluster_pvcs(all_pvcs, name, statefulset, all_pods)
+    template_names = {DEFAULT_PVC_TEMPLATE}
+    for pvc in pvcs:
+        template, _ordinal = names.split_pvc_name(pvc["metadata"]["name"], name)
+        template_names.add(template)
+    annotations = data_annotations.build_annotations_from_pods(
+        pods, pvcs, PROFILES[names.DEFAULT_PROFILE], statefulset
+    )
+    if statefulset and names.get_bootstrap_replicas(statefulset):  # the cluster never had all of its members
+        annotations = {name: annotation._replace(members=0) for name, annotation in annotations.items()}
 
-    source = names.admin_secret_name(name)
-    stay = tuple(source for each in logins if each["metadata"]["name"] == source)
-    left = tuple(_iter_temporary_copies(kube, namespace, name))
+    admin_secret_name = names.admin_secret_name(name)
+    kept_secret_names = tuple(
+        admin_secret_name for obj in secrets if obj["metadata"]["name"] == admin_secret_name
+    )
+    temporary_copies = tuple(_iter_temporary_copies(kube, namespace, name))
 
-    described = (live["spec"].get("template") if live else next(iter(pods), None)) or {}
-    labels = (described.get("metadata") or {}).get("labels") or {"app": "robustmq", "component": name}
-    labels = {**labels, names.COPY_OF_LABEL: name}  # as the pods have that open a copy
-    others = [each for each in objects if selects_other_pods(each, labels)]
-    objects = [each for each in objects if each not in others]
-    told = tuple(f"{each['kind']} {each['metadata']['name']} (it selects other pods)" for each in others)
-    return ClusterResources(objects, claims, uids, frozenset(templates), stay, wrote, left, told)
+    pod_or_template = (statefulset["spec"].get("template") if statefulset else next(iter(pods), None)) or {}
+    labels = (pod_or_template.get("metadata") or {}).get("labels") or {"app": "robustmq", "component": name}
+    labels = {**labels, names.COPY_OF_LABEL: name}  # the label of the pods that run on a volume copy
+    unrelated = [obj for obj in objects if selects_other_pods(obj, labels)]
+    objects = [obj for obj in objects if obj not in unrelated]
+    unrelated_descriptions = tuple(
+        f"{obj['kind']} {obj['metadata']['name']} (it selects other pods)" for obj in unrelated
+    )
+    return ClusterResources(
+        objects,
+        pvcs,
+        pod_uids,
+        frozenset(template_names),
+        kept_secret_names,
+        annotations,
+        temporary_copies,
+        unrelated_descriptions,
+    )
 
 
 def _read_objects_by_name(kube: Kube, namespace: str, name: str) -> list[Object]:
-    """What a cluster has one of, under a name that is known."""
-    named = [
+    """Return the cluster's objects that have a fixed name, if they exist."""
+    kinds_and_names = [
         ("StatefulSet", name),
         ("NetworkPolicy", name),
         ("NetworkPolicy", names.copy_network_policy_name(name)),
@@ -119,351 +133,415 @@ def _read_objects_by_name(kube: Kube, namespace: str, name: str) -> list[Object]
         ("Service", f"{name}-headless"),
     ]
     objects = []
-    for kind, own in named:
-        live = kube.get(kind, own, namespace)
-        if live:
-            objects.append({**live, "kind": kind})
+    for kind, object_name in kinds_and_names:
+        obj = kube.get(kind, object_name, namespace)
+        if obj:
+            objects.append({**obj, "kind": kind})
     return objects
 
 
 def _list_config_maps(kube: Kube, namespace: str, name: str) -> list[Object]:
-    """Its configuration, the copies of that, and the note of a set that was to be made again."""
-    ours = re.compile(re.escape(name) + r"-(config(-[0-9a-f]{10})?|recreate)")
-    found = kube.list_objects("ConfigMap", namespace, f"app=robustmq,component={name}").items
-    return [each for each in found if ours.fullmatch(each["metadata"]["name"])]
+    """Return the cluster's ConfigMap, its immutable copies, and the ConfigMap of a pending recreate."""
+    name_pattern = re.compile(re.escape(name) + r"-(config(-[0-9a-f]{10})?|recreate)")
+    labelled = kube.list_objects("ConfigMap", namespace, f"app=robustmq,component={name}").items
+    return [config_map for config_map in labelled if name_pattern.fullmatch(config_map["metadata"]["name"])]
 
 
 def _iter_temporary_copies(kube: Kube, namespace: str, name: str) -> t.Iterator[Object]:
-    """Pods, claims and snapshots by which a replacement that was killed has copied a volume; those that may
-    be listed.
+    """Yield the pods, PVCs and snapshots that an interrupted member replacement used to copy a volume.
+
+    Kinds that this account cannot list are skipped.
     """
     for kind in names.SEED_KINDS:
-        found = call_or_describe_error(
+        response = call_or_describe_error(
             Refused, kube.list_objects, kind, namespace, f"{names.SEED_LABEL}={name}"
         )
-        if isinstance(found, Refused):
+        if isinstance(response, Refused):
             continue
-        for each in found.items:
-            if names.is_seed_object(each, name):
-                yield {**each, "kind": kind}
+        for obj in response.items:
+            if names.is_seed_object(obj, name):
+                yield {**obj, "kind": kind}
 
 
 def _list_admin_secrets(kube: Kube, namespace: str, name: str) -> list[Object]:
-    """The Secrets that are labelled as the cluster's: the administrator's login, which stays, and its
-    copies.
-    """
+    """Return the Secrets with the cluster's labels: the administrator Secret and its immutable copies."""
     try:
         return kube.list_objects("Secret", namespace, f"app=robustmq,component={name}").items
-    except Forbidden:  # of a server without an administrator there are none
+    except Forbidden:  # a server without an administrator account has no Secrets
         return []
 
 
 def find_retained_volumes(
-    kube: Kube, namespace: str, name: str, templates: t.Container[str]
+    kube: Kube, namespace: str, name: str, template_names: t.Container[str]
 ) -> dict[str, str]:
-    """Volume -> claim, of volumes that stay whatever becomes of their claim; none where they may not be
-    listed.
+    """Return PV name -> PVC name for the cluster's PersistentVolumes with the reclaim policy Retain.
 
-    :param templates: by which the cluster's claims are named.
+    The result is empty if this account cannot list PersistentVolumes.
+
+    :param template_names: the volumeClaimTemplate names that prefix the cluster's PVC names.
     """
-    found = call_or_describe_error(Refused, lambda: kube.list_objects("PersistentVolume").items)
-    if isinstance(found, Refused):
+    volumes = call_or_describe_error(Refused, lambda: kube.list_objects("PersistentVolume").items)
+    if isinstance(volumes, Refused):
         return {}
     return filter_retained_volumes(
-        found, namespace, lambda claim: names.split_pvc_name(claim, name)[0] in templates
+        volumes, namespace, lambda pvc_name: names.split_pvc_name(pvc_name, name)[0] in template_names
     )
 
 
 def filter_retained_volumes(
-    volumes: t.Iterable[Object], namespace: str, is_ours: t.Callable[[str], object]
+    volumes: t.Iterable[Object], namespace: str, is_cluster_pvc_name: t.Callable[[str], object]
 ) -> dict[str, str]:
-    """Volume -> the claim that it belonged to, oldest first; those of claims of that namespace whose name
-    ``is_ours``.
+    """Return PV name -> PVC name for the retained volumes of matching PVCs in the namespace, oldest first.
 
-    A volume that is to be deleted with its claim is none of them, whatever its state is now.
+    A volume whose reclaim policy is not Retain is never included, regardless of its phase.
     """
-    found = []
+    retained = []
     for volume in volumes:
-        if _has_retain_policy(volume) and _was_bound_to_cluster_pvc(volume, namespace, is_ours):
+        if _has_retain_policy(volume) and _was_bound_to_cluster_pvc(volume, namespace, is_cluster_pvc_name):
             meta = volume["metadata"]
-            claim = volume["spec"]["claimRef"]["name"]
-            found.append((meta.get("creationTimestamp", ""), meta["name"], claim))
+            pvc_name = volume["spec"]["claimRef"]["name"]
+            retained.append((meta.get("creationTimestamp", ""), meta["name"], pvc_name))
 
-    return {name: claim for _created, name, claim in sorted(found)}
+    return {name: pvc_name for _created, name, pvc_name in sorted(retained)}
 
 
-def list_kept_storage(claims: t.Sequence[Object], left: t.Mapping[str, str]) -> list[dict[str, str]]:
-    """What stays of a cluster: claims with their volumes, one without a volume too; then the volumes that no
-    such claim names.
+def list_kept_storage(
+    pvcs: t.Sequence[Object], retained_volumes: t.Mapping[str, str]
+) -> list[dict[str, str]]:
+    """Return the storage that is kept: first the PVCs, bound or not, then the volumes without a PVC.
 
-    :param left: volume -> the claim that it belonged to.
+    :param retained_volumes: PV name -> name of the PVC that the volume was bound to.
     """
-    found = [{"claim": c["metadata"]["name"], "volume": c["spec"].get("volumeName", "")} for c in claims]
-    named = {k["volume"] for k in found}
-    return found + [
-        {"claim": claim, "volume": volume} for volume, claim in left.items() if volume not in named
+    entries = [
+        {"claim": pvc["metadata"]["name"], "volume": pvc["spec"].get("volumeName", "")} for pvc in pvcs
+    ]
+    bound_volumes = {entry["volume"] for entry in entries}
+    return entries + [
+        {"claim": pvc_name, "volume": volume}
+        for volume, pvc_name in retained_volumes.items()
+        if volume not in bound_volumes
     ]
 
 
-def format_kept_summary(stays: t.Iterable[t.Mapping[str, str]], secrets: t.Iterable[str]) -> str:
-    """What stays, in one line: :func:`kept`, Secrets, and what is never touched."""
-    named = [" ".join(filter(None, (each["claim"], each["volume"]))) for each in stays]
-    found = ", ".join([*named, *secrets]) or "no claim, and no volume that can be seen"
-    return f"kept: {found}; backups, receipts and the namespace are left alone"
+def format_kept_summary(kept_storage: t.Iterable[t.Mapping[str, str]], other_kept: t.Iterable[str]) -> str:
+    """Return one line that lists the kept storage, the other kept objects, and what is never deleted."""
+    storage_names = [" ".join(filter(None, (entry["claim"], entry["volume"]))) for entry in kept_storage]
+    listing = (
+        ", ".join([*storage_names, *other_kept])
+        or "no PVC, and no PersistentVolume that this account can see"
+    )
+    return f"Kept: {listing}. Backups, receipts and the namespace are never deleted."
 
 
-def _was_bound_to_cluster_pvc(volume: Object, namespace: str, is_ours: t.Callable[[str], object]) -> bool:
-    claim = volume["spec"].get("claimRef") or {}
-    return claim.get("namespace") == namespace and bool(is_ours(claim.get("name", "")))
+def _was_bound_to_cluster_pvc(
+    volume: Object, namespace: str, is_cluster_pvc_name: t.Callable[[str], object]
+) -> bool:
+    claim_ref = volume["spec"].get("claimRef") or {}
+    return claim_ref.get("namespace") == namespace and bool(is_cluster_pvc_name(claim_ref.get("name", "")))
 
 
-def find_statefulset_owning_pvcs(found: ClusterResources) -> Object | None:
-    """The set, where Kubernetes deletes the claims with it: its policy says so, or said so until lately, and
-    they have it, or its pods, as their owner still.
+def find_statefulset_owning_pvcs(resources: ClusterResources) -> Object | None:
+    """Return the StatefulSet if deleting it would also delete the PVCs; otherwise None.
+
+    That happens if its PVC retention policy is Delete. It also happens if the policy was changed recently and
+    a PVC still has the StatefulSet or one of its pods as an owner.
     """
-    live = next((each for each in found.objects if each["kind"] == "StatefulSet"), None)
-    if live is None or "deleted" in names.list_pvc_deletion_triggers(live):
-        return live
-    ours = found.pod_uids | {live["metadata"]["uid"]}
-    owned = any(get_owner_uids(claim) & ours for claim in found.pvcs)
-    return live if owned else None
+    statefulset = next((obj for obj in resources.objects if obj["kind"] == "StatefulSet"), None)
+    if statefulset is None or "deleted" in names.list_pvc_deletion_triggers(statefulset):
+        return statefulset
+    owner_uids = resources.pod_uids | {statefulset["metadata"]["uid"]}
+    is_owned = any(get_owner_uids(pvc) & owner_uids for pvc in resources.pvcs)
+    return statefulset if is_owned else None
 
 
-def check_terminating_pvcs(kube: Kube, claims: t.Iterable[Object]) -> t.Iterator[Refused]:
-    """Data that would not stay: somebody has deleted its claim, which goes with the pod that mounts it, and
-    its volume goes, or may go, with the claim.
+def check_terminating_pvcs(kube: Kube, pvcs: t.Iterable[Object]) -> t.Iterator[Refused]:
+    """Yield an error for each Terminating PVC whose data could be lost when the cluster is destroyed.
+
+    Such a PVC disappears together with the pod that mounts it. Its volume may then be deleted too, unless the
+    reclaim policy is Retain.
     """
-    for claim in claims:
-        meta = claim["metadata"]
-        volume = claim["spec"].get("volumeName", "")
+    for pvc in pvcs:
+        meta = pvc["metadata"]
+        volume = pvc["spec"].get("volumeName", "")
         if (
             not volume
-            or not names.is_pvc_terminating(claim)
+            or not names.is_pvc_terminating(pvc)
             or names.has_collection_finalizer(meta.get("finalizers", ()))
         ):
             continue
-        live = call_or_describe_error(Refused, kube.get, "PersistentVolume", volume)
-        if live is None or _has_retain_policy(live):
+        pv = call_or_describe_error(Refused, kube.get, "PersistentVolume", volume)
+        if pv is None or _has_retain_policy(pv):
             continue
-        text = f"{meta['name']} is being deleted, and goes with its pod; volume {volume} is not seen to stay"
-        hint = f"have it stay: ``{format_retain_pv_command(volume)}``; or say ``pc_destroy_claims: true`` to give it up"
+        text = (
+            f"PVC {meta['name']} is Terminating and will disappear with its pod. Its data may be lost,"
+            f" because PersistentVolume {volume} is not known to have the reclaim policy Retain."
+        )
+        hint = (
+            f"To keep the data, run ``{format_retain_pv_command(volume)}``. To discard it, set"
+            " ``pc_destroy_claims: true``."
+        )
         yield Refused("claim_terminating", text, hint)
 
 
 def _has_retain_policy(volume: Object | Refused) -> bool:
-    """Does it outlive its claim? One that nobody may look at is not known to."""
+    """Return whether the volume's reclaim policy is Retain; False if the volume could not be read."""
     if isinstance(volume, Refused):
         return False
     return bool(volume["spec"].get("persistentVolumeReclaimPolicy") == "Retain")
 
 
-def describe_blocking_finalizers(kube: Kube, namespace: str, name: str, pods: t.Container[str]) -> str:
-    """Whose finalizers keep the set, and with it its pods, or one of these; empty where nobody's do."""
-    live = kube.get("StatefulSet", name, namespace)
-    there = [live] if live else []
-    there += [pod for pod in kube.list_objects("Pod", namespace).items if pod["metadata"]["uid"] in pods]
-    found = []
-    for each in there:
-        meta = each["metadata"]
+def describe_blocking_finalizers(kube: Kube, namespace: str, name: str, pod_uids: t.Container[str]) -> str:
+    """Describe the finalizers that block the deletion of the StatefulSet or the pods; empty if none do."""
+    statefulset = kube.get("StatefulSet", name, namespace)
+    objects = [statefulset] if statefulset else []
+    objects += [
+        pod for pod in kube.list_objects("Pod", namespace).items if pod["metadata"]["uid"] in pod_uids
+    ]
+    sentences = []
+    for obj in objects:
+        meta = obj["metadata"]
         if meta.get("finalizers"):
-            found.append(f"{meta['name']} is kept by {', '.join(meta['finalizers'])}")
-    return "; ".join(found)
+            sentences.append(
+                f"Finalizers block the deletion of {meta['name']}: {', '.join(meta['finalizers'])}."
+            )
+    return " ".join(sentences)
 
 
-def wait_for_pod_deletion(kube: Kube, namespace: str, found: ClusterResources, seconds: float) -> list[str]:
-    """Wait until no pod of the cluster exists, be it one that was made since it was looked at; names those
-    that still do.
+def wait_for_pod_deletion(
+    kube: Kube, namespace: str, resources: ClusterResources, timeout_seconds: float
+) -> list[str]:
+    """Wait until all pods of the cluster are gone; return those that remain at the timeout.
+
+    This includes pods that the StatefulSet created after ``resources`` was read.
     """
-    sets = {each["metadata"]["uid"] for each in found.objects if each["kind"] == "StatefulSet"}
-    version = ""
+    sts_uids = {obj["metadata"]["uid"] for obj in resources.objects if obj["kind"] == "StatefulSet"}
+    resource_version = ""
 
-    def left() -> list[str]:
-        nonlocal version
-        listed = kube.list_objects("Pod", namespace)
-        version = listed.resource_version
-        ours = [p for p in listed.items if p["metadata"]["uid"] in found.pod_uids or get_owner_uids(p) & sets]
-        return _format_object_names("pod", ours)
+    def list_remaining() -> list[str]:
+        nonlocal resource_version
+        response = kube.list_objects("Pod", namespace)
+        resource_version = response.resource_version
+        remaining = [
+            pod
+            for pod in response.items
+            if pod["metadata"]["uid"] in resources.pod_uids or get_owner_uids(pod) & sts_uids
+        ]
+        return _format_object_names("pod", remaining)
 
-    return _wait_until_empty(left, seconds, lambda s: kube.wait_for_change("Pod", namespace, version, s))
+    return _wait_until_empty(
+        list_remaining,
+        timeout_seconds,
+        lambda seconds: kube.wait_for_change("Pod", namespace, resource_version, seconds),
+    )
 
 
 def wait_for_pvc_deletion(
-    kube: Kube, namespace: str, deleted: t.Iterable[Object], seconds: float
+    kube: Kube, namespace: str, deleted_pvcs: t.Iterable[Object], timeout_seconds: float
 ) -> list[str]:
-    """The same of claims that were deleted: whatever mounts one, or has a finalizer on it, keeps it."""
-    uids = {claim["metadata"]["uid"] for claim in deleted}
+    """Wait until the deleted PVCs are gone; return those that remain at the timeout.
 
-    def left() -> list[str]:
-        listed = kube.list_objects("PersistentVolumeClaim", namespace).items if uids else []
-        return _format_object_names("claim", [each for each in listed if each["metadata"]["uid"] in uids])
+    A PVC stays in Terminating while a pod mounts it or while it has a finalizer.
+    """
+    uids = {pvc["metadata"]["uid"] for pvc in deleted_pvcs}
 
+    def list_remaining() -> list[str]:
+        pvcs = kube.list_objects("PersistentVolumeClaim", namespace).items if uids else []
+        return _format_object_names("PVC", [pvc for pvc in pvcs if pvc["metadata"]["uid"] in uids])
+
+    # Poll, because an account that may list PVCs is not always allowed to watch them.
     return _wait_until_empty(
-        left, seconds, lambda s: time.sleep(min(s, PVC_POLL_SECONDS))
-    )  # who may list them may not watch them
+        list_remaining, timeout_seconds, lambda seconds: time.sleep(min(seconds, PVC_POLL_SECONDS))
+    )
 
 
-def _format_object_names(what: str, objects: t.Iterable[Object]) -> list[str]:
-    return [f"{what} {each['metadata']['name']}" for each in objects]
+def _format_object_names(kind: str, objects: t.Iterable[Object]) -> list[str]:
+    return [f"{kind} {obj['metadata']['name']}" for obj in objects]
 
 
 def _wait_until_empty(
-    left: t.Callable[[], list[str]], seconds: float, pause: t.Callable[[float], None]
+    list_remaining: t.Callable[[], list[str]], timeout_seconds: float, pause: t.Callable[[float], None]
 ) -> list[str]:
-    """The last answer: nothing, unless the time is over."""
-    return wait_until_stable(left, lambda those: not those, 0, seconds, Clock(pause=pause)).last_observation
+    """Poll ``list_remaining`` and return its last result, which is empty unless the timeout expired."""
+    return wait_until_stable(
+        list_remaining, lambda remaining: not remaining, 0, timeout_seconds, Clock(pause=pause)
+    ).last_observation
 
 
 def mark_volumes_retired(
     kube: Kube, namespace: str, volumes: t.Mapping[str, str], dry_run: bool
 ) -> list[str]:
-    """Mark volumes whose claims were deleted on purpose, so that a later deployment may start without them;
-    names those that were not yet. Who may not write volumes is asked then.
+    """Mark volumes whose PVCs were deleted on purpose, and return the names of the newly marked ones.
 
-    :param volumes: volume -> claim.
+    A later deployment may start without marked volumes. If this account cannot patch a volume, the volume is
+    skipped, and the later deployment reports it as ``volumes_left``.
+
+    :param volumes: PV name -> PVC name.
     """
     marked = []
-    for volume, claim in volumes.items():
-        ours = make_claim_ref_matcher(ClaimRef(namespace, claim))
+    for volume, pvc_name in volumes.items():
+        matches_claim_ref = make_claim_ref_matcher(ClaimRef(namespace, pvc_name))
         with contextlib.suppress(PcError):
-            live = kube.get("PersistentVolume", volume)
-            if live is None:
+            pv = kube.get("PersistentVolume", volume)
+            if pv is None:
                 continue
-            uid = get_claim_ref(live).uid  # it may be bound again one day
-            if (live["metadata"].get("annotations") or {}).get(names.RETIRED_VOLUME_ANNOTATION) == uid:
+            uid = get_claim_ref(pv).uid  # the mark must not apply if the volume is bound to another PVC later
+            if (pv["metadata"].get("annotations") or {}).get(names.RETIRED_VOLUME_ANNOTATION) == uid:
                 continue
             patch = {"metadata": {"annotations": {names.RETIRED_VOLUME_ANNOTATION: uid}}}
-            retry_on_conflict(functools.partial(patch_owned_pv, kube, volume, patch, ours, dry_run))
+            retry_on_conflict(
+                functools.partial(patch_owned_pv, kube, volume, patch, matches_claim_ref, dry_run)
+            )
             marked.append(volume)
     return marked
 
 
-def delete_cluster_resources(job: ModuleContext, found: ClusterResources) -> dict[str, t.Any]:
-    """Delete it, or in check mode say what would go; the module's result.
+def delete_cluster_resources(ctx: ModuleContext, resources: ClusterResources) -> dict[str, t.Any]:
+    """Delete the cluster and return the module result. In check mode, only report what would be deleted.
 
-    :raises Refused: claims are to stay and would not. :raises TimedOut: something is still there.
+    :raises Refused: the PVCs must be kept, but their data would be lost.
+    :raises TimedOut: some objects still exist after the timeout.
     """
-    claims: list[Object] = []
-    owner = None  # of claims that would go with it
-    if job.params["delete_claims"]:
-        claims = found.pvcs
+    pvcs: list[Object] = []
+    pvc_owner = None  # the StatefulSet, if deleting it would also delete the PVCs
+    if ctx.params["delete_claims"]:
+        pvcs = resources.pvcs
     else:
-        raise_first(list(check_terminating_pvcs(job.kube, found.pvcs)))
-        owner = find_statefulset_owning_pvcs(found)
-    going = [*found.objects, *claims, *found.temporary_copies]
-    stays = _find_kept_storage(job, found, claims)
-    facts: dict[str, t.Any] = {
-        "changed": bool(going),
-        "actions": [*_build_actions("retain", [owner] if owner else []), *_build_actions("delete", going)],
-        "kept": stays,
-        "kept_secrets": list(found.kept_secret_names),
+        raise_first(list(check_terminating_pvcs(ctx.kube, resources.pvcs)))
+        pvc_owner = find_statefulset_owning_pvcs(resources)
+    to_delete = [*resources.objects, *pvcs, *resources.temporary_copies]
+    kept_storage = _find_kept_storage(ctx, resources, pvcs)
+    result: dict[str, t.Any] = {
+        "changed": bool(to_delete),
+        "actions": [
+            *_build_actions("retain", [pvc_owner] if pvc_owner else []),
+            *_build_actions("delete", to_delete),
+        ],
+        "kept": kept_storage,
+        "kept_secrets": list(resources.kept_secret_names),
         "kept_copies": [],
-        "summary": format_kept_summary(stays, [*found.kept_secret_names, *found.unrelated_objects]),
+        "summary": format_kept_summary(
+            kept_storage, [*resources.kept_secret_names, *resources.unrelated_objects]
+        ),
     }
-    if not going and not stays:  # gone already, or never there: a slip in a name looks the same
-        nothing = f"there is no cluster {job.name} in namespace {job.namespace}"
-        return {**facts, "summary": f"{nothing}; {facts['summary']}"}
-    for obj in found.objects:
-        job.kube.delete(obj, dry_run=True)
-    for claim in claims:
-        delete_pvc(job.kube, claim, dry_run=True)
-    if job.check_mode:
-        return _retire_retained_volumes(job, found, facts)
+    if not to_delete and not kept_storage:  # already destroyed, never deployed, or a misspelled name
+        not_found = f"Cluster {ctx.name} does not exist in namespace {ctx.namespace}."
+        return {**result, "summary": f"{not_found} {result['summary']}"}
+    for obj in resources.objects:
+        ctx.kube.delete(obj, dry_run=True)
+    for pvc in pvcs:
+        delete_pvc(ctx.kube, pvc, dry_run=True)
+    if ctx.check_mode:
+        return _retire_retained_volumes(ctx, resources, result)
 
-    if not job.params["delete_claims"]:
-        _preserve_pvcs(job, found, owner)
-    left = _remove_temporary_copies(job, found.temporary_copies)
-    facts |= {
-        "actions": [each for each in facts["actions"] if f"{each['kind']} {each['name']}" not in left],
-        "kept_copies": left,
-        "summary": format_kept_summary(stays, [*found.kept_secret_names, *found.unrelated_objects, *left]),
+    if not ctx.params["delete_claims"]:
+        _preserve_pvcs(ctx, resources, pvc_owner)
+    kept_copies = _remove_temporary_copies(ctx, resources.temporary_copies)
+    result |= {
+        "actions": [
+            action for action in result["actions"] if f"{action['kind']} {action['name']}" not in kept_copies
+        ],
+        "kept_copies": kept_copies,
+        "summary": format_kept_summary(
+            kept_storage, [*resources.kept_secret_names, *resources.unrelated_objects, *kept_copies]
+        ),
     }
-    if still := _delete_and_wait(job, found, claims):
-        why = describe_blocking_finalizers(job.kube, job.namespace, job.name, found.pod_uids)
-        text = "; ".join(filter(None, (f"deleted, and still there: {', '.join(still)}", why)))
-        raise TimedOut(text, "see what keeps them; run again to go on waiting", facts)
-    return _retire_retained_volumes(job, found, facts)
+    if remaining := _delete_and_wait(ctx, resources, pvcs):
+        finalizers = describe_blocking_finalizers(ctx.kube, ctx.namespace, ctx.name, resources.pod_uids)
+        text = " ".join(
+            filter(
+                None,
+                (f"Timed out waiting for these objects to be deleted: {', '.join(remaining)}.", finalizers),
+            )
+        )
+        raise TimedOut(
+            text, "Find out what blocks their deletion, then run again to continue waiting.", result
+        )
+    return _retire_retained_volumes(ctx, resources, result)
 
 
 def _retire_retained_volumes(
-    job: ModuleContext, found: ClusterResources, facts: dict[str, t.Any]
+    ctx: ModuleContext, resources: ClusterResources, result: dict[str, t.Any]
 ) -> dict[str, t.Any]:
-    """The result, with the volumes that stay although their claims were deleted on purpose."""
-    if not job.params["delete_claims"]:
-        return facts
-    left = find_retained_volumes(job.kube, job.namespace, job.name, found.pvc_template_names)
-    marked = mark_volumes_retired(job.kube, job.namespace, left, job.check_mode)
+    """Mark the retained volumes as retired if their PVCs were deleted; return the updated module result."""
+    if not ctx.params["delete_claims"]:
+        return result
+    retained_volumes = find_retained_volumes(ctx.kube, ctx.namespace, ctx.name, resources.pvc_template_names)
+    marked = mark_volumes_retired(ctx.kube, ctx.namespace, retained_volumes, ctx.check_mode)
     actions = [{"action": "give up", "kind": "PersistentVolume", "name": name} for name in marked]
-    return {**facts, "changed": facts["changed"] or bool(marked), "actions": [*facts["actions"], *actions]}
+    return {**result, "changed": result["changed"] or bool(marked), "actions": [*result["actions"], *actions]}
 
 
-def _preserve_pvcs(job: ModuleContext, found: ClusterResources, owner: Object | None) -> None:
-    with contextlib.suppress(PcError):  # a later deployment is told less; that keeps no cluster alive
-        write_data_annotations(job.kube, job.namespace, found.data_annotations)
+def _preserve_pvcs(ctx: ModuleContext, resources: ClusterResources, pvc_owner: Object | None) -> None:
+    with contextlib.suppress(PcError):  # the annotations are optional and must not block the destroy
+        write_data_annotations(ctx.kube, ctx.namespace, resources.data_annotations)
     with contextlib.suppress(PcError):
-        retry_on_conflict(lambda: _record_settings_on_pvcs(job, found))
-    if owner:
-        retain_pvcs(job.kube, owner, found.pod_uids, job.params["wait_timeout"])
+        retry_on_conflict(lambda: _record_settings_on_pvcs(ctx, resources))
+    if pvc_owner:
+        retain_pvcs(ctx.kube, pvc_owner, resources.pod_uids, ctx.params["wait_timeout"])
 
 
-def _record_settings_on_pvcs(job: ModuleContext, found: ClusterResources) -> None:
-    """Record on the PVCs the settings that a later deployment must keep, because the ConfigMaps go."""
-    if not found.pvcs:
+def _record_settings_on_pvcs(ctx: ModuleContext, resources: ClusterResources) -> None:
+    """Record on the PVCs the settings that a later deployment must keep, since the ConfigMaps are deleted."""
+    if not resources.pvcs:
         return
-    templates = [each["spec"]["template"] for each in found.objects if each["kind"] == "StatefulSet"]
-    pods = templates or [each for each in found.objects if each["kind"] == "Pod"]
+    templates = [obj["spec"]["template"] for obj in resources.objects if obj["kind"] == "StatefulSet"]
+    pods = templates or [obj for obj in resources.objects if obj["kind"] == "Pod"]
     if not pods:
         return
     profile = (
         detect_profile_from_container(find_server_container(pods[0]["spec"], names.MEMBER_CONTAINER))
-        or job.profile
+        or ctx.profile
     )
     if profile.engine_port is None:
         return
 
-    (config,) = active_config.read_member_configs(job.kube, profile, job.namespace, pods[:1])
+    (config,) = active_config.read_member_configs(ctx.kube, profile, ctx.namespace, pods[:1])
     settings = preserved_settings.get_effective_settings(profile, config)
-    ours = {each["metadata"]["uid"] for each in found.pvcs}
-    for pvc in job.kube.list_objects("PersistentVolumeClaim", job.namespace).items:
-        if pvc["metadata"]["uid"] in ours and (
+    pvc_uids = {obj["metadata"]["uid"] for obj in resources.pvcs}
+    for pvc in ctx.kube.list_objects("PersistentVolumeClaim", ctx.namespace).items:
+        if pvc["metadata"]["uid"] in pvc_uids and (
             patch := preserved_settings.build_pvc_settings_patch(pvc, settings)
         ):
-            job.kube.merge_patch("PersistentVolumeClaim", job.namespace, pvc["metadata"]["name"], patch)
+            ctx.kube.merge_patch("PersistentVolumeClaim", ctx.namespace, pvc["metadata"]["name"], patch)
 
 
-def _delete_and_wait(job: ModuleContext, found: ClusterResources, claims: list[Object]) -> list[str]:
-    """What does not go in time. Policies keep strangers away until the last pod is gone."""
-    last = [obj for obj in found.objects if obj["kind"] in KINDS_DELETED_LAST]
-    for obj in found.objects:
-        if obj not in last:
-            job.kube.delete(obj)
-    for claim in claims:
-        delete_pvc(job.kube, claim)
-    if pods := wait_for_pod_deletion(job.kube, job.namespace, found, job.params["wait_timeout"]):
+def _delete_and_wait(ctx: ModuleContext, resources: ClusterResources, pvcs: list[Object]) -> list[str]:
+    """Delete the objects and PVCs, and return those that still exist at the timeout.
+
+    NetworkPolicies and admission policies are deleted last, so that they protect the pods until the end.
+    """
+    policies = [obj for obj in resources.objects if obj["kind"] in KINDS_DELETED_LAST]
+    for obj in resources.objects:
+        if obj not in policies:
+            ctx.kube.delete(obj)
+    for pvc in pvcs:
+        delete_pvc(ctx.kube, pvc)
+    if pods := wait_for_pod_deletion(ctx.kube, ctx.namespace, resources, ctx.params["wait_timeout"]):
         return pods
-    for obj in last:
-        job.kube.delete(obj)
-    return wait_for_pvc_deletion(job.kube, job.namespace, claims, job.params["wait_timeout"])
+    for obj in policies:
+        ctx.kube.delete(obj)
+    return wait_for_pvc_deletion(ctx.kube, ctx.namespace, pvcs, ctx.params["wait_timeout"])
 
 
-def _remove_temporary_copies(job: ModuleContext, copies: t.Sequence[Object]) -> list[str]:
-    """Remove temporary copies with their volumes; returns kind and name of those that stay."""
-    snapshots = VolumeSnapshotClient(job.kube, job.namespace, Waiter(job.params["wait_timeout"]))
-    left = []
-    for each in copies:
+def _remove_temporary_copies(ctx: ModuleContext, copies: t.Sequence[Object]) -> list[str]:
+    """Delete temporary copies and their storage; return kind and name of those that could not be deleted."""
+    snapshots = VolumeSnapshotClient(ctx.kube, ctx.namespace, Waiter(ctx.params["wait_timeout"]))
+    not_removed = []
+    for obj in copies:
         try:
-            snapshots.delete_with_storage([each])
+            snapshots.delete_with_storage([obj])
         except (Conflict, Forbidden):
-            left.append(f"{each['kind']} {each['metadata']['name']}")
-    return left
+            not_removed.append(f"{obj['kind']} {obj['metadata']['name']}")
+    return not_removed
 
 
 def _build_actions(action: str, objects: list[Object]) -> list[dict[str, str]]:
-    return [{"action": action, "kind": o["kind"], "name": o["metadata"]["name"]} for o in objects]
+    return [{"action": action, "kind": obj["kind"], "name": obj["metadata"]["name"]} for obj in objects]
 
 
 def _find_kept_storage(
-    job: ModuleContext, found: ClusterResources, going: list[Object]
+    ctx: ModuleContext, resources: ClusterResources, pvcs_to_delete: list[Object]
 ) -> list[dict[str, str]]:
-    """Claims that do not go, and volumes that have none any more."""
-    left = find_retained_volumes(job.kube, job.namespace, job.name, found.pvc_template_names)
-    return list_kept_storage([c for c in found.pvcs if c not in going], left)
+    """Return the PVCs that are not deleted, and the retained volumes that no longer have a PVC."""
+    retained_volumes = find_retained_volumes(ctx.kube, ctx.namespace, ctx.name, resources.pvc_template_names)
+    return list_kept_storage([pvc for pvc in resources.pvcs if pvc not in pvcs_to_delete], retained_volumes)

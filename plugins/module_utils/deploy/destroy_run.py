@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One call of ``pc_destroy``: the confirmation, the Lease and the deletion."""
+"""Run the ``pc_destroy`` module: check the confirmation, take the Lease and delete the cluster."""
 
 from __future__ import annotations
 
@@ -17,26 +17,29 @@ NO_LEASE_WARNING = (
 )
 
 
-def destroy_cluster(job: ModuleContext) -> dict[str, t.Any]:
-    """Refuse without the typed name, or while others are at work; delete what is the cluster's."""
-    if job.params["confirm"] != job.name:
+def destroy_cluster(ctx: ModuleContext) -> dict[str, t.Any]:
+    """Delete the cluster and return the module result.
+
+    :raises BadInput: ``confirm`` is not the name of the cluster.
+    :raises Refused: another operation is running, or a restore is unfinished.
+    """
+    if ctx.params["confirm"] != ctx.name:
         raise BadInput(
             "confirm",
-            job.params["confirm"],
-            f"is not the cluster's name {job.name}",
-            "type the name to destroy it: ``pc_confirm``",
+            ctx.params["confirm"],
+            f"it must be the name of the cluster, {ctx.name}.",
+            "To destroy the cluster, set ``pc_confirm`` to its name.",
             "not_confirmed",
         )
-    with RunContext(job, "destroy") as run:
+    with RunContext(ctx, "destroy") as run:
         run.reject_unfinished_restore()
-        found = destroy.find_cluster_resources(job.kube, job.namespace, job.name)
+        resources = destroy.find_cluster_resources(ctx.kube, ctx.namespace, ctx.name)
         warnings = []
-        if not job.check_mode and (found.objects or found.temporary_copies):
+        if not ctx.check_mode and (resources.objects or resources.temporary_copies):
             try:
                 run.take_lease()
-            except Forbidden:  # an earlier release's Role has no right on Leases
+            except Forbidden:  # the Role of an earlier release has no permissions on Leases
                 warnings.append(NO_LEASE_WARNING)
-            found = destroy.find_cluster_resources(
-                job.kube, job.namespace, job.name
-            )  # who had it may have changed much
-        return {**destroy.delete_cluster_resources(job, found), "warnings": warnings}
+            # Read again, because the previous owner of the Lease may have changed the cluster.
+            resources = destroy.find_cluster_resources(ctx.kube, ctx.namespace, ctx.name)
+        return {**destroy.delete_cluster_resources(ctx, resources), "warnings": warnings}

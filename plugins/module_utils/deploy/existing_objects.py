@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Objects that are there already: what of them is for life, and what stays as somebody has put it. Pure."""
+"""Compare desired objects with existing ones: immutable fields, and fields to preserve. Does no I/O."""
 
 from __future__ import annotations
 
@@ -20,30 +20,44 @@ from ..volumes import data_annotations
 IMMUTABLE_STATEFULSET_FIELDS = ("serviceName", "selector", "podManagementPolicy")
 
 
-def check_immutable_fields(live: Object, wanted: Object, claims: t.Iterable[Object]) -> t.Iterator[Refused]:
-    """Why a set that is there cannot be made what is wanted.
+def check_immutable_fields(
+    statefulset: Object, desired: Object, pvcs: t.Iterable[Object]
+) -> t.Iterator[Refused]:
+    """Yield an error for each immutable field in which the StatefulSet differs from the desired one.
 
-    :param claims: its members', as far as they are there.
+    :param pvcs: the member PVCs that exist.
     """
-    yield from _check_pvc_template(live, wanted["spec"]["volumeClaimTemplates"][0]["spec"], claims)
+    yield from _check_pvc_template(statefulset, desired["spec"]["volumeClaimTemplates"][0]["spec"], pvcs)
     for key in IMMUTABLE_STATEFULSET_FIELDS:
-        has = live["spec"].get(key)
-        if has != wanted["spec"][key]:
-            text = f"the set's {key} is {has!r}, wanted is {wanted['spec'][key]!r}"
-            yield Refused("set_immutable", text, "this field cannot be changed while the set exists")
+        current_value = statefulset["spec"].get(key)
+        if current_value != desired["spec"][key]:
+            text = (
+                f"Cannot change {key} of the StatefulSet from {current_value!r} to {desired['spec'][key]!r}."
+            )
+            yield Refused(
+                "set_immutable",
+                text,
+                "Kubernetes does not allow this field to change while the StatefulSet exists.",
+            )
 
 
-def check_start_ordinal(live: Object, wanted: Object) -> t.Iterator[Refused]:
-    """Reject another first ordinal: Kubernetes would replace members by pods with other raft ids."""
-    has, needs = (get_desired_ordinals(each).start for each in (live, wanted))
-    if has != needs:
-        text = f"Cannot deploy: the StatefulSet starts at ordinal {has}, but raft id 1 is ordinal {needs}"
-        hint = "if you moved ordinals.start, move it back; otherwise use every playbook except ``deploy``"
+def check_start_ordinal(statefulset: Object, desired: Object) -> t.Iterator[Refused]:
+    """Yield an error if the first ordinal would change, which would give the members other raft ids."""
+    current_start, desired_start = (get_desired_ordinals(sts).start for sts in (statefulset, desired))
+    if current_start != desired_start:
+        text = (
+            f"Cannot deploy: the StatefulSet starts at ordinal {current_start}, but raft id 1 belongs to"
+            f" ordinal {desired_start}."
+        )
+        hint = (
+            "If you changed ordinals.start, change it back. Otherwise, you can manage this cluster with"
+            " every playbook except ``deploy``."
+        )
         yield Refused("set_immutable", text, hint)
 
 
 def must_keep_pod_template(profile: Profile) -> bool:
-    """Check whether our pod template, which uses the ordinal as the raft id, would change the ids."""
+    """Return whether this collection's pod template would change the raft ids by using the ordinals."""
     return (
         profile.node_id_env_var is not None
         and profile.member_id(profile.first_ordinal) != profile.first_ordinal
@@ -51,106 +65,137 @@ def must_keep_pod_template(profile: Profile) -> bool:
 
 
 def build_raft_id_mismatch_error(profile: Profile) -> Refused:
-    """Explain why a StatefulSet whose raft ids are not its ordinals does not get our pod template."""
+    """Return the error for a StatefulSet whose raft ids differ from its ordinals."""
     text = (
         f"Cannot replace the pod template: ordinal {profile.first_ordinal} has raft id 1, but this"
-        " collection's template uses the ordinal as the raft id"
+        " collection's template uses the ordinal as the raft id."
     )
-    hint = "keep the template with ``adopt: true`` (``pc_adopt=true``), and change it with ``upgrade``"
+    hint = (
+        "Keep the template with ``adopt: true`` (``pc_adopt=true``), and change it with the ``upgrade``"
+        " playbook."
+    )
     return Refused("set_immutable", text, hint)
 
 
-def _check_pvc_template(live: Object, claim: Object, claims: t.Iterable[Object]) -> t.Iterator[Refused]:
-    templates = live["spec"].get("volumeClaimTemplates") or []
-    called = [each["metadata"]["name"] for each in templates]
-    if called != [DEFAULT_PVC_TEMPLATE]:
+def _check_pvc_template(
+    statefulset: Object, desired_spec: Object, pvcs: t.Iterable[Object]
+) -> t.Iterator[Refused]:
+    templates = statefulset["spec"].get("volumeClaimTemplates") or []
+    template_names = [template["metadata"]["name"] for template in templates]
+    if template_names != [DEFAULT_PVC_TEMPLATE]:
         text = (
-            f"the set's claim templates are {', '.join(called) or 'none'}, wanted is {DEFAULT_PVC_TEMPLATE}"
+            "Cannot deploy: the StatefulSet must have exactly one volumeClaimTemplate, named"
+            f" {DEFAULT_PVC_TEMPLATE}, but it has: {', '.join(template_names) or 'none'}."
         )
-        hint = "they are for life: look after this set with all playbooks but ``deploy``"
+        hint = (
+            "The volumeClaimTemplates are immutable. You can manage this StatefulSet with every playbook"
+            " except ``deploy``."
+        )
         yield Refused("claim_template_changed", text, hint)
         return
 
-    have = templates[0]["spec"]
-    has_class = _get_storage_class_name(have, claims)
-    if has_class != claim["storageClassName"]:
-        text = f"the claims are of class {has_class}, wanted is {claim['storageClassName']}"
-        hint = "a claim keeps its class for life"
-        if has_class:
-            hint += f": name that one, ``pc_storage_class={has_class}``"
+    current_spec = templates[0]["spec"]
+    current_class = _get_storage_class_name(current_spec, pvcs)
+    if current_class != desired_spec["storageClassName"]:
+        text = (
+            f"Cannot change the StorageClass of the PVCs from {current_class} to"
+            f" {desired_spec['storageClassName']}."
+        )
+        hint = "The StorageClass of a PVC is immutable."
+        if current_class:
+            hint += f" Set ``pc_storage_class={current_class}``."
         yield Refused("claim_template_changed", text, hint)
 
-    old = have["resources"]["requests"]["storage"]
-    new = claim["resources"]["requests"]["storage"]
-    if parse_quantity(old) == parse_quantity(new):
+    current_size = current_spec["resources"]["requests"]["storage"]
+    desired_size = desired_spec["resources"]["requests"]["storage"]
+    if parse_quantity(current_size) == parse_quantity(desired_size):
         return
-    hint = "claims never shrink"
-    if parse_quantity(new) > parse_quantity(old):
-        hint = "claims grow with the playbook ``expand``"
-    hint = f"name the size that they have, ``pc_storage_size={old}``; {hint}"
-    yield Refused("claim_template_changed", f"the claims are of {old}, wanted is {new}", hint)
+    hint = "PVCs cannot shrink."
+    if parse_quantity(desired_size) > parse_quantity(current_size):
+        hint = "To enlarge the PVCs, use the ``expand`` playbook."
+    hint = f"Keep the current size with ``pc_storage_size={current_size}``. {hint}"
+    yield Refused(
+        "claim_template_changed",
+        f"Cannot change the size of the PVCs from {current_size} to {desired_size} in a deployment.",
+        hint,
+    )
 
 
-def _get_storage_class_name(template: Object, claims: t.Iterable[Object]) -> str | None:
-    """The class of a set's claims. A template that names none leaves it to the cluster's default, which the
-    claims have been given.
+def _get_storage_class_name(template_spec: Object, pvcs: t.Iterable[Object]) -> str | None:
+    """Return the StorageClass of a StatefulSet's PVCs; None if it cannot be determined.
+
+    If the template names no class, Kubernetes has assigned the default class, so it is read from the PVCs.
     """
-    if "storageClassName" in template:
-        return str(template["storageClassName"])
-    given = {claim["spec"].get("storageClassName") for claim in claims}
-    return given.pop() if len(given) == 1 else None
+    if "storageClassName" in template_spec:
+        return str(template_spec["storageClassName"])
+    class_names = {pvc["spec"].get("storageClassName") for pvc in pvcs}
+    return class_names.pop() if len(class_names) == 1 else None
 
 
-def preserve_existing_fields(wanted: Object, live: Object | None) -> Object:
-    """What is applied to an object that is there. A claim template stays as it is, down to what it leaves to
-    the cluster. So does a budget that somebody has put in other words: Kubernetes takes one way at a time.
+def preserve_existing_fields(desired: Object, current: Object | None) -> Object:
+    """Return the desired object, adjusted so that it can be applied over the existing one.
+
+    A volumeClaimTemplate keeps its entire spec, including unset fields. A PodDisruptionBudget that was
+    changed to ``minAvailable`` keeps that, because Kubernetes does not accept ``maxUnavailable`` in addition.
     """
-    there = (live or {}).get("spec") or {}
-    if wanted["kind"] == "PodDisruptionBudget" and "minAvailable" in there:
-        spec = {key: value for key, value in wanted["spec"].items() if key != "maxUnavailable"}
-        return {**wanted, "spec": spec}
-    if wanted["kind"] == "StatefulSet" and there.get("volumeClaimTemplates"):
-        pairs = zip(wanted["spec"]["volumeClaimTemplates"], there["volumeClaimTemplates"])
-        claims = [{**own, "spec": old["spec"]} for own, old in pairs]
-        return {**wanted, "spec": {**wanted["spec"], "volumeClaimTemplates": claims}}
-    return wanted
+    current_spec = (current or {}).get("spec") or {}
+    if desired["kind"] == "PodDisruptionBudget" and "minAvailable" in current_spec:
+        spec = {key: value for key, value in desired["spec"].items() if key != "maxUnavailable"}
+        return {**desired, "spec": spec}
+    if desired["kind"] == "StatefulSet" and current_spec.get("volumeClaimTemplates"):
+        pairs = zip(desired["spec"]["volumeClaimTemplates"], current_spec["volumeClaimTemplates"])
+        pvc_templates = [
+            {**desired_template, "spec": current_template["spec"]}
+            for desired_template, current_template in pairs
+        ]
+        return {**desired, "spec": {**desired["spec"], "volumeClaimTemplates": pvc_templates}}
+    return desired
 
 
-def keep_current_image(members: t.MutableMapping[str, t.Any], live: Object | None, name: str) -> None:
-    """Leave the members the image that their set has, since nobody has named another.
-
-    :param name: of the members' container.
-    """
-    if live:
-        members["image"] = find_server_container(live["spec"]["template"]["spec"], name)["image"]
+def keep_current_image(
+    sts_options: t.MutableMapping[str, t.Any], statefulset: Object | None, container_name: str
+) -> None:
+    """Set the ``image`` option to the StatefulSet's current image. Used if the user did not set an image."""
+    if statefulset:
+        sts_options["image"] = find_server_container(statefulset["spec"]["template"]["spec"], container_name)[
+            "image"
+        ]
 
 
 def set_default_openshift_user(
-    members: t.MutableMapping[str, t.Any] | None, namespace: Object | None, live: Object | None
+    sts_options: t.MutableMapping[str, t.Any] | None, namespace: Object | None, statefulset: Object | None
 ) -> None:
-    """Give the members a user that their OpenShift project takes, where nobody names one.
+    """Set the ``user`` option to a UID that the OpenShift project allows, unless the option is already set.
 
-    :param live: a set whose members have written, which go on as who they are.
+    :param statefulset: a StatefulSet whose members have written data. They keep their current UID.
     """
-    own = get_openshift_project_uid(namespace)
-    if not members or members["user"] is not None or own is None:
+    project_uid = get_openshift_project_uid(namespace)
+    if not sts_options or sts_options["user"] is not None or project_uid is None:
         return
-    pod = live["spec"]["template"]["spec"] if live else {}
-    members["user"] = (pod.get("securityContext") or {}).get("runAsUser", own)
+    pod_spec = statefulset["spec"]["template"]["spec"] if statefulset else {}
+    sts_options["user"] = (pod_spec.get("securityContext") or {}).get("runAsUser", project_uid)
 
 
-def check_unfinished_image_update(live: Object, claims: t.Iterable[Object], image: str) -> Refused | None:
-    """Why no other change goes to members of whom some run another image than their template has, as after a
-    canary: nobody has said that all are to have it.
+def check_unfinished_image_update(
+    statefulset: Object, pvcs: t.Iterable[Object], image: str
+) -> Refused | None:
+    """Return an error if a rollout to another image is unfinished, for example after a canary; else None.
 
-    :param claims: the members', which say what writes to them. :param image: the template's.
+    Any other template change would move all members to the template's image, which the user did not request.
+
+    :param pvcs: the member PVCs, whose annotations record the image that writes to them.
+    :param image: the image in the pod template.
     """
-    notes = [data_annotations.read_data_annotation(claim) for claim in claims]
-    others = sorted({note.image for note in notes if note} - {image})
-    if not others or not history.has_unfinished_rollout(live):
+    annotations = [data_annotations.read_data_annotation(pvc) for pvc in pvcs]
+    other_images = sorted({annotation.image for annotation in annotations if annotation} - {image})
+    if not other_images or not history.has_unfinished_rollout(statefulset):
         return None
-    text = f"an update from {', '.join(others)} to {image} is not finished, and no image is named"
+    text = (
+        f"The update from {', '.join(other_images)} to {image} is not finished, and this run does not"
+        " specify an image."
+    )
     hint = (
-        f"name the one that all members are to have: pc_image={shlex.quote(image)}, or pc_image={others[0]}"
+        f"Set the image that all members should run: ``pc_image={shlex.quote(image)}``, or"
+        f" ``pc_image={other_images[0]}``."
     )
     return Refused("image_unnamed", text, hint)

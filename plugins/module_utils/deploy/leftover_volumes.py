@@ -1,7 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a cluster has left whose members are gone: claims, and volumes whose claims are gone too. Who starts
-empty beside the data of others founds a cluster of its own. Pure.
+"""Check the PVCs and PersistentVolumes that an earlier cluster left behind. Does no I/O.
+
+A member that starts with an empty volume while other volumes still contain data would bootstrap a separate
+cluster.
 """
 
 from __future__ import annotations
@@ -18,152 +20,206 @@ from ..volumes import data_annotations
 from ..volumes.model import parse_persistent_volume
 from .settings import ClusterSpec
 
-START_OVER_HINT = "``destroy`` with ``pc_destroy_claims: true``, then ``deploy``"
-# Annotations of a volume that had a claim before; an administrator's new one may wait for a claim as well.
+START_OVER_HINT = (
+    "run the ``destroy`` playbook with ``pc_destroy_claims: true``, then the ``deploy`` playbook"
+)
+# These annotations show that a volume had a PVC before. A new volume that an administrator reserved for a PVC
+# does not have them.
 PREVIOUSLY_BOUND_ANNOTATIONS = {"pv.kubernetes.io/provisioned-by", "pv.kubernetes.io/bound-by-controller"}
 
 
 class LeftoverVolume(t.NamedTuple):
-    """A volume whose claim is gone."""
+    """A PersistentVolume whose PVC was deleted."""
 
     pv_name: str
-    awaits_new_pvc: bool = False  # for a new claim of that name
+    awaits_new_pvc: bool = False  # the volume will bind to a new PVC with the same name
 
 
 def find_leftover_volumes(
-    where: ClusterSpec, claims: t.Container[str], volumes: t.Iterable[Object]
+    cluster: ClusterSpec, existing_pvc_names: t.Container[str], volumes: t.Iterable[Object]
 ) -> dict[str, LeftoverVolume]:
-    """Member's claim that is gone -> the volume that a new one gets, else the newest that it has left. One
-    that was given up, or goes with its claim, is none.
+    """Return the leftover volume of each deleted member PVC, by PVC name.
+
+    A volume that will bind to a new PVC is preferred; otherwise the newest volume is chosen. Volumes that
+    were retired, or that are deleted together with their PVC, are ignored.
     """
-    found = []
+    candidates = []
     for volume in volumes:
         meta = volume["metadata"]
-        notes = meta.get("annotations") or {}
-        seen = parse_persistent_volume(volume)
-        ours = seen.pvc_namespace == where.namespace and seen.pvc in where.pvcs and seen.pvc not in claims
-        waits = not seen.pvc_uid
-        stays = seen.reclaim_policy == "Retain" and notes.get(names.RETIRED_VOLUME_ANNOTATION) != seen.pvc_uid
+        annotations = meta.get("annotations") or {}
+        pv = parse_persistent_volume(volume)
+        is_for_deleted_pvc = (
+            pv.pvc_namespace == cluster.namespace
+            and pv.pvc in cluster.pvcs
+            and pv.pvc not in existing_pvc_names
+        )
+        awaits_new_pvc = not pv.pvc_uid
+        is_retained = (
+            pv.reclaim_policy == "Retain" and annotations.get(names.RETIRED_VOLUME_ANNOTATION) != pv.pvc_uid
+        )
         if (
-            ours
-            and (PREVIOUSLY_BOUND_ANNOTATIONS & notes.keys() if waits else stays)
-            and not seen.terminating
+            is_for_deleted_pvc
+            and (PREVIOUSLY_BOUND_ANNOTATIONS & annotations.keys() if awaits_new_pvc else is_retained)
+            and not pv.terminating
         ):
-            found.append((waits, meta.get("creationTimestamp", ""), meta["name"], seen.pvc))
-    return {claim: LeftoverVolume(name, waits) for waits, _created, name, claim in sorted(found)}
+            candidates.append((awaits_new_pvc, meta.get("creationTimestamp", ""), meta["name"], pv.pvc))
+    return {
+        pvc_name: LeftoverVolume(name, awaits_new_pvc)
+        for awaits_new_pvc, _created, name, pvc_name in sorted(candidates)
+    }
 
 
 def list_reusable_pvcs(
-    where: ClusterSpec, claims: t.Mapping[str, Object], gone: t.Mapping[str, LeftoverVolume]
+    cluster: ClusterSpec, pvcs: t.Mapping[str, Object], leftovers: t.Mapping[str, LeftoverVolume]
 ) -> list[Object]:
-    """The members' claims that are there, and those that will find a volume which waits for them."""
-    found = []
-    for name in where.pvcs:
-        if name in claims:
-            found.append(claims[name])
-        elif name in gone and gone[name].awaits_new_pvc:
-            found.append({"metadata": {"name": name}, "spec": {"volumeName": gone[name].pv_name}})
-    return found
+    """Return the existing member PVCs, plus a stub for each PVC that will bind to a leftover volume."""
+    reusable = []
+    for name in cluster.pvcs:
+        if name in pvcs:
+            reusable.append(pvcs[name])
+        elif name in leftovers and leftovers[name].awaits_new_pvc:
+            reusable.append({"metadata": {"name": name}, "spec": {"volumeName": leftovers[name].pv_name}})
+    return reusable
 
 
 def check_leftover_storage(
-    where: ClusterSpec, claims: t.Mapping[str, Object], gone: t.Mapping[str, LeftoverVolume]
+    cluster: ClusterSpec, pvcs: t.Mapping[str, Object], leftovers: t.Mapping[str, LeftoverVolume]
 ) -> list[Refused]:
-    """Why members may not start on what is there.
+    """Return the reasons why members must not start on the existing PVCs and volumes.
 
-    :param gone: what ``left`` tells.
+    :param leftovers: the result of :func:`find_leftover_volumes`.
     """
-    found = list_reusable_pvcs(where, claims, gone)
-    if unusable := [*_check_terminating_pvcs(found), *_check_lost_pvcs(found)]:
+    reusable = list_reusable_pvcs(cluster, pvcs, leftovers)
+    if unusable := [*_check_terminating_pvcs(reusable), *_check_lost_pvcs(reusable)]:
         return unusable
-    full = [each["metadata"]["name"] for each in found if each["spec"].get("volumeName")]
-    released = {claim: each.pv_name for claim, each in gone.items() if not each.awaits_new_pvc}
-    if released and (full or 2 * len(released) > where.replicas):
+    bound_names = [pvc["metadata"]["name"] for pvc in reusable if pvc["spec"].get("volumeName")]
+    released = {name: volume.pv_name for name, volume in leftovers.items() if not volume.awaits_new_pvc}
+    if released and (bound_names or 2 * len(released) > cluster.replicas):
         return [_build_released_volumes_error(released)]
-    return list(_check_majority_has_data(where, found, full))
+    return list(_check_majority_has_data(cluster, reusable, bound_names))
 
 
-def _check_terminating_pvcs(claims: t.Iterable[Object]) -> t.Iterator[Refused]:
-    """The controller makes no pod on such a claim."""
-    for claim in filter(names.is_pvc_terminating, claims):
-        meta = claim["metadata"]
-        kept = meta.get("finalizers", ())
-        text = f"claim {meta['name']} is being deleted, and kept by {', '.join(kept) or 'nobody'}"
-        hint = "wait until it is gone, then run again"
-        if names.has_collection_finalizer(kept):
-            hint = f"``restore`` a backup, which takes its place; or begin anew: {START_OVER_HINT}"
-        yield Refused("claim_terminating", f"{text}: no member starts on it", hint)
+def _check_terminating_pvcs(pvcs: t.Iterable[Object]) -> t.Iterator[Refused]:
+    """Yield an error for each Terminating PVC, because the controller creates no pod for it."""
+    for pvc in filter(names.is_pvc_terminating, pvcs):
+        meta = pvc["metadata"]
+        finalizers = meta.get("finalizers", ())
+        text = f"PVC {meta['name']} is Terminating (finalizers: {', '.join(finalizers) or 'none'})"
+        hint = "Wait until the PVC is gone, then run again."
+        if names.has_collection_finalizer(finalizers):
+            hint = (
+                "Run the ``restore`` playbook, which replaces the PVC with data from a backup. To start"
+                f" again without the data, {START_OVER_HINT}."
+            )
+        yield Refused("claim_terminating", f"{text}, so no member can start on it.", hint)
 
 
-def _check_lost_pvcs(claims: t.Iterable[Object]) -> t.Iterator[Refused]:
-    for claim in claims:
-        if claim.get("status", {}).get("phase") == "Lost":
-            volume = claim["spec"].get("volumeName")
-            text = f"claim {claim['metadata']['name']} is Lost: its volume {volume} is gone"
-            yield Refused("claim_lost", text, f"``restore`` a backup; or begin anew: {START_OVER_HINT}")
+def _check_lost_pvcs(pvcs: t.Iterable[Object]) -> t.Iterator[Refused]:
+    for pvc in pvcs:
+        if pvc.get("status", {}).get("phase") == "Lost":
+            volume = pvc["spec"].get("volumeName")
+            text = f"PVC {pvc['metadata']['name']} is Lost: its PersistentVolume {volume} no longer exists."
+            yield Refused(
+                "claim_lost",
+                text,
+                "Restore a backup with the ``restore`` playbook. To start again without the data,"
+                f" {START_OVER_HINT}.",
+            )
 
 
 def _build_released_volumes_error(volumes: t.Mapping[str, str]) -> Refused:
-    told = ", ".join(f"{claim} had {volume}" for claim, volume in volumes.items())
-    text = f"claims of a cluster of this name are gone, and their volumes are kept: {told}"
-    back = f"to go on with them: ``{format_unbind_pv_command(volumes.values())}``, and name their image (``pc_image``)"
+    listing = ", ".join(f"{volume} (PVC {pvc_name})" for pvc_name, volume in volumes.items())
+    text = (
+        "The PVCs of an earlier cluster with this name were deleted, but their PersistentVolumes still"
+        f" exist: {listing}."
+    )
+    reuse_hint = (
+        f"To reuse the volumes, run ``{format_unbind_pv_command(volumes.values())}`` and set ``pc_image`` to"
+        " the image that wrote them."
+    )
     return Refused(
         "volumes_left",
-        f"{text}; members would start empty beside them",
-        f"{back}; to begin without them: {START_OVER_HINT}, by an account that may patch volumes",
+        f"{text} The members would start with empty volumes instead.",
+        f"{reuse_hint} To start without the volumes, {START_OVER_HINT}, using an account that may patch"
+        " PersistentVolumes.",
     )
 
 
 def _check_majority_has_data(
-    where: ClusterSpec, found: t.Iterable[Object], full: t.Sequence[str]
+    cluster: ClusterSpec, reusable: t.Iterable[Object], bound_names: t.Sequence[str]
 ) -> t.Iterator[Refused]:
-    """Members start in order. Who starts empty joins a majority that has its data, and waits for none."""
-    if not full:
+    """Yield an error unless the members that start first have data and form a majority.
+
+    Members start in ordinal order. A member with an empty volume joins a running majority, but does not wait
+    for one.
+    """
+    if not bound_names:
         return
-    noted = [note.members for note in map(data_annotations.read_data_annotation, found) if note]
-    had = max(*noted, where.pvcs.index(full[-1]) + 1, 1)
-    first = len(list(itertools.takewhile(full.__contains__, where.pvcs)))
-    if 2 * first <= had:
-        gone = [name for name in where.pvcs if name not in full]
-        text = f"of a cluster of {had} members {', '.join(full)} are left, and {', '.join(gone)} are gone"
-        hint = (
-            f"bring their volumes back, or ``restore`` a backup; or give up what is left: {START_OVER_HINT}"
+    recorded_counts = [
+        annotation.members
+        for annotation in map(data_annotations.read_data_annotation, reusable)
+        if annotation
+    ]
+    member_count = max(*recorded_counts, cluster.pvcs.index(bound_names[-1]) + 1, 1)
+    leading_bound_count = len(list(itertools.takewhile(bound_names.__contains__, cluster.pvcs)))
+    if 2 * leading_bound_count <= member_count:
+        missing = [name for name in cluster.pvcs if name not in bound_names]
+        text = (
+            f"The cluster had {member_count} members. PVCs that still have data: {', '.join(bound_names)}."
+            f" PVCs that are missing or unbound: {', '.join(missing)}."
         )
-        yield Refused("claim_missing", f"{text}: who starts empty would found a cluster of its own", hint)
+        hint = (
+            "Bring the missing volumes back, or restore a backup with the ``restore`` playbook. To discard"
+            f" the remaining data, {START_OVER_HINT}."
+        )
+        yield Refused(
+            "claim_missing",
+            f"{text} A member that starts with an empty volume would bootstrap a separate cluster.",
+            hint,
+        )
 
 
 def list_replica_change_refusals(
-    where: ClusterSpec, replicas: int, claims: t.Mapping[str, Object], gone: t.Mapping[str, LeftoverVolume]
+    cluster: ClusterSpec,
+    current_replicas: int,
+    pvcs: t.Mapping[str, Object],
+    leftovers: t.Mapping[str, LeftoverVolume],
 ) -> t.Iterator[Refused]:
-    """Why a set that has another number of members keeps it."""
-    if not replicas:
-        yield from check_leftover_storage(where, claims, gone)
-    text = f"the set has {replicas} replicas, wanted are {where.replicas}"
-    hint = "members join and leave raft one by one, by the playbook scale"
-    if replicas:
-        hint = f"name the number that it has, ``pc_replicas={replicas}``: {hint}"
+    """Yield the reasons why a deployment cannot change the replica count of an existing StatefulSet."""
+    if not current_replicas:
+        yield from check_leftover_storage(cluster, pvcs, leftovers)
+    text = (
+        f"Cannot change the replicas of StatefulSet {cluster.name} from {current_replicas} to"
+        f" {cluster.replicas} in a deployment."
+    )
+    hint = "Members must join and leave raft one at a time, so use the playbook scale to change their number."
+    if current_replicas:
+        hint = f"Keep the current number with ``pc_replicas={current_replicas}``. {hint}"
     yield Refused("replicas_changed", text, hint)
 
 
 def check_pvcs_match_template(
-    where: ClusterSpec, wanted: Object, claims: t.Mapping[str, Object]
+    cluster: ClusterSpec, desired_spec: Object, pvcs: t.Mapping[str, Object]
 ) -> t.Iterator[Refused]:
-    """A claim that is left from before is met again, so it must be one that the set would make. Some may have
-    grown since, as by an autoscaler of volumes: the smallest tells.
-    """
-    size = wanted["resources"]["requests"]["storage"]
-    storage_class = wanted["storageClassName"]
-    there = {name: claims[name]["spec"] for name in where.pvcs if name in claims}
-    sizes = {name: spec["resources"]["requests"]["storage"] for name, spec in there.items()}
-    least = min(sizes.values(), key=parse_quantity, default=size)
+    """Yield an error for each existing PVC whose size or StorageClass differs from the template.
 
-    for name, spec in there.items():
-        has_class = spec.get("storageClassName")
-        another_size = parse_quantity(least) != parse_quantity(size) != parse_quantity(sizes[name])
-        if another_size or has_class != storage_class:
-            text = f"claim {name} exists with {sizes[name]} of class {has_class}"
+    The new StatefulSet reuses these PVCs. Some may have grown, for example through a volume autoscaler, so
+    the sizes are accepted if the smallest one matches.
+    """
+    size = desired_spec["resources"]["requests"]["storage"]
+    storage_class = desired_spec["storageClassName"]
+    existing_specs = {name: pvcs[name]["spec"] for name in cluster.pvcs if name in pvcs}
+    sizes = {name: spec["resources"]["requests"]["storage"] for name, spec in existing_specs.items()}
+    smallest_size = min(sizes.values(), key=parse_quantity, default=size)
+
+    for name, spec in existing_specs.items():
+        current_class = spec.get("storageClassName")
+        size_differs = parse_quantity(smallest_size) != parse_quantity(size) != parse_quantity(sizes[name])
+        if size_differs or current_class != storage_class:
+            text = f"PVC {name} already exists with size {sizes[name]} and StorageClass {current_class}."
             hint = (
-                f"wanted are {size} of class {storage_class}: name {least} of class {has_class}"
-                f" (``pc_storage_size={least}``), or move that claim away"
+                f"This deployment requests size {size} and StorageClass {storage_class}. Request"
+                f" StorageClass {current_class} and size {smallest_size} instead"
+                f" (``pc_storage_size={smallest_size}``), or move that PVC out of the way."
             )
             yield Refused("claim_taken", text, hint)

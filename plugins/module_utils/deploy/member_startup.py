@@ -1,10 +1,10 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Founds the members one after the other, takes those over that a deleted set has left behind, and brings
-those back that somebody has scaled away.
+"""Get members running: replace stuck pods, adopt orphaned pods, and undo a manual scale-in.
 
-A cluster that has not finished its first start gets a new template at once, without the gates of an upgrade.
-Kubernetes replaces no pod that never was Ready, so such a pod is deleted; its volume stays.
+A cluster that has not finished its first start gets a new pod template immediately, without the health checks
+of an upgrade. Kubernetes does not replace a pod that has never been Ready, so such a pod is deleted. Its
+volume is kept.
 """
 
 from __future__ import annotations
@@ -39,94 +39,112 @@ from .plan import MAX_FIELDS_SHOWN, DeployFacts, ObjectChange, iter_changed_path
 from .settings import ClusterSpec
 
 CONTROLLER_TIMEOUT_SECONDS = 30.0
-NULL_VALUES = (None,)  # as some API servers write a time that there is none of
+NULL_VALUES = (None,)  # some API servers write an unset timestamp as null
 
 
-def resolve_cluster_spec(job: ModuleContext) -> ClusterSpec:
-    """Return names, size and profile.
+def resolve_cluster_spec(ctx: ModuleContext) -> ClusterSpec:
+    """Return the cluster's names, replica count and profile, from the options and the existing cluster.
 
-    The profile can differ from the StatefulSet's; the plan rejects that unless no member has ever run.
+    The profile can differ from the StatefulSet's. The plan rejects that unless no member has ever run.
     """
-    want, asked = job.params, job.params["profile"]
-    where = settings.parse_cluster_spec(want, PROFILES[DEFAULT_PROFILE if asked == AUTO_PROFILE else asked])
-    if not (want["config"] or want["statefulset"]):  # a StorageClass needs no right to see the set
-        return where
+    params, requested_profile = ctx.params, ctx.params["profile"]
+    cluster = settings.parse_cluster_spec(
+        params, PROFILES[DEFAULT_PROFILE if requested_profile == AUTO_PROFILE else requested_profile]
+    )
+    # Creating only a StorageClass must not require permission to read the StatefulSet.
+    if not (params["config"] or params["statefulset"]):
+        return cluster
 
-    image = (want["statefulset"] or {}).get("image") or ""
+    image = (params["statefulset"] or {}).get("image") or ""
     if image:
         settings.validate_image(image)
-    live = job.kube.get("StatefulSet", job.name, job.namespace)
-    where = replace(where, profile=choose_desired_profile(live, asked, image))
+    statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace)
+    cluster = replace(cluster, profile=choose_desired_profile(statefulset, requested_profile, image))
     return (
-        where
-        if want["replicas"]
-        else replace(where, replicas=_infer_member_count(job, live) or where.replicas)
+        cluster
+        if params["replicas"]
+        else replace(cluster, replicas=_infer_member_count(ctx, statefulset) or cluster.replicas)
     )
 
 
-def choose_desired_profile(live: Object | None, asked: str, image: str) -> Profile:
-    """Return the profile that the option or the image selects, else the StatefulSet's.
+def choose_desired_profile(statefulset: Object | None, requested_profile: str, image: str) -> Profile:
+    """Return the profile that the option or the image selects, or else the StatefulSet's profile.
 
-    :param image: empty if none is named. :raises Refused: the image of a new cluster is of unknown origin.
+    :param image: empty if the user did not set an image.
+    :raises Refused: the profile of a new cluster cannot be detected from its image.
     """
-    if live is None:
+    if statefulset is None:
         return (
             names.profile_for_image(image)
-            if image and asked == AUTO_PROFILE
-            else names.choose_profile(None, asked)
+            if image and requested_profile == AUTO_PROFILE
+            else names.choose_profile(None, requested_profile)
         )
-    if asked != AUTO_PROFILE:
-        differs = any(names.check_profile_matches(live, asked))
-        return PROFILES[asked] if differs else names.choose_profile(live, asked)
+    if requested_profile != AUTO_PROFILE:
+        differs = any(names.check_profile_matches(statefulset, requested_profile))
+        return (
+            PROFILES[requested_profile] if differs else names.choose_profile(statefulset, requested_profile)
+        )
 
-    own = names.choose_profile(live, AUTO_PROFILE)
-    current_image = find_server_container(live["spec"]["template"]["spec"], own.container_name)["image"]
-    named = versions.detect_profile_from_image(image)
-    is_another_server = named not in ("", own.name, versions.detect_profile_from_image(current_image))
-    return PROFILES[named] if is_another_server else own
+    current_profile = names.choose_profile(statefulset, AUTO_PROFILE)
+    current_image = find_server_container(
+        statefulset["spec"]["template"]["spec"], current_profile.container_name
+    )["image"]
+    image_profile = versions.detect_profile_from_image(image)
+    is_another_server = image_profile not in (
+        "",
+        current_profile.name,
+        versions.detect_profile_from_image(current_image),
+    )
+    return PROFILES[image_profile] if is_another_server else current_profile
 
 
-def _infer_member_count(job: ModuleContext, live: Object | None) -> int | None:
-    if target := names.get_bootstrap_replicas(live or {}):
+def _infer_member_count(ctx: ModuleContext, statefulset: Object | None) -> int | None:
+    if target := names.get_bootstrap_replicas(statefulset or {}):
         return target
     return data_annotations.infer_member_count(
-        job.name, live, job.kube.list_objects("PersistentVolumeClaim", job.namespace).items
+        ctx.name, statefulset, ctx.kube.list_objects("PersistentVolumeClaim", ctx.namespace).items
     )
 
 
 def is_unready_and_outdated(pod: Object | None, revision: str) -> bool:
-    """Does a pod that is not ready stand on another revision than this one?"""
+    """Return whether the pod is not Ready and runs another revision; False if it is gone or Terminating."""
     if pod is None or "deletionTimestamp" in pod["metadata"]:
         return False
-    own = pod["metadata"].get("labels", {}).get("controller-revision-hash")
-    return "Ready" not in get_true_conditions(pod) and own != revision
+    pod_revision = pod["metadata"].get("labels", {}).get("controller-revision-hash")
+    return "Ready" not in get_true_conditions(pod) and pod_revision != revision
 
 
 def delete_outdated_unready_pods(
-    kube: Kube, where: ClusterSpec, facts: DeployFacts, changed: bool, check_mode: bool
+    kube: Kube, cluster: ClusterSpec, facts: DeployFacts, template_changed: bool, check_mode: bool
 ) -> list[Object]:
-    """Delete the pods that are not Ready and have an older template than the StatefulSet; return the actions.
+    """Delete the pods that are not Ready and run an outdated pod template; return the actions.
 
-    :param changed: the set has (in check mode: would have) another template than before.
-    :raises TimedOut: the controller takes no notice of the set.
+    :param template_changed: this run changed the pod template, or would change it in check mode.
+    :raises TimedOut: the controller does not observe the StatefulSet in time.
     """
-    revision = "" if check_mode and changed else _wait_for_update_revision(kube, where, check_mode)
-    pods = views.find_owned_pods(kube.list_objects("Pod", where.namespace).items, facts.statefulset)
-    old = {ordinal: pod for ordinal, pod in pods.items() if is_unready_and_outdated(pod, revision)}
-    for ordinal, pod in () if check_mode else old.items():
+    revision = "" if check_mode and template_changed else _wait_for_update_revision(kube, cluster, check_mode)
+    pods = views.find_owned_pods(kube.list_objects("Pod", cluster.namespace).items, facts.statefulset)
+    outdated = {ordinal: pod for ordinal, pod in pods.items() if is_unready_and_outdated(pod, revision)}
+    for ordinal, pod in () if check_mode else outdated.items():
         kube.delete({**pod, "kind": "Pod"})
-        if facts.server_never_ran and ordinal == where.ordinals[0] and unused_volumes.has_never_started(pod):
-            _record_first_pod(kube, where, pod)
-    return [{"action": "replace", "kind": "Pod", "name": pod["metadata"]["name"]} for pod in old.values()]
+        if (
+            facts.server_never_ran
+            and ordinal == cluster.ordinals[0]
+            and unused_volumes.has_never_started(pod)
+        ):
+            _record_first_pod(kube, cluster, pod)
+    return [
+        {"action": "replace", "kind": "Pod", "name": pod["metadata"]["name"]} for pod in outdated.values()
+    ]
 
 
-def _record_first_pod(kube: Kube, where: ClusterSpec, deleted_pod: Object) -> None:
-    """Record on the PVC that no server ran before the next pod; a later correction relies on that."""
+def _record_first_pod(kube: Kube, cluster: ClusterSpec, deleted_pod: Object) -> None:
+    """Record on the PVC that no server ran before the next pod, so that the profile can still be changed."""
     for _attempt in poll_until_timeout(CONTROLLER_TIMEOUT_SECONDS, 0.2):
-        pvcs = kube.list_objects("PersistentVolumeClaim", where.namespace).items
-        pvc = next((each for each in pvcs if each["metadata"]["name"] == where.pvcs[0]), None)
+        pvcs = kube.list_objects("PersistentVolumeClaim", cluster.namespace).items
+        pvc = next((pvc for pvc in pvcs if pvc["metadata"]["name"] == cluster.pvcs[0]), None)
         pod = (
-            unused_volumes.find_mounting_pod(pvc, kube.list_objects("Pod", where.namespace).items)
+            unused_volumes.find_mounting_pod(pvc, kube.list_objects("Pod", cluster.namespace).items)
             if pvc
             else None
         )
@@ -135,156 +153,187 @@ def _record_first_pod(kube: Kube, where: ClusterSpec, deleted_pod: Object) -> No
         if pod and pod["metadata"]["uid"] != deleted_pod["metadata"]["uid"]:
             with contextlib.suppress(Conflict):
                 patch = unused_volumes.build_first_pod_patch(pvc, pod)
-                kube.merge_patch("PersistentVolumeClaim", where.namespace, where.pvcs[0], patch)
+                kube.merge_patch("PersistentVolumeClaim", cluster.namespace, cluster.pvcs[0], patch)
                 return
 
 
-def check_statefulset_terminating(live: Object | None) -> list[Refused]:
-    """Why nothing is written on a set that somebody has deleted: it goes with its pods, or waits for whoever
-    has a finalizer on it.
+def check_statefulset_terminating(statefulset: Object | None) -> list[Refused]:
+    """Return an error if the StatefulSet is being deleted; otherwise an empty list.
+
+    Such a StatefulSet is waiting for its pods to be deleted or for a finalizer, so nothing is written to it.
     """
-    if live is None or not is_pvc_terminating(live):
+    if statefulset is None or not is_pvc_terminating(statefulset):
         return []
-    meta = live["metadata"]
-    kept = ", ".join(meta.get("finalizers") or ()) or "nothing"
-    text = f"StatefulSet {meta['name']} is being deleted; finalizers that keep it: {kept}"
-    return [Refused("set_missing", text, "wait until it is gone, then run again")]
+    meta = statefulset["metadata"]
+    finalizers = ", ".join(meta.get("finalizers") or ()) or "none"
+    text = f"StatefulSet {meta['name']} is being deleted (finalizers: {finalizers})."
+    return [Refused("set_missing", text, "Wait until the StatefulSet is gone, then run again.")]
 
 
-def _wait_for_update_revision(kube: Kube, where: ClusterSpec, at_once: bool) -> str:
-    """The revision that the controller gives to new pods, once it has seen the set as it is."""
-    for _attempt in poll_until_timeout(
-        CONTROLLER_TIMEOUT_SECONDS, 0.1
-    ):  # nobody may watch a StatefulSet who may only get it
-        live = kube.get("StatefulSet", where.name, where.namespace) or {"metadata": {}}
-        status: Object = live.get("status", {})
-        if at_once or status.get("observedGeneration") == live["metadata"].get("generation"):
+def _wait_for_update_revision(kube: Kube, cluster: ClusterSpec, skip_wait: bool) -> str:
+    """Wait until the controller has observed the StatefulSet, then return the revision for new pods."""
+    # Poll, because an account that may get a StatefulSet is not always allowed to watch it.
+    for _attempt in poll_until_timeout(CONTROLLER_TIMEOUT_SECONDS, 0.1):
+        statefulset = kube.get("StatefulSet", cluster.name, cluster.namespace) or {"metadata": {}}
+        status: Object = statefulset.get("status", {})
+        if skip_wait or status.get("observedGeneration") == statefulset["metadata"].get("generation"):
             return str(status.get("updateRevision", ""))
     raise TimedOut(
-        f"the controller has not looked at StatefulSet {where.name} for {CONTROLLER_TIMEOUT_SECONDS:.0f} s",
-        "see whether the controller-manager runs",
+        f"The controller has not observed StatefulSet {cluster.name} within {CONTROLLER_TIMEOUT_SECONDS:.0f}"
+        " s.",
+        "Check that kube-controller-manager is running.",
     )
 
 
 def adopt_orphaned_pods(
-    where: ClusterSpec, facts: DeployFacts, steps: list[ObjectChange], older: t.Callable[[], ObjectChange]
+    cluster: ClusterSpec,
+    facts: DeployFacts,
+    changes: list[ObjectChange],
+    dry_run_first_generation: t.Callable[[], ObjectChange],
 ) -> list[ObjectChange]:
-    """The steps, with the set on the template that its orphans run: the controller takes them as they are.
-    Any other it would bring to all of them, one after the other, behind no gate but their readiness.
+    """Return the changes with a StatefulSet whose pod template matches the orphaned pods.
 
-    :param older: the set as an older generation of this collection made it of the same wishes.
-    :raises Refused: it would.
+    The controller then adopts the pods without restarting them. With any other template, it would replace all
+    of them one at a time, checking only their readiness.
+
+    :param dry_run_first_generation: returns the StatefulSet change that an older release of this collection
+        would build from the same options.
+    :raises Refused: neither template matches the pods, or the number of members differs.
     """
-    ours = next(step for step in steps if step.desired["kind"] == "StatefulSet")
-    _check_orphan_count(where, facts)
+    sts_change = next(change for change in changes if change.desired["kind"] == "StatefulSet")
+    _check_orphan_count(cluster, facts)
 
-    revisions = {each["metadata"]["name"]: get_revision_template(each) for each in facts.controller_revisions}
-    running = []
+    revisions = {
+        revision["metadata"]["name"]: get_revision_template(revision)
+        for revision in facts.controller_revisions
+    }
+    running_templates = []
     for pod in facts.orphaned_pods.values():
         labels = pod["metadata"].get("labels", {})
-        running.append(revisions.get(labels.get("controller-revision-hash", "")))
+        running_templates.append(revisions.get(labels.get("controller-revision-hash", "")))
 
     fields: list[str] = []
-    for made in (lambda: ours, older):
-        step = made()
-        wanted = drop_fields_with_values(step.dry_run_result["spec"]["template"], NULL_VALUES)
-        differ: set[str] = set()
-        for template in running:
-            differ.update(
-                iter_changed_paths("", drop_fields_with_values(template or {}, NULL_VALUES), wanted)
+    for build_change in (lambda: sts_change, dry_run_first_generation):
+        candidate = build_change()
+        desired_template = drop_fields_with_values(candidate.dry_run_result["spec"]["template"], NULL_VALUES)
+        changed_paths: set[str] = set()
+        for template in running_templates:
+            changed_paths.update(
+                iter_changed_paths("", drop_fields_with_values(template or {}, NULL_VALUES), desired_template)
             )
 
-        if not differ:
-            return [step if each is ours else each for each in steps]
-        fields = fields or sorted(differ)
+        if not changed_paths:
+            return [candidate if change is sts_change else change for change in changes]
+        fields = fields or sorted(changed_paths)
 
-    if None in running:
-        fields = ["(their revision is gone)"]
-    raise _build_orphaned_pods_error(where, facts, fields)
+    if None in running_templates:
+        fields = ["unknown (the pods' ControllerRevision no longer exists)"]
+    raise _build_orphaned_pods_error(cluster, facts, fields)
 
 
-def _check_orphan_count(where: ClusterSpec, facts: DeployFacts) -> None:
-    """:raises Refused: the set would make members, or take some away."""
-    there = set(facts.orphaned_pods)
+def _check_orphan_count(cluster: ClusterSpec, facts: DeployFacts) -> None:
+    """Raise Refused if the new StatefulSet would add or remove members."""
+    ordinals = set(facts.orphaned_pods)
     for name in facts.pvcs:
-        ordinal = parse_pvc_ordinal(name, where.name, DEFAULT_PVC_TEMPLATE)
+        ordinal = parse_pvc_ordinal(name, cluster.name, DEFAULT_PVC_TEMPLATE)
         if ordinal is not None:
-            there.add(ordinal)
+            ordinals.add(ordinal)
 
-    first = where.ordinals[0]
-    had = max(there) - first + 1
-    if had != where.replicas:
-        text = f"{had} members are there without a StatefulSet, wanted are {where.replicas}"
-        raise Refused("replicas_changed", text, f"deploy with that number: pc_replicas={had}")
+    first = cluster.ordinals[0]
+    member_count = max(ordinals) - first + 1
+    if member_count != cluster.replicas:
+        text = (
+            f"Found {member_count} members without a StatefulSet, but this deployment requests"
+            f" {cluster.replicas}."
+        )
+        raise Refused(
+            "replicas_changed",
+            text,
+            f"Deploy with the existing number of members: ``pc_replicas={member_count}``.",
+        )
 
 
-def _build_orphaned_pods_error(where: ClusterSpec, facts: DeployFacts, fields: list[str]) -> Refused:
-    pods = {
-        pod["metadata"]["name"]: find_server_container(pod["spec"], where.profile.container_name)["image"]
+def _build_orphaned_pods_error(cluster: ClusterSpec, facts: DeployFacts, fields: list[str]) -> Refused:
+    image_by_pod = {
+        pod["metadata"]["name"]: find_server_container(pod["spec"], cluster.profile.container_name)["image"]
         for _ordinal, pod in sorted(facts.orphaned_pods.items())
     }
-    told = ", ".join(f"{name} ({image})" for name, image in pods.items())
+    listing = ", ".join(f"{name} ({image})" for name, image in image_by_pod.items())
     text = (
-        f"pods run without a StatefulSet: {told}; one with another template would restart them all, which"
-        f" differs in {', '.join(fields[:MAX_FIELDS_SHOWN])}"
+        f"These pods run without a StatefulSet: {listing}. Creating one with a different pod template would"
+        f" restart them all. Fields that differ: {', '.join(fields[:MAX_FIELDS_SHOWN])}."
     )
-    images = sorted(set(pods.values()))
-    named = f"pc_image={shlex.quote(images[0])}"
-    way = f"deploy with what they run ({named}, and the options that they had), then update;"
+    images = sorted(set(image_by_pod.values()))
+    image_setting = f"``pc_image={shlex.quote(images[0])}``"
+    advice = (
+        f"Deploy with the pods' current image ({image_setting}) and their original options, and update them"
+        " afterwards."
+    )
     if len(images) > 1:
-        way = "they run different images, which no deployment takes over:"
+        advice = "The pods run different images, so a deployment cannot adopt them."
     return Refused(
-        "members_orphaned", text, f"{way} or run destroy, which keeps the claims, and deploy again"
+        "members_orphaned",
+        text,
+        f"{advice} You can instead run the playbook destroy, which keeps the PVCs, and then deploy again.",
     )
 
 
 def is_scaled_in_with_volumes_intact(
-    where: ClusterSpec, live: Object | None, claims: t.Mapping[str, Object]
+    cluster: ClusterSpec, statefulset: Object | None, pvcs: t.Mapping[str, Object]
 ) -> bool:
-    """Has somebody scaled members away whose volumes are all there? To bring them back changes no
-    membership.
+    """Return whether the StatefulSet was scaled in while all member volumes still exist.
 
-    Where some still run and no claim says how many there were, the others may have left for good.
+    Scaling it back up then does not change the raft membership. The result is False if some members still run
+    and no PVC records the member count, because the others may have left the cluster permanently.
     """
-    replicas = live["spec"].get("replicas", 1) if live else where.replicas
-    if replicas >= where.replicas:
+    replicas = statefulset["spec"].get("replicas", 1) if statefulset else cluster.replicas
+    if replicas >= cluster.replicas:
         return False
 
-    theirs = [claims[name] for name in where.pvcs if name in claims]
-    whole = [claim for claim in theirs if claim["spec"].get("volumeName") and not is_pvc_terminating(claim)]
-    if len(whole) < len(where.pvcs):
+    member_pvcs = [pvcs[name] for name in cluster.pvcs if name in pvcs]
+    intact_pvcs = [
+        pvc for pvc in member_pvcs if pvc["spec"].get("volumeName") and not is_pvc_terminating(pvc)
+    ]
+    if len(intact_pvcs) < len(cluster.pvcs):
         return False
 
-    notes = [data_annotations.read_data_annotation(claim) for claim in whole]
-    had = {note.members for note in notes if note and note.members}
-    if had:
-        return had == {where.replicas}
-    one_more = format_pvc_name(where.name, where.ordinals[-1] + 1)
-    return not replicas and one_more not in claims
+    annotations = [data_annotations.read_data_annotation(pvc) for pvc in intact_pvcs]
+    recorded_counts = {annotation.members for annotation in annotations if annotation and annotation.members}
+    if recorded_counts:
+        return recorded_counts == {cluster.replicas}
+    next_pvc_name = format_pvc_name(cluster.name, cluster.ordinals[-1] + 1)
+    return not replicas and next_pvc_name not in pvcs
 
 
-def build_scaled_in_template_error(where: ClusterSpec, step: ObjectChange) -> Refused:
-    """Why members that were scaled away do not come back on another template: no gate could prove it."""
-    live = (step.current or {})["spec"]
-    fields = sorted(iter_changed_paths("", live["template"], step.dry_run_result["spec"]["template"]))
+def build_scaled_in_template_error(cluster: ClusterSpec, change: ObjectChange) -> Refused:
+    """Return the error for a template change on a scaled-in StatefulSet, whose health cannot be checked."""
+    current_spec = (change.current or {})["spec"]
+    fields = sorted(
+        iter_changed_paths("", current_spec["template"], change.dry_run_result["spec"]["template"])
+    )
     text = (
-        f"the set is scaled to {live['replicas']} of {where.replicas} members, and has another pod template"
-        f" than wanted: {', '.join(fields[:MAX_FIELDS_SHOWN])}"
+        f"Cannot change the pod template while StatefulSet {cluster.name} is scaled to"
+        f" {current_spec['replicas']} of {cluster.replicas} members. Fields that differ:"
+        f" {', '.join(fields[:MAX_FIELDS_SHOWN])}."
     )
-    back = f"kubectl scale statefulset {where.name} -n {where.namespace} --replicas={where.replicas}"
+    scale_command = (
+        f"kubectl scale statefulset {cluster.name} -n {cluster.namespace} --replicas={cluster.replicas}"
+    )
     return Refused(
-        "template_changed", text, f"bring them back as they were first: ``{back}``; then run again"
+        "template_changed",
+        text,
+        f"First bring the members back unchanged with ``{scale_command}``, then run again.",
     )
 
 
-def restore_replica_count(job: ModuleContext, where: ClusterSpec) -> list[Object]:
-    """Scale the set to all of its members; returns that action.
+def restore_replica_count(ctx: ModuleContext, cluster: ClusterSpec) -> list[Object]:
+    """Scale the StatefulSet back to its full number of members, and return that action.
 
-    :raises Refused: another operation is at work, which may have scaled it.
+    :raises Refused: another operation is running and may have scaled the StatefulSet on purpose.
     """
-    if not job.check_mode:
-        with run_with_lease(job, "deploy"):
-            job.kube.merge_patch(
-                "StatefulSet", where.namespace, where.name, {"spec": {"replicas": where.replicas}}
+    if not ctx.check_mode:
+        with run_with_lease(ctx, "deploy"):
+            ctx.kube.merge_patch(
+                "StatefulSet", cluster.namespace, cluster.name, {"spec": {"replicas": cluster.replicas}}
             )
-    return [{"action": "scale", "kind": "StatefulSet", "name": where.name}]
+    return [{"action": "scale", "kind": "StatefulSet", "name": cluster.name}]

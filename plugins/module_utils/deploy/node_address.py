@@ -1,11 +1,11 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether members register their DNS name or their pod's IP address with the server. Pure.
+"""Decide whether members register their DNS name or their pod's IP address with the server. Does no I/O.
 
 RobustMQ 0.4 sends cache updates to the first address that it knows for a node, so a member with a new IP
 address never learns of new topics. A DNS name avoids that, but exposes a second fault: a node that returns
-after its heartbeat timeout resets the shards that only it stores. Names are therefore used only if nodes do
-not time out, or if topics have several replicas.
+after its heartbeat timeout resets the shards that only it stores. DNS names are therefore used only if nodes
+do not time out, or if topics have several replicas.
 """
 
 from __future__ import annotations
@@ -20,7 +20,8 @@ from . import preserved_settings
 from .preserved_settings import ConfigFiles, MemberConfig
 from .settings import ClusterSpec
 
-# The server lets a variable override only a key that is in its file. Without the variable it does not start.
+# An environment variable can only override a key that is in the configuration file. With this value, the
+# server does not start unless the variable is set.
 ADDRESS_PLACEHOLDER = False
 
 ServerConfig = t.Mapping[str, t.Any]
@@ -35,37 +36,38 @@ def has_address_placeholder(profile: Profile, config: ServerConfig) -> bool:
 
 
 def is_dns_name_safe(settings: Settings, is_replicated: bool = True) -> bool:
-    """Return whether members with these settings can register names without resetting shards.
+    """Return whether members with these settings can register DNS names without resetting shards.
 
-    :param is_replicated: False if existing topics may have fewer replicas than the settings say.
+    :param is_replicated: False if existing topics may have fewer replicas than the settings specify.
     """
     return not defaults.has_failover(settings) or (is_replicated and settings.get(TOPIC_REPLICAS_KEY, 1) > 1)
 
 
-def build_env(where: ClusterSpec, files: ConfigFiles) -> dict[str, str]:
-    """Return the variable with each member's DNS name; empty if the files do not need it."""
-    profile = where.profile
+def build_env(cluster: ClusterSpec, files: ConfigFiles) -> dict[str, str]:
+    """Return the environment variable with each member's DNS name; empty if the files do not need it."""
+    profile = cluster.profile
     if not has_address_placeholder(profile, preserved_settings.parse_config(profile, files)):
         return {}
+    domain = f"{cluster.headless_service_name}.{cluster.namespace}.svc.{cluster.domain}"
     # Kubernetes expands the id, which is the pod's ordinal. The server needs a TOML string.
-    host = f"{where.name}-$({profile.node_id_env_var}).{where.headless_service_name}.{where.namespace}.svc.{where.domain}"
+    host = f"{cluster.name}-$({profile.node_id_env_var}).{domain}"
     return {profile.advertised_address_env_var: f'"{host}"'}
 
 
 def list_warnings(profile: Profile, member: MemberConfig, has_single_copies: bool) -> list[Reason]:
-    """Return the warning if a restart of a member can break delivery or reset shards."""
+    """Return a warning if restarting a member can break message delivery or reset shards."""
     settings = preserved_settings.get_effective_settings(profile, member)
     if not settings:
         return []
     if profile.advertised_address_key not in preserved_settings.parse_config(profile, member.files):
         text = (
-            "members register their pod's IP address, so brokers may stop delivering messages after a"
-            " member's pod is replaced"
+            "Members register their pod's IP address, so brokers may stop delivering messages after a"
+            " member's pod is replaced."
         )
     elif has_single_copies and defaults.has_failover(settings):
         text = (
-            f"a member that is down for more than {settings[NODE_TIMEOUT_KEY] // 1000} s can lose the messages of"
-            " the shards that only it stores"
+            f"A member that is down for more than {settings[NODE_TIMEOUT_KEY] // 1000} s can lose the"
+            " messages of the shards that only it stores."
         )
     else:
         return []

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a deployment would change, and what it may adopt. Pure."""
+"""Check the preconditions of a deployment, and work out what it changes or adopts. Does no I/O."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ..cluster.names import (
     format_pvc_name,
     get_bootstrap_replicas,
 )
-from ..errors import Refused
+from ..errors import Refused, end_sentence
 from ..k8s import rest
 from ..k8s.namespace_limits import compute_pvc_quota_demand, find_exceeded_quotas
 from ..k8s.objects import get_desired_ordinals
@@ -47,7 +47,7 @@ NO_ACTIVE_CONFIGS = ActiveConfigs()
 
 @dataclass(frozen=True)
 class DeployFacts:
-    """What was read before anything is decided; None is absent, except where it says otherwise."""
+    """The cluster state that is read before planning. Unless noted, None means that the object is absent."""
 
     namespace: Object | None
     statefulset: Object | None
@@ -55,43 +55,41 @@ class DeployFacts:
     config_map: Object | None
     csi_drivers: frozenset[str] = frozenset()
     pvcs: t.Mapping[str, Object] = field(default_factory=dict)
-    leftover_volumes: t.Mapping[str, LeftoverVolume] = field(
-        default_factory=dict
-    )  # claim that is gone -> its volume
+    # name of a deleted PVC -> its volume
+    leftover_volumes: t.Mapping[str, LeftoverVolume] = field(default_factory=dict)
     quotas: tuple[Object, ...] = ()
-    nodes: tuple[Object, ...] | None = None  # None: not allowed to know
+    nodes: tuple[Object, ...] | None = None  # None if this account may not list nodes
     api_server_cidrs: tuple[str, ...] = ()
-    missing_permissions: tuple[str, ...] = ()  # "verb resource" that this user may not
-    is_recreate_pending: bool = False  # a set that was deleted to be made again, and is not yet
+    missing_permissions: tuple[str, ...] = ()  # each as "verb resource" and its scope
+    is_recreate_pending: bool = False  # the StatefulSet was deleted for recreation and is not back yet
     is_first_start_unfinished: bool = False  # the StatefulSet exists and has not finished its first start
-    server_never_ran: bool = False  # in addition, it is known that no server has run on its volumes
-    needs_bootstrap: bool = False  # the members are to be started one by one, as raft confirms them
-    storage_classes: tuple[Object, ...] | None = (
-        None  # read if the class or its driver is missing; None: unknown
-    )
-    # ordinal -> pod that a deleted set has left
+    server_never_ran: bool = False  # the first start is unfinished, and no server has run on the volumes
+    needs_bootstrap: bool = False  # the members must start one at a time, as raft confirms each
+    # Read only if the StorageClass or its driver is missing. None means unknown.
+    storage_classes: tuple[Object, ...] | None = None
+    # ordinal -> pod that a deleted StatefulSet left behind
     orphaned_pods: t.Mapping[int, Object] = field(default_factory=dict)
-    is_scaled_in: bool = False  # members are away whose volumes are all there
-    controller_revisions: tuple[Object, ...] = ()  # ControllerRevisions; read where there are orphans
-    restoring_backup_id: str = ""  # the backup of a restore that is under way
-    cluster_domain: str = ""  # that the cluster's pods look names up in; empty: not known, or of no interest
-    is_image_specified: bool = True  # else it is the default
+    is_scaled_in: bool = False  # the StatefulSet was scaled in, and all member volumes still exist
+    controller_revisions: tuple[Object, ...] = ()  # read only if there are orphaned pods
+    restoring_backup_id: str = ""  # the backup of a restore that is in progress
+    cluster_domain: str = ""  # the DNS domain that pods use; empty if unknown or not needed
+    is_image_specified: bool = True  # False if the user did not set an image
     network_policies: tuple[Object, ...] = ()  # NetworkPolicies of the namespace
-    admin_secret: AdminSecret | None = None  # the administrator's Secret, where the server has one
-    active_configs: ActiveConfigs = NO_ACTIVE_CONFIGS  # of the StatefulSet and its pods, or of the orphans
+    admin_secret: AdminSecret | None = None  # None if the server has no administrator account
+    active_configs: ActiveConfigs = NO_ACTIVE_CONFIGS  # of the StatefulSet and its pods, or the orphaned pods
 
-    def list_member_pvcs(self, where: ClusterSpec) -> list[Object]:
-        """The members' claims that are there."""
-        return [self.pvcs[name] for name in where.pvcs if name in self.pvcs]
+    def list_member_pvcs(self, cluster: ClusterSpec) -> list[Object]:
+        """Return the member PVCs that exist."""
+        return [self.pvcs[name] for name in cluster.pvcs if name in self.pvcs]
 
-    def list_reusable_pvcs(self, where: ClusterSpec) -> list[Object]:
-        """The members' claims, as far as there is anything for them."""
-        return leftover_volumes.list_reusable_pvcs(where, self.pvcs, self.leftover_volumes)
+    def list_reusable_pvcs(self, cluster: ClusterSpec) -> list[Object]:
+        """Return the existing member PVCs, plus a stub for each PVC that will bind to a leftover volume."""
+        return leftover_volumes.list_reusable_pvcs(cluster, self.pvcs, self.leftover_volumes)
 
 
 @dataclass(frozen=True)
 class ObjectChange:
-    """One object: what is there, what is wanted, what would be there."""
+    """The planned change to one object: the desired object, the current one, and the dry run's result."""
 
     desired: Object
     current: Object | None
@@ -99,7 +97,7 @@ class ObjectChange:
 
     @property
     def action(self) -> str:
-        """``create``, ``change`` or ``unchanged``."""
+        """Return ``create``, ``change`` or ``unchanged``."""
         if self.current is None:
             return "create"
         return (
@@ -110,142 +108,173 @@ class ObjectChange:
 
 
 def strip_server_fields(obj: Object | None) -> Object:
-    """An object without what the API server keeps in it for itself."""
+    """Return the object without its status and server-managed metadata; empty for None."""
     if obj is None:
         return {}
     meta = {
         key: value for key, value in obj.get("metadata", {}).items() if key not in _SERVER_MANAGED_METADATA
     }
-    others = {key: value for key, value in obj.items() if key not in ("status", "metadata")}
-    return {**others, "metadata": meta}
+    other_fields = {key: value for key, value in obj.items() if key not in ("status", "metadata")}
+    return {**other_fields, "metadata": meta}
 
 
-def choose_provisioner(given: str, facts: DeployFacts) -> str:
-    """The class's provisioner: the one asked for, the class's own, else the EBS driver that exists."""
-    if given:
-        return given
+def choose_provisioner(requested: str, facts: DeployFacts) -> str:
+    """Return the requested provisioner, else the StorageClass's EBS provisioner, else the EBS default."""
+    if requested:
+        return requested
     if facts.storage_class is not None and facts.storage_class["provisioner"] in EBS_PROVISIONERS:
         return str(facts.storage_class["provisioner"])
     return EBS_PROVISIONERS[0]
 
 
 def check_preconditions(
-    where: ClusterSpec, facts: DeployFacts, wanted: t.Sequence[Object], require_driver: bool
+    cluster: ClusterSpec, facts: DeployFacts, desired_objects: t.Sequence[Object], require_driver: bool
 ) -> list[Refused]:
-    """Every reason against it that can be seen before the API server is asked; none is a go."""
-    found = [build_permission_error(d) for d in facts.missing_permissions]
-    if any("namespace" in o["metadata"] for o in wanted):
-        found += _check_namespace_terminating(facts)
+    """Return all failed preconditions that can be detected without a dry run; empty if there are none."""
+    refusals = [build_permission_error(permission) for permission in facts.missing_permissions]
+    if any("namespace" in obj["metadata"] for obj in desired_objects):
+        refusals += _check_namespace_terminating(facts)
 
     if facts.statefulset:
-        noted = check_unfinished_operations(facts.statefulset.get("metadata", {}).get("annotations") or {})
-        found += [Refused(each.code, each.message) for each in noted if each.code != "bootstrap_unfinished"]
+        unfinished = check_unfinished_operations(
+            facts.statefulset.get("metadata", {}).get("annotations") or {}
+        )
+        refusals += [
+            Refused(reason.code, reason.message)
+            for reason in unfinished
+            if reason.code != "bootstrap_unfinished"
+        ]
 
-    by_kind = {o["kind"]: o for o in wanted}
+    by_kind = {obj["kind"]: obj for obj in desired_objects}
     if facts.statefulset and not facts.server_never_ran:
-        found += _check_profile(where, facts.statefulset, facts.is_first_start_unfinished)
+        refusals += _check_profile(cluster, facts.statefulset, facts.is_first_start_unfinished)
     if "StorageClass" in by_kind:
         drivers = facts.csi_drivers if require_driver else None
-        found += storage_class.check_storage_class(
+        refusals += storage_class.check_storage_class(
             by_kind["StorageClass"], facts.storage_class, drivers, facts.storage_classes
         )
     if "StatefulSet" in by_kind:
-        found += _check_cluster_domain(where, facts)
-        found += _check_statefulset(where, by_kind["StatefulSet"], facts, "StorageClass" in by_kind)
-    return found
+        refusals += _check_cluster_domain(cluster, facts)
+        refusals += _check_statefulset(cluster, by_kind["StatefulSet"], facts, "StorageClass" in by_kind)
+    return refusals
 
 
-def check_object_count_quotas(steps: t.Iterable[ObjectChange], quotas: t.Iterable[Object]) -> list[Refused]:
-    """Quotas on numbers of objects that have room for each new one, and not for all."""
-    made = Counter(rest.get_group_and_plural(step.desired["kind"]) for step in steps if step.current is None)
-    need = {".".join(filter(None, (plural, group))): Fraction(n) for (group, plural), n in made.items()}
+def check_object_count_quotas(changes: t.Iterable[ObjectChange], quotas: t.Iterable[Object]) -> list[Refused]:
+    """Return an error for each object count quota that the new objects would exceed together."""
+    new_counts = Counter(
+        rest.get_group_and_plural(change.desired["kind"]) for change in changes if change.current is None
+    )
+    demand = {
+        ".".join(filter(None, (plural, group))): Fraction(count)
+        for (group, plural), count in new_counts.items()
+    }
     return [
-        Refused("quota_exceeded", f"{short}, a deployment makes more", "raise the quota")
-        for short, _more in find_exceeded_quotas(quotas, need)
+        Refused(
+            "quota_exceeded",
+            f"The new objects would exceed a ResourceQuota: {end_sentence(quota_usage)}",
+            "Raise the ResourceQuota.",
+        )
+        for quota_usage, _needed in find_exceeded_quotas(quotas, demand)
     ]
 
 
-def find_template_change(steps: t.Iterable[ObjectChange]) -> ObjectChange | None:
-    """The step that would give a set that exists another pod template, which restarts its members."""
-    for step in steps:
+def find_template_change(changes: t.Iterable[ObjectChange]) -> ObjectChange | None:
+    """Return the change that modifies an existing StatefulSet's pod template; None if there is none."""
+    for change in changes:
         if (
-            step.desired["kind"] == "StatefulSet"
-            and step.current is not None
-            and step.current["spec"]["template"] != step.dry_run_result["spec"]["template"]
+            change.desired["kind"] == "StatefulSet"
+            and change.current is not None
+            and change.current["spec"]["template"] != change.dry_run_result["spec"]["template"]
         ):
-            return step
+            return change
     return None
 
 
-def build_template_changed_error(step: ObjectChange) -> Refused:
-    """Why a deployment that was not told to stage it does not change a template."""
+def build_template_changed_error(change: ObjectChange) -> Refused:
+    """Return the error for a pod template change when the ``stage`` option is not set."""
     fields = ", ".join(
         sorted(
             iter_changed_paths(
-                "", (step.current or {})["spec"]["template"], step.dry_run_result["spec"]["template"]
+                "", (change.current or {})["spec"]["template"], change.dry_run_result["spec"]["template"]
             )
         )
     )
     hint = (
-        "a change of the template restarts members: set stage and move them with pc_partition_step, as the"
-        " playbooks do"
+        "Changing the pod template restarts the members. Set the stage option and update the members with"
+        " pc_partition_step, as the playbooks do."
     )
-    return Refused("template_changed", f"the running StatefulSet has another pod template: {fields}", hint)
+    return Refused(
+        "template_changed",
+        f"The running StatefulSet has a different pod template. Fields that differ: {fields}.",
+        hint,
+    )
 
 
-def is_first_start_unfinished(where: ClusterSpec, live: Object | None, claims: t.Container[str]) -> bool:
-    """Check whether a StatefulSet exists that has not finished its first start.
+def is_first_start_unfinished(
+    cluster: ClusterSpec, statefulset: Object | None, pvc_names: t.Container[str]
+) -> bool:
+    """Return whether a StatefulSet exists that has not finished its first start.
 
-    Without the annotation of a bootstrap, that means: no member is Ready, only the first has a PVC, and no
+    Without the bootstrap annotation, that means: no member is Ready, only the first member has a PVC, and no
     PVCs were ever recorded.
     """
-    if live is not None and get_bootstrap_replicas(live):
+    if statefulset is not None and get_bootstrap_replicas(statefulset):
         return True
-    if live is None or live.get("status", {}).get("readyReplicas"):
+    if statefulset is None or statefulset.get("status", {}).get("readyReplicas"):
         return False
-    served = where.replicas > 1 and PVC_RECORD_ANNOTATION in (
-        live.get("metadata", {}).get("annotations") or {}
+    has_pvc_record = cluster.replicas > 1 and PVC_RECORD_ANNOTATION in (
+        statefulset.get("metadata", {}).get("annotations") or {}
     )
-    first = (live.get("spec", {}).get("ordinals") or {}).get("start", 0)
-    later = (format_pvc_name(where.name, first + index) for index in range(1, where.replicas))
-    return not served and not any(name in claims for name in later)
+    first_ordinal = (statefulset.get("spec", {}).get("ordinals") or {}).get("start", 0)
+    later_pvc_names = (
+        format_pvc_name(cluster.name, first_ordinal + index) for index in range(1, cluster.replicas)
+    )
+    return not has_pvc_record and not any(name in pvc_names for name in later_pvc_names)
 
 
-def needs_bootstrap(where: ClusterSpec, facts: DeployFacts, deploys_members: bool) -> bool:
-    """Check whether the members are to be started one by one: only a cluster that was never complete is."""
-    live = facts.statefulset
-    if live is not None and get_bootstrap_replicas(live):
+def needs_bootstrap(cluster: ClusterSpec, facts: DeployFacts, deploys_members: bool) -> bool:
+    """Return whether members must start one at a time, because the cluster has never had all of them."""
+    statefulset = facts.statefulset
+    if statefulset is not None and get_bootstrap_replicas(statefulset):
         return True
     was_complete = any(
-        note and note.members
-        for note in map(data_annotations.read_data_annotation, facts.list_reusable_pvcs(where))
+        annotation and annotation.members
+        for annotation in map(data_annotations.read_data_annotation, facts.list_reusable_pvcs(cluster))
     )
     if not deploys_members or facts.orphaned_pods or was_complete:
         return False
-    if live is None:
+    if statefulset is None:
         return True
     return (
         facts.is_first_start_unfinished
-        and not is_externally_created(live)
-        and (where.replicas > 1 or facts.server_never_ran)
+        and not is_externally_created(statefulset)
+        and (cluster.replicas > 1 or facts.server_never_ran)
     )
 
 
-def list_unused_pvc_warnings(where: ClusterSpec, facts: DeployFacts) -> list[str]:
-    """Name the PVCs that a corrected first deployment no longer uses, because its first ordinal changes."""
-    before = get_desired_ordinals(facts.statefulset) if facts.statefulset and facts.server_never_ran else ()
-    unused = [format_pvc_name(where.name, ordinal) for ordinal in before if ordinal not in where.ordinals]
+def list_unused_pvc_warnings(cluster: ClusterSpec, facts: DeployFacts) -> list[str]:
+    """Return a warning for each PVC that becomes unused because a new profile changes the first ordinal."""
+    old_ordinals = (
+        get_desired_ordinals(facts.statefulset) if facts.statefulset and facts.server_never_ran else ()
+    )
+    unused = [
+        format_pvc_name(cluster.name, ordinal) for ordinal in old_ordinals if ordinal not in cluster.ordinals
+    ]
     return [
-        f"PVC {name} is no longer used, because the members of profile {where.profile.name} start at ordinal"
-        f" {where.ordinals[0]}. No server has run on it, so you can delete it."
+        f"PVC {name} is no longer used, because the members of profile {cluster.profile.name} start at"
+        f" ordinal {cluster.ordinals[0]}. No server has run on it, so you can delete it."
         for name in unused
         if name in facts.pvcs
     ]
 
 
-def build_permission_error(what: str) -> Refused:
-    """A permission that is missing: ``what`` names verb and resource."""
-    return Refused("forbidden", f"this user may not {what}", "grant it to the user of these credentials")
+def build_permission_error(permission: str) -> Refused:
+    """Return the error for a missing permission, which is given as verb, resource and scope."""
+    return Refused(
+        "forbidden",
+        f"This account is not allowed to {permission}.",
+        "Grant this permission to the account that the playbook uses.",
+    )
 
 
 def _check_namespace_terminating(facts: DeployFacts) -> t.Iterator[Refused]:
@@ -253,177 +282,217 @@ def _check_namespace_terminating(facts: DeployFacts) -> t.Iterator[Refused]:
         name = facts.namespace["metadata"]["name"]
         yield Refused(
             "namespace_terminating",
-            f"namespace {name} is being deleted",
-            "wait until it is gone, or name another",
+            f"Namespace {name} is being deleted.",
+            "Wait until the namespace is gone, or choose another one with ``pc_namespace``.",
         )
 
 
-def _check_profile(where: ClusterSpec, live: Object, unfinished: bool) -> t.Iterator[Refused]:
-    """Reject another profile than the StatefulSet's, because its volumes can hold that server's data."""
-    for each in check_profile_matches(live, where.profile.name):
-        if each.reason == "profile_differs" and unfinished:
-            text = f"{each}; a member has run on its volumes, or that cannot be ruled out"
+def _check_profile(
+    cluster: ClusterSpec, statefulset: Object, is_first_start_unfinished: bool
+) -> t.Iterator[Refused]:
+    """Yield an error if the profile differs from the StatefulSet's, whose volumes may contain data."""
+    for refusal in check_profile_matches(statefulset, cluster.profile.name):
+        if refusal.reason == "profile_differs" and is_first_start_unfinished:
+            text = (
+                f"{end_sentence(str(refusal))} A member has run on the volumes, or that cannot be ruled out."
+            )
             yield Refused(
-                each.reason,
+                refusal.reason,
                 text,
-                f"keep the profile and its image, or discard the volumes: {leftover_volumes.START_OVER_HINT}",
+                "Keep the current profile and its image. To discard the volumes instead,"
+                f" {leftover_volumes.START_OVER_HINT}.",
             )
         else:
-            yield each
+            yield refusal
 
 
-def _check_cluster_domain(where: ClusterSpec, facts: DeployFacts) -> t.Iterator[Refused]:
-    """Members that do not find each other would each found a cluster of its own."""
-    if facts.cluster_domain and facts.cluster_domain != where.domain.strip(".").lower():
-        text = f"pods here look names up under {facts.cluster_domain}, and the members' would end in {where.domain}"
+def _check_cluster_domain(cluster: ClusterSpec, facts: DeployFacts) -> t.Iterator[Refused]:
+    """Yield an error for a wrong DNS domain, with which each member would bootstrap a separate cluster."""
+    if facts.cluster_domain and facts.cluster_domain != cluster.domain.strip(".").lower():
+        text = (
+            f"This Kubernetes cluster uses the DNS domain {facts.cluster_domain}, but the members' addresses"
+            f" would end in {cluster.domain}."
+        )
         hint = (
-            f"give ``cluster_domain: {facts.cluster_domain}`` (``pc_cluster_domain={facts.cluster_domain}``)"
+            f"Set ``cluster_domain: {facts.cluster_domain}`` (``pc_cluster_domain={facts.cluster_domain}``)."
         )
         yield Refused("domain_differs", text, hint)
 
 
 def _check_statefulset(
-    where: ClusterSpec, wanted: Object, facts: DeployFacts, makes_class: bool
+    cluster: ClusterSpec, desired: Object, facts: DeployFacts, creates_storage_class: bool
 ) -> t.Iterator[Refused]:
-    live = facts.statefulset
-    spec = wanted["spec"]
-    claim = spec["volumeClaimTemplates"][0]["spec"]
-    if (
-        facts.restoring_backup_id
-    ):  # members would start on empty volumes, or let clients in to some that are not proven
-        text = f"a restore from backup {facts.restoring_backup_id} is under way: {where.name}-restore has how far it is"
+    statefulset = facts.statefulset
+    spec = desired["spec"]
+    pvc_spec = spec["volumeClaimTemplates"][0]["spec"]
+    # During a restore, members would start on empty volumes, or serve clients from unverified ones.
+    if facts.restoring_backup_id:
+        text = (
+            f"A restore from backup {facts.restoring_backup_id} is in progress. ConfigMap"
+            f" {cluster.name}-restore records its state."
+        )
         yield Refused("restore_unfinished", text)
-    all_claimed = len(facts.list_member_pvcs(where)) == where.replicas
-    if facts.storage_class is None and not makes_class and not all_claimed:
-        text = f"StorageClass {claim['storageClassName']} does not exist"
+    all_pvcs_exist = len(facts.list_member_pvcs(cluster)) == cluster.replicas
+    if facts.storage_class is None and not creates_storage_class and not all_pvcs_exist:
+        text = f"StorageClass {pvc_spec['storageClassName']} does not exist."
         yield Refused(
             "class_missing",
             text,
-            f"{storage_class.format_alternatives_hint(facts.storage_classes)}; or create it with the role storage",
+            f"{storage_class.format_alternatives_hint(facts.storage_classes)} Or create the missing"
+            " StorageClass with the storage role.",
         )
 
-    if live is None and not facts.orphaned_pods:
-        yield from leftover_volumes.check_leftover_storage(where, facts.pvcs, facts.leftover_volumes)
-    if (live is None or facts.is_first_start_unfinished) and not facts.orphaned_pods:
-        yield from _check_data_compatibility(where, spec["template"], facts)
-    if live is None:
-        yield from _check_pending_recreate(where, facts)
-        yield from leftover_volumes.check_pvcs_match_template(where, claim, facts.pvcs)
-        if not facts.orphaned_pods:  # which it counts already
-            yield from _check_resource_quotas(where, wanted, facts)
+    if statefulset is None and not facts.orphaned_pods:
+        yield from leftover_volumes.check_leftover_storage(cluster, facts.pvcs, facts.leftover_volumes)
+    if (statefulset is None or facts.is_first_start_unfinished) and not facts.orphaned_pods:
+        yield from _check_data_compatibility(cluster, spec["template"], facts)
+    if statefulset is None:
+        yield from _check_pending_recreate(cluster, facts)
+        yield from leftover_volumes.check_pvcs_match_template(cluster, pvc_spec, facts.pvcs)
+        if not facts.orphaned_pods:  # the quota already counts orphaned pods
+            yield from _check_resource_quotas(cluster, desired, facts)
         resources = spec["template"]["spec"]["containers"][0]["resources"]
         yield from check_requests_fit_a_node(resources.get("requests", {}), facts.nodes or ())
         return
 
-    replicas = get_bootstrap_replicas(live) or live["spec"].get("replicas")
-    if replicas != where.replicas and not facts.is_scaled_in:
+    replicas = get_bootstrap_replicas(statefulset) or statefulset["spec"].get("replicas")
+    if replicas != cluster.replicas and not facts.is_scaled_in:
         yield from leftover_volumes.list_replica_change_refusals(
-            where, replicas, facts.pvcs, facts.leftover_volumes
+            cluster, replicas, facts.pvcs, facts.leftover_volumes
         )
-    yield from existing_objects.check_immutable_fields(live, wanted, facts.list_member_pvcs(where))
+    yield from existing_objects.check_immutable_fields(statefulset, desired, facts.list_member_pvcs(cluster))
     if not facts.server_never_ran:
-        yield from existing_objects.check_start_ordinal(live, wanted)
+        yield from existing_objects.check_start_ordinal(statefulset, desired)
 
 
 def _check_data_compatibility(
-    where: ClusterSpec, template: Object, facts: DeployFacts
+    cluster: ClusterSpec, template: Object, facts: DeployFacts
 ) -> t.Iterator[Refused]:
-    """A server that may not follow the one that has written to the claims. A first deployment that never got
-    on its feet has written nothing that counts.
+    """Yield an error if the desired image cannot take over the data on the existing PVCs.
+
+    Data from a first deployment that never finished starting does not count.
     """
-    wanted = DataAnnotation(
-        find_server_container(template["spec"], where.profile.container_name)["image"], where.replicas
+    desired = DataAnnotation(
+        find_server_container(template["spec"], cluster.profile.container_name)["image"], cluster.replicas
     )
-    notes = filter(None, map(data_annotations.read_data_annotation, facts.list_reusable_pvcs(where)))
-    accepted = ("", where.profile.name, versions.detect_profile_from_image(wanted.image))
-    other = next(
-        (each.image for each in notes if versions.detect_profile_from_image(each.image) not in accepted), ""
+    annotations = filter(None, map(data_annotations.read_data_annotation, facts.list_reusable_pvcs(cluster)))
+    accepted_profiles = ("", cluster.profile.name, versions.detect_profile_from_image(desired.image))
+    other_image = next(
+        (
+            annotation.image
+            for annotation in annotations
+            if versions.detect_profile_from_image(annotation.image) not in accepted_profiles
+        ),
+        "",
     )
-    if other and versions.is_official_image(wanted.image):
+    if other_image and versions.is_official_image(desired.image):
         text = (
-            f"Cannot start {wanted.image} on the existing PVCs: another server, {other}, has written to them"
+            f"Cannot start {desired.image} on the existing PVCs: a different server, {other_image}, has"
+            " written to them."
         )
-        hint = f"name the image that they had, pc_image={other}; or discard them: {leftover_volumes.START_OVER_HINT}"
+        hint = (
+            f"Set the image that wrote the data: ``pc_image={other_image}``. To discard the PVCs instead,"
+            f" {leftover_volumes.START_OVER_HINT}."
+        )
         yield Refused("profile_differs", text, hint)
         return
     yield from data_annotations.check_existing_pvcs(
-        where.profile,
-        facts.list_reusable_pvcs(where),
-        wanted,
+        cluster.profile,
+        facts.list_reusable_pvcs(cluster),
+        desired,
         facts.is_image_specified or facts.is_first_start_unfinished,
     )
 
 
-def _check_pending_recreate(where: ClusterSpec, facts: DeployFacts) -> t.Iterator[Refused]:
+def _check_pending_recreate(cluster: ClusterSpec, facts: DeployFacts) -> t.Iterator[Refused]:
     if facts.is_recreate_pending:
-        text = f"the set was deleted to be made again with larger claims: {where.name}-recreate has it"
-        yield Refused("recreate_pending", text, "run the playbook expand again, which makes it as it was")
+        text = (
+            f"StatefulSet {cluster.name} was deleted so that it can be recreated with larger PVCs. ConfigMap"
+            f" {cluster.name}-recreate contains its definition."
+        )
+        yield Refused(
+            "recreate_pending",
+            text,
+            "Run the ``expand`` playbook again. It recreates the StatefulSet as it was.",
+        )
 
 
-def _check_resource_quotas(where: ClusterSpec, wanted: Object, facts: DeployFacts) -> t.Iterator[Refused]:
-    claim = wanted["spec"]["volumeClaimTemplates"][0]["spec"]
-    size = claim["resources"]["requests"]["storage"]
-    missing = sum(name not in facts.pvcs for name in where.pvcs)
-    need = {"pods": parse_quantity(where.replicas)}
-    need |= compute_pvc_quota_demand(claim["storageClassName"], size, missing)
+def _check_resource_quotas(cluster: ClusterSpec, desired: Object, facts: DeployFacts) -> t.Iterator[Refused]:
+    pvc_spec = desired["spec"]["volumeClaimTemplates"][0]["spec"]
+    size = pvc_spec["resources"]["requests"]["storage"]
+    missing_pvc_count = sum(name not in facts.pvcs for name in cluster.pvcs)
+    demand = {"pods": parse_quantity(cluster.replicas)}
+    demand |= compute_pvc_quota_demand(pvc_spec["storageClassName"], size, missing_pvc_count)
 
-    pod = wanted["spec"]["template"]["spec"]
-    resources = pod["containers"][0]["resources"]
+    pod_spec = desired["spec"]["template"]["spec"]
+    resources = pod_spec["containers"][0]["resources"]
     for kind in ("requests", "limits"):
         for name, value in resources.get(kind, {}).items():
-            of_all = parse_quantity(value) * where.replicas
-            need[f"{kind}.{name}"] = of_all
+            total = parse_quantity(value) * cluster.replicas
+            demand[f"{kind}.{name}"] = total
             if kind == "requests":
-                need[name] = of_all
+                demand[name] = total
 
-    for short, _more in find_exceeded_quotas(facts.quotas, need, pod):
-        text = f"{short}, {where.replicas} members need more"
-        yield Refused("quota_exceeded", text, "raise the quota, or ask for less")
+    for quota_usage, _needed in find_exceeded_quotas(facts.quotas, demand, pod_spec):
+        text = f"The {cluster.replicas} members would exceed a ResourceQuota: {end_sentence(quota_usage)}"
+        yield Refused("quota_exceeded", text, "Raise the ResourceQuota, or request fewer resources.")
 
 
 def choose_spread_constraints(
-    where: ClusterSpec, wanted: Object, storage: Options | None, facts: DeployFacts
+    cluster: ClusterSpec, desired: Object, storage: Options | None, facts: DeployFacts
 ) -> list[Object]:
-    """The rules that keep members apart: a node that comes or goes changes no template."""
-    there = (
+    """Return the topology spread constraints for the members.
+
+    A running cluster keeps its constraints, so that adding or removing a node does not change the pod
+    template.
+    """
+    existing_pods = (
         [facts.statefulset["spec"]["template"]] if facts.statefulset else list(facts.orphaned_pods.values())
     )
-    if there and not facts.is_first_start_unfinished:
-        return spread.extract_existing_constraints(there[0]["spec"], where.labels)
+    if existing_pods and not facts.is_first_start_unfinished:
+        return spread.extract_existing_constraints(existing_pods[0]["spec"], cluster.labels)
 
-    kind = facts.storage_class or {"volumeBindingMode": storage and storage["binding_mode"]}
-    follows = kind.get("volumeBindingMode") == "WaitForFirstConsumer" and not kind.get("allowedTopologies")
-    notes = (facts.namespace or {}).get("metadata", {}).get("annotations") or {}
-    pinned = any(value and key.endswith("/node-selector") for key, value in notes.items())
-    new = facts.is_first_start_unfinished or not facts.list_reusable_pvcs(where)
+    class_fields = facts.storage_class or {"volumeBindingMode": storage and storage["binding_mode"]}
+    volume_follows_pod = class_fields.get(
+        "volumeBindingMode"
+    ) == "WaitForFirstConsumer" and not class_fields.get("allowedTopologies")
+    namespace_annotations = (facts.namespace or {}).get("metadata", {}).get("annotations") or {}
+    has_node_selector = any(
+        value and key.endswith("/node-selector") for key, value in namespace_annotations.items()
+    )
+    is_new = facts.is_first_start_unfinished or not facts.list_reusable_pvcs(cluster)
     return spread.build_initial_constraints(
-        wanted, facts.nodes or (), is_placement_unrestricted=follows and new and not pinned
+        desired,
+        facts.nodes or (),
+        is_placement_unrestricted=volume_follows_pod and is_new and not has_node_selector,
     )
 
 
 def check_requests_fit_a_node(
-    requests: t.Mapping[str, t.Any], every: t.Iterable[Object]
+    requests: t.Mapping[str, t.Any], all_nodes: t.Iterable[Object]
 ) -> t.Iterator[Refused]:
-    """A member that fits on no node, however empty, would wait for ever."""
-    nodes = [node for node in every if not node["spec"].get("unschedulable")]
+    """Yield an error for each resource request that no node could satisfy, even if the node were empty."""
+    nodes = [node for node in all_nodes if not node["spec"].get("unschedulable")]
     if not nodes:
         return
     for resource, value in requests.items():
-        most = max((node["status"]["allocatable"].get(resource, "0") for node in nodes), key=parse_quantity)
-        if parse_quantity(most) < parse_quantity(value):
+        largest = max(
+            (node["status"]["allocatable"].get(resource, "0") for node in nodes), key=parse_quantity
+        )
+        if parse_quantity(largest) < parse_quantity(value):
             text = (
-                f"a member requests {resource} {value}; the largest of {len(nodes)} nodes has {most}"
-                " allocatable"
+                f"A member requests {value} of {resource}, but the largest of the {len(nodes)} schedulable"
+                f" nodes has only {largest} allocatable."
             )
-            yield Refused("node_too_small", text, "ask for less, or add a larger node")
+            yield Refused("node_too_small", text, "Request less in ``pc_resources``, or add a larger node.")
 
 
 def iter_changed_paths(path: str, old: object, new: object) -> t.Iterator[str]:
-    """The places where two trees differ, as short paths."""
+    """Yield the paths at which two nested structures differ, such as ``spec.containers[0].image``."""
     if isinstance(old, dict) and isinstance(new, dict):
         for key in sorted(old.keys() | new.keys()):
-            place = f"{path}.{key}" if path else key
-            yield from iter_changed_paths(place, old.get(key), new.get(key))
+            child_path = f"{path}.{key}" if path else key
+            yield from iter_changed_paths(child_path, old.get(key), new.get(key))
         return
 
     if isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
@@ -435,81 +504,95 @@ def iter_changed_paths(path: str, old: object, new: object) -> t.Iterator[str]:
         yield path
 
 
-MAX_FIELDS_SHOWN = 6  # fields of one object
+MAX_FIELDS_SHOWN = 6  # per object, in messages
 
 
-def is_externally_created(live: Object | None) -> bool:
-    """Is there a set that we have neither applied nor, as a restore does, made? An update patches others'
-    sets too, but only a maker has set the selector.
+def is_externally_created(statefulset: Object | None) -> bool:
+    """Return whether the StatefulSet exists and this collection has neither applied nor created it.
+
+    A restore creates the StatefulSet without applying it. An upgrade also patches StatefulSets that other
+    tools created, so only ownership of the selector identifies the creator.
     """
-    if live is None:
+    if statefulset is None:
         return False
-    for entry in live.get("metadata", {}).get("managedFields", []):
+    for entry in statefulset.get("metadata", {}).get("managedFields", []):
         if entry.get("manager") != rest.FIELD_MANAGER:
             continue
-        made = "f:selector" in entry.get("fieldsV1", {}).get("f:spec", {})
-        if made or entry.get("operation") == "Apply":
+        owns_selector = "f:selector" in entry.get("fieldsV1", {}).get("f:spec", {})
+        if owns_selector or entry.get("operation") == "Apply":
             return False
     return True
 
 
-def is_adopted(where: ClusterSpec, facts: DeployFacts) -> bool:
-    """Check whether the StatefulSet keeps its pod template and its configuration in this deployment."""
-    return is_externally_created(facts.statefulset) or existing_objects.must_keep_pod_template(where.profile)
+def is_adopted(cluster: ClusterSpec, facts: DeployFacts) -> bool:
+    """Return whether this deployment leaves the StatefulSet's pod template and configuration unchanged."""
+    return is_externally_created(facts.statefulset) or existing_objects.must_keep_pod_template(
+        cluster.profile
+    )
 
 
-def build_objects_for_adoption(objects: t.Sequence[Object], live: Object) -> list[Object]:
-    """What is applied to take it over: its members' template and update strategy as they are, and its
-    configuration left alone.
+def build_objects_for_adoption(objects: t.Sequence[Object], statefulset: Object) -> list[Object]:
+    """Return the objects to apply when adopting a StatefulSet.
+
+    The StatefulSet keeps its pod template and update strategy. ConfigMaps and Secrets are left out.
     """
-    found = []
+    to_apply = []
     for obj in objects:
         if obj["kind"] == "StatefulSet":
-            kept = {
-                part: live["spec"][part] for part in ("template", "updateStrategy") if part in live["spec"]
+            preserved = {
+                key: statefulset["spec"][key]
+                for key in ("template", "updateStrategy")
+                if key in statefulset["spec"]
             }
-            obj = {**obj, "spec": {**obj["spec"], **kept}}
+            obj = {**obj, "spec": {**obj["spec"], **preserved}}
         if obj["kind"] not in ("ConfigMap", "Secret"):
-            found.append(obj)
-    return found
+            to_apply.append(obj)
+    return to_apply
 
 
-def build_adoption_required_error(live: Object, steps: t.Sequence[ObjectChange], wanted: Object) -> Refused:
-    """Why it is not taken over unasked; tells what that would add and change, and what of the template would
-    stay as it is.
+def build_adoption_required_error(
+    statefulset: Object, changes: t.Sequence[ObjectChange], desired_template: Object
+) -> Refused:
+    """Return the error for a StatefulSet that another tool created, when ``adopt`` is not set.
 
-    :param wanted: the pod template that a deployment from nothing would make.
+    The message lists what adoption would create and change, and how the preserved pod template differs.
+
+    :param desired_template: the pod template that a new deployment would have.
     """
-    entries = live["metadata"].get("managedFields", [])
-    makers = sorted({entry["manager"] for entry in entries if not entry.get("subresource")})
+    entries = statefulset["metadata"].get("managedFields", [])
+    managers = sorted({entry["manager"] for entry in entries if not entry.get("subresource")})
 
-    told = []
-    for step in steps:
-        if step.action != "unchanged":
-            obj = step.desired
-            told.append(
-                f"{step.action} {obj['kind']} {obj['metadata']['name']}{_format_changed_fields(step)}"
+    descriptions = []
+    for change in changes:
+        if change.action != "unchanged":
+            obj = change.desired
+            descriptions.append(
+                f"{change.action} {obj['kind']} {obj['metadata']['name']}{_format_changed_fields(change)}"
             )
 
     text = (
-        f"StatefulSet {live['metadata']['name']} was made by {', '.join(makers) or 'somebody'}; to take it"
-        f" over would {'; '.join(told) or 'change nothing'}"
+        f"StatefulSet {statefulset['metadata']['name']} was created by"
+        f" {', '.join(managers) or 'another tool'}. Adopting it would"
+        f" {'; '.join(descriptions) or 'change nothing'}."
     )
-    stays = list(iter_changed_paths("", live["spec"]["template"], wanted))
-    if stays:
-        text += f"; its pod template stays as it is, which differs in {_format_field_list(stays)}"
+    template_differences = list(iter_changed_paths("", statefulset["spec"]["template"], desired_template))
+    if template_differences:
+        text += (
+            " Its pod template would stay unchanged, although it differs from this collection's template in"
+            f" {_format_field_list(template_differences)}."
+        )
     return Refused("set_foreign", text)
 
 
-def _format_changed_fields(step: ObjectChange) -> str:
-    if step.current is None:
+def _format_changed_fields(change: ObjectChange) -> str:
+    if change.current is None:
         return ""
     changed = iter_changed_paths(
-        "", strip_server_fields(step.current), strip_server_fields(step.dry_run_result)
+        "", strip_server_fields(change.current), strip_server_fields(change.dry_run_result)
     )
     return f" ({_format_field_list(list(changed))})"
 
 
 def _format_field_list(fields: list[str]) -> str:
-    more = len(fields) - MAX_FIELDS_SHOWN
-    return ", ".join(fields[:MAX_FIELDS_SHOWN]) + (f" and {more} more" if more > 0 else "")
+    omitted_count = len(fields) - MAX_FIELDS_SHOWN
+    return ", ".join(fields[:MAX_FIELDS_SHOWN]) + (f" and {omitted_count} more" if omitted_count > 0 else "")

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The configuration that members use, and the settings that a cluster keeps across changes. Pure."""
+"""Determine the members' effective settings, and those that a cluster must preserve. Does no I/O."""
 
 from __future__ import annotations
 
@@ -25,17 +25,17 @@ ConfigFiles = t.Mapping[str, str]  # the data of a ConfigMap
 
 
 class MemberConfig(t.NamedTuple):
-    """What decides the settings of a pod or a pod template."""
+    """The inputs that determine the settings of a pod or pod template: ConfigMap, image and environment."""
 
     config_map: str
     files: ConfigFiles  # empty if the ConfigMap is missing
     image: str
     env: t.Mapping[str, str] = {}
-    is_mutable: bool = False  # the ConfigMap can have changed since the member started
+    is_mutable: bool = False  # the ConfigMap may have changed since the member started
 
 
 class ActiveConfigs(t.NamedTuple):
-    """The configurations of a cluster: that of the pod template first, then those of the pods."""
+    """The configurations that a cluster uses: first that of the pod template, then those of the pods."""
 
     configs: tuple[MemberConfig, ...] = ()
     all_pods_exist: bool = True  # a missing pod can come back on an older revision
@@ -44,11 +44,14 @@ class ActiveConfigs(t.NamedTuple):
 def build_member_config(
     profile: Profile, pod_spec: Object, name: str, config_map: Object | None
 ) -> MemberConfig:
-    """Describe a pod that mounts the ConfigMap ``name``; ``config_map`` is None if that is missing."""
+    """Return the MemberConfig of a pod that mounts the ConfigMap ``name``.
+
+    :param config_map: that ConfigMap; None if it is missing.
+    """
     server = find_server_container(pod_spec, profile.container_name)
-    env = {each["name"]: each["value"] for each in server.get("env") or () if "value" in each}
-    found = config_map or {}
-    return MemberConfig(name, found.get("data") or {}, server["image"], env, not found.get("immutable"))
+    env = {env_var["name"]: env_var["value"] for env_var in server.get("env") or () if "value" in env_var}
+    obj = config_map or {}
+    return MemberConfig(name, obj.get("data") or {}, server["image"], env, not obj.get("immutable"))
 
 
 def parse_config(profile: Profile, files: ConfigFiles) -> dict[str, t.Any]:
@@ -56,7 +59,7 @@ def parse_config(profile: Profile, files: ConfigFiles) -> dict[str, t.Any]:
 
     An adopted cluster can use another file name, so any file that lists the members is accepted.
     """
-    for name in sorted(files, key=lambda each: each != profile.config_file):
+    for name in sorted(files, key=lambda file_name: file_name != profile.config_file):
         try:
             config = toml.parse(files[name])
         except ValueError:
@@ -67,7 +70,7 @@ def parse_config(profile: Profile, files: ConfigFiles) -> dict[str, t.Any]:
 
 
 def get_effective_settings(profile: Profile, member: MemberConfig) -> Settings:
-    """Return the values that a member uses; empty if its configuration is unknown."""
+    """Return the settings that a member uses; empty if its configuration is unknown."""
     config = parse_config(profile, member.files)
     return (
         defaults.resolve_effective_settings(
@@ -79,12 +82,12 @@ def get_effective_settings(profile: Profile, member: MemberConfig) -> Settings:
 
 
 def read_settings_from_pvcs(profile: Profile, pvcs: t.Iterable[Object], image: str) -> Settings:
-    """Return the values of a destroyed cluster, which ``destroy`` records on its PVCs.
+    """Return the settings of a destroyed cluster, which ``destroy`` records on its PVCs.
 
     Earlier releases of this collection recorded nothing. Their configuration had the table ``[runtime]``, so
-    the replica count follows from the image that wrote the volumes.
+    the topic replica count follows from the image that wrote the volumes.
     """
-    known = defaults.build_new_cluster_settings(profile)
+    default_settings = defaults.build_new_cluster_settings(profile)
     for pvc in pvcs:
         try:
             recorded = parse_json_object(
@@ -94,7 +97,7 @@ def read_settings_from_pvcs(profile: Profile, pvcs: t.Iterable[Object], image: s
             continue
         if (
             TOPIC_REPLICAS_KEY in recorded
-            and recorded.keys() <= known.keys()
+            and recorded.keys() <= default_settings.keys()
             and has_typed_keys(recorded, dict.fromkeys(recorded, int))
         ):
             return {NODE_TIMEOUT_KEY: defaults.DEFAULT_NODE_TIMEOUT_MS, **recorded}
@@ -116,7 +119,7 @@ def build_pvc_settings_patch(pvc: Object, settings: Settings) -> Object | None:
 
 
 def has_same_content(profile: Profile, existing: ConfigFiles, desired: ConfigFiles) -> bool:
-    """Check whether rendered files are equal apart from the kept settings and the order of their keys."""
+    """Return whether two sets of rendered files are equal apart from preserved settings and key order."""
     config = parse_config(profile, existing)
     if not config or {**desired, profile.config_file: toml.render(config)} != existing:
         return False
@@ -127,39 +130,44 @@ def has_same_content(profile: Profile, existing: ConfigFiles, desired: ConfigFil
 
 
 def has_same_settings(profile: Profile, existing: ConfigFiles, desired: MemberConfig) -> bool:
-    """Check whether a member would use the desired settings if it started with the existing files."""
+    """Return whether a member would use the desired settings if it started with the existing files."""
     return get_effective_settings(profile, desired._replace(files=existing)) == get_effective_settings(
         profile, desired
     )
 
 
 def check_raft_group_counts(current: t.Iterable[Settings], desired: Settings) -> list[Refused]:
-    """Reject a number of raft groups that no member has.
+    """Return an error for each desired raft group count that no member currently uses.
 
-    A member with data never creates another group, but it routes writes by the new number at once.
+    A member with data never creates another group, but it routes writes by the new count immediately.
     """
-    known = list(current)
-    found = []
+    current_settings = list(current)
+    refusals = []
     for path in RAFT_GROUP_COUNT_KEYS:
-        numbers = [each[path] for each in known if path in each]
-        if numbers and path in desired and desired[path] not in numbers:
+        counts = [settings[path] for settings in current_settings if path in settings]
+        if counts and path in desired and desired[path] not in counts:
             text = (
-                f"Cannot change {path} from {numbers[0]} to {desired[path]}: the server creates its raft"
-                " groups only at the first start of a cluster"
+                f"Cannot change {path} from {counts[0]} to {desired[path]}: the server creates its raft"
+                " groups only at the first start of a cluster."
             )
-            found.append(Refused("raft_groups_changed", text))
-    return found
+            refusals.append(Refused("raft_groups_changed", text))
+    return refusals
 
 
-def list_engine_ports(profile: Profile, in_use: ActiveConfigs, open_now: t.Iterable[int]) -> list[int]:
+def list_engine_ports(profile: Profile, active: ActiveConfigs, open_ports: t.Iterable[int]) -> list[int]:
     """Return the ports on which a member's storage engine listens, or will listen after a restart.
 
-    :param open_now: the engine ports of the NetworkPolicy. They stay open while a member's port is uncertain.
+    :param open_ports: the engine ports of the NetworkPolicy. They stay open while a member's port is
+        uncertain.
     """
     if profile.engine_port is None:
         return []
-    each_port = [get_effective_settings(profile, config).get(ENGINE_PORT_KEY) for config in in_use.configs]
-    ports = {port for port in each_port if port}
-    if None in each_port or not in_use.all_pods_exist or any(each.is_mutable for each in in_use.configs):
-        ports |= set(open_now)
+    member_ports = [get_effective_settings(profile, config).get(ENGINE_PORT_KEY) for config in active.configs]
+    ports = {port for port in member_ports if port}
+    if (
+        None in member_ports
+        or not active.all_pods_exist
+        or any(config.is_mutable for config in active.configs)
+    ):
+        ports |= set(open_ports)
     return sorted(ports or {defaults.ENGINE_PORT_WITHOUT_TABLE, profile.engine_port})

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Look after the copies that pod templates name: those that nobody names go, and one that is missing is told
-before a pod waits for it.
-"""
+"""Find and delete the immutable ConfigMap and Secret copies that no pod template references."""
 
 from __future__ import annotations
 
@@ -20,57 +18,64 @@ from .settings import ClusterSpec
 
 
 def find_unused_copies(
-    kube: Kube, where: ClusterSpec, coming: Object | None, current: t.Container[KindAndName]
+    kube: Kube, cluster: ClusterSpec, pending_template: Object | None, current: t.Container[KindAndName]
 ) -> list[Object]:
-    """Copies that no revision names. Whoever may not look for them leaves them where they are.
+    """Return the copies that no revision references; empty if this account may not list them.
 
-    :param coming: a template that is about to be staged. :param current: kind and name of those that hold
-        now.
+    :param pending_template: a pod template that is about to be staged.
+    :param current: kind and name of the copies of the current configuration, which are always kept.
     """
-    live = kube.get("StatefulSet", where.name, where.namespace)
-    if live is None:
+    statefulset = kube.get("StatefulSet", cluster.name, cluster.namespace)
+    if statefulset is None:
         return []
 
-    selector = ",".join(f"{key}={value}" for key, value in where.labels.items())
-    kinds = config.IMMUTABLE_COPY_KINDS if where.profile.admin_credential_env_vars else ("ConfigMap",)
+    selector = ",".join(f"{key}={value}" for key, value in cluster.labels.items())
+    kinds = config.IMMUTABLE_COPY_KINDS if cluster.profile.admin_credential_env_vars else ("ConfigMap",)
     try:
-        there = [each for kind in kinds for each in kube.list_objects(kind, where.namespace, selector).items]
-        if not any(_is_outdated_copy(each, where, current) for each in there):
+        objects = [
+            obj for kind in kinds for obj in kube.list_objects(kind, cluster.namespace, selector).items
+        ]
+        if not any(_is_outdated_copy(obj, cluster, current) for obj in objects):
             return []
         revisions = history.list_owned_revisions(
-            kube.list_objects("ControllerRevision", where.namespace).items, live
+            kube.list_objects("ControllerRevision", cluster.namespace).items, statefulset
         )
     except Forbidden:
         return []
 
-    templates = [live["spec"]["template"], *map(history.get_revision_template, revisions)]
-    if coming:
-        templates.append(coming)
-    return config.list_unreferenced_copies(there, where.name, templates, current)
+    templates = [statefulset["spec"]["template"], *map(history.get_revision_template, revisions)]
+    if pending_template:
+        templates.append(pending_template)
+    return config.list_unreferenced_copies(objects, cluster.name, templates, current)
 
 
-def _is_outdated_copy(obj: Object, where: ClusterSpec, current: t.Container[KindAndName]) -> bool:
-    """Is it a copy, and not of what holds now?"""
-    named = (obj["kind"], obj["metadata"]["name"])
-    return names.is_revision_config_copy(obj, where.name) and named not in current
+def _is_outdated_copy(obj: Object, cluster: ClusterSpec, current: t.Container[KindAndName]) -> bool:
+    """Return whether the object is an immutable copy that does not belong to the current configuration."""
+    kind_and_name = (obj["kind"], obj["metadata"]["name"])
+    return names.is_revision_config_copy(obj, cluster.name) and kind_and_name not in current
 
 
 def delete_unused_copies(
-    job: ModuleContext, where: ClusterSpec, coming: Object | None, current: t.Container[KindAndName]
+    ctx: ModuleContext,
+    cluster: ClusterSpec,
+    pending_template: Object | None,
+    current: t.Container[KindAndName],
 ) -> list[Object]:
-    """Delete them; returns those that went. A staging writes its copies before its template, so it must not
-    be at work meanwhile.
+    """Delete the copies that no revision references, and return those that were deleted.
+
+    This takes the Lease, because staging an update creates its copies before the template that references
+    them.
     """
-    kube = job.kube
-    if not find_unused_copies(kube, where, coming, current):
+    kube = ctx.kube
+    if not find_unused_copies(kube, cluster, pending_template, current):
         return []
 
-    gone = []
+    deleted = []
     try:
-        with run_with_lease(job, "prune", lease_wait_seconds=0.0):
-            for each in find_unused_copies(kube, where, coming, current):
-                kube.delete(each)
-                gone.append(each)
+        with run_with_lease(ctx, "prune", lease_wait_seconds=0.0):
+            for obj in find_unused_copies(kube, cluster, pending_template, current):
+                kube.delete(obj)
+                deleted.append(obj)
     except (Refused, Conflict, Forbidden):
-        pass  # the next deployment does it
-    return gone
+        pass  # the next deployment deletes them
+    return deleted

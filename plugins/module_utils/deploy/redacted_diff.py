@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What of a deployment's objects a diff shows: nothing that is a secret, or could be one. Pure."""
+"""Redact secrets, and values that might be secrets, from the diff of a deployment. Does no I/O."""
 
 from __future__ import annotations
 
@@ -10,40 +10,41 @@ from ..aliases import Object
 from ..redact import REDACTED, Redactor
 from .plan import strip_server_fields
 
-REDACTED_CHANGED_VALUE = f"{REDACTED}, another than before"
+REDACTED_CHANGED_VALUE = f"{REDACTED} (changed)"
 HIDDEN_VALUE = "..."
-LAST_APPLIED_ANNOTATION = (
-    "kubectl.kubernetes.io/last-applied-configuration"  # the whole object once more, as one text
-)
+# This annotation repeats the entire object as one string.
+LAST_APPLIED_ANNOTATION = "kubectl.kubernetes.io/last-applied-configuration"
 
 
-def build_before_and_after(live: Object | None, would_be: Object) -> tuple[Object, Object]:
-    """An object before and after, to be compared by eye."""
-    if live is None:
-        return {}, _redact_object(would_be, {})
-    before = _collect_env_values(live)
-    return _redact_object(live, before), _redact_object(would_be, before)
+def build_before_and_after(current: Object | None, dry_run_result: Object) -> tuple[Object, Object]:
+    """Return redacted versions of an object before and after a change, for display in a diff."""
+    if current is None:
+        return {}, _redact_object(dry_run_result, {})
+    old_env_values = _collect_env_values(current)
+    return _redact_object(current, old_env_values), _redact_object(dry_run_result, old_env_values)
 
 
-def _redact_object(obj: Object, before: t.Mapping[tuple[str, str], str]) -> Object:
-    """Of a Secret its keys alone, whoever has made it and noted its text beside it; of a variable its name,
-    and whether its value stays.
+def _redact_object(obj: Object, old_env_values: t.Mapping[tuple[str, str], str]) -> Object:
+    """Return the object without secret values.
+
+    A Secret shows its keys, but no values and no annotations, which can repeat the values. An environment
+    variable shows its name and whether its value changes.
     """
     if obj.get("kind") == "Secret":
         return _redact_secret(obj)
 
-    told = t.cast(Object, Redactor().redact_object(strip_server_fields(obj)))
-    annotations = told.get("metadata", {}).get("annotations") or {}
+    redacted = t.cast(Object, Redactor().redact_object(strip_server_fields(obj)))
+    annotations = redacted.get("metadata", {}).get("annotations") or {}
     if LAST_APPLIED_ANNOTATION in annotations:
         annotations[LAST_APPLIED_ANNOTATION] = HIDDEN_VALUE
 
     values = _collect_env_values(obj)
-    for container, variable in _iter_literal_env_vars(told):
-        place = (container, variable["name"])
-        value = values[place]
-        stays = before.get(place, value) == value
-        variable["value"] = REDACTED if stays else REDACTED_CHANGED_VALUE
-    return told
+    for container, variable in _iter_literal_env_vars(redacted):
+        key = (container, variable["name"])
+        value = values[key]
+        is_unchanged = old_env_values.get(key, value) == value
+        variable["value"] = REDACTED if is_unchanged else REDACTED_CHANGED_VALUE
+    return redacted
 
 
 def _redact_secret(obj: Object) -> Object:
@@ -65,7 +66,7 @@ def _collect_env_values(obj: Object) -> dict[tuple[str, str], str]:
 
 
 def _iter_literal_env_vars(obj: Object) -> t.Iterator[tuple[str, Object]]:
-    """Each variable that has a value of its own, after its container's name."""
+    """Yield the container name and the variable for each environment variable with a literal ``value``."""
     if obj.get("kind") != "StatefulSet":
         return
     spec = obj["spec"]["template"]["spec"]

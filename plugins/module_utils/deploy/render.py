@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The Kubernetes objects of one cluster, as plain dicts. With no option set they are the contract's, field by
-field.
+"""Build the Kubernetes objects of a cluster as plain dictionaries.
+
+With default options, the objects match the ``contract`` profile's reference manifests field by field.
 """
 
 from __future__ import annotations
@@ -40,9 +41,9 @@ _PROBE_TIMING_FIELDS = (
     "successThreshold",
     "failureThreshold",
 )
-# Until its port listens a member replays its log, for minutes where the log is long, and no other probe may
-# judge it. Asked each second, so that a quick start is seen at once; one that has not listened after an hour
-# never will.
+# A member replays its raft log before it listens on its port. That takes minutes for a long log, and no other
+# probe may run meanwhile. The probe runs every second to detect a fast start at once. A member that does not
+# listen after an hour never will.
 STARTUP_PROBE_TIMING = {
     "periodSeconds": 1,
     "timeoutSeconds": 5,
@@ -57,67 +58,71 @@ DEFAULT_RESOURCES = {
 }
 
 
-def validate_options(where: ClusterSpec, params: Options, image_named: bool = True) -> None:
-    """Refuse options that cannot work, before anything but the set's profile is read.
+def validate_options(cluster: ClusterSpec, params: Options, is_image_specified: bool = True) -> None:
+    """Validate the module options. This runs before anything except the StatefulSet's profile is read.
 
-    :param image_named: else the members may keep another than the options say, whose version is not known.
-    :raises BadInput: names the option, the value and the way out.
+    :param is_image_specified: False if the members may keep their current image, whose version is unknown
+        here.
+    :raises BadInput: an option is invalid.
     """
     storage = params["storage"]
     config = params["config"]
-    members = params["statefulset"]
+    sts_options = params["statefulset"]
     object_defaults.reject_selector_label_override(
-        where.labels, object_defaults.defaults_from_options(params)
+        cluster.labels, object_defaults.defaults_from_options(params)
     )
 
     if storage:
         provisioner = storage["provisioner"] or model.EBS_PROVISIONERS[0]
         deploy_storage_class.parse_parameters(provisioner, storage["parameters"])
     if config:
-        admin_credentials.validate_secret_name(where, config["admin_secret"])
-        version = parse_image_version(members) if image_named else None
-        deploy_config.render_config_files(where, config["values"], config["log_level"], version)
-    if members:
-        settings.validate_image(members["image"])
-        admin_credentials.validate_secret_name(where, members["admin_secret"])
-        deploy_config.validate_user_env(where.profile, members["env"])
-        build_statefulset(where, members, where.config_map_name, {})
+        admin_credentials.validate_secret_name(cluster, config["admin_secret"])
+        version = parse_image_version(sts_options) if is_image_specified else None
+        deploy_config.render_config_files(cluster, config["values"], config["log_level"], version)
+    if sts_options:
+        settings.validate_image(sts_options["image"])
+        admin_credentials.validate_secret_name(cluster, sts_options["admin_secret"])
+        deploy_config.validate_user_env(cluster.profile, sts_options["env"])
+        build_statefulset(cluster, sts_options, cluster.config_map_name, {})
 
 
-def list_option_warnings(where: ClusterSpec, params: Options) -> list[str]:
-    """What works, and is perhaps not what was meant; told with every deployment."""
+def list_option_warnings(cluster: ClusterSpec, params: Options) -> list[str]:
+    """Return warnings about options that are valid but may not have the intended effect."""
     config = params["config"]
-    members = params["statefulset"]
-    profile = where.profile
-    found = []
+    sts_options = params["statefulset"]
+    profile = cluster.profile
+    warnings = []
 
-    tables = deploy_config.list_ignored_tables(profile, config["values"]) if config else []
-    if tables:
-        found.append(f"config.values: no release of this server reads {', '.join(tables)}")
+    ignored_tables = deploy_config.list_ignored_tables(profile, config["values"]) if config else []
+    if ignored_tables:
+        warnings.append(
+            f"No release of this server reads these tables in config.values: {', '.join(ignored_tables)}."
+        )
     if config and config["log_level"] and not profile.writes_logs:
-        found.append(
-            f"config.log_level: a server of profile {profile.name} writes no log at any level; only a crash"
-            " says something"
+        warnings.append(
+            f"config.log_level has no effect: the server of profile {profile.name} writes no log at any"
+            " level. It only prints output when it crashes."
         )
 
-    if members and profile.versioned_readiness_path and parse_image_version(members) is None:
+    if sts_options and profile.versioned_readiness_path and parse_image_version(sts_options) is None:
         text = (
-            f"image {members['image']} names no version, so readiness is asked of the port alone: Ready then"
-            " says less"
+            f"The tag of image {sts_options['image']} contains no version, so the readiness probe only"
+            " checks that the port is open. A Ready pod may not be serving yet."
         )
-        found.append(
-            f"{text}; a tag such as v{config_keys.format_version(profile.versioned_readiness_path[0])} says it"
+        warnings.append(
+            f"{text} Use a version tag such as"
+            f" v{config_keys.format_version(profile.versioned_readiness_path[0])}."
         )
-    return found
+    return warnings
 
 
-def parse_image_version(members: Options | None) -> Version | None:
-    """The server's version as far as an image that is asked for tells it."""
-    return versions.parse_image_version(members["image"]) if members else None
+def parse_image_version(sts_options: Options | None) -> Version | None:
+    """Return the server version in the tag of the ``image`` option; None if it is unknown."""
+    return versions.parse_image_version(sts_options["image"]) if sts_options else None
 
 
 def build_storage_class(options: Options, provisioner: str) -> Object:
-    """The class of the members' volumes; the data outlives pod and claim."""
+    """Return the StorageClass for the members' volumes. By default, the data outlives the pod and the PVC."""
     return {
         "apiVersion": "storage.k8s.io/v1",
         "kind": "StorageClass",
@@ -130,108 +135,113 @@ def build_storage_class(options: Options, provisioner: str) -> Object:
     }
 
 
-def build_namespace(where: ClusterSpec) -> Object:
-    """The namespace alone."""
-    return {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": where.namespace}}
+def build_namespace(cluster: ClusterSpec) -> Object:
+    """Return the cluster's Namespace object."""
+    return {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": cluster.namespace}}
 
 
-def build_config_maps(where: ClusterSpec, data: t.Mapping[str, str], versioned: bool) -> list[Object]:
-    """The current configuration, file by file, and its immutable copy that a revision names."""
-    plain = _build_object(where, "v1", "ConfigMap", where.config_map_name, data=data)
+def build_config_maps(cluster: ClusterSpec, files: t.Mapping[str, str], versioned: bool) -> list[Object]:
+    """Return the ConfigMap with the configuration files and, if ``versioned`` is set, its immutable copy."""
+    unversioned = _build_object(cluster, "v1", "ConfigMap", cluster.config_map_name, data=files)
     if not versioned:
-        return [plain]
+        return [unversioned]
     return [
-        plain,
+        unversioned,
         _build_object(
-            where, "v1", "ConfigMap", build_versioned_config_map_name(where, data), data=data, immutable=True
+            cluster,
+            "v1",
+            "ConfigMap",
+            build_versioned_config_map_name(cluster, files),
+            data=files,
+            immutable=True,
         ),
     ]
 
 
-def build_versioned_config_map_name(where: ClusterSpec, data: t.Mapping[str, str]) -> str:
-    """The name of the immutable copy of this content."""
-    texts = [f"{name}\0{content}" for name, content in sorted(data.items())]
-    text = "\0".join(texts)
+def build_versioned_config_map_name(cluster: ClusterSpec, files: t.Mapping[str, str]) -> str:
+    """Return the name of the immutable ConfigMap copy, which ends in a hash of the files."""
+    entries = [f"{name}\0{content}" for name, content in sorted(files.items())]
+    text = "\0".join(entries)
     digest = hashlib.sha256(text.encode()).hexdigest()
-    return f"{where.config_map_name}-{digest[:10]}"
+    return f"{cluster.config_map_name}-{digest[:10]}"
 
 
-def build_pdb(where: ClusterSpec) -> Object:
-    """At most one member down by anybody's planned doing.
+def build_pdb(cluster: ClusterSpec) -> Object:
+    """Return a PodDisruptionBudget that allows at most one unavailable member.
 
-    By Kubernetes' default a member that is not Ready may go while the others are, so that it keeps no node
-    from being drained. ``AlwaysAllow`` would let it go with its node, and a local volume, whoever is well.
+    The default eviction policy lets a member that is not Ready be evicted while the others are Ready, so that
+    member does not block a node drain. ``AlwaysAllow`` would evict it regardless of the other members'
+    health, and a local volume could then be lost with the node.
     """
-    spec = {"maxUnavailable": 1, "selector": {"matchLabels": where.labels}}
-    return _build_object(where, "policy/v1", "PodDisruptionBudget", where.name, spec=spec)
+    spec = {"maxUnavailable": 1, "selector": {"matchLabels": cluster.labels}}
+    return _build_object(cluster, "policy/v1", "PodDisruptionBudget", cluster.name, spec=spec)
 
 
 def build_statefulset(
-    where: ClusterSpec,
+    cluster: ClusterSpec,
     options: Options,
     config_map: str,
-    data: t.Mapping[str, str],
+    files: t.Mapping[str, str],
     generation: int = LATEST_GENERATION,
     admin_secret_name: str = "",
 ) -> Object:
-    """The members.
+    """Return the StatefulSet that runs the members.
 
-    :param config_map: which they mount. :param data: what is in it, file by file.
-    :param generation: of the template: what it had in the collection's first release, or all that has come
-        since.
-    :param admin: the Secret of which the administrator's login comes; empty where the configuration asks for
-        none.
+    :param config_map: the name of the ConfigMap that the members mount.
+    :param files: the content of that ConfigMap, by file name.
+    :param generation: whether to build the pod template of the collection's first release or the latest one.
+    :param admin_secret_name: the Secret with the administrator credentials; empty if the configuration does
+        not use them.
     """
-    profile = where.profile
-    login = admin_credentials.build_env_vars(profile, admin_secret_name)
+    profile = cluster.profile
+    credential_env = admin_credentials.build_env_vars(profile, admin_secret_name)
     annotations = stringify_values("statefulset.annotations", options["annotations"])
     template = {
-        "metadata": {"labels": where.labels, **_drop_empty_fields(annotations=annotations)},
-        "spec": _build_pod_spec(where, options, config_map, data, generation, login),
+        "metadata": {"labels": cluster.labels, **_drop_empty_fields(annotations=annotations)},
+        "spec": _build_pod_spec(cluster, options, config_map, files, generation, credential_env),
     }
 
     capacity = validate_size("statefulset.storage_size", options["storage_size"])
-    claim = {
+    pvc_spec = {
         "accessModes": ["ReadWriteOnce"],
         "storageClassName": options["storage_class"],
         "resources": {"requests": {"storage": capacity}},
     }
 
     spec: Object = {
-        "serviceName": where.headless_service_name,
-        "replicas": where.replicas,
+        "serviceName": cluster.headless_service_name,
+        "replicas": cluster.replicas,
         "podManagementPolicy": "OrderedReady",
         "updateStrategy": {"type": "RollingUpdate", "rollingUpdate": {"partition": 0}},
-        "selector": {"matchLabels": where.labels},
+        "selector": {"matchLabels": cluster.labels},
         "template": template,
-        "volumeClaimTemplates": [{"metadata": {"name": DEFAULT_PVC_TEMPLATE}, "spec": claim}],
+        "volumeClaimTemplates": [{"metadata": {"name": DEFAULT_PVC_TEMPLATE}, "spec": pvc_spec}],
     }
     if profile.first_ordinal:
         spec["ordinals"] = {"start": profile.first_ordinal}
-    made = _build_object(where, "apps/v1", "StatefulSet", where.name, spec=spec)
-    made["metadata"]["annotations"] = {
-        PROFILE_ANNOTATION: profile.name
-    }  # the template's would restart the members
+    statefulset = _build_object(cluster, "apps/v1", "StatefulSet", cluster.name, spec=spec)
+    # Annotate the StatefulSet itself, because annotating the pod template would restart the members.
+    statefulset["metadata"]["annotations"] = {PROFILE_ANNOTATION: profile.name}
     if profile.first_ordinal != PROFILES[profile.name].first_ordinal:
-        made["metadata"]["annotations"][FIRST_ORDINAL_ANNOTATION] = str(profile.first_ordinal)
-    return made
+        statefulset["metadata"]["annotations"][FIRST_ORDINAL_ANNOTATION] = str(profile.first_ordinal)
+    return statefulset
 
 
 def _build_pod_spec(
-    where: ClusterSpec,
+    cluster: ClusterSpec,
     options: Options,
     config_map: str,
-    data: t.Mapping[str, str],
+    files: t.Mapping[str, str],
     generation: int,
-    more: list[Object],
+    extra_env: list[Object],
 ) -> Object:
-    profile = where.profile
-    address = [
+    profile = cluster.profile
+    address_env = [
         {"name": name, "value": value}
-        for name, value in node_address.build_env(where, data).items()
+        for name, value in node_address.build_env(cluster, files).items()
         if name not in options["env"]
     ]
-    env = [*_build_env_vars(profile, options["env"], generation), *address, *more]
+    env = [*_build_env_vars(profile, options["env"], generation), *address_env, *extra_env]
     container = {
         "name": profile.container_name,
         "image": options["image"],
@@ -243,7 +253,7 @@ def _build_pod_spec(
             {"name": DEFAULT_PVC_TEMPLATE, "mountPath": profile.data_dir},
             {"name": "config", "mountPath": profile.config_dir},
         ],
-        "securityContext": build_container_security_context(profile, data, generation),
+        "securityContext": build_container_security_context(profile, files, generation),
         **_drop_empty_fields(env=env, lifecycle=build_lifecycle_hooks(profile, options["pre_stop"])),
         **build_probes(
             profile, options["probes"], versions.parse_image_version(options["image"]), generation
@@ -259,14 +269,14 @@ def _build_pod_spec(
         "terminationGracePeriodSeconds": (
             profile.termination_grace_seconds if options["grace_period"] is None else options["grace_period"]
         ),
-        # A Service called like the server's prefix would inject variables that override its configuration.
+        # A Service named like the server's variable prefix would inject variables that override its settings.
         "enableServiceLinks": False,
         "automountServiceAccountToken": False,
         spread.SPREAD_CONSTRAINTS_KEY: spread.apply_spread_option(
-            spread.extract_existing_constraints({}, where.labels), options["spread"]
+            spread.extract_existing_constraints({}, cluster.labels), options["spread"]
         ),
         **_drop_empty_fields(
-            imagePullSecrets=[{"name": n} for n in options["pull_secrets"]],
+            imagePullSecrets=[{"name": name} for name in options["pull_secrets"]],
             nodeSelector=stringify_values("statefulset.node_selector", options["node_selector"]),
             tolerations=object_defaults.normalize_tolerations(
                 "statefulset.tolerations", options["tolerations"]
@@ -276,116 +286,132 @@ def _build_pod_spec(
     }
 
 
-def build_container_security_context(profile: Profile, data: t.Mapping[str, str], generation: int) -> Object:
-    """No privileges; and nothing to be written but the volume, where the configuration is seen to keep the
-    server's logs on it.
+def build_container_security_context(profile: Profile, files: t.Mapping[str, str], generation: int) -> Object:
+    """Return an unprivileged security context for the server container.
+
+    The root filesystem is read-only if the configuration is known to keep the logs on the data volume.
     """
-    closed = (
+    is_read_only = (
         generation > FIRST_GENERATION
-        and profile.logger_config_file in data
-        and deploy_config.has_logs_on_data_volume(profile, data)
+        and profile.logger_config_file in files
+        and deploy_config.has_logs_on_data_volume(profile, files)
     )
-    return {**CONTAINER_SECURITY_CONTEXT, **({"readOnlyRootFilesystem": True} if closed else {})}
+    return {**CONTAINER_SECURITY_CONTEXT, **({"readOnlyRootFilesystem": True} if is_read_only else {})}
 
 
-def build_lifecycle_hooks(profile: Profile, own: Options | None) -> Object:
-    """What is done before a member is told to stop: the operator's handler (an empty one is none), else what
-    the server needs.
+def build_lifecycle_hooks(profile: Profile, user_handler: Options | None) -> Object:
+    """Return the container's ``lifecycle`` with the user's preStop handler, or else the profile's.
+
+    An empty ``user_handler`` disables the hook.
     """
-    needed = {"exec": {"command": list(profile.pre_stop_command)}} if profile.pre_stop_command else {}
-    handler = needed if own is None else dict(own)
+    default_handler = (
+        {"exec": {"command": list(profile.pre_stop_command)}} if profile.pre_stop_command else {}
+    )
+    handler = default_handler if user_handler is None else dict(user_handler)
     return {"preStop": handler} if handler else {}
 
 
 def build_probes(
-    profile: Profile, wish: str | Options, version: Version | None, generation: int = LATEST_GENERATION
+    profile: Profile,
+    probes_option: str | Options,
+    version: Version | None,
+    generation: int = LATEST_GENERATION,
 ) -> Object:
-    """A preset by name, or a table: ``preset`` (tuned) with fields of ``readiness``, ``liveness`` and
-    ``startup`` over it.
+    """Return the container's probes.
 
-    :param version: of the server, which decides whether there is something better to ask than its port; None
-        where nobody knows.
+    :param probes_option: a preset name, or a dictionary with ``preset`` (default ``tuned``) and overrides for
+        ``readiness``, ``liveness`` and ``startup``.
+    :param version: the server version, which determines whether an HTTP readiness endpoint exists; None if it
+        is unknown.
     """
-    own: Object = {"preset": wish} if isinstance(wish, str) else dict(wish)
-    name = own.pop("preset", "tuned")
-    if name not in PROBE_PRESETS or set(own) - {"readiness", "liveness", "startup"}:
-        hint = f"presets are {', '.join(PROBE_PRESETS)}; a table has preset, readiness, liveness, startup"
+    overrides: Object = {"preset": probes_option} if isinstance(probes_option, str) else dict(probes_option)
+    preset = overrides.pop("preset", "tuned")
+    if preset not in PROBE_PRESETS or set(overrides) - {"readiness", "liveness", "startup"}:
+        hint = (
+            f"Use one of the presets {', '.join(PROBE_PRESETS)}, or a dictionary with the keys preset,"
+            " readiness, liveness and startup."
+        )
         raise errors.BadInput(
-            "statefulset.probes", wish, "is no preset of probes and no table of them", hint, "probes_invalid"
+            "statefulset.probes",
+            probes_option,
+            "it is neither a probe preset nor a valid dictionary of probe settings.",
+            hint,
+            "probes_invalid",
         )
 
-    port = build_probe_handler(profile, None)
-    made: Object = {}
+    tcp_handler = build_probe_handler(profile, None)
+    probes: Object = {}
     if generation > FIRST_GENERATION:
-        made["startupProbe"] = {**port, **STARTUP_PROBE_TIMING, **(own.get("startup") or {})}
+        probes["startupProbe"] = {**tcp_handler, **STARTUP_PROBE_TIMING, **(overrides.get("startup") or {})}
 
     paths = {"readiness": _get_readiness_path(profile, version, generation), "liveness": profile.alive_path}
     for kind, path in paths.items():
-        times = PROBE_PRESETS[name].get(kind)
-        fields = own.get(kind) or {}
-        if times is None and not fields:
+        timing = PROBE_PRESETS[preset].get(kind)
+        fields = overrides.get(kind) or {}
+        if timing is None and not fields:
             continue
         if kind == "liveness" and path is None:
-            continue  # a tcp connect succeeds against a dead server too: nothing to decide a restart on
-        how = port if name == "tcp" else build_probe_handler(profile, path)
-        made[f"{kind}Probe"] = {**how, **dict(zip(_PROBE_TIMING_FIELDS, times or ())), **fields}
-    return made
+            continue  # a TCP probe also succeeds on a hung server, so it cannot trigger a restart
+        handler = tcp_handler if preset == "tcp" else build_probe_handler(profile, path)
+        probes[f"{kind}Probe"] = {**handler, **dict(zip(_PROBE_TIMING_FIELDS, timing or ())), **fields}
+    return probes
 
 
 def build_probe_handler(profile: Profile, path: str | None) -> Object:
-    """What a probe does: asks a path, or connects to the port where there is none."""
+    """Return an HTTP probe handler for the path, or a TCP handler for the gRPC port if the path is None."""
     if path is None:
         return {"tcpSocket": {"port": profile.grpc_port}}
     return {"httpGet": {"path": path, "port": profile.http_port}}
 
 
 def adapt_readiness_probe_to_version(profile: Profile, container: Object, version: Version | None) -> None:
-    """Have the readiness probe of a container ask what this version answers, where it asks what the image
-    before it did; all else of it stays.
+    """Switch the container's readiness probe, in place, to the handler that ``version`` supports.
+
+    The probe is changed only if it uses the default handler for the current image. Its other fields are kept.
     """
-    image = versions.parse_image_version(container["image"])
-    before = build_probe_handler(profile, profile.find_readiness_path(image))
-    after = build_probe_handler(profile, profile.find_readiness_path(version))
+    current_version = versions.parse_image_version(container["image"])
+    old_handler = build_probe_handler(profile, profile.find_readiness_path(current_version))
+    new_handler = build_probe_handler(profile, profile.find_readiness_path(version))
     probe = container.get("readinessProbe")
-    if not probe or before == after:
+    if not probe or old_handler == new_handler:
         return
 
-    for how, what in before.items():
-        if not _has_fields(probe.get(how), what):
+    for handler_type, handler_fields in old_handler.items():
+        if not _has_fields(probe.get(handler_type), handler_fields):
             return
-    rest = {key: value for key, value in probe.items() if key not in before}
-    container["readinessProbe"] = {**rest, **after}
+    other_fields = {key: value for key, value in probe.items() if key not in old_handler}
+    container["readinessProbe"] = {**other_fields, **new_handler}
 
 
-def _has_fields(live: object, wanted: Object) -> bool:
-    """Has an object all of these fields? The API server adds defaults of its own."""
-    if not isinstance(live, dict):
+def _has_fields(current: object, expected: Object) -> bool:
+    """Return whether ``current`` has all expected fields. Defaults that the API server added are ignored."""
+    if not isinstance(current, dict):
         return False
-    return all(live.get(key) == value for key, value in wanted.items())
+    return all(current.get(key) == value for key, value in expected.items())
 
 
 def _get_readiness_path(profile: Profile, version: Version | None, generation: int) -> str | None:
     return profile.find_readiness_path(version if generation > FIRST_GENERATION else None)
 
 
-def _build_env_vars(profile: Profile, own: Options, generation: int) -> list[Object]:
-    values = stringify_values("statefulset.env", own)
-    if generation == FIRST_GENERATION:  # it wrote a truth value as Python does
-        values = {name: str(value) for name, value in own.items()}
-    found: list[Object] = [{"name": name, "value": value} for name, value in values.items()]
+def _build_env_vars(profile: Profile, user_env: Options, generation: int) -> list[Object]:
+    values = stringify_values("statefulset.env", user_env)
+    if generation == FIRST_GENERATION:  # the first release wrote booleans as "True" and "False"
+        values = {name: str(value) for name, value in user_env.items()}
+    env: list[Object] = [{"name": name, "value": value} for name, value in values.items()]
     if profile.node_id_env_var:
-        index = {"fieldRef": {"fieldPath": "metadata.labels['apps.kubernetes.io/pod-index']"}}
-        found.append({"name": profile.node_id_env_var, "valueFrom": index})
+        pod_index = {"fieldRef": {"fieldPath": "metadata.labels['apps.kubernetes.io/pod-index']"}}
+        env.append({"name": profile.node_id_env_var, "valueFrom": pod_index})
     if generation > FIRST_GENERATION:
-        found += [{"name": name, "value": value} for name, value in profile.env.items() if name not in values]
-    return found
+        env += [{"name": name, "value": value} for name, value in profile.env.items() if name not in values]
+    return env
 
 
-def _build_object(where: ClusterSpec, api_version: str, kind: str, name: str, **rest: t.Any) -> Object:
-    metadata = {"name": name, "namespace": where.namespace, "labels": where.labels}
-    return copy.deepcopy({"apiVersion": api_version, "kind": kind, "metadata": metadata, **rest})
+def _build_object(cluster: ClusterSpec, api_version: str, kind: str, name: str, **fields: t.Any) -> Object:
+    metadata = {"name": name, "namespace": cluster.namespace, "labels": cluster.labels}
+    return copy.deepcopy({"apiVersion": api_version, "kind": kind, "metadata": metadata, **fields})
 
 
 def _drop_empty_fields(**fields: t.Any) -> Object:
-    """Only what has a value: an empty list in an object would be one more byte than the contract."""
+    """Return the fields that have a value. The reference manifests contain no empty lists or dictionaries."""
     return {name: value for name, value in fields.items() if value}

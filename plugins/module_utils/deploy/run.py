@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One call of ``pc_apply``: plans every object with a dry run, then writes the ones that differ."""
+"""Run the ``pc_apply`` module: plan every object with a dry run, then write the objects that differ."""
 
 from __future__ import annotations
 
@@ -40,297 +40,359 @@ from . import (
 
 @dataclass
 class DeployPlan:
-    """What a deployment is to write, and what that stands on."""
+    """The changes that a deployment will write, and the cluster state that they are based on."""
 
     cluster: settings.ClusterSpec
     facts: plan.DeployFacts
     changes: list[plan.ObjectChange]
-    pvc_guard_changes: list[plan.ObjectChange]  # of claims
-    force_conflicts: bool  # other field managers are overruled
+    pvc_guard_changes: list[plan.ObjectChange]  # guard finalizers to add to PVCs or remove from them
+    force_conflicts: bool  # take over fields that other field managers own
 
     @property
     def template_change(self) -> plan.ObjectChange | None:
-        """The StatefulSet's step, where its pod template differs."""
+        """Return the StatefulSet's change if its pod template differs; otherwise None."""
         return plan.find_template_change(self.changes)
 
     @property
     def staged_template_change(self) -> plan.ObjectChange | None:
-        """The same, where members run on the old template: they move behind gates, not here."""
+        """Return the pod template change if it needs a rolling update; otherwise None.
+
+        This module does not write such a change. The members are updated later, with health checks.
+        """
         return None if self.facts.is_first_start_unfinished else self.template_change
 
 
-def deploy(job: ModuleContext) -> dict[str, t.Any]:
-    """Check the options, read, refuse or rehearse, then write what differs."""
-    planned = _build_plan(job)
-    if not job.check_mode:
-        _apply_plan(job, planned)
-    brought = _revive_members(job, planned)
+def deploy(ctx: ModuleContext) -> dict[str, t.Any]:
+    """Validate the options, check the preconditions, write the objects that differ, and return the result."""
+    deploy_plan = _build_plan(ctx)
+    if not ctx.check_mode:
+        _apply_plan(ctx, deploy_plan)
+    revive_actions = _revive_members(ctx, deploy_plan)
     with report_changed_on_error(
-        bool(brought) or any(step.action != "unchanged" for step in planned.changes)
+        bool(revive_actions) or any(change.action != "unchanged" for change in deploy_plan.changes)
     ):
-        started = _should_continue_bootstrap(job, planned) and bootstrap_run.start_members(job)
-    result = _finalize_and_build_result(job, planned, brought)
+        started = _should_continue_bootstrap(ctx, deploy_plan) and bootstrap_run.start_members(ctx)
+    result = _finalize_and_build_result(ctx, deploy_plan, revive_actions)
     return {**result, "changed": result["changed"] or started}
 
 
-def _should_continue_bootstrap(job: ModuleContext, planned: DeployPlan) -> bool:
-    """Check whether this call starts the members; a call for only the class or the configuration does not."""
-    want = job.params
-    has_parts = any(want[part] for part in settings.COMPONENTS_SPEC)
-    concerned = bool(want["statefulset"] and planned.facts.needs_bootstrap) or not has_parts
-    return concerned and want["wait_timeout"] > 0 and not job.check_mode
+def _should_continue_bootstrap(ctx: ModuleContext, deploy_plan: DeployPlan) -> bool:
+    """Return whether this call starts the members. A call for only the StorageClass or ConfigMap does not."""
+    params = ctx.params
+    has_components = any(params[component] for component in settings.COMPONENTS_SPEC)
+    is_responsible = bool(params["statefulset"] and deploy_plan.facts.needs_bootstrap) or not has_components
+    return is_responsible and params["wait_timeout"] > 0 and not ctx.check_mode
 
 
-def _build_plan(job: ModuleContext) -> DeployPlan:
-    """:raises Refused: something speaks against it; nothing is changed."""
-    want, members = job.params, job.params["statefulset"]
-    where = member_startup.resolve_cluster_spec(job)
-    named = settings.apply_default_image(members)
-    render.validate_options(where, want, named)
-    job.object_defaults.inherit_from(None)  # a deployment says what there is to be, whatever the set had
-    facts = replace(apply.read_facts(job.kube, where, want), is_image_specified=named)
+def _build_plan(ctx: ModuleContext) -> DeployPlan:
+    """Read the cluster and return the plan, without changing anything.
+
+    :raises Refused: a precondition failed.
+    """
+    params, sts_options = ctx.params, ctx.params["statefulset"]
+    cluster = member_startup.resolve_cluster_spec(ctx)
+    is_image_specified = settings.apply_default_image(sts_options)
+    render.validate_options(cluster, params, is_image_specified)
+    # A deployment defines the object defaults itself and does not inherit them from the StatefulSet.
+    ctx.object_defaults.inherit_from(None)
+    facts = replace(apply.read_facts(ctx.kube, cluster, params), is_image_specified=is_image_specified)
     existing_objects.set_default_openshift_user(
-        members, facts.namespace, None if facts.is_first_start_unfinished else facts.statefulset
+        sts_options, facts.namespace, None if facts.is_first_start_unfinished else facts.statefulset
     )
-    if not named:
-        existing_objects.keep_current_image(members, facts.statefulset, where.profile.container_name)
+    if not is_image_specified:
+        existing_objects.keep_current_image(sts_options, facts.statefulset, cluster.profile.container_name)
 
-    steps, force = _check_and_dry_run(job, where, facts)
-    planned = DeployPlan(where, facts, steps, [], force)
-    if planned.staged_template_change and facts.is_scaled_in:
-        raise_first([member_startup.build_scaled_in_template_error(where, planned.staged_template_change)])
-    if planned.staged_template_change and not want["stage"]:
-        raise_first([plan.build_template_changed_error(planned.staged_template_change)])
-    if planned.staged_template_change and planned.staged_template_change.current and not named:
-        against = existing_objects.check_unfinished_image_update(
-            planned.staged_template_change.current, facts.list_reusable_pvcs(where), members["image"]
+    changes, force = _check_and_dry_run(ctx, cluster, facts)
+    deploy_plan = DeployPlan(cluster, facts, changes, [], force)
+    if deploy_plan.staged_template_change and facts.is_scaled_in:
+        raise_first(
+            [member_startup.build_scaled_in_template_error(cluster, deploy_plan.staged_template_change)]
         )
-        raise_first([against] if against else [])
-    if members:
-        planned.pvc_guard_changes = apply.plan_pvc_guard_changes(
-            job.kube, where, members["guard_claims"], facts
+    if deploy_plan.staged_template_change and not params["stage"]:
+        raise_first([plan.build_template_changed_error(deploy_plan.staged_template_change)])
+    if (
+        deploy_plan.staged_template_change
+        and deploy_plan.staged_template_change.current
+        and not is_image_specified
+    ):
+        refusal = existing_objects.check_unfinished_image_update(
+            deploy_plan.staged_template_change.current,
+            facts.list_reusable_pvcs(cluster),
+            sts_options["image"],
         )
-    return planned
+        raise_first([refusal] if refusal else [])
+    if sts_options:
+        deploy_plan.pvc_guard_changes = apply.plan_pvc_guard_changes(
+            ctx.kube, cluster, sts_options["guard_claims"], facts
+        )
+    return deploy_plan
 
 
-def _apply_plan(job: ModuleContext, planned: DeployPlan) -> None:
-    """Everything but a template that members run on."""
-    anew = replace(planned.facts, namespace={})
-    planned.changes = admission_checks.create_namespace_and_dry_run(
-        job.kube,
-        planned.changes,
+def _apply_plan(ctx: ModuleContext, deploy_plan: DeployPlan) -> None:
+    """Write all planned changes except a pod template change that needs a rolling update."""
+    facts_with_namespace = replace(deploy_plan.facts, namespace={})
+    deploy_plan.changes = admission_checks.create_namespace_and_dry_run(
+        ctx.kube,
+        deploy_plan.changes,
         lambda objects: apply.dry_run_objects(
-            job.kube, planned.cluster, objects, anew, planned.force_conflicts
+            ctx.kube, deploy_plan.cluster, objects, facts_with_namespace, deploy_plan.force_conflicts
         ),
     )
-    apply.apply_pvc_guard_changes(
-        job.kube, planned.pvc_guard_changes
-    )  # first, since the claims' versions are those that were read
-    moved = planned.staged_template_change
-    steps = [step for step in planned.changes if step is not moved]
-    statefulsets = [step for step in steps if step.desired["kind"] == "StatefulSet"]
+    # Patch the PVCs first, while the resourceVersions that were read are still current.
+    apply.apply_pvc_guard_changes(ctx.kube, deploy_plan.pvc_guard_changes)
+    staged_change = deploy_plan.staged_template_change
+    changes = [change for change in deploy_plan.changes if change is not staged_change]
+    sts_changes = [change for change in changes if change.desired["kind"] == "StatefulSet"]
     apply.apply_changes(
-        job.kube, [step for step in steps if step not in statefulsets], planned.force_conflicts
+        ctx.kube, [change for change in changes if change not in sts_changes], deploy_plan.force_conflicts
     )
-    where, facts, members = planned.cluster, planned.facts, job.params["statefulset"]
-    if members and facts.needs_bootstrap and bootstrap.supports_join_guard(where.profile, members["image"]):
-        name, files = config_plan.resolve_mounted_config(where, job.params, facts)
+    cluster, facts, sts_options = deploy_plan.cluster, deploy_plan.facts, ctx.params["statefulset"]
+    if (
+        sts_options
+        and facts.needs_bootstrap
+        and bootstrap.supports_join_guard(cluster.profile, sts_options["image"])
+    ):
+        name, files = config_plan.resolve_mounted_config(cluster, ctx.params, facts)
         bootstrap_run.make_config_map_mutable(
-            job.kube, where, name, files, bootstrap.count_started_members(facts.statefulset)
+            ctx.kube, cluster, name, files, bootstrap.count_started_members(facts.statefulset)
         )
-    apply.apply_changes(job.kube, statefulsets, planned.force_conflicts)
-    if any(step.current and is_blocking_evictions(step.current) for step in planned.changes):
-        # Taking the Lease allows evictions again after a killed operation. A running one does that itself.
-        with contextlib.suppress(PcError), run_with_lease(job, "deploy"):
+    apply.apply_changes(ctx.kube, sts_changes, deploy_plan.force_conflicts)
+    if any(change.current and is_blocking_evictions(change.current) for change in deploy_plan.changes):
+        # Taking the Lease allows evictions again after a killed operation. A running operation does that
+        # itself.
+        with contextlib.suppress(PcError), run_with_lease(ctx, "deploy"):
             pass
     if (
-        moved
-        and moved.current
-        and (patch := object_defaults.build_metadata_patch(moved.current, moved.dry_run_result))
-    ):
-        job.kube.merge_patch("StatefulSet", job.namespace, job.name, patch)  # the rest of it is staged
-
-
-def _revive_members(job: ModuleContext, planned: DeployPlan) -> list[dict[str, str]]:
-    """Members that stand on a template that never worked, or were scaled away, come (back); the actions."""
-    done: list[dict[str, str]] = []
-    if planned.facts.is_first_start_unfinished:
-        done += member_startup.delete_outdated_unready_pods(
-            job.kube, planned.cluster, planned.facts, bool(planned.template_change), job.check_mode
+        staged_change
+        and staged_change.current
+        and (
+            patch := object_defaults.build_metadata_patch(staged_change.current, staged_change.dry_run_result)
         )
-    if planned.facts.is_scaled_in:
-        done += member_startup.restore_replica_count(job, planned.cluster)
-    return done
+    ):
+        ctx.kube.merge_patch("StatefulSet", ctx.namespace, ctx.name, patch)  # the other changes are staged
+
+
+def _revive_members(ctx: ModuleContext, deploy_plan: DeployPlan) -> list[dict[str, str]]:
+    """Replace pods that are stuck on a pod template that never worked, and undo a scale-in.
+
+    Return the actions that were taken.
+    """
+    actions: list[dict[str, str]] = []
+    if deploy_plan.facts.is_first_start_unfinished:
+        actions += member_startup.delete_outdated_unready_pods(
+            ctx.kube,
+            deploy_plan.cluster,
+            deploy_plan.facts,
+            bool(deploy_plan.template_change),
+            ctx.check_mode,
+        )
+    if deploy_plan.facts.is_scaled_in:
+        actions += member_startup.restore_replica_count(ctx, deploy_plan.cluster)
+    return actions
 
 
 def _finalize_and_build_result(
-    job: ModuleContext, planned: DeployPlan, brought: list[dict[str, str]]
+    ctx: ModuleContext, deploy_plan: DeployPlan, revive_actions: list[dict[str, str]]
 ) -> dict[str, t.Any]:
-    """Take away what no revision names, record the claims; tell all that was done."""
-    want, members = job.params, job.params["statefulset"]
-    where, facts, moved = planned.cluster, planned.facts, planned.staged_template_change
-    template = moved.dry_run_result["spec"]["template"] if moved else {}
-    pruned = _prune_unused_copies(job, where, facts, planned.changes, template) if members else []
-    starting = facts.needs_bootstrap and bool(members) and not _should_continue_bootstrap(job, planned)
-    recorded, noted, silent = (
-        _record_pvcs(job, planned, starting) if want["record_claims"] else (PvcRecordResult(), [], [])
+    """Delete unused ConfigMap and Secret copies, record the PVCs, and return the module result."""
+    params, sts_options = ctx.params, ctx.params["statefulset"]
+    cluster, facts, staged_change = deploy_plan.cluster, deploy_plan.facts, deploy_plan.staged_template_change
+    template = staged_change.dry_run_result["spec"]["template"] if staged_change else {}
+    pruned = _prune_unused_copies(ctx, cluster, facts, deploy_plan.changes, template) if sts_options else []
+    is_bootstrapping = (
+        facts.needs_bootstrap and bool(sts_options) and not _should_continue_bootstrap(ctx, deploy_plan)
     )
-    if job.check_mode and members and want["record_claims"]:
-        noted += apply.list_uncreated_pvcs(where, facts)
+    pvc_record_result, annotated_pvcs, unannotated_pvcs = (
+        _record_pvcs(ctx, deploy_plan, is_bootstrapping)
+        if params["record_claims"]
+        else (PvcRecordResult(), [], [])
+    )
+    if ctx.check_mode and sts_options and params["record_claims"]:
+        annotated_pvcs += apply.list_uncreated_pvcs(cluster, facts)
 
-    first = members and members["network_policy"] and facts.statefulset is None
-    exposed = check_network_policy_enforcement(job.kube, facts.nodes or ()) if first else []
+    creates_network_policy = sts_options and sts_options["network_policy"] and facts.statefulset is None
+    enforcement_warnings = (
+        check_network_policy_enforcement(ctx.kube, facts.nodes or ()) if creates_network_policy else []
+    )
 
-    steps = planned.changes + [step for step in planned.pvc_guard_changes if step.action != "unchanged"]
-    differing = [step for step in steps if step.action != "unchanged"]
-    told = admin_credentials.build_secret_name_masker(where, facts.admin_secret, job.check_mode)
-    done = [
-        {"action": s.action, "kind": s.desired["kind"], "name": told(s.desired["metadata"]["name"])}
-        for s in steps
+    changes = deploy_plan.changes + [
+        change for change in deploy_plan.pvc_guard_changes if change.action != "unchanged"
+    ]
+    differing = [change for change in changes if change.action != "unchanged"]
+    mask_secret_name = admin_credentials.build_secret_name_masker(cluster, facts.admin_secret, ctx.check_mode)
+    actions = [
+        {
+            "action": change.action,
+            "kind": change.desired["kind"],
+            "name": mask_secret_name(change.desired["metadata"]["name"]),
+        }
+        for change in changes
     ]
     return {
-        "changed": bool(brought or pruned or recorded.changed or noted or (starting and job.check_mode))
-        or any(job.check_mode or step is not moved for step in differing),
-        "summary": f"{len(differing)} of {len(steps)} objects were not as wanted",
+        "changed": bool(
+            revive_actions
+            or pruned
+            or pvc_record_result.changed
+            or annotated_pvcs
+            or (is_bootstrapping and ctx.check_mode)
+        )
+        or any(ctx.check_mode or change is not staged_change for change in differing),
+        "summary": f"{len(differing)} of {len(changes)} objects differed from the desired state.",
         "template": template,
-        "bootstrapping": starting,
-        "broker": _build_broker_connection_info(job, planned) if members else None,
-        "unguarded": apply.list_uncreated_pvcs(where, facts) if members and members["guard_claims"] else [],
-        "unrecorded": sorted({*recorded.unrecorded_pvcs, *silent}),
+        "bootstrapping": is_bootstrapping,
+        "broker": _build_broker_connection_info(ctx, deploy_plan) if sts_options else None,
+        "unguarded": apply.list_uncreated_pvcs(cluster, facts)
+        if sts_options and sts_options["guard_claims"]
+        else [],
+        "unrecorded": sorted({*pvc_record_result.unrecorded_pvcs, *unannotated_pvcs}),
         "actions": [
-            *done,
-            *brought,
+            *actions,
+            *revive_actions,
             *pruned,
-            *pvc_record.build_record_actions(job.name, recorded),
-            *data_annotations.build_pvc_record_actions(noted),
+            *pvc_record.build_record_actions(ctx.name, pvc_record_result),
+            *data_annotations.build_pvc_record_actions(annotated_pvcs),
         ],
         "admin_secret": admin_credentials.build_secret_result(
-            facts.admin_secret, {step.desired["kind"] for step in steps}
+            facts.admin_secret, {change.desired["kind"] for change in changes}
         ),
-        "diff": [_build_diff(step, told) for step in differing],
+        "diff": [_build_diff(change, mask_secret_name) for change in differing],
         "warnings": [
-            *(version_warnings(_read_kubernetes_version(job)) if members else ()),
-            *render.list_option_warnings(where, want),
-            *apply.list_default_credentials_warnings(where, want, facts),
-            *pvc_record.format_record_warnings(recorded),
-            *plan.list_unused_pvc_warnings(where, facts),
-            *(f"{each.code}: {each.message}" for each in exposed),
+            *(version_warnings(_read_kubernetes_version(ctx)) if sts_options else ()),
+            *render.list_option_warnings(cluster, params),
+            *apply.list_default_credentials_warnings(cluster, params, facts),
+            *pvc_record.format_record_warnings(pvc_record_result),
+            *plan.list_unused_pvc_warnings(cluster, facts),
+            *(f"{reason.code}: {reason.message}" for reason in enforcement_warnings),
         ],
     }
 
 
-def _read_kubernetes_version(job: ModuleContext) -> str:
+def _read_kubernetes_version(ctx: ModuleContext) -> str:
     """Return the API server's version; empty if this account may not read it."""
     try:
-        return str(job.kube.read_server_version().get("gitVersion", ""))
+        return str(ctx.kube.read_server_version().get("gitVersion", ""))
     except Forbidden:
         return ""
 
 
-def _build_broker_connection_info(job: ModuleContext, planned: DeployPlan) -> dict[str, t.Any]:
-    """Return what a broker needs, as it is after this deployment."""
-    where, facts, live = planned.cluster, planned.facts, planned.facts.statefulset
-    config = config_plan.build_desired_member_config(where, job.params, facts)
-    if live and plan.is_adopted(where, facts):
+def _build_broker_connection_info(ctx: ModuleContext, deploy_plan: DeployPlan) -> dict[str, t.Any]:
+    """Return the settings that a broker needs to connect after this deployment."""
+    cluster, facts, statefulset = deploy_plan.cluster, deploy_plan.facts, deploy_plan.facts.statefulset
+    config = config_plan.build_desired_member_config(cluster, ctx.params, facts)
+    if statefulset and plan.is_adopted(cluster, facts):
         (config,) = active_config.read_member_configs(
-            job.kube, where.profile, where.namespace, [live["spec"]["template"]]
+            ctx.kube, cluster.profile, cluster.namespace, [statefulset["spec"]["template"]]
         )
     policy = next(
-        (step.dry_run_result for step in planned.changes if step.desired["kind"] == "NetworkPolicy"), None
+        (
+            change.dry_run_result
+            for change in deploy_plan.changes
+            if change.desired["kind"] == "NetworkPolicy"
+        ),
+        None,
     )
-    return broker_access.build_connection_info(where.profile, config, policy, policy_known=True)
+    return broker_access.build_connection_info(cluster.profile, config, policy, policy_known=True)
 
 
 def _record_pvcs(
-    job: ModuleContext, planned: DeployPlan, starting: bool
+    ctx: ModuleContext, deploy_plan: DeployPlan, is_bootstrapping: bool
 ) -> tuple[PvcRecordResult, list[str], list[str]]:
-    """The claims, as the set that is there by now has them; those on which was noted what has written to
-    them, and those that do not say it yet.
+    """Record the member PVCs on the StatefulSet, and annotate each PVC with the server that writes to it.
 
-    :param starting: the bootstrap is not finished, so nothing is recorded yet.
+    Return the record's result, the PVCs that were annotated, and the PVCs that are not annotated yet.
+
+    :param is_bootstrapping: the bootstrap is not finished, so nothing is recorded yet.
     """
-    if starting or (not job.params["statefulset"] and _is_bootstrapping(job)):
-        return PvcRecordResult(changed=job.check_mode, unrecorded_pvcs=tuple(planned.cluster.pvcs)), [], []
-    observer = job.new_observer(
-        job.profile_for_statefulset(None),
+    if is_bootstrapping or (not ctx.params["statefulset"] and _is_bootstrapping(ctx)):
+        return (
+            PvcRecordResult(changed=ctx.check_mode, unrecorded_pvcs=tuple(deploy_plan.cluster.pvcs)),
+            [],
+            [],
+        )
+    observer = ctx.new_observer(
+        ctx.profile_for_statefulset(None),
         content=COMPARE_IF_LOG_PURGED,
-        profile_of=job.profile_for_statefulset,
+        profile_of=ctx.profile_for_statefulset,
     )
     return pvc_record_act.record_member_pvcs(
-        observer, job.check_mode
-    ), *data_annotations_act.annotate_member_pvcs(observer, job.check_mode)
+        observer, ctx.check_mode
+    ), *data_annotations_act.annotate_member_pvcs(observer, ctx.check_mode)
 
 
-def _is_bootstrapping(job: ModuleContext) -> bool:
-    return bool(names.get_bootstrap_replicas(job.kube.get("StatefulSet", job.name, job.namespace) or {}))
+def _is_bootstrapping(ctx: ModuleContext) -> bool:
+    return bool(names.get_bootstrap_replicas(ctx.kube.get("StatefulSet", ctx.name, ctx.namespace) or {}))
 
 
 def _prune_unused_copies(
-    job: ModuleContext,
-    where: settings.ClusterSpec,
+    ctx: ModuleContext,
+    cluster: settings.ClusterSpec,
     facts: plan.DeployFacts,
-    steps: list[plan.ObjectChange],
+    changes: list[plan.ObjectChange],
     template: dict[str, t.Any],
 ) -> list[dict[str, str]]:
-    """Copies of configuration and login that no revision names any more go, or in check mode would."""
-    current = {(s.desired["kind"], s.desired["metadata"]["name"]) for s in steps}
-    if facts.config_map is not None and not job.params["config"]:  # else it is among the steps
+    """Delete the ConfigMap and Secret copies that no revision references, and return the actions.
+
+    In check mode, nothing is deleted.
+    """
+    current = {(change.desired["kind"], change.desired["metadata"]["name"]) for change in changes}
+    if facts.config_map is not None and not ctx.params["config"]:  # otherwise ``changes`` has the copy
         current.add(
-            ("ConfigMap", render.build_versioned_config_map_name(where, facts.config_map.get("data", {})))
+            ("ConfigMap", render.build_versioned_config_map_name(cluster, facts.config_map.get("data", {})))
         )
-    coming = {"spec": template["spec"]} if template else None
-    if job.check_mode:
-        gone = prune.find_unused_copies(job.kube, where, coming, current)
+    pending_template = {"spec": template["spec"]} if template else None
+    if ctx.check_mode:
+        unused = prune.find_unused_copies(ctx.kube, cluster, pending_template, current)
     else:
-        gone = prune.delete_unused_copies(job, where, coming, current)
-    return [{"action": "delete", "kind": o["kind"], "name": o["metadata"]["name"]} for o in gone]
+        unused = prune.delete_unused_copies(ctx, cluster, pending_template, current)
+    return [{"action": "delete", "kind": obj["kind"], "name": obj["metadata"]["name"]} for obj in unused]
 
 
 def _check_and_dry_run(
-    job: ModuleContext, where: settings.ClusterSpec, facts: plan.DeployFacts
+    ctx: ModuleContext, cluster: settings.ClusterSpec, facts: plan.DeployFacts
 ) -> tuple[list[plan.ObjectChange], bool]:
-    """What each write would make, and whether other field managers are overruled: where a set is adopted they
-    are.
+    """Check the preconditions and dry-run all objects.
 
-    :raises Refused: something speaks against it, or the set is somebody else's and is not to be adopted.
+    Return the changes, and whether field conflicts are forced. Adopting a StatefulSet always forces them.
+
+    :raises Refused: a precondition failed, or another tool created the StatefulSet and ``adopt`` is not set.
     """
-    want, live = job.params, facts.statefulset
-    raise_first(member_startup.check_statefulset_terminating(live))
-    objects = apply.build_desired_objects(where, want, facts)
-    require_driver = bool(want["storage"] and want["storage"]["require_driver"])
-    against = [
-        *plan.check_preconditions(where, facts, objects, require_driver),
-        *config_plan.list_settings_refusals(where, want, facts),
+    params, statefulset = ctx.params, facts.statefulset
+    raise_first(member_startup.check_statefulset_terminating(statefulset))
+    objects = apply.build_desired_objects(cluster, params, facts)
+    require_driver = bool(params["storage"] and params["storage"]["require_driver"])
+    refusals = [
+        *plan.check_preconditions(cluster, facts, objects, require_driver),
+        *config_plan.list_settings_refusals(cluster, params, facts),
     ]
-    raise_first(ignore_node_size_if_autoscaled(job.kube, against))
-    if live is None or not plan.is_adopted(where, facts):
-        steps = apply.dry_run_objects(job.kube, where, objects, facts, want["force"])
+    raise_first(ignore_node_size_if_autoscaled(ctx.kube, refusals))
+    if statefulset is None or not plan.is_adopted(cluster, facts):
+        changes = apply.dry_run_objects(ctx.kube, cluster, objects, facts, params["force"])
         if facts.namespace is not None:
             admission_checks.check_member_admission(
-                job.kube, steps, bool(facts.orphaned_pods or facts.list_reusable_pvcs(where))
+                ctx.kube, changes, bool(facts.orphaned_pods or facts.list_reusable_pvcs(cluster))
             )
-        return apply.avoid_needless_template_change(job.kube, where, want, facts, steps, want["force"]), want[
-            "force"
-        ]
-    steps = apply.dry_run_objects(
-        job.kube, where, plan.build_objects_for_adoption(objects, live), facts, force=True
+        return apply.avoid_needless_template_change(
+            ctx.kube, cluster, params, facts, changes, params["force"]
+        ), params["force"]
+    changes = apply.dry_run_objects(
+        ctx.kube, cluster, plan.build_objects_for_adoption(objects, statefulset), facts, force=True
     )
-    if not want["adopt"] and not plan.is_externally_created(live):
-        raise_first([existing_objects.build_raft_id_mismatch_error(where.profile)])
-    if not want["adopt"]:
-        template = next(o["spec"]["template"] for o in objects if o["kind"] == "StatefulSet")
-        raise_first([plan.build_adoption_required_error(live, steps, template)])
-    return steps, True
+    if not params["adopt"] and not plan.is_externally_created(statefulset):
+        raise_first([existing_objects.build_raft_id_mismatch_error(cluster.profile)])
+    if not params["adopt"]:
+        template = next(obj["spec"]["template"] for obj in objects if obj["kind"] == "StatefulSet")
+        raise_first([plan.build_adoption_required_error(statefulset, changes, template)])
+    return changes, True
 
 
-def _build_diff(step: plan.ObjectChange, told: t.Callable[[str], str]) -> dict[str, str]:
-    import yaml  # comes with the kubernetes library, whose absence is reported before
+def _build_diff(change: plan.ObjectChange, mask_secret_name: t.Callable[[str], str]) -> dict[str, str]:
+    import yaml  # a dependency of the kubernetes library, which was checked earlier
 
-    header = told(f"{step.desired['kind']} {step.desired['metadata']['name']}")
+    header = mask_secret_name(f"{change.desired['kind']} {change.desired['metadata']['name']}")
     before, after = (
-        told(yaml.safe_dump(each, sort_keys=True)) if each else ""
-        for each in redacted_diff.build_before_and_after(
-            step.current, bootstrap.preview_after_bootstrap(step.dry_run_result)
+        mask_secret_name(yaml.safe_dump(obj, sort_keys=True)) if obj else ""
+        for obj in redacted_diff.build_before_and_after(
+            change.current, bootstrap.preview_after_bootstrap(change.dry_run_result)
         )
     )
     return {"before_header": header, "after_header": header, "before": before, "after": after}

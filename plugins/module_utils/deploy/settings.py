@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the operator can ask for, and what was asked for, checked: every refusal here names the option, its
-value and the way out, before anything is read. The fragment ``parts`` documents the options.
+"""Define and validate the options of a deployment. The doc fragment ``parts`` documents them.
+
+Validation happens before anything is read. Each error names the option, its value and the remedy.
 """
 
 from __future__ import annotations
@@ -17,10 +18,11 @@ from ..k8s.option_validation import validate_pinned_image
 from ..server.profiles import Profile
 
 _DNS_LABEL_PATTERN = re.compile(r"[a-z0-9]([-a-z0-9]*[a-z0-9])?")
-MAX_CLUSTER_NAME_LENGTH = 52  # the controller appends a dash and a revision hash of 10, and a label holds 63
+# A label value has at most 63 characters, and the controller appends a dash and a 10-character revision hash.
+MAX_CLUSTER_NAME_LENGTH = 52
 
-DEFAULT_REPLICAS = 3  # of a new cluster for which no number is named
-DEFAULT_IMAGE = "robustmq/placement-center:0.3.0"  # of a new cluster for which none is named
+DEFAULT_REPLICAS = 3  # for a new cluster
+DEFAULT_IMAGE = "robustmq/placement-center:0.3.0"  # for a new cluster
 PUBLISHED_IMAGE = "ghcr.io/robustmq/robustmq:v0.4.11"
 
 STORAGE_SPEC: dict[str, t.Any] = {
@@ -40,7 +42,7 @@ CONFIG_SPEC: dict[str, t.Any] = {
     "values": {"type": "dict", "default": {}},
     "log_level": {"type": "str", "default": ""},
     "versioned": {"type": "bool", "default": True},
-    "admin_secret": {"type": "str", "default": "", "no_log": False},  # its name
+    "admin_secret": {"type": "str", "default": "", "no_log": False},  # the Secret's name, not its content
 }
 STATEFULSET_SPEC: dict[str, t.Any] = {
     "image": {"type": "str"},
@@ -61,7 +63,7 @@ STATEFULSET_SPEC: dict[str, t.Any] = {
         "default": [{"podSelector": {"matchLabels": {"app": "robustmq"}}}],
     },
     "http_clients": {"type": "list", "elements": "dict", "default": []},
-    "admin_secret": {"type": "str", "default": "", "no_log": False},  # its name
+    "admin_secret": {"type": "str", "default": "", "no_log": False},  # the Secret's name, not its content
     "api_server_cidrs": {"type": "list", "elements": "str"},
     "guard_claims": {"type": "bool", "default": False},
     "env": {"type": "dict", "default": {}},
@@ -80,7 +82,7 @@ COMPONENTS_SPEC: dict[str, t.Any] = {
 
 @dataclass(frozen=True)
 class ClusterSpec:
-    """Names and size; everything else is derived from them."""
+    """The namespace, name, replica count, DNS domain and profile of a cluster."""
 
     namespace: str
     name: str
@@ -90,84 +92,86 @@ class ClusterSpec:
 
     @property
     def ordinals(self) -> range:
-        """The members' ordinals."""
+        """Return the members' pod ordinals."""
         return range(self.profile.first_ordinal, self.profile.first_ordinal + self.replicas)
 
     @property
     def pvcs(self) -> list[str]:
-        """The names of the members' claims, by ordinal."""
+        """Return the names of the member PVCs, in ordinal order."""
         return [format_pvc_name(self.name, ordinal) for ordinal in self.ordinals]
 
     @property
     def labels(self) -> dict[str, str]:
-        """The pair that selects the members."""
+        """Return the two labels that select the member pods."""
         return build_selector_labels(self.name)
 
     @property
     def headless_service_name(self) -> str:
-        """The Service that gives each member its DNS name."""
+        """Return the name of the Service that gives each member its DNS name."""
         return f"{self.name}-headless"
 
     @property
     def config_map_name(self) -> str:
-        """The ConfigMap that holds the current text."""
+        """Return the name of the ConfigMap that contains the current configuration."""
         return f"{self.name}-config"
 
     def build_peer_addresses(self) -> dict[int, str]:
-        """Raft id -> address of every member."""
-        host = f"{self.headless_service_name}.{self.namespace}.svc.{self.domain}"
+        """Return the gRPC address of every member, by raft id."""
+        domain = f"{self.headless_service_name}.{self.namespace}.svc.{self.domain}"
         return {
-            self.profile.member_id(o): f"{self.name}-{o}.{host}:{self.profile.grpc_port}"
-            for o in self.ordinals
+            self.profile.member_id(ordinal): f"{self.name}-{ordinal}.{domain}:{self.profile.grpc_port}"
+            for ordinal in self.ordinals
         }
 
 
 def parse_cluster_spec(params: Options, profile: Profile) -> ClusterSpec:
-    """Names and size, checked."""
-    for option, longest in (("namespace", 63), ("name", MAX_CLUSTER_NAME_LENGTH)):
+    """Validate the namespace, name and replica count, and return the ClusterSpec."""
+    for option, max_length in (("namespace", 63), ("name", MAX_CLUSTER_NAME_LENGTH)):
         value = str(params[option])
-        if not _DNS_LABEL_PATTERN.fullmatch(value) or len(value) > longest:
-            rule = (
-                f"use lower case letters, digits and dashes, at most {longest}, with a letter or digit at"
-                " both ends"
+        if not _DNS_LABEL_PATTERN.fullmatch(value) or len(value) > max_length:
+            hint = (
+                f"Use at most {max_length} lower-case letters, digits and dashes. Start and end with a"
+                " letter or digit."
             )
-            raise BadInput(option, value, "is no valid name", rule, "name_invalid")
+            raise BadInput(
+                option, value, "it is not a valid Kubernetes name, or it is too long.", hint, "name_invalid"
+            )
     replicas = DEFAULT_REPLICAS if params["replicas"] is None else require_odd_replicas(params["replicas"])
     return ClusterSpec(params["namespace"], params["name"], replicas, params["cluster_domain"], profile)
 
 
 def require_odd_replicas(replicas: int) -> int:
-    """A number of members, checked."""
+    """Return the replica count, or raise BadInput if it is not a positive odd number."""
     if replicas < 1 or replicas % 2 == 0:
-        hint = "raft wants an odd number: 3 survives one loss, 5 survives two"
-        raise BadInput("replicas", replicas, "is not odd", hint, "replicas_even")
+        hint = "Use an odd number of raft members: 3 members tolerate one failure, and 5 tolerate two."
+        raise BadInput("replicas", replicas, "it must be a positive odd number.", hint, "replicas_even")
     return replicas
 
 
 def validate_image(value: str) -> str:
-    """The server's image, checked."""
+    """Return the server image, or raise BadInput if it is not a valid, pinned image reference."""
     return validate_pinned_image("image", value, DEFAULT_IMAGE)
 
 
 def is_default_image(value: str) -> bool:
-    """Check whether this is the default image, with or without the name of Docker Hub."""
+    """Return whether this is the default image, with or without the ``docker.io/`` prefix."""
     return value.removeprefix("docker.io/") == DEFAULT_IMAGE
 
 
 def format_published_image_hint(namespace: str, name: str) -> str:
-    """Return the command that corrects a first deployment of the default image."""
-    where = "" if namespace == "robustmq" else f" -e pc_namespace={namespace}"
-    where += "" if name == "placement-center" else f" -e pc_name={name}"
+    """Return a hint with the command that switches a failed first deployment to the published image."""
+    target_arguments = "" if namespace == "robustmq" else f" -e pc_namespace={namespace}"
+    target_arguments += "" if name == "placement-center" else f" -e pc_name={name}"
     return (
-        f"RobustMQ does not publish the default image {DEFAULT_IMAGE}. Deploy its published image, with the other"
-        " variables that you used; no destroy is needed: ansible-playbook robustmq.placement_center.deploy -e"
-        f" pc_image={PUBLISHED_IMAGE}{where}"
+        f"RobustMQ does not publish the default image {DEFAULT_IMAGE}. You do not need to destroy the"
+        " cluster. Deploy the published image, and add the other variables that you used: ansible-playbook"
+        f" robustmq.placement_center.deploy -e pc_image={PUBLISHED_IMAGE}{target_arguments}"
     )
 
 
-def apply_default_image(members: t.MutableMapping[str, t.Any] | None) -> bool:
-    """Give the members the default image where none is named; returns whether one was."""
-    if not members or members["image"]:
+def apply_default_image(sts_options: t.MutableMapping[str, t.Any] | None) -> bool:
+    """Set the ``image`` option to the default if it is unset; return False if the default was applied."""
+    if not sts_options or sts_options["image"]:
         return True
-    members["image"] = DEFAULT_IMAGE
+    sts_options["image"] = DEFAULT_IMAGE
     return False

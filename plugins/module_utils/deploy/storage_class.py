@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A StorageClass: its parameters, checked where the driver's own are known, and its refusals. Pure."""
+"""Validate StorageClass parameters, and check that a StorageClass can be created or used. Does no I/O."""
 
 from __future__ import annotations
 
@@ -35,69 +35,85 @@ EBS_PARAMETER_NAMES = {
 }
 
 
-def parse_parameters(provisioner: str, given: Options | None) -> dict[str, str]:
-    """A StorageClass's parameters, checked where the driver's own are known; all are strings to
-    Kubernetes.
-    """
-    ebs = provisioner in EBS_PROVISIONERS
-    found = stringify_values(
-        "storage.parameters", DEFAULT_EBS_PARAMETERS if given is None and ebs else given or {}
+def parse_parameters(provisioner: str, configured: Options | None) -> dict[str, str]:
+    """Return the StorageClass parameters as strings. Parameters of the EBS driver are also validated."""
+    is_ebs = provisioner in EBS_PROVISIONERS
+    parameters = stringify_values(
+        "storage.parameters", DEFAULT_EBS_PARAMETERS if configured is None and is_ebs else configured or {}
     )
-    if not ebs:
-        return found
-    for key in found:
+    if not is_ebs:
+        return parameters
+    for key in parameters:
         if key not in EBS_PARAMETER_NAMES and not key.startswith("tagSpecification_"):
             raise BadInput(
                 "storage.parameters",
                 key,
-                f"is no parameter of {provisioner}",
+                f"provisioner {provisioner} has no such parameter.",
                 suggest_closest_name(key, EBS_PARAMETER_NAMES),
                 "class_parameter",
             )
-    kind = found.get("type", "gp3")
-    if kind not in EBS_VOLUME_TYPES:
+    volume_type = parameters.get("type", "gp3")
+    if volume_type not in EBS_VOLUME_TYPES:
         raise BadInput(
             "storage.parameters.type",
-            kind,
-            "is no EBS volume type",
-            suggest_closest_name(kind, EBS_VOLUME_TYPES),
+            volume_type,
+            "it is not an EBS volume type.",
+            suggest_closest_name(volume_type, EBS_VOLUME_TYPES),
             "class_parameter",
         )
-    for key in sorted(
-        EBS_BOOLEAN_PARAMETERS & found.keys()
-    ):  # the driver takes any other word for false, and says nothing
-        if found[key] not in ("true", "false"):
+    # The driver silently treats any other value as false.
+    for key in sorted(EBS_BOOLEAN_PARAMETERS & parameters.keys()):
+        if parameters[key] not in ("true", "false"):
             raise BadInput(
                 f"storage.parameters.{key}",
-                found[key],
-                "is neither true nor false",
-                "write true or false, in small letters",
+                parameters[key],
+                "it must be true or false.",
+                "Write true or false in lower case.",
                 "class_parameter",
             )
-    for key, least, kinds in (("iops", 100, {"gp3", "io1", "io2"}), ("throughput", 125, {"gp3"})):
-        value = found.get(key)
-        if value is not None and (kind not in kinds or (parse_non_negative_int(value) or 0) < least):
-            hint = f"a whole number from {least}, and only with type {' or '.join(sorted(kinds))}"
-            raise BadInput(
-                f"storage.parameters.{key}", value, f"does not fit type {kind}", hint, "class_parameter"
+    for key, minimum, supported_types in (("iops", 100, {"gp3", "io1", "io2"}), ("throughput", 125, {"gp3"})):
+        value = parameters.get(key)
+        if value is not None and (
+            volume_type not in supported_types or (parse_non_negative_int(value) or 0) < minimum
+        ):
+            hint = (
+                f"Use an integer of at least {minimum}, and set this parameter only for volume type"
+                f" {' or '.join(sorted(supported_types))}."
             )
-    return found
+            raise BadInput(
+                f"storage.parameters.{key}",
+                value,
+                f"it is not valid for volume type {volume_type}.",
+                hint,
+                "class_parameter",
+            )
+    return parameters
 
 
 def format_alternatives_hint(classes: t.Sequence[Object] | None) -> str:
-    """Return the cluster's StorageClasses and the variables that select one; None means they are unknown."""
-    ordered = sorted(classes or (), key=lambda each: (not _is_default(each), each["metadata"]["name"]))
+    """Return a hint that lists the available StorageClasses and the variables that select one.
+
+    :param classes: the cluster's StorageClasses; None if they are unknown.
+    """
+    ordered = sorted(
+        classes or (),
+        key=lambda storage_class: (not _is_default(storage_class), storage_class["metadata"]["name"]),
+    )
     name = ordered[0]["metadata"]["name"] if ordered else "NAME"
     variables = f"-e pc_storage_class={name} -e pc_storage_class_managed=false"
     if classes is None:
-        return f"use one of the cluster's StorageClasses, which this account cannot list: {variables}"
+        return f"This account cannot list StorageClasses. To use an existing one, add ``{variables}``."
     if not ordered:
-        return f"the cluster has no StorageClass; after you create one, use it with {variables}"
-    listed = ", ".join(
-        f"{each['metadata']['name']} ({each['provisioner']}{', default' * _is_default(each)})"
-        for each in ordered
+        return (
+            "The Kubernetes cluster has no usable StorageClass. After you create one, select it with"
+            f" ``{variables}``."
+        )
+    listing = ", ".join(
+        f"{storage_class['metadata']['name']}"
+        f" ({storage_class['provisioner']}{', default' * _is_default(storage_class)})"
+        for storage_class in ordered
     )
-    return f"the cluster's StorageClasses are {listed}; use one with {variables}"
+    return f"Available StorageClasses: {listing}. Select one with ``{variables}``."
 
 
 def _is_default(storage_class: Object) -> bool:
@@ -105,36 +121,46 @@ def _is_default(storage_class: Object) -> bool:
 
 
 def check_storage_class(
-    wanted: Object,
-    live: Object | None,
+    desired: Object,
+    current: Object | None,
     drivers: t.Collection[str] | None,
     classes: t.Sequence[Object] | None = None,
 ) -> t.Iterator[Refused]:
-    """Return the reasons why this StorageClass cannot be created or used.
+    """Yield the reasons why this StorageClass cannot be created or used.
 
-    :param drivers: the installed CSI drivers; None if the class does not need one.
+    :param drivers: the installed CSI drivers; None if the StorageClass does not need one.
     :param classes: the cluster's StorageClasses; None if they are unknown.
     """
-    name = wanted["metadata"]["name"]
-    driver = EBS_PROVISIONERS[0] if wanted["provisioner"] in EBS_PROVISIONERS else wanted["provisioner"]
-    anothers = live is not None and live["provisioner"] != wanted["provisioner"]  # which is told below
-    if drivers is not None and driver not in drivers and not anothers:
-        usable = classes and [each for each in classes if each["provisioner"] != wanted["provisioner"]]
-        there = ", ".join(sorted(drivers)) or "none"
+    name = desired["metadata"]["name"]
+    driver = EBS_PROVISIONERS[0] if desired["provisioner"] in EBS_PROVISIONERS else desired["provisioner"]
+    # A different provisioner is reported below, as class_differs.
+    provisioner_differs = current is not None and current["provisioner"] != desired["provisioner"]
+    if drivers is not None and driver not in drivers and not provisioner_differs:
+        usable = classes and [
+            storage_class
+            for storage_class in classes
+            if storage_class["provisioner"] != desired["provisioner"]
+        ]
+        installed = ", ".join(sorted(drivers)) or "none"
         hint = (
-            f"{format_alternatives_hint(usable)}. Or install the driver, or name another (``pc_storage_provisioner``);"
-            f" the installed drivers are: {there}. For a provisioner that is not a CSI driver, set"
-            " ``pc_storage_require_driver=false``"
+            f"{format_alternatives_hint(usable)} Or install the driver, or choose another one with"
+            f" ``pc_storage_provisioner``. Installed CSI drivers: {installed}. For a provisioner that is not"
+            " a CSI driver, set ``pc_storage_require_driver=false``."
         )
-        yield Refused("driver_missing", f"class {name}: no CSI driver {driver} in this cluster", hint)
+        yield Refused(
+            "driver_missing", f"StorageClass {name} needs CSI driver {driver}, which is not installed.", hint
+        )
 
-    if live is None:
+    if current is None:
         return
     for key in ("provisioner", "parameters", "reclaimPolicy", "volumeBindingMode"):
-        if (live.get(key) or {}) != (wanted[key] or {}):
-            text = f"StorageClass {name} exists with {key} {live.get(key)!r}, wanted is {wanted[key]!r}"
+        if (current.get(key) or {}) != (desired[key] or {}):
+            text = (
+                f"Cannot change {key} of the existing StorageClass {name} from {current.get(key)!r} to"
+                f" {desired[key]!r}."
+            )
             hint = (
-                "these fields cannot be changed: use this class as it is"
-                " (``pc_storage_class_managed=false``), or choose another name (``pc_storage_class``)"
+                "This field is immutable. Use the StorageClass as it is"
+                " (``pc_storage_class_managed=false``), or choose another name (``pc_storage_class``)."
             )
             yield Refused("class_differs", text, hint)

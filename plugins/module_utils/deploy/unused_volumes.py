@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether a first deployment has never run a server, so that ``deploy`` may change its profile. Pure."""
+"""Determine whether no server has run on the PVCs, so that ``deploy`` may change the profile. Does no I/O."""
 
 from __future__ import annotations
 
@@ -19,15 +19,15 @@ CREATED_TOGETHER_SECONDS = 3
 
 
 def has_server_never_run(pvcs: t.Iterable[Object], pods: t.Sequence[Object]) -> bool:
-    """Check that no server has ever run on these PVCs; False also if that is unknown."""
+    """Return whether no server has ever run on these PVCs; False if that is unknown."""
     return all(_is_unused(pvc, find_mounting_pod(pvc, pods)) for pvc in pvcs)
 
 
 def find_mounting_pod(pvc: Object, pods: t.Iterable[Object]) -> Object | None:
     """Return the pod that mounts the PVC, if there is one."""
     for pod in pods:
-        mounted = (each.get("persistentVolumeClaim", {}) for each in pod["spec"].get("volumes") or ())
-        if any(each.get("claimName") == pvc["metadata"]["name"] for each in mounted):
+        mounted = (volume.get("persistentVolumeClaim", {}) for volume in pod["spec"].get("volumes") or ())
+        if any(volume.get("claimName") == pvc["metadata"]["name"] for volume in mounted):
             return pod
     return None
 
@@ -48,15 +48,15 @@ def _is_unused(pvc: Object, pod: Object | None) -> bool:
         return False
     if not spec.get("volumeName"):
         return True
-    is_provisioned_for_it = spec["volumeName"].endswith(meta["uid"])  # an existing volume can have any data
-    return is_provisioned_for_it and pod is not None and _is_first_pod(pvc, pod) and has_never_started(pod)
+    is_newly_provisioned = spec["volumeName"].endswith(meta["uid"])  # a reused volume can contain any data
+    return is_newly_provisioned and pod is not None and _is_first_pod(pvc, pod) and has_never_started(pod)
 
 
 def _is_first_pod(pvc: Object, pod: Object) -> bool:
     if (pvc["metadata"].get("annotations") or {}).get(names.FIRST_POD_ANNOTATION) == pod["metadata"]["uid"]:
         return True
     pvc_created, pod_created = (
-        parse_timestamp(each["metadata"].get("creationTimestamp")) for each in (pvc, pod)
+        parse_timestamp(obj["metadata"].get("creationTimestamp")) for obj in (pvc, pod)
     )
     if pvc_created is None or pod_created is None:
         return False
@@ -64,16 +64,18 @@ def _is_first_pod(pvc: Object, pod: Object) -> bool:
 
 
 def has_never_started(pod: Object) -> bool:
-    """Check that the pod has no node, or that the kubelet reports that it could not start the server."""
+    """Return whether the pod is unscheduled, or the kubelet reports that it could not start the server."""
     if not pod["spec"].get("nodeName"):
         return True
     status = get_container_status(pod, find_server_container(pod["spec"], names.MEMBER_CONTAINER)["name"])
     state = status.get("state") or {}
-    endings = [each["terminated"] for each in (state, status.get("lastState") or {}) if "terminated" in each]
+    terminations = [
+        entry["terminated"] for entry in (state, status.get("lastState") or {}) if "terminated" in entry
+    ]
     if "running" in state:
         return False
-    if endings:
-        return all(each.get("reason") in pod_diagnosis.START_FAILURE_REASONS for each in endings)
+    if terminations:
+        return all(entry.get("reason") in pod_diagnosis.START_FAILURE_REASONS for entry in terminations)
     cannot_start = pod_diagnosis.CODE_BY_WAITING_REASON.get(state.get("waiting", {}).get("reason")) in (
         "pod_image",
         "pod_config",

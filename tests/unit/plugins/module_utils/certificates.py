@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Certificates for tests, valid in any span of time."""
+"""Create self-signed test certificates with a chosen expiry time."""
 
 from __future__ import annotations
 
@@ -16,28 +16,28 @@ from cryptography.x509.oid import NameOID
 
 
 class Signed(t.NamedTuple):
-    """A certificate that signs itself, and its key, in PEM."""
+    """A self-signed certificate and its private key, in PEM format."""
 
     cert: bytes
     key: bytes
 
 
 def certificate(end: datetime, address: str = "127.0.0.1") -> Signed:
-    """For an address, with an end; it began ten days before."""
+    """Return a certificate for an IP address that is valid for the ten days before ``end``."""
     key = ec.generate_private_key(ec.SECP256R1())
     name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "it")])
-    made = (
+    builder = (
         x509.CertificateBuilder()
         .subject_name(name)
         .issuer_name(name)
         .public_key(key.public_key())
         .serial_number(2**70)
     )
-    made = made.not_valid_before(end - timedelta(days=10)).not_valid_after(end)
-    made = made.add_extension(
+    builder = builder.not_valid_before(end - timedelta(days=10)).not_valid_after(end)
+    builder = builder.add_extension(
         x509.SubjectAlternativeName([x509.IPAddress(ipaddress.ip_address(address))]), critical=False
     )
-    signed = made.sign(key, hashes.SHA256())
+    signed = builder.sign(key, hashes.SHA256())
     return Signed(
         signed.public_bytes(Encoding.PEM),
         key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption()),
@@ -45,5 +45,5 @@ def certificate(end: datetime, address: str = "127.0.0.1") -> Signed:
 
 
 def in_days(days: float) -> datetime:
-    """A moment from now, to the second, as certificates keep it."""
+    """Return the time ``days`` from now, truncated to seconds like the timestamps in a certificate."""
     return (datetime.now(UTC) + timedelta(days=days)).replace(microsecond=0)

@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The contract's StatefulSet and StorageClass, typed out once; tests of the renderer and of the live cluster
-compare with it.
+"""The expected StatefulSet and StorageClass of the ``contract`` profile.
+
+Unit tests of the renderer and tests on a live cluster compare their results with these objects.
 """
 
 from __future__ import annotations
@@ -93,7 +94,7 @@ CONTRACT_SET: Object = {
     },
 }
 
-# What the collection adds, and nothing else; roles/statefulset/README.md says why.
+# All fields that the collection adds to CONTRACT_SET. roles/statefulset/README.md explains why.
 ADDED: Object = {
     "metadata": {"annotations": {"placement-center.robustmq.io/profile": "contract"}},
     "spec": {
@@ -140,14 +141,17 @@ ADDED: Object = {
 
 
 def overlay(base: t.Any, added: t.Any) -> t.Any:
-    """``added`` laid over ``base``; a field that both set would hide a contradiction, so it is an error."""
+    """Return ``base`` with ``added`` merged in recursively.
+
+    :raises AssertionError: both set the same field, which could hide a contradiction.
+    """
     if isinstance(base, dict):
         return {
-            k: overlay(base[k], added[k])
-            if k in base and k in added
-            else copy.deepcopy(base.get(k, added.get(k)))
-            for k in [*base, *added]
+            key: overlay(base[key], added[key])
+            if key in base and key in added
+            else copy.deepcopy(base.get(key, added.get(key)))
+            for key in [*base, *added]
         }
     if isinstance(base, list) and len(base) == len(added):
-        return [overlay(b, a) for b, a in zip(base, added)]
+        return [overlay(base_item, added_item) for base_item, added_item in zip(base, added)]
     raise AssertionError(f"added {added!r} contradicts {base!r}")

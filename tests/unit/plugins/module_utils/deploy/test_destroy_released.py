@@ -55,5 +55,5 @@ def test_what_stays_is_told_and_that_there_is_more_than_claims() -> None:
     named = format_kept_summary(
         [{"claim": "data-pc-1", "volume": "v1"}, {"claim": "data-pc-2", "volume": ""}], ["pc-admin"]
     )
-    assert mentions(named, "data-pc-1 v1, data-pc-2, pc-admin", "backups", "receipts")
-    assert mentions(format_kept_summary([], []), "backups", "receipts")
+    assert mentions(named, "data-pc-1 v1, data-pc-2, pc-admin", "Backups", "receipts")
+    assert mentions(format_kept_summary([], []), "Backups", "receipts")
