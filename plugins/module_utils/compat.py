@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What an older Python lacks, how it imports us, and what to type where a library is missing."""
+"""Python version check, faster imports from Ansible's zip payload, and errors for missing libraries."""
 
 from __future__ import annotations
 
@@ -9,9 +9,9 @@ import shlex
 import sys
 import zipimport
 
-from .errors import MissingLibrary
+from .errors import MissingLibrary, end_sentence
 
-# What is imported -> the package that brings it; the client brings urllib3 and PyYAML along.
+# Any other missing module, such as urllib3 or PyYAML, is installed with the package "kubernetes".
 PIP_PACKAGE_BY_MODULE = {
     "drawsvg": "drawsvg",
     "jinja2": "jinja2",
@@ -23,34 +23,43 @@ ALL_PIP_PACKAGES = "kubernetes jmespath openshift-client drawsvg jinja2"
 INSTALL_COLLECTION_COMMAND = "ansible-galaxy collection install kubernetes.core"
 
 
-def build_missing_library_error(doing: str, exc: ImportError) -> MissingLibrary:
-    """The error; ``doing`` is what cannot be done without it."""
+def build_missing_library_error(failure: str, exc: ImportError) -> MissingLibrary:
+    """Return the error for a failed import, with the command that installs the library.
+
+    :param failure: the start of the message, which says what cannot be done without the library.
+    """
     module = (exc.name or "").partition(".")[0]
     if module == "ansible_collections":
         return MissingLibrary(
-            f"{doing}: the collection kubernetes.core is missing", INSTALL_COLLECTION_COMMAND
+            f"{failure}: the Ansible collection kubernetes.core is not installed.",
+            f"Install it with ``{INSTALL_COLLECTION_COMMAND}``.",
         )
     package = PIP_PACKAGE_BY_MODULE.get(module, "kubernetes")
-    return MissingLibrary(f"{doing}: {exc}", _format_install_hint(package))
+    return MissingLibrary(end_sentence(f"{failure}: {exc}"), _format_install_hint(package))
 
 
 def _format_install_hint(package: str) -> str:
-    """How this Python gets it: a distribution's own lets nobody install into it, and some have no pip."""
+    """Return a hint that says how to install the package for the running Python.
+
+    A distribution's own Python does not allow installing packages, and some Pythons have no pip.
+    """
     import importlib.util
     import sysconfig
 
     python = shlex.quote(sys.executable)
-    managed = os.path.join(sysconfig.get_path("stdlib"), "EXTERNALLY-MANAGED")
-    if sys.prefix == sys.base_prefix and os.path.exists(managed):
-        place = shlex.quote(os.path.expanduser("~/placement-center-python"))
+    marker_path = os.path.join(sysconfig.get_path("stdlib"), "EXTERNALLY-MANAGED")
+    if sys.prefix == sys.base_prefix and os.path.exists(marker_path):
+        venv = shlex.quote(os.path.expanduser("~/placement-center-python"))
+        command = f"{python} -m venv {venv} && {venv}/bin/python -m pip install {ALL_PIP_PACKAGES}"
         return (
-            f"{python} -m venv {place} && {place}/bin/python -m pip install {ALL_PIP_PACKAGES}; then add"
-            f" -e ansible_python_interpreter={place}/bin/python"
+            "This Python does not allow installing packages. Create a virtual environment with"
+            f" ``{command}``, then run the playbook with ``-e ansible_python_interpreter={venv}/bin/python``."
         )
-    pip = "" if importlib.util.find_spec("pip") else f"{python} -m ensurepip && "
+    ensure_pip = "" if importlib.util.find_spec("pip") else f"{python} -m ensurepip && "
+    command = f"{ensure_pip}{python} -m pip install {package}"
     return (
-        f"{pip}{python} -m pip install {package}, or -e ansible_python_interpreter=PATH names a Python that"
-        " has it"
+        f"Install the package with ``{command}``, or select a Python that has it with"
+        " ``-e ansible_python_interpreter=PATH``."
     )
 
 
@@ -59,8 +68,8 @@ try:
     from datetime import UTC
 except ImportError as exc:
     raise ImportError(
-        f"the modules of robustmq.placement_center need Python 3.11 or newer, not {sys.executable}: -e"
-        " ansible_python_interpreter=PATH names another"
+        f"The modules of robustmq.placement_center need Python 3.11 or newer, but {sys.executable} is older."
+        " Select a newer Python with -e ansible_python_interpreter=PATH."
     ) from exc
 
 
@@ -68,23 +77,26 @@ __all__ = ["UTC", "tomllib"]
 
 
 class _FastZipImporter(zipimport.zipimporter):
-    """Ansible ships a module as an archive of sources, and Python compiles each merely to learn its name."""
+    """A zip importer that does not compile a source file just to learn its file name.
+
+    Ansible ships a module as a zip archive of source files, and the standard importer compiles each twice.
+    """
 
     def get_filename(self, fullname: str) -> str:
-        """The name, without that."""
+        """Return the module's file name without compiling the module."""
         stem = os.path.join(self.archive, self.prefix, fullname.rpartition(".")[2])
         return os.path.join(stem, "__init__.py") if self.is_package(fullname) else f"{stem}.py"
 
 
 def avoid_double_compilation() -> None:
-    """Spare the files of this library that are imported from now on the first of two compilations."""
-    home = os.path.dirname(__file__)
+    """Compile the module_utils files that are imported after this call once instead of twice."""
+    package_path = os.path.dirname(__file__)
 
-    def ours(path: str) -> _FastZipImporter:
-        if not path.startswith(home):
+    def create_importer(path: str) -> _FastZipImporter:
+        if not path.startswith(package_path):
             raise ImportError(path)
         return _FastZipImporter(path)
 
-    if isinstance(sys.path_importer_cache.get(home), zipimport.zipimporter):
-        sys.path_importer_cache[home] = ours(home)
-        sys.path_hooks.insert(0, ours)
+    if isinstance(sys.path_importer_cache.get(package_path), zipimport.zipimporter):
+        sys.path_importer_cache[package_path] = create_importer(package_path)
+        sys.path_hooks.insert(0, create_importer)

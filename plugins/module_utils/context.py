@@ -47,7 +47,7 @@ class ModuleContext:
 
     @cached_property
     def progress(self) -> Progress:
-        """Where progress lines go."""
+        """The writer for progress lines."""
         return Progress(self.params.get("progress_file"))
 
     @cached_property

@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The family of errors: each has a stable code, words, and the way out. Pure.
+"""The collection's exceptions. Each has a reason code, a message and a hint. Pure.
 
-Each has a stable ``reason`` code, which docs/docsite/rst/reason_codes.rst explains.
+The ``reason`` codes are stable; docs/docsite/rst/reason_codes.rst explains them.
 """
 
 from __future__ import annotations
@@ -20,8 +20,10 @@ def end_sentence(text: str) -> str:
 
 
 class PcError(Exception):
-    """Root of the family: ``reason`` is the stable code, ``hint`` the way out, ``partial`` what was learned
-    so far.
+    """Base class of the collection's errors.
+
+    ``reason`` is the stable reason code, and ``hint`` says what to do. ``partial_result`` contains what the
+    module found out before it failed, and is added to the module's result.
     """
 
     reason = "internal"
@@ -33,13 +35,14 @@ class PcError(Exception):
 
     @property
     def full_message(self) -> str:
-        """What is wrong, and the way out."""
+        """The message, followed by the hint if there is one."""
         return f"{end_sentence(str(self))} {self.hint}" if self.hint else str(self)
 
 
 class BadInput(PcError):
-    """An option has a value that cannot work; raised before anything is read or changed. Without a ``hint``
-    it has the next step of its code.
+    """An option has an invalid value. This is raised before anything is read or changed.
+
+    If ``hint`` is None, the default hint of the reason code is used.
     """
 
     reason = "bad_input"
@@ -52,18 +55,19 @@ class BadInput(PcError):
         hint: str | None = None,
         reason: str = "bad_input",
     ) -> None:
-        # An option of ours is no secret, or Ansible hides it; of what is within one only its name tells.
-        told = value
+        # Ansible hides a secret top-level option. A nested value is redacted if its name looks secret.
+        shown_value = value
         if "." in option:
-            told = Redactor().redact_object({option: value}, has_user_keys=True)[option]
-        advice = get_hint(reason) if hint is None else hint
-        super().__init__(f"Invalid value {told!r} for option {option}: {problem}", advice)
+            shown_value = Redactor().redact_object({option: value}, has_user_keys=True)[option]
+        hint_text = get_hint(reason) if hint is None else hint
+        super().__init__(f"Invalid value {shown_value!r} for option {option}: {problem}", hint_text)
         self.reason = reason
 
 
 class Refused(PcError):
-    """The cluster's state forbids what was asked; nothing was changed. Without a ``hint`` it has the next
-    step of its code.
+    """The cluster's state does not allow the request, so nothing was changed.
+
+    If ``hint`` is None, the default hint of the reason code is used.
     """
 
     def __init__(
@@ -74,33 +78,36 @@ class Refused(PcError):
 
 
 def raise_first(refusals: t.Sequence[Refused]) -> None:
-    """Raise the first, with all of them told.
+    """Raise the first failed precondition, and list all of them under ``refusals`` in its result.
 
-    :raises Refused: there is one.
+    :raises Refused: ``refusals`` is not empty.
     """
     if not refusals:
         return
 
     first = refusals[0]
-    others = len(refusals) - 1
+    other_count = len(refusals) - 1
     text = str(first)
-    if others:
-        checks = "1 more check" if others == 1 else f"{others} more checks"
+    if other_count:
+        checks = "1 more check" if other_count == 1 else f"{other_count} more checks"
         text = f"{end_sentence(text)} {checks} failed; see ``refusals`` in the result."
-    told = [{"reason": r.reason, "message": str(r), "hint": r.hint} for r in refusals]
-    raise Refused(first.reason, text, first.hint, {"refusals": told})
+    entries = [
+        {"reason": refusal.reason, "message": str(refusal), "hint": refusal.hint} for refusal in refusals
+    ]
+    raise Refused(first.reason, text, first.hint, {"refusals": entries})
 
 
 class Unreachable(PcError):
-    """Could not learn; never read as healthy."""
+    """A request got no usable answer. The state is then unknown and never counts as healthy."""
 
     reason = "unreachable"
-    max_retry_seconds = float("inf")  # seconds for which it is worth asking again, of a longer patience
+    max_retry_seconds = float("inf")  # retries stop after this time, even if the timeout is longer
 
 
 class ApiServerFailing(Unreachable):
-    """The API server answers, and cannot do it: what it has to ask, a webhook or its storage, fails. The
-    words are its own.
+    """The API server answers, but a webhook or its storage is failing.
+
+    The message contains the API server's error text.
     """
 
     reason = "api_failing"
@@ -108,30 +115,31 @@ class ApiServerFailing(Unreachable):
 
 
 class Unauthorized(PcError):
-    """The API server does not accept the login, nor a new one where that could be made: nothing was done, and
-    to ask again does not help.
+    """The API server rejects the credentials, even after renewing them where that is possible.
+
+    The request had no effect, and retrying does not help.
     """
 
     reason = "unauthorized"
 
 
 class Forbidden(PcError):
-    """RBAC says no; the message names the verb and the resource."""
+    """RBAC denies the request. The message names the verb and the resource."""
 
     reason = "forbidden"
 
 
 class Conflict(PcError):
-    """The object changed since it was read (HTTP 409): read again, decide again."""
+    """The object changed after it was read (HTTP 409). The caller must read it and decide again."""
 
     reason = "changed_meanwhile"
 
 
 class FieldConflict(Conflict):
-    """Somebody else set a field to another value; the message names both.
+    """Another field manager has set a field to a different value. The message names field and manager.
 
-    ``own``: that somebody is this collection. The API server takes a patch and an apply of one manager for
-    two owners.
+    ``is_own_manager`` is True if that manager is this collection. This happens because the API server treats
+    a patch and an apply by the same manager as two owners.
     """
 
     reason = "field_conflict"
@@ -142,19 +150,19 @@ class FieldConflict(Conflict):
 
 
 class InvalidObject(PcError):
-    """The API server refused the object; its own words are the message."""
+    """The API server rejected the object. The message contains the API server's error text."""
 
     reason = "invalid_object"
 
 
 class MissingLibrary(PcError):
-    """A Python library or collection that the modules stand on is not installed where they run."""
+    """A Python library or Ansible collection that the modules need is not installed where they run."""
 
     reason = "missing_library"
 
 
 class TimedOut(PcError):
-    """The deadline passed; ``partial`` has the last observation and what was still waited for."""
+    """A wait timed out. ``partial_result`` has the last observation and what was still pending."""
 
     reason = "timeout"
 
@@ -164,19 +172,20 @@ FailureT = t.TypeVar("FailureT")
 
 
 def call_or_describe_error(
-    why: t.Callable[[str, str], FailureT], ask: t.Callable[..., T], *given: t.Any
+    build_failure: t.Callable[[str, str], FailureT], function: t.Callable[..., T], *args: t.Any
 ) -> T | FailureT:
-    """The answer, or why there is none: made of the code and the words."""
+    """Return ``function(*args)``, or ``build_failure(reason code, message)`` if it raises a PcError."""
     try:
-        return ask(*given)
+        return function(*args)
     except PcError as exc:
-        return why(exc.reason, exc.full_message)
+        return build_failure(exc.reason, exc.full_message)
 
 
 def retry_on_conflict(write: t.Callable[[], T], attempts: int = 5) -> T:
-    """What a write returns, tried again where somebody else, such as a controller, was quicker.
+    """Call ``write`` and return its result. Retry if another client changed the object first.
 
-    :param write: reads its object anew each time. :raises Conflict: the last attempt's.
+    :param write: must read its object again on every call.
+    :raises Conflict: the last attempt also conflicted.
     """
     for _attempt in range(attempts - 1):
         try:
@@ -188,7 +197,7 @@ def retry_on_conflict(write: t.Callable[[], T], attempts: int = 5) -> T:
 
 @contextlib.contextmanager
 def report_changed_on_error(changed: bool) -> t.Iterator[None]:
-    """Whatever fails in here also tells whether something was changed before."""
+    """Add ``changed`` to the result of any PcError from the block, so that earlier changes are reported."""
     try:
         yield
     except PcError as exc:

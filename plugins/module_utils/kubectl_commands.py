@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Commands that a person is told to type: by itself ``kubectl`` may reach another cluster."""
+"""Formats the commands in messages, and adds the flags that make ``kubectl`` reach the right cluster."""
 
 from __future__ import annotations
 
@@ -36,21 +36,23 @@ def strip_markup(value: T) -> T:
 
 
 def build_kubectl_prefix(options: ReadOnlyDict, env: ReadOnlyDict) -> str:
-    """The program as it has to be called to reach the cluster that kubernetes.core's options and environment
-    mean. A content, as of a file that ansible-vault has encrypted, cannot be named: its server can.
+    """Return ``kubectl`` with the flags that select the cluster of the connection options and environment.
+
+    A kubeconfig that is passed as content, such as a file decrypted by ansible-vault, has no path. The
+    command then names its server instead.
     """
 
-    def said(name: str) -> t.Any:
+    def get_option(name: str) -> t.Any:
         return options.get(name) or env.get(f"K8S_AUTH_{name.upper()}")
 
-    config, context, host = said("kubeconfig"), said("context"), said("host")
+    config, context, host = get_option("kubeconfig"), get_option("context"), get_option("host")
     words = ["kubectl"]
     if isinstance(config, t.Mapping):
         host, context = host or _find_server_url(config, context), ""
     elif config:
-        own = env.get("KUBECONFIG") or "~/.kube/config"
-        config = os.path.expanduser(config)  # behind ``=`` no shell does it
-        if os.path.realpath(config) != os.path.realpath(os.path.expanduser(own)):
+        default_path = env.get("KUBECONFIG") or "~/.kube/config"
+        config = os.path.expanduser(config)  # a shell does not expand ~ after "--kubeconfig="
+        if os.path.realpath(config) != os.path.realpath(os.path.expanduser(default_path)):
             words.append(f"--kubeconfig={config}")
     if host:
         words.append(f"--server={host}")
@@ -60,29 +62,31 @@ def build_kubectl_prefix(options: ReadOnlyDict, env: ReadOnlyDict) -> str:
 
 
 def format_secret_patch_command(secret: str, namespace: str, keys: t.Iterable[str]) -> str:
-    """The command by which a person gives a Secret other values; all else in it stays."""
+    """Return a kubectl command that sets these keys of a Secret and leaves its other keys unchanged."""
     patch = {"stringData": dict.fromkeys(keys, "VALUE")}
     return f"kubectl patch secret {secret} -n {namespace} -p '{json.dumps(patch, separators=(',', ':'))}'"
 
 
 def _find_server_url(config: ReadOnlyDict, context: str | None) -> str:
-    """Of a kubeconfig's context; empty where it is none."""
+    """Return the API server URL of a kubeconfig's context, or an empty string if it is not found."""
     try:
-        wanted = context or config["current-context"]
-        chosen = next(each["context"] for each in config["contexts"] if each["name"] == wanted)
-        found = next(each["cluster"] for each in config["clusters"] if each["name"] == chosen["cluster"])
-        return str(found["server"])
+        context_name = context or config["current-context"]
+        selected = next(entry["context"] for entry in config["contexts"] if entry["name"] == context_name)
+        cluster = next(
+            entry["cluster"] for entry in config["clusters"] if entry["name"] == selected["cluster"]
+        )
+        return str(cluster["server"])
     except (KeyError, TypeError, StopIteration):
         return ""
 
 
-def add_kubectl_flags(value: T, program: str) -> T:
-    """A result whose commands reach the cluster that it speaks of. :param program: as it has to be called."""
-    found: t.Any = value
+def add_kubectl_flags(value: T, kubectl_prefix: str) -> T:
+    """Return the value with ``kubectl`` replaced by ``kubectl_prefix`` in every command in its strings."""
+    updated: t.Any = value
     if isinstance(value, dict):
-        found = {key: add_kubectl_flags(inner, program) for key, inner in value.items()}
+        updated = {key: add_kubectl_flags(inner, kubectl_prefix) for key, inner in value.items()}
     elif isinstance(value, (list, tuple)):
-        found = [add_kubectl_flags(inner, program) for inner in value]
+        updated = [add_kubectl_flags(inner, kubectl_prefix) for inner in value]
     elif isinstance(value, str) and "kubectl" in value:
-        found = KUBECTL_COMMAND_PATTERN.sub(lambda _found: program, value)
-    return t.cast(T, found)
+        updated = KUBECTL_COMMAND_PATTERN.sub(lambda _match: kubectl_prefix, value)
+    return t.cast(T, updated)

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where things are kept on the host that runs a module, and how a file gets there: whole or not at all,
-readable by its owner alone.
-"""
+"""Chooses output directories on the host that runs a module, and writes private files atomically."""
 
 from __future__ import annotations
 
@@ -15,47 +13,52 @@ from .errors import BadInput
 STATE_DIRECTORY_NAME = "robustmq-placement-center"
 
 
-def resolve_output_directory(option: str, given: str | None, kind: str) -> str:
-    """The folder that was named, else ours of this kind in the user's state directory (XDG).
+def resolve_output_directory(option: str, configured: str | None, kind: str) -> str:
+    """Return the configured directory, or else the subdirectory ``kind`` of the default state directory.
 
-    The current directory would be no good place: Ansible runs a module in the playbook's, which for ours is
-    the collection itself.
+    The default is under the user's XDG state directory. The current directory is not a usable default:
+    Ansible runs a module in the playbook's directory, which is inside the collection.
 
-    :raises BadInput: none was named, and there is no home.
+    :raises BadInput: no directory is configured, and the user has no home directory.
     """
-    if given:
-        return os.path.abspath(given)
-    state = os.environ.get("XDG_STATE_HOME", "")
-    if not os.path.isabs(state):
-        state = os.path.expanduser("~/.local/state")
-    if not os.path.isabs(state):
-        raise BadInput(option, "", "cannot be found: this user has no home", "name a folder")
-    return os.path.join(state, STATE_DIRECTORY_NAME, kind)
+    if configured:
+        return os.path.abspath(configured)
+    state_home = os.environ.get("XDG_STATE_HOME", "")
+    if not os.path.isabs(state_home):
+        state_home = os.path.expanduser("~/.local/state")
+    if not os.path.isabs(state_home):
+        raise BadInput(
+            option,
+            "",
+            "it has no default, because this user has no home directory.",
+            "Set the option to an output directory.",
+        )
+    return os.path.join(state_home, STATE_DIRECTORY_NAME, kind)
 
 
 def write_atomically(path: str, text: str) -> None:
-    """Write a file in place of what stood there; folders that are missing are made for this user alone.
+    """Create or replace a file atomically. The file and any new directories are private to the user.
 
-    :raises OSError: the disk refuses.
+    :raises OSError: the file cannot be written.
     """
-    folder = os.path.dirname(path)
-    _create_private_directories(folder)
-    descriptor, unfinished = tempfile.mkstemp(dir=folder, prefix=f".{os.path.basename(path)}-")  # mode 0600
+    directory = os.path.dirname(path)
+    _create_private_directories(directory)
+    descriptor, temp_path = tempfile.mkstemp(dir=directory, prefix=f".{os.path.basename(path)}-")  # mode 0600
 
     try:
         with open(descriptor, "w", encoding="utf-8") as file:
             file.write(text)
-        os.replace(unfinished, path)
+        os.replace(temp_path, path)
     except BaseException:
         with contextlib.suppress(OSError):
-            os.unlink(unfinished)
+            os.unlink(temp_path)
         raise
 
 
-def _create_private_directories(folder: str) -> None:
+def _create_private_directories(directory: str) -> None:
     missing = []
-    while not os.path.isdir(folder):
-        missing.append(folder)
-        folder = os.path.dirname(folder)
+    while not os.path.isdir(directory):
+        missing.append(directory)
+        directory = os.path.dirname(directory)
     for path in reversed(missing):
         os.makedirs(path, mode=0o700, exist_ok=True)

@@ -36,12 +36,12 @@ class Kubeconfig(str):
 
     content: t.Any = None
 
-    def __call__(self, given: t.Any) -> str:
+    def __call__(self, value: t.Any) -> str:
         """Return a path unchanged, or the placeholder for a kubeconfig's content."""
-        if not isinstance(given, str):
-            self.content = given
-        elif "\n" not in given and Redactor().redact_text(given) == given:
-            return given
+        if not isinstance(value, str):
+            self.content = value
+        elif "\n" not in value and Redactor().redact_text(value) == value:
+            return value
         return KUBECONFIG_PLACEHOLDER
 
 
@@ -69,20 +69,20 @@ class Module(AnsibleModule):
 
     params: dict[str, t.Any]
 
-    def fail_json(self, *words: t.Any, **facts: t.Any) -> None:
+    def fail_json(self, *args: t.Any, **result: t.Any) -> None:
         """Fail with the reason code ``bad_input`` by default, for options that Ansible itself rejects."""
-        super().fail_json(*words, **{"reason": "bad_input", **facts})
+        super().fail_json(*args, **{"reason": "bad_input", **result})
 
     def _log_invocation(self) -> None:
-        given, self.params = self.params, redact_options(self.params)
+        original, self.params = self.params, redact_options(self.params)
         try:
             super()._log_invocation()
         finally:
-            self.params = given
+            self.params = original
 
 
 def reject_negative_numbers(
-    spec: t.Mapping[str, t.Any], given: t.Mapping[str, t.Any], prefix: str = ""
+    spec: t.Mapping[str, t.Any], params: t.Mapping[str, t.Any], prefix: str = ""
 ) -> None:
     """Reject negative integer options.
 
@@ -91,7 +91,7 @@ def reject_negative_numbers(
     :raises BadInput: an integer option is below zero.
     """
     for name, option in spec.items():
-        value = given.get(name)
+        value = params.get(name)
         if option.get("type") == "int" and value is not None and value < 0:
             hint = "Set a number that is 0 or more, or omit the option to use its default."
             raise BadInput(f"{prefix}{name}", value, "it must be 0 or more.", hint)

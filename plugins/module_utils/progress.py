@@ -14,7 +14,7 @@ from .redact import sanitize_line
 
 
 class Progress:
-    """Says each line of a report when it is new or changed; silent without a file."""
+    """Appends progress lines to a file. Without a path, it writes nothing."""
 
     def __init__(self, path: str | None) -> None:
         self._path = path
@@ -22,26 +22,27 @@ class Progress:
         self._lock_fd: int | None = None
 
     def log_changes(self, lines: t.Sequence[str]) -> None:
-        """Append what differs from the last call, line by line."""
-        before = self._previous_lines
+        """Append each line that was not among the lines of the previous call."""
+        previous = self._previous_lines
         self._previous_lines = list(lines)
         for line in lines:
-            if line not in before:
+            if line not in previous:
                 self.log(line)
 
     def log(self, line: str) -> None:
-        """Append one line. A full disk, or a folder that was tidied away, ends no operation."""
+        """Append one line. Ignore a full disk or a deleted directory, so that the operation continues."""
         if self._path:
-            with contextlib.suppress(OSError), open(self._path, "a", encoding="utf-8") as told:
-                told.write(f"{sanitize_line(line)}\n")
+            with contextlib.suppress(OSError), open(self._path, "a", encoding="utf-8") as file:
+                file.write(f"{sanitize_line(line)}\n")
 
     @property
     def abandoned(self) -> bool:
-        """Has the ansible-playbook that started this ended, or given the task up (``task_timeout``)? Where
-        nobody reads there is nobody to ask, and the answer is no.
+        """Whether the calling ansible-playbook has exited or has timed out the task (``task_timeout``).
+
+        This is False if no action plugin ever read the progress file.
         """
         with contextlib.suppress(OSError):
-            if self._lock_fd is None:  # kept open: the folder goes with a task that was given up
+            if self._lock_fd is None:  # kept open, because a task timeout deletes the directory
                 self._lock_fd = os.open(f"{self._path}{PROGRESS_LOCK_SUFFIX}", os.O_RDONLY)
             fcntl.flock(self._lock_fd, fcntl.LOCK_SH | fcntl.LOCK_NB)
             return True

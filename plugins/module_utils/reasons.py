@@ -1,527 +1,930 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One table of reason codes: what to do next about each, and every property by which a decision asks. Pure.
+"""The table of reason codes: the hint for each code, and the properties that operations decide by. Pure.
 
-``make reference`` writes the next steps into the page of all codes; ``"CODE"`` finds where one is decided.
+``make reference`` copies the hints to the documentation page "Reason codes". To find where a code is raised,
+search for ``"CODE"``.
+
+The run summary turns a hint into commands to paste (see ``plugin_utils/commands.py``). It builds one for each
+playbook that is quoted by its short name, and adds each ``pc_x=value``. A step that is right only after the
+operator has made a decision must not become such a command. For that step, a hint gives the playbook's full
+name, and writes "set ``pc_x`` to true".
 """
 
 from __future__ import annotations
 
 import typing as t
 
-DEFAULT_HINT = "the page of reason codes says what to do"
+DEFAULT_HINT = 'See the documentation page "Reason codes" for what to do.'
 
 
 class Rule(t.NamedTuple):
-    """What a code means to whoever decides. A property that is not given does not hold."""
+    """The hint for one reason code, and how operations treat that code."""
 
-    next: str = ""  # what to do, one sentence; empty where only the page and the place itself say it
-    sort_rank: int = (
-        50  # told first where lower: what may be losing data, then what keeps writes from happening
-    )
-    # A new pod may mend it. Never where a member's data or identity is in doubt, or its node is.
+    # What the operator should do. Empty if each error with this code brings its own hint.
+    next: str = ""
+    # Lower ranks are reported first: possible data loss, then problems that block writes.
+    sort_rank: int = 50
+    # Recreating the pod may fix it. Never set if the member's data, identity or node is in doubt.
     fixable_by_new_pod: bool = False
-    is_side_effect: bool = False  # said of the whole when one member is away: it speaks against nobody else
-    is_stuck: bool = False  # seldom mends by itself: a wait need not last to its end
-    blocks_backup: bool = False  # keeps a copy of a caught-up voter from being whole
-    is_transient: bool = False  # an election or a join brings it about, and takes it away again
-    needs_intervention: bool = False  # only another operation, or somebody's decision, puts it right
-    unsafe_for_writes: bool = (
-        False  # the member answers well until its next write: nobody else is to rely on it
-    )
-    volume_intact: bool = False  # explains why a member is silent, without its volume being lost
-    fixed_by_expansion: bool = False  # what the growth of the volumes itself goes on with
-    control_lost: bool = False  # another may act now: this run neither goes on nor undoes
-    manifest_untrusted: bool = False  # of a backup: nothing that its manifest says is believed
-    retry_in_new_pod: bool = False  # of a copy: another pod may end otherwise
-    never_retry: bool = False  # of a copy: to repeat the same request never helps
-    silent_in_operations: tuple[
-        str, ...
-    ] = ()  # operations that do not say that they wait for it: other lines do
+    # Reported for the whole cluster when one member is down. It does not count against the other members.
+    is_side_effect: bool = False
+    # It rarely resolves by itself, so a wait may end before its timeout.
+    is_stuck: bool = False
+    # Even a copy of a caught-up voter could be missing records.
+    blocks_backup: bool = False
+    # It appears during an election or a join, and disappears afterwards.
+    is_transient: bool = False
+    # Only another operation or an operator's decision fixes it.
+    needs_intervention: bool = False
+    # The member looks healthy until its next write, so other members must not rely on it.
+    unsafe_for_writes: bool = False
+    # It explains why a member does not answer although its volume is not lost.
+    volume_intact: bool = False
+    # Expanding the volumes resolves it, so it does not block an expansion.
+    fixed_by_expansion: bool = False
+    # Another run may be acting now, so this run must neither continue nor undo its changes.
+    control_lost: bool = False
+    # For a backup: nothing in its manifest can be trusted.
+    manifest_untrusted: bool = False
+    # For a data mover: a new pod may succeed.
+    retry_in_new_pod: bool = False
+    # For a data mover: repeating the same request never helps.
+    never_retry: bool = False
+    # The operations that log no "waiting" line for this code, because their other progress lines cover it.
+    silent_in_operations: tuple[str, ...] = ()
 
+
+_REPLACE_FROM_COPY_HINT = (
+    "Run the ``replace_member`` playbook with ``pc_ordinal`` set to the affected member, to give it a copy"
+    " of a healthy member's volume. On RobustMQ 0.4, every repair loses the message shards that only this"
+    " member stores; the playbook lists them and asks for confirmation first."
+)
+_TRY_OTHER_BACKUP_HINT = (
+    "Roll back by running the ``restore`` playbook with ``pc_restore_rollback=true``. Then try a different"
+    " backup."
+)
 
 RULES: t.Mapping[str, Rule] = {
-    "variable_unknown": Rule("Correct its name; one of your own goes into the list ``pc_own_variables``."),
-    "config_owned": Rule("Leave the key away: it is derived from the cluster's name, size and profile."),
-    "config_other_version": Rule("Leave the key away, give its new place, or name an image that has it."),
-    "raft_groups_changed": Rule(
-        "Remove the key from ``pc_config``: the cluster then keeps its number. Another number needs a new"
-        " cluster."
+    "variable_unknown": Rule(
+        "Correct the variable's name. If the variable is your own, add its name to the list"
+        " ``pc_own_variables``."
     ),
-    "log_level_invalid": Rule("Name one of those levels, or leave it empty."),
-    "line_end": Rule("Run ``dos2unix FILE`` or ``sed -i 's/\\r$//' FILE`` on the file that it comes from."),
-    "forbidden": Rule("Grant it."),
+    "config_owned": Rule(
+        "Remove the setting. The collection derives its value from the cluster's name, number of members and"
+        " profile."
+    ),
+    "config_other_version": Rule(
+        "Remove the key from ``pc_config``, use the key that replaces it in this release, or choose an image"
+        " that supports it."
+    ),
+    "raft_groups_changed": Rule(
+        "Remove the key from ``pc_config``, so that the cluster keeps its number of raft groups. A different"
+        " number needs a new cluster."
+    ),
+    "log_level_invalid": Rule(
+        "Set ``pc_log_level`` to one of the levels that the message lists, or leave it empty."
+    ),
+    "line_end": Rule(
+        "Convert the variables file to Unix line endings with ``dos2unix FILE`` or"
+        " ``sed -i 's/\\r$//' FILE``."
+    ),
+    "forbidden": Rule("Grant your Kubernetes account the RBAC permission that the message names."),
     "secret_line_end": Rule(
-        "Write it anew, without: ``kubectl patch secret NAME -n NAMESPACE -p"
-        """ '{"stringData":{"KEY":"VALUE"}}'``; what is encoded by hand, by ``printf %s``, not ``echo``."""
+        "Write the value again without the trailing newline: ``kubectl patch secret NAME -n NAMESPACE -p"
+        """ '{"stringData":{"KEY":"VALUE"}}'``. If you base64-encode values yourself, use ``printf"""
+        " %s`` instead of ``echo``."
     ),
     "admin_secret_missing": Rule(
-        "Make it, with the keys username, password and jwt_secret; or leave ``admin_secret``"
-        " (``pc_admin_secret``) away, and one is made."
+        "Create the Secret with the keys username, password and jwt_secret. Or unset ``pc_admin_secret`` to"
+        " have the administrator credentials generated."
     ),
-    "admin_secret_incomplete": Rule("Give it the keys username, password and jwt_secret."),
-    "admin_secret_invalid": Rule("Take printable UTF-8 text."),
-    "admin_published": Rule("Take another value: ``openssl rand -base64 48`` makes one."),
-    "jwt_secret_weak": Rule("Take a random one: ``openssl rand -base64 48`` makes one."),
-    "admin_copy_differs": Rule("Delete it and run again: ``kubectl delete secret NAME -n NAMESPACE``."),
+    "admin_secret_incomplete": Rule(
+        "Add the missing keys to the administrator's Secret. It needs username, password and jwt_secret."
+    ),
+    "admin_secret_invalid": Rule(
+        "Change the value in the administrator's Secret to printable UTF-8 text that is neither empty nor"
+        " too long."
+    ),
+    "admin_published": Rule(
+        "Replace the publicly known value in the Secret with a random one, for example from"
+        " ``openssl rand -base64 48``."
+    ),
+    "jwt_secret_weak": Rule(
+        "Set jwt_secret in the Secret to a random value, for example from ``openssl rand -base64 48``."
+    ),
+    "admin_copy_differs": Rule(
+        "Delete the altered copy of the administrator's Secret with"
+        " ``kubectl delete secret NAME -n NAMESPACE``, then run the playbook again."
+    ),
     "named_missing": Rule(
-        "Put it back. ``deploy`` makes the members' configuration again, and the copy of an administrator's"
-        " login from a Secret with the values that it had."
+        "Recreate the missing ConfigMap or Secret. The ``deploy`` playbook recreates the members' ConfigMap."
+        " It also recreates the members' copy of the administrator credentials, if the source Secret has its"
+        " original values."
     ),
-    "receipt_missing": Rule("Name one of those, or the receipt's file: ``files`` (``pc_receipt_files``)."),
-    "receipt_unreadable": Rule("Name the file that the operation left."),
-    "unreachable": Rule("Correct the kubeconfig or the address."),
-    "api_failing": Rule("Mend what its words name, as a webhook's service or a full etcd; then run again."),
-    "unauthorized": Rule("Log in again, or fetch the kubeconfig anew; then run again, which goes on."),
-    "login_ends": Rule("Get another before that; one by ``exec`` or ``tokenFile`` is renewed by itself."),
-    "set_missing": Rule("Deploy, or correct the name or namespace.", blocks_backup=True),
-    "service_missing": Rule("``deploy`` makes it again.", is_stuck=True),
+    "receipt_missing": Rule(
+        "Set ``pc_receipts`` to a receipt that the message lists, or pass the receipt's file in"
+        " ``pc_receipt_files``."
+    ),
+    "receipt_unreadable": Rule(
+        "Set ``pc_receipt_files`` to receipt files (JSON) that an operation of this collection wrote."
+    ),
+    "unreachable": Rule("Check the kubeconfig and the address of the API server."),
+    "api_failing": Rule(
+        "Fix the cause that the API server reports, such as a webhook whose Service is down or a full etcd."
+        " Then run the playbook again."
+    ),
+    "unauthorized": Rule(
+        "Log in to Kubernetes again or fetch a new kubeconfig. Then run the playbook again; it resumes where"
+        " it stopped."
+    ),
+    "login_ends": Rule(
+        "Renew the token or client certificate before it expires. Credentials that a kubeconfig provides"
+        " through ``exec`` or ``tokenFile`` are renewed automatically."
+    ),
+    "set_missing": Rule(
+        "Check ``pc_name`` and ``pc_namespace``. If both are correct, run the ``deploy`` playbook to create"
+        " the StatefulSet.",
+        blocks_backup=True,
+    ),
+    "service_missing": Rule("Run the ``deploy`` playbook to recreate the Service.", is_stuck=True),
     "set_foreign": Rule(
-        "Say ``adopt: true`` (``pc_adopt=true``) to take it over as it runs; nothing is restarted. All but"
-        " ``deploy`` works without that."
+        "Run the ``deploy`` playbook with ``pc_adopt=true`` to take over the StatefulSet without restarting"
+        " any pod. All other playbooks work without this step."
     ),
     "set_controlled": Rule(
-        "Change the owning resource instead. To use this collection, stop that controller and remove the"
-        " StatefulSet's ownerReference."
+        "Change the resource that owns the StatefulSet instead. To use this collection, stop that resource's"
+        " controller and remove the StatefulSet's ownerReference."
     ),
-    "bootstrap_unfinished": Rule("Run ``deploy`` again; it starts the remaining members."),
-    "profile_differs": Rule("Leave ``profile`` (``pc_profile``) away, or take a wrong annotation away."),
-    "profile_unknown": Rule("Use the release of this collection that wrote it, or take the annotation away."),
+    "bootstrap_unfinished": Rule("Run the ``deploy`` playbook again to start the remaining members."),
+    "profile_differs": Rule(
+        "Unset ``pc_profile``. If the StatefulSet's profile annotation is wrong, remove the annotation."
+    ),
+    "profile_unknown": Rule(
+        "Use the release of this collection that wrote the StatefulSet's profile annotation, or remove the"
+        " annotation."
+    ),
     "set_not_observed": Rule(
-        "Wait; if it lasts, the controllers are down.", blocks_backup=True, is_transient=True
+        "Wait for the StatefulSet controller. If this persists, check that kube-controller-manager is"
+        " running.",
+        blocks_backup=True,
+        is_transient=True,
     ),
-    "replacement_unfinished": Rule("Run ``replace_member`` for the member that it names; it goes on."),
+    "replacement_unfinished": Rule(
+        "Run the ``replace_member`` playbook again with ``pc_ordinal`` set to the member that was being"
+        " replaced. It resumes the replacement."
+    ),
     "nothing_unfinished": Rule(
-        "Nothing. To go back from an update that has come to its end, leave ``pc_unfinished_only`` away."
+        "No action is needed. To roll back an upgrade that has finished, unset ``pc_unfinished_only``."
     ),
-    "nothing_to_replace": Rule("Leave it; to give its volume up, type its pod's name: ``pc_discard``."),
+    "nothing_to_replace": Rule(
+        "The member does not need a new volume. To discard its volume anyway, set ``pc_discard`` to the name"
+        " of its pod."
+    ),
     "messages_at_risk": Rule(
-        "If a replica is catching up, wait and run again. Otherwise read the messages that you need, then set"
-        " ``pc_discard_messages`` to the pods that the error names."
+        "If a shard replica is catching up, wait and run the playbook again. Otherwise consume the messages"
+        " that you need, then accept the loss by setting ``pc_discard_messages`` to the pods that the error"
+        " names."
     ),
     "single_copy_topics": Rule(
-        "Run ``backup`` regularly. Have the brokers create new topics with two or more"
+        "Run the ``backup`` playbook regularly. Configure the brokers to create new topics with two or more"
         " replicas; existing topics keep their number of replicas."
     ),
     "restart_unsafe": Rule(
-        "Set meta_runtime.heartbeat_timeout_ms to 1000000000000 in ``pc_config``. Run ``deploy`` and"
-        " ``restart``, then restart the brokers. This turns off the failover of shards; see the page"
-        ' "Node addresses".'
+        "Set meta_runtime.heartbeat_timeout_ms to 1000000000000 in ``pc_config``. Run the ``deploy``"
+        " playbook and the ``restart`` playbook, then restart the brokers. This turns off the failover of"
+        ' shards; see the documentation page "Node addresses".'
     ),
-    "ordinal_unknown": Rule("Set ``pc_ordinal`` to one that the message names."),
-    "log_window": Rule("Allow the pause, where one is named; else slow the writers, or take a quieter hour."),
+    "ordinal_unknown": Rule(
+        "Set ``pc_ordinal`` to the ordinal of an existing member. The ordinal is the number at the end of"
+        " the pod's name."
+    ),
+    "log_window": Rule(
+        "If the message gives a value for ``pc_pause_writes``, set it to allow a pause of writes. Otherwise"
+        " reduce the write rate, or try again at a quieter time."
+    ),
     "member_held": Rule(
-        "If no replacement runs, run ``replace_member`` for the other member now.", sort_rank=5
+        "If no replacement is running, run the ``replace_member`` playbook now, with ``pc_ordinal`` set to"
+        " the member that receives the copy.",
+        sort_rank=5,
     ),
-    "pause_exceeded": Rule("Run again with more seconds in ``pc_pause_writes``."),
-    "pause_impossible": Rule("Mend what it names and run again; or slow the writers, and allow no pause."),
-    "begun_anew": Rule("Find out why it does not join, then run again, which waits for it."),
-    "no_progress": Rule("Find out who takes its writes back (GitOps, an autoscaler), then run again."),
-    "leave_refused": Rule("See what the leader says; then run again, which asks again."),
-    "would_break_quorum": Rule("Bring the other members back first."),
-    "nowhere_to_go": Rule("Let whoever works on the nodes end, or open one: ``kubectl uncordon NODE``."),
-    "node_missing": Rule("Set ``pc_node`` to names that Kubernetes has."),
-    "node_alive": Rule("Mend it, or switch it off and wait a minute; ``drain`` frees one that works."),
+    "pause_exceeded": Rule("Increase ``pc_pause_writes`` (in seconds) and run the playbook again."),
+    "pause_impossible": Rule(
+        "Fix the cause that the message names and run the playbook again. Or reduce the write rate and unset"
+        " ``pc_pause_writes``, so that writes are not paused."
+    ),
+    "begun_anew": Rule(
+        "Read the member's log to find out why it does not join the raft groups. Then run the playbook"
+        " again; it waits for the member to join."
+    ),
+    "no_progress": Rule(
+        "Find out what reverts this operation's changes, such as a GitOps tool or an autoscaler. Then run"
+        " the playbook again."
+    ),
+    "leave_refused": Rule(
+        "Read the raft leader's error in the message and in its log. Then run the playbook again to retry"
+        " removing the member."
+    ),
+    "would_break_quorum": Rule(
+        "Make the other members healthy first, so that a majority remains while this member is down."
+    ),
+    "nowhere_to_go": Rule(
+        "Wait until the node maintenance has ended, or make a node schedulable with"
+        " ``kubectl uncordon NODE``."
+    ),
+    "node_missing": Rule("Set ``pc_node`` to the names of existing Kubernetes nodes."),
+    "node_alive": Rule(
+        "Repair the node, or power it off and wait a minute. To move members off a node that still works,"
+        " use the ``robustmq.placement_center.drain`` playbook."
+    ),
     "not_its_node": Rule(
-        "Type the one that ``status`` names; where that was deleted, leave ``pc_node_off`` out."
+        "Set ``pc_node_off`` to the node that the ``status`` playbook shows for the member. If that node was"
+        " deleted, unset ``pc_node_off``."
     ),
-    "node_open": Rule("Cordon it first, or say ``cordon: true`` (``pc_cordon=true``)."),
-    "node_without_member": Rule("Nothing: it is free of members."),
-    "foreign_pod": Rule("Usually a scale-in that is still going on."),
-    "no_members": Rule("``deploy`` brings them back, with the number that there were."),
-    "pod_missing": Rule("In an ordered start it waits for the one before."),
-    "pod_cannot_be_created": Rule("Often a quota or an admission policy.", is_stuck=True),
+    "node_open": Rule("Cordon the node first, or set ``pc_cordon=true`` to have the playbook cordon it."),
+    "node_without_member": Rule("No action is needed, because no member runs on these nodes."),
+    "foreign_pod": Rule(
+        "This is usually a scale-in that is still in progress. Wait for the extra pod to be deleted."
+    ),
+    "no_members": Rule(
+        "Run the ``deploy`` playbook to scale the StatefulSet back to its previous number of members."
+    ),
+    "pod_missing": Rule(
+        "Check the StatefulSet's events. During an ordered start, a pod is created only after the previous"
+        " pod is Ready."
+    ),
+    "pod_cannot_be_created": Rule(
+        "Fix what prevents the pod from being created. This is often a ResourceQuota or an admission policy.",
+        is_stuck=True,
+    ),
     "pod_unschedulable": Rule(
-        "Free room, add a node, or loosen what it names; ``replace_member`` where its volume's node is gone.",
+        "Free up node capacity, add a node, or relax the constraint that the scheduler reports. If the node"
+        " with the member's volume is gone, use the ``robustmq.placement_center.replace_member`` playbook.",
         fixable_by_new_pod=True,
         is_stuck=True,
     ),
     "pod_image": Rule(
-        "Correct the name or the pull secret.", fixable_by_new_pod=True, is_stuck=True, volume_intact=True
-    ),
-    "pod_config": Rule(
-        "Often a ConfigMap or Secret that is missing.",
+        "Correct the image name or the image pull secret.",
         fixable_by_new_pod=True,
         is_stuck=True,
         volume_intact=True,
     ),
-    "pod_crashing": Rule("Read why it exits before anything else.", fixable_by_new_pod=True, is_stuck=True),
-    "pod_terminating": Rule("Wait; if it lasts, look at its node."),
-    "pod_not_ready": Rule("See the member's own reason beside it.", fixable_by_new_pod=True),
-    "not_started": Rule("See the pod's own reason beside it.", fixable_by_new_pod=True),
-    "not_stable": Rule(
-        "Look for a member that comes and goes.", silent_in_operations=("expand", "replace", "upgrade")
+    "pod_config": Rule(
+        "Check the pod's events. Often a ConfigMap or Secret that the pod needs is missing.",
+        fixable_by_new_pod=True,
+        is_stuck=True,
+        volume_intact=True,
     ),
-    "starting": Rule("Wait; its log says what it is doing.", fixable_by_new_pod=True, volume_intact=True),
-    "port_closed": Rule("Wait while it starts; read its log if it stays so.", fixable_by_new_pod=True),
-    "no_answer": Rule(
-        "If Kubernetes says Ready, suspect the network first, and its policy: where the API server has a"
-        " tunnel to pods, as in GKE and AKS, ``pc_api_server_cidrs`` names its end. A hung member is"
-        " restarted by its liveness probe where the profile has one (``contract``), by nobody elsewhere:"
-        " keep its log, and delete its pod once ``restart_safe`` of ``pc_health`` names it.",
+    "pod_crashing": Rule(
+        "Before you change anything, read the crashed container's log to find out why it exits.",
+        fixable_by_new_pod=True,
+        is_stuck=True,
+    ),
+    "pod_terminating": Rule("Wait for the pod to be deleted. If it stays in Terminating, check its node."),
+    "pod_not_ready": Rule(
+        "The other reasons that are reported for this member explain why its pod is not Ready.",
         fixable_by_new_pod=True,
     ),
-    "connection_cut": Rule("Read its log; a mesh with strict mTLS cuts us off too.", fixable_by_new_pod=True),
-    "garbled": Rule("Check the profile; something else may listen there.", fixable_by_new_pod=True),
-    "raft_not_ready": Rule("Look at the raft reasons beside it.", fixable_by_new_pod=True),
-    "cluster_disconnected": Rule(
-        "Check DNS of the headless service and the network policy.", fixable_by_new_pod=True
+    "not_started": Rule(
+        "The reason that is reported for the member's pod explains why its container is not running.",
+        fixable_by_new_pod=True,
     ),
-    "storage_error": Rule("Grow the claim, or look at the node's disk.", fixable_by_new_pod=True),
-    "process_unresponsive": Rule("The liveness probe restarts it; keep the log.", fixable_by_new_pod=True),
-    "critical_threads_dead": Rule("The liveness probe restarts it; keep the log.", fixable_by_new_pod=True),
+    "not_stable": Rule(
+        "Look for a member that keeps switching between healthy and unhealthy.",
+        silent_in_operations=("expand", "replace", "upgrade"),
+    ),
+    "starting": Rule(
+        "Wait for the member to start. Its log shows what it is doing.",
+        fixable_by_new_pod=True,
+        volume_intact=True,
+    ),
+    "port_closed": Rule(
+        "Wait if the member is still starting. If its port stays closed, read its log.",
+        fixable_by_new_pod=True,
+    ),
+    "no_answer": Rule(
+        "If the pod is Ready, check the network and the NetworkPolicy first. If the API server reaches pods"
+        " through a tunnel, as on GKE and AKS, set ``pc_api_server_cidrs`` to the addresses of the tunnel's"
+        " pods. A hung member is restarted automatically only if its profile has a liveness probe, as"
+        " ``contract`` does. Otherwise save the member's log, and delete its pod once ``restart_safe`` in"
+        " the result of ``pc_health`` shows that this is safe.",
+        fixable_by_new_pod=True,
+    ),
+    "connection_cut": Rule(
+        "Read the member's log. A service mesh that enforces strict mTLS also closes these connections.",
+        fixable_by_new_pod=True,
+    ),
+    "garbled": Rule(
+        "Check that the profile (``pc_profile``) matches the server in the image, and that no other program"
+        " listens on the member's port.",
+        fixable_by_new_pod=True,
+    ),
+    "raft_not_ready": Rule(
+        "The raft problems that are reported with this one explain why the member is not ready.",
+        fixable_by_new_pod=True,
+    ),
+    "cluster_disconnected": Rule(
+        "Check that the DNS names of the headless Service resolve, and that the NetworkPolicy lets the"
+        " members reach each other.",
+        fixable_by_new_pod=True,
+    ),
+    "storage_error": Rule(
+        "If the member's volume is full, expand its PVC. Otherwise check the disk on its node.",
+        fixable_by_new_pod=True,
+    ),
+    "process_unresponsive": Rule(
+        "Save the member's log. The liveness probe will restart its container.", fixable_by_new_pod=True
+    ),
+    "critical_threads_dead": Rule(
+        "Save the member's log. The liveness probe will restart its container.", fixable_by_new_pod=True
+    ),
     "no_leader": Rule(
-        "An election ends it while a majority lives; else ``recover`` says what is left. Restart nothing.",
+        "Do not restart any member. If a majority of the members is running, they will elect a leader."
+        " Otherwise run the ``recover`` playbook, which reports what data is left.",
         sort_rank=7,
         blocks_backup=True,
         is_transient=True,
     ),
-    "member_empty": Rule("It joins now, or its volume is empty: look at its claim before any restart."),
-    "two_of_one_id": Rule("Stop the newer one before both vote, and look at their claims.", sort_rank=3),
+    "member_empty": Rule(
+        "Check the member's PVC before you restart any member. Either the member is still joining, or its"
+        " volume is empty."
+    ),
+    "two_of_one_id": Rule(
+        "Stop the newer of the two members before both vote with the same raft ID. Then check their PVCs.",
+        sort_rank=3,
+    ),
     "split_brain": Rule(
-        "Restart nothing and write nothing. ``recover`` stops who stands alone, and keeps its volume.",
+        "Do not restart any member, and stop all writes. Run the ``recover`` playbook, which stops the"
+        " member that split off and keeps its volume.",
         sort_rank=1,
         blocks_backup=True,
         needs_intervention=True,
     ),
     "founded_apart": Rule(
-        "Correct what keeps them apart: ``pc_cluster_domain``, or a network policy. Then found it anew:"
-        " ``destroy`` with ``pc_destroy_claims: true``, and ``deploy``.",
+        "Fix what keeps the members from reaching each other: ``pc_cluster_domain`` or a NetworkPolicy. Then"
+        " bootstrap the cluster again: run the ``destroy`` playbook with ``pc_destroy_claims=true``, which"
+        " deletes the PVCs, and then the ``deploy`` playbook.",
         sort_rank=0,
         is_stuck=True,
         blocks_backup=True,
         needs_intervention=True,
     ),
     "leader_deposed": Rule(
-        "It is cut off, or was frozen; mend its network. It follows by itself once it hears the others.",
+        "Check the former leader's network: the member is cut off or was frozen. It becomes a follower by"
+        " itself once it reaches the other members.",
         sort_rank=9,
         blocks_backup=True,
         is_transient=True,
     ),
     "leaders_differ": Rule(
-        "Passes after an election; if it lasts, that member is cut off.", fixable_by_new_pod=True
+        "This is normal right after an election. If it persists, the member is cut off, so check its"
+        " network.",
+        fixable_by_new_pod=True,
     ),
     "term_behind": Rule(
-        "Passes when it hears the leader; else it is cut off or half joined.", fixable_by_new_pod=True
+        "This ends when the member hears from the leader. If it persists, the member is cut off or its join"
+        " did not finish.",
+        fixable_by_new_pod=True,
     ),
-    "not_voter": Rule("It is catching up, or its join stopped halfway."),
-    "lagging": Rule("Wait; if it grows, look at its disk and network.", fixable_by_new_pod=True),
+    "not_voter": Rule(
+        "Wait for the member to catch up. If it does not become a voter, its join was interrupted."
+    ),
+    "lagging": Rule(
+        "Wait for the member to catch up. If its lag grows, check its disk and network.",
+        fixable_by_new_pod=True,
+    ),
     "not_caught_up": Rule(silent_in_operations=("replace",)),
-    "lag_unknown": Rule("It has applied nothing yet, or gave no index.", fixable_by_new_pod=True),
+    "lag_unknown": Rule(
+        "Check again shortly. The member has not applied any raft entry yet, or did not report its index.",
+        fixable_by_new_pod=True,
+    ),
     "membership_differs": Rule(
-        "Finish the join or leave that stopped halfway: ``replace_member`` for the member that only some"
-        " groups know.",
+        "Finish the interrupted join or removal: run the ``replace_member`` playbook with ``pc_ordinal`` set"
+        " to the member that is a voter in only some raft groups.",
         blocks_backup=True,
         is_transient=True,
     ),
     "membership_changing": Rule(
-        "Passes in moments; if it lasts, a majority of one of them is missing.",
+        "A membership change normally ends within moments. If it persists, the old or the new set of voters"
+        " has no majority running.",
         blocks_backup=True,
         is_transient=True,
     ),
     "voter_missing": Rule(
-        "It has not joined yet; if its volume was lost, the playbook ``replace_member`` gives it a new one."
+        "Wait for the member to join. If its volume was lost, give it a new one with the"
+        " ``robustmq.placement_center.replace_member`` playbook."
     ),
-    "voter_unexpected": Rule("A member left without leaving raft."),
+    "voter_unexpected": Rule(
+        "Find out which member had this raft ID. It was removed from the StatefulSet but not from the raft"
+        " group."
+    ),
     "join_blocked": Rule(
-        "Have the leaders gathered first: ``pc_gather=true``. A replacement by a copy needs none of this.",
+        "Set ``pc_gather=true`` to move all raft leaders to one member first. A replacement from a copy of a"
+        " healthy member's volume does not need this.",
         is_side_effect=True,
         needs_intervention=True,
     ),
-    "content_missing": Rule(
-        "Run ``replace_member``, which gives the member a copy of a healthy member's volume. On 0.4 no repair"
-        " keeps message shards that only this member stores; ``replace_member`` names them and asks first.",
-        sort_rank=10,
-        is_stuck=True,
-        unsafe_for_writes=True,
-    ),
+    "content_missing": Rule(_REPLACE_FROM_COPY_HINT, sort_rank=10, is_stuck=True, unsafe_for_writes=True),
     "content_surplus": Rule(
-        "On 0.1 ``replace_member``; on 0.4 ``backup`` the right member (``pc_ordinal``), and ``restore`` it.",
+        "On RobustMQ 0.1, replace the affected member with the ``robustmq.placement_center.replace_member``"
+        " playbook. On 0.4, decide which member has the correct records, back that member up"
+        " (``pc_ordinal``) with the ``robustmq.placement_center.backup`` playbook, and restore that backup.",
         sort_rank=11,
         is_stuck=True,
         unsafe_for_writes=True,
     ),
-    "content_stale": Rule("As for ``content_missing``.", sort_rank=12, is_stuck=True, unsafe_for_writes=True),
-    "filled_by_snapshot": Rule(
-        "As for ``content_missing``.", sort_rank=13, is_stuck=True, unsafe_for_writes=True
-    ),
+    "content_stale": Rule(_REPLACE_FROM_COPY_HINT, sort_rank=12, is_stuck=True, unsafe_for_writes=True),
+    "filled_by_snapshot": Rule(_REPLACE_FROM_COPY_HINT, sort_rank=13, is_stuck=True, unsafe_for_writes=True),
     "claim_unknown": Rule(
-        "``deploy`` accepts it, or says what is wrong.", sort_rank=14, is_stuck=True, unsafe_for_writes=True
+        "Run the ``deploy`` playbook. It compares the members' records, and either accepts the member's"
+        " current volume or reports what is wrong.",
+        sort_rank=14,
+        is_stuck=True,
+        unsafe_for_writes=True,
     ),
-    "snapshot_unfinished": Rule("As for ``content_missing``, if it stays so.", sort_rank=15, is_stuck=True),
+    "snapshot_unfinished": Rule(
+        "If the member does not catch up, run the ``replace_member`` playbook with ``pc_ordinal`` set to"
+        " that member, to give it a copy of a healthy member's volume.",
+        sort_rank=15,
+        is_stuck=True,
+    ),
     "leaders_apart": Rule(
-        "Nothing, while all serve: writes go on. In a quiet hour, the playbook ``gather``."
+        "No action is needed while all members are serving, because writes continue. At a quiet time, run"
+        " the ``gather`` playbook to move all raft leaders to one member."
     ),
     "member_leads": Rule(
-        "What leads has its data. If it is to go all the same, let another lead first: ``pc_gather=true``.",
+        "A member that is a raft leader still has its data. To remove or replace it anyway, set"
+        " ``pc_gather=true``, which first moves leadership to another member.",
         needs_intervention=True,
     ),
-    "too_few_voters": Rule("Bring the missing voters back first.", needs_intervention=True),
-    "group_missing": Rule("Its version differs, or its join stopped halfway."),
+    "too_few_voters": Rule(
+        "Bring the missing raft voters back into the cluster first.", needs_intervention=True
+    ),
+    "group_missing": Rule(
+        "Check whether the member runs a different server version than the others, or whether its join was"
+        " interrupted."
+    ),
     "quorum_stale": Rule(
-        "Look at the followers and their network.", sort_rank=8, blocks_backup=True, is_transient=True
+        "Check that the followers are running and can reach the leader over the network.",
+        sort_rank=8,
+        blocks_backup=True,
+        is_transient=True,
     ),
-    "raft_stopped": Rule("Keep the log; restart that member once it is safe.", fixable_by_new_pod=True),
-    "wrong_id": Rule(
-        "Stop it before it votes as another, and look at its claim.", sort_rank=4, blocks_backup=True
-    ),
-    "unknown_fact": Rule("Run again; what is not known is not healthy.", silent_in_operations=("restore",)),
-    "node_not_ready": Rule(
-        "Look after the node; a member there may be gone without anybody knowing.", sort_rank=16
-    ),
-    "node_pressure": Rule("Free what the node is short of."),
-    "not_in_service": Rule(
-        "Passes in a moment after a start; else compare the service's selector with the pod's labels.",
+    "raft_stopped": Rule(
+        "Save the member's log. Restart the member once the other members can keep a majority without it.",
         fixable_by_new_pod=True,
     ),
-    "claim_shared": Rule("Delete that pod at once.", sort_rank=2),
+    "wrong_id": Rule(
+        "Stop the member before it votes with another member's raft ID. Then check which volume its PVC is"
+        " bound to.",
+        sort_rank=4,
+        blocks_backup=True,
+    ),
+    "unknown_fact": Rule(
+        "Run the playbook again. The cluster does not count as healthy until this information can be read.",
+        silent_in_operations=("restore",),
+    ),
+    "node_not_ready": Rule(
+        "Check the node. A member on a node that is not Ready may be down even if its pod still shows as"
+        " Running.",
+        sort_rank=16,
+    ),
+    "node_pressure": Rule(
+        "Free up the resource that the node is short of: disk space, memory or process IDs."
+    ),
+    "not_in_service": Rule(
+        "This is normal for a moment after a pod starts. If it persists, compare the Service's selector with"
+        " the pod's labels.",
+        fixable_by_new_pod=True,
+    ),
+    "claim_shared": Rule(
+        "Immediately delete the pod that mounts the member's PVC but is not a member.", sort_rank=2
+    ),
     "claim_missing": Rule(
-        "If a claim was deleted under a running pod, take a backup before that pod goes.",
+        "If the PVC was deleted while its pod is still running, take a backup before that pod stops.",
         unsafe_for_writes=True,
     ),
     "claim_pending": Rule(
-        "Mend what its provisioner says (``pc_pvc_check`` tells it too); it tries again by itself.",
+        "Fix the error that the provisioner reports in the PVC's events; the ``pc_pvc_check`` module shows"
+        " it too. The provisioner retries automatically.",
         unsafe_for_writes=True,
         silent_in_operations=("restore",),
     ),
     "claim_terminating": Rule(
-        "Keep the pod, set the volume's reclaim policy to ``Retain`` and take a backup. Where the pod is gone"
-        " and the claim's guard keeps it: ``replace_member`` while a majority lives, ``restore`` where none"
-        " does; the guard stays until then.",
+        "Keep the pod running, set the PersistentVolume's reclaim policy to ``Retain``, and take a backup."
+        " If the pod is gone and only this collection's guard finalizer keeps the PVC, leave the finalizer"
+        " in place. Then use the ``robustmq.placement_center.replace_member`` playbook if a majority of the"
+        " members is running, or else the ``robustmq.placement_center.restore`` playbook.",
         silent_in_operations=("restore",),
     ),
-    "claim_resizing": Rule("Wait; if it lasts, ``pc_pvc_check`` tells the driver's own words."),
+    "claim_resizing": Rule(
+        "Wait for the PVC's expansion to finish. If it does not, the ``pc_pvc_check`` module shows the CSI"
+        " driver's error."
+    ),
     "claim_lost": Rule(
-        "Restart nothing: the other members have the data. Restore the volume, or give the member a new one:"
-        " ``replace_member``.",
+        "Do not restart any member: the other members still have the data. Bring the lost volume back, or"
+        " run the ``replace_member`` playbook with ``pc_ordinal`` set to this member to give it a new"
+        " volume.",
         sort_rank=6,
         unsafe_for_writes=True,
     ),
     "free_space_unknown": Rule(
-        "Grant get on nodes/proxy (see the page of permissions), or switch the gate off with"
-        " ``min_free_percent: 0`` (``pc_min_free_percent=0``).",
+        "Grant your account get on nodes/proxy (see ``docs/permissions/node-statistics.yml``), or skip the"
+        " free space check with ``pc_min_free_percent=0``.",
         unsafe_for_writes=True,
     ),
-    "space_unread": Rule("Watch their metrics, or grant ``docs/permissions/node-statistics.yml``."),
-    "space_unmeasurable": Rule("Watch it by other means: of a folder, the free space of its node."),
-    "volume_full": Rule("Grow the claims before the members stop writing.", unsafe_for_writes=True),
-    "check_failed": Rule("What the message says."),
-    "budget_missing": Rule("Deploy, which makes one."),
-    "budget_exhausted": Rule("Let one budget alone cover them, one member at a time.", is_side_effect=True),
-    "budget_closed": Rule("Wait for that operation; if it was killed, run it again, or ``deploy``."),
+    "space_unread": Rule(
+        "Monitor the volumes' free space with your own metrics, or grant the permissions in"
+        " ``docs/permissions/node-statistics.yml``."
+    ),
+    "space_unmeasurable": Rule(
+        "Monitor the volume another way. If it is a directory on the node, monitor the node's free disk"
+        " space."
+    ),
+    "volume_full": Rule(
+        "Expand the PVCs before the members can no longer write: run the ``expand`` playbook with a larger"
+        " ``pc_storage_size``.",
+        unsafe_for_writes=True,
+    ),
+    "check_failed": Rule(
+        "A custom check from ``pc_checks`` failed. Follow the message that its author wrote."
+    ),
+    "budget_missing": Rule("Run the ``deploy`` playbook to create the PodDisruptionBudget."),
+    "budget_exhausted": Rule(
+        "Make sure that exactly one PodDisruptionBudget selects the members, and that it allows one member"
+        " to be evicted at a time.",
+        is_side_effect=True,
+    ),
+    "budget_closed": Rule(
+        "Wait for the running operation to end. If it was killed, run it again or run the ``deploy``"
+        " playbook; either one allows evictions again."
+    ),
     "voters_together": Rule(
-        "Once there is another place, ``restart`` one (``pc_ordinal``); ``replace_member`` with"
-        " ``pc_discard`` where its volume cannot move."
+        "Once another node or zone is available, move one member with the"
+        " ``robustmq.placement_center.restart`` playbook and ``pc_ordinal``. If its volume cannot move, use"
+        " the ``robustmq.placement_center.replace_member`` playbook with ``pc_discard`` instead."
     ),
-    "spread_possible": Rule("``deploy`` with ``pc_spread=DoNotSchedule``, which updates them one by one."),
+    "spread_possible": Rule(
+        "To keep the members on separate nodes, run the ``deploy`` playbook with"
+        " ``pc_spread=DoNotSchedule``. This restarts the members one at a time."
+    ),
     "policies_unenforced": Rule(
-        "Have the network plugin enforce them; nothing, if yours does under another name."
+        "Use a network plugin that enforces NetworkPolicies. If yours already does and was not recognized by"
+        " its name, no action is needed."
     ),
-    "revisions_differ": Rule("Finish the update, or roll it back."),
-    "restarted": Rule("Read why it ended."),
-    "live_copy_refused": Rule("Take ``snapshot`` or ``cold``, or ``grade_c: true`` (``pc_grade_c=true``)."),
-    "voter_not_fit": Rule("Leave ``ordinal`` (``pc_ordinal``) out, or wait until it has caught up."),
-    "no_voter_fit": Rule("Bring the members back, or wait until one has caught up; then run again."),
-    "not_safe_to_stop": Rule("Bring the others back first, or copy from a snapshot, which stops nobody."),
-    "backup_too_old": Rule("Run the playbook ``backup`` first; then this again."),
-    "proof_too_old": Rule("Run the playbook ``drill`` first; then this again."),
-    "write_refused": Rule("Bring the members back, and see that their volumes have room; then run again."),
-    "fence_not_reached": Rule("Wait; if it does not get there, look at that member's disk and network."),
-    "bracket_broken": Rule("Find out why the cluster elects so often, then run again."),
-    "snapshot_failed": Rule("Mend what the driver names, then run again; what was left is removed."),
-    "snapshot_gone": Rule("Find out who deletes them; then make another backup, or restore another one."),
-    "source_empty": Rule("Find out where that member keeps its data; an empty copy is never a backup."),
-    "source_small": Rule("If that is right, say ``allow_small: true`` (``pc_allow_small=true``)."),
-    "listing_incomplete": Rule("Run again; if it stays so, let the kubelet keep longer logs."),
+    "revisions_differ": Rule(
+        "Finish the rolling update with the ``robustmq.placement_center.upgrade`` playbook, or undo it with"
+        " the ``robustmq.placement_center.rollback`` playbook."
+    ),
+    "restarted": Rule("Read the previous container's log to find out why it exited."),
+    "live_copy_refused": Rule(
+        "Set ``pc_backup_source`` to ``snapshot`` or ``cold``. To accept a live copy, which may not open or"
+        " may lack writes, set ``pc_grade_c`` to true."
+    ),
+    "voter_not_fit": Rule(
+        "Unset ``pc_ordinal`` so that a suitable member is chosen for you, or wait until the requested"
+        " member has caught up."
+    ),
+    "no_voter_fit": Rule(
+        "Make the members healthy, or wait until one of them has caught up. Then run the playbook again."
+    ),
+    "not_safe_to_stop": Rule(
+        "Make the other members healthy first. Or set ``pc_backup_source=snapshot`` to copy from a volume"
+        " snapshot, which stops no member."
+    ),
+    "backup_too_old": Rule("Run the ``backup`` playbook first, then run this playbook again."),
+    "proof_too_old": Rule(
+        "Run the ``drill`` playbook first to test a restore, then run this playbook again."
+    ),
+    "write_refused": Rule(
+        "Make the members healthy and check that their volumes have free space. Then run the playbook again."
+    ),
+    "fence_not_reached": Rule("Wait for the member to catch up. If it does not, check its disk and network."),
+    "bracket_broken": Rule(
+        "Find out why the raft groups hold elections so often, then run the playbook again."
+    ),
+    "snapshot_failed": Rule(
+        "Fix the error that the CSI driver reports, then run the playbook again. It removes what the failed"
+        " run left behind."
+    ),
+    "snapshot_gone": Rule(
+        "Find out what deletes the snapshots. Then take a new backup, or restore a different one."
+    ),
+    "source_empty": Rule(
+        "Find out where the member stores its data. An empty copy is never accepted as a backup."
+    ),
+    "source_small": Rule(
+        "If you expect the volume to have shrunk this much, set ``pc_allow_small`` to true."
+    ),
+    "listing_incomplete": Rule(
+        "Run the playbook again. If the list of files is cut off again, increase the kubelet's"
+        " containerLogMaxSize."
+    ),
     "copy_does_not_open": Rule(
-        "Keep the older backups, and copy it while nobody writes or it is stopped; if that does not open"
-        " either, this member's volume is damaged."
+        "Keep your older backups. Copy the member again while no client writes or while the member is"
+        " stopped. If the server cannot open that copy either, the member's volume is damaged."
     ),
-    "copy_short": Rule("Make another; if it is short again, the storage's snapshots cannot be trusted."),
-    "not_opened": Rule("Make room for one more member, or see what the message names."),
+    "copy_short": Rule(
+        "Run the playbook again to make a new copy. If that copy also lacks entries, do not trust this"
+        " storage's snapshots."
+    ),
+    "not_opened": Rule(
+        "Make sure that the cluster has capacity for one more member pod, or fix the cause that the message"
+        " names."
+    ),
     "copies_inconsistent": Rule(
-        "Make every member healthy, run ``gather`` if raft leaders are on different members, and back up."
+        "Make every member healthy. If the raft leaders are on different members, run the ``gather``"
+        " playbook. Then take a new backup."
     ),
     "messages_not_covered": Rule(
-        "Back up the brokers' volumes with another tool. For messages on members, use a complete backup."
+        "Back up the brokers' volumes with another tool. For messages that are stored on members, use a"
+        " backup that contains every member's volume."
     ),
-    "clock_off": Rule("Set that host's clock."),
-    "mover_stuck": Rule("Correct what the message names: often an image, a Secret, a quota or room."),
+    "clock_off": Rule("Correct the clock of the host that runs the module."),
+    "mover_stuck": Rule(
+        "Fix what keeps the Job's pod from running. This is often its image, a Secret, a ResourceQuota or a"
+        " lack of node capacity."
+    ),
     "mover_killed": Rule(
-        "Find out who takes them: eviction, memory or a person; ``mover_resources`` (``pc_mover_resources``)"
-        " gives them more memory.",
+        "Find out whether the pods were evicted, ran out of memory or were deleted by hand. To give the data"
+        " mover pods more memory, set ``pc_mover_resources``.",
         retry_in_new_pod=True,
     ),
-    "mover_failed": Rule("Mend what the message names, then run again.", retry_in_new_pod=True),
+    "mover_failed": Rule(
+        "Fix the error that the message reports, then run the playbook again.", retry_in_new_pod=True
+    ),
     "repository_missing": Rule(
-        "Name the repository as the backup did, as ``s3:https://host/bucket`` or ``pvc:CLAIM/folder``.",
+        "Set ``pc_backup_repository`` to the repository that the backup was written to, such as"
+        " ``s3:https://host/bucket`` or ``pvc:CLAIM/folder``.",
         never_retry=True,
     ),
-    "repository_password": Rule("Put the password with which the repository was made into the Secret."),
+    "repository_password": Rule(
+        "Put the password that the repository was created with into the backup Secret (``pc_backup_secret``)."
+    ),
     "repository_locked": Rule(
-        "Wait until the other has ended. A lock that is left is given up half an hour after it was last"
-        " renewed; run again then.",
+        "Wait until the other program has released the repository's lock, then run the playbook again. A"
+        " stale lock expires 30 minutes after it was last renewed.",
         retry_in_new_pod=True,
     ),
     "repository_forbidden": Rule(
-        "Correct the Secret's keys or rights; set the nodes' clocks.", never_retry=True
+        "Correct the storage credentials in the backup Secret, or their permissions. Also check that the"
+        " nodes' clocks are correct.",
+        never_retry=True,
     ),
-    "repository_untrusted": Rule("Give its CA's certificate: ``ca``, ``pc_backup_ca``.", never_retry=True),
-    "repository_unreachable": Rule("Correct the address, or let the Jobs' pods out to it; then run again."),
-    "repository_full": Rule("Make room there, or grow it; then run again."),
+    "repository_untrusted": Rule(
+        "Set ``pc_backup_ca`` to the certificate of the CA that signed the storage's certificate.",
+        never_retry=True,
+    ),
+    "repository_unreachable": Rule(
+        "Correct the address in ``pc_backup_repository``, or allow the data mover pods to connect to it."
+        " Then run the playbook again."
+    ),
+    "repository_full": Rule(
+        "Free up space in the backup repository or enlarge its storage, then run the playbook again."
+    ),
     "backup_incomplete": Rule(
-        "See who may read it: movers run as the members' user. What restic stored of this run is no backup."
+        "Check the file permissions on the volume: the data mover pods run as the same user as the members."
+        " What restic stored in this run is not a usable backup."
     ),
     "data_damaged": Rule(
-        "Believe no backup in that repository before ``restic check`` does; make a new one elsewhere, and"
-        " look for what damages it."
+        "Do not trust any backup in this repository until ``restic check`` passes. Take a new backup to"
+        " another repository, and find out what damages the data."
     ),
-    "backup_unfinished": Rule("Run the playbook ``backup`` again."),
-    "backup_unverified": Rule("Make one with ``verify: true`` (``pc_backup_verify=true``)."),
+    "backup_unfinished": Rule("Run the ``backup`` playbook again to take a new backup."),
+    "backup_unverified": Rule(
+        "Run the ``backup`` playbook with ``pc_backup_verify=true``, so that the new copy is read back and"
+        " verified."
+    ),
     "manifest_damaged": Rule(
-        "Do not restore from it. Where the manifest lies beside the data too, delete the ConfigMap and ask"
-        " again; else take another backup.",
+        "Do not restore from this manifest. If a second copy of the manifest is stored with the backup's"
+        " data, delete the backup's ConfigMap and run the playbook again. Otherwise use a different backup.",
         manifest_untrusted=True,
     ),
     "manifest_unknown_schema": Rule(
-        "Use the version that wrote it, or a newer one.", manifest_untrusted=True
+        "Use the version of this collection that wrote the backup, or a newer version.",
+        manifest_untrusted=True,
     ),
-    "signature_unknown": Rule("Give the kept copy: ``signing_key_file`` (``pc_backup_signing_key_file``)."),
+    "signature_unknown": Rule(
+        "Set ``pc_backup_signing_key_file`` to your saved copy of the backup signing key."
+    ),
     "signature_bad": Rule(
-        "Give the key that was used then with ``signing_key_file`` (``pc_backup_signing_key_file``); if you"
-        " did, somebody has written that manifest: do not restore from it."
+        "Set ``pc_backup_signing_key_file`` to the key that was in use when the backup was taken. If you"
+        " already did, the manifest was forged or altered: do not restore this backup."
     ),
     "manifest_too_large": Rule(
-        "Find out why the member keeps so many files. Some 4,000 fit beside a snapshot, and 6,000 beside a"
-        " repository."
+        "Find out why the member's volume has so many files. A manifest can list about 4,000 files for a"
+        " snapshot backup, and about 6,000 for a repository backup."
     ),
-    "retention_failed": Rule("Mend what it names; the next backup tries again."),
+    "retention_failed": Rule(
+        "Fix the error that the message reports. The next backup tries again to remove the old backups."
+    ),
     "backup_missing": Rule(
-        "Name one of those, or the repository, or the key with ``signing_key_file``"
-        " (``pc_backup_signing_key_file``)."
+        "Set ``pc_backup_id`` to a backup that the message lists. If the backup is stored elsewhere, set"
+        " ``pc_backup_repository``. If its signing key is missing, set ``pc_backup_signing_key_file``."
     ),
-    "other_names": Rule("Restore into the namespace and under the name that it was made of."),
+    "other_names": Rule(
+        "Set ``pc_namespace`` and ``pc_name`` to the namespace and name of the cluster that was backed up."
+    ),
     "other_cluster": Rule(
-        "Where a copy of that cluster is meant, and it does not run any more under the same addresses, say"
-        " ``clone: true`` (``pc_restore_clone=true``)."
+        "If you intend to clone that cluster, and the original no longer runs at the same addresses, set"
+        " ``pc_restore_clone`` to true."
     ),
-    "other_profile": Rule("Leave ``pc_profile`` away; or ``destroy`` the set, and restore makes it again."),
+    "other_profile": Rule(
+        "Unset ``pc_profile``. If the existing StatefulSet has a different profile than the backup, delete"
+        " it with the ``robustmq.placement_center.destroy`` playbook; the restore then recreates it."
+    ),
     "replicas_differ": Rule(
-        "Take a backup of that many members; or ``destroy`` the set and restore, which makes it as it was."
+        "Choose a backup with as many members as the StatefulSet has. Or delete the StatefulSet with the"
+        " ``robustmq.placement_center.destroy`` playbook; the restore then recreates it as it was at the"
+        " time of the backup."
     ),
-    "driver_differs": Rule("Restore a backup of method ``restic``, or give the class back its driver."),
+    "driver_differs": Rule(
+        "Restore a backup that was taken with the ``restic`` method, or recreate the StorageClass with the"
+        " CSI driver that took the snapshot."
+    ),
     "secret_missing": Rule(
-        "Make it, in a namespace that you have made; or name another with ``secret`` (``pc_backup_secret``)."
+        "Create the Secret with the repository's password, and its namespace first if that is missing. Or"
+        " set ``pc_backup_secret`` to an existing Secret."
     ),
     "restore_unfinished": Rule(
-        "Run the playbook ``restore`` again with its backup's id, or with ``pc_restore_rollback: true``."
+        "Run the ``restore`` playbook again with the same ``pc_backup_id`` as the unfinished run. To undo"
+        " that run instead, set ``pc_restore_rollback`` to true."
     ),
-    "rollback_unfinished": Rule("Run the playbook ``restore`` again with ``pc_restore_rollback: true``."),
+    "rollback_unfinished": Rule(
+        "Run the ``restore`` playbook again with ``pc_restore_rollback=true`` to finish rolling back."
+    ),
     "restore_opened": Rule(
-        "The volumes of before are kept. To go back all the same, first back up what is there; ask for help."
+        "The volumes from before the restore are kept. If you must return to them anyway, back up the"
+        " current data first and ask for help."
     ),
-    "drill_failed": Rule("Trust another backup until it is explained; make a new one and drill that."),
+    "drill_failed": Rule(
+        "Rely on a different backup until you know why this restore test failed. Take a new backup and test"
+        " that one."
+    ),
     "drill_impossible": Rule(
-        "Give the members DNS names as peers; until then prove backups by a restore in another Kubernetes"
-        " cluster."
+        "Configure the members to address their peers by DNS name. Until then, test backups by restoring"
+        " them in another Kubernetes cluster."
     ),
-    "nothing_to_roll_back": Rule("Nothing."),
+    "nothing_to_roll_back": Rule("No action is needed, because no restore is in progress."),
     "journal_damaged": Rule(
-        "Put it back as it was; without it the claims and volumes have to be brought together by hand."
+        "Put the original content back into the restore's journal, the ConfigMap NAME-restore. Without the"
+        " journal, you must bind the PVCs to their volumes by hand."
     ),
-    "volume_foreign": Rule("Find out what names it, a claim, a journal or a manifest, and who wrote that."),
-    "identity_unknown": Rule("Report it with that file; nothing was stopped."),
-    "claim_mounted": Rule("Stop that pod."),
-    "volume_attached": Rule("Wait; if it lasts, look at the driver and that node."),
-    "volume_gone": Rule("Undo the restore with ``pc_restore_rollback: true``, and begin again."),
+    "volume_foreign": Rule(
+        "Find out which PVC, restore journal or backup manifest refers to this volume or snapshot, and who"
+        " wrote that reference."
+    ),
+    "identity_unknown": Rule(
+        "Report this as a bug, and include the file that the message names. No member was stopped."
+    ),
+    "claim_mounted": Rule("Stop the pod that still mounts the PVC."),
+    "volume_attached": Rule(
+        "Wait for the volume to be detached. If it stays attached, check the CSI driver and the node."
+    ),
+    "volume_gone": Rule(
+        "Roll back by running the ``restore`` playbook with ``pc_restore_rollback=true``. Then start again."
+    ),
     "claim_unexpected": Rule(
-        "Find out whose it is; delete that claim (its volume stays with ``Retain``) and run again."
+        "Find out what created the PVC. Then delete the PVC and run the playbook again. Its volume is kept"
+        " if the reclaim policy is ``Retain``."
     ),
-    "scaled_back": Rule("Keep whoever does that (an autoscaler, GitOps) from the set, and run again."),
-    "index_behind": Rule("Undo the restore with ``pc_restore_rollback: true``, and restore another backup."),
-    "content_lost": Rule("Undo the restore with ``pc_restore_rollback: true``, and restore another backup."),
+    "scaled_back": Rule(
+        "Stop whatever scales the StatefulSet, such as an autoscaler or a GitOps tool. Then run the playbook"
+        " again."
+    ),
+    "index_behind": Rule(_TRY_OTHER_BACKUP_HINT),
+    "content_lost": Rule(_TRY_OTHER_BACKUP_HINT),
     "canary_missing": Rule(
-        "Wait; if it lasts, undo the restore with ``pc_restore_rollback: true``, and restore another backup."
+        "Wait for the member to catch up. If the test record stays missing, roll back by running the"
+        " ``restore`` playbook with ``pc_restore_rollback=true``. Then try a different backup."
     ),
     "clients_not_kept_away": Rule(
-        "Grant ``docs/permissions/api-server.yml``, say ``pc_network_policy: true``, or stop whom it names."
+        "To block clients during a restore, grant the permissions in ``docs/permissions/api-server.yml``,"
+        " set ``pc_network_policy=true``, or stop the clients that the message names."
     ),
-    "paper_not_kept": Rule("Nothing, as long as it lies beside the data."),
+    "paper_not_kept": Rule(
+        "No action is needed as long as the backup manifest is also stored with the backup's data."
+    ),
     "claim_size": Rule(fixed_by_expansion=True),
     "resize_pending": Rule(
-        "Wait. Some file systems grow only once the pod is restarted; ``FileSystemResizePending`` says so.",
+        "Wait for the volume to expand. If the PVC has the condition ``FileSystemResizePending``, its file"
+        " system may grow only after the pod is restarted.",
         fixed_by_expansion=True,
         silent_in_operations=("expand",),
     ),
     "resize_failed": Rule(
-        "Ask for a size that the driver can give; Kubernetes lets a failed growth be reduced to any size"
-        " above the present one.",
+        "Set ``pc_storage_size`` to a size that the CSI driver can provide. After a failed expansion,"
+        " Kubernetes accepts any smaller request that is above the volume's current size.",
         fixed_by_expansion=True,
         silent_in_operations=("expand",),
     ),
     "no_snapshot_class": Rule(
-        "Install the snapshot controller and a class, if the driver knows snapshots; else back up by another"
-        " method, or allow a replacement the pause that it names."
+        "If the CSI driver supports snapshots, install the snapshot controller and a VolumeSnapshotClass."
+        " Otherwise back up with another ``pc_backup_method``; for a member replacement, set"
+        " ``pc_pause_writes`` as the message says."
     ),
-    "retention_delete": Rule("Set both of its fields to ``Retain``."),
+    "retention_delete": Rule(
+        "Set whenDeleted and whenScaled to ``Retain`` in the StatefulSet's"
+        " persistentVolumeClaimRetentionPolicy."
+    ),
     "asleep": Rule(
-        "Run the playbook ``wake``; where a member does not, ``recover`` with its ordinal in ``pc_lost``.",
+        "Run the ``wake`` playbook. If a member does not wake, use the ``robustmq.placement_center.recover``"
+        " playbook with that member's ordinal in ``pc_lost``.",
         sort_rank=17,
         is_stuck=True,
         blocks_backup=True,
     ),
     "scale_unfinished": Rule(
-        "Run ``scale`` again with the number that is wanted (``pc_replicas``); it goes on, or back."
-        " Without a leader for good, ``restore`` a backup.",
+        "Run the ``scale`` playbook again with ``pc_replicas`` set to the number of members that you want;"
+        " it finishes or reverses the change. If the cluster has permanently lost its leader, restore a"
+        " backup.",
         is_stuck=True,
         blocks_backup=True,
     ),
     "member_fenced": Rule(
-        "Run ``fence`` with its ordinal and ``pc_fence=false``; or ``replace_member``, to give its volume"
-        " up.",
+        "To let the member start again, run the ``fence`` playbook with ``pc_fence=false`` and"
+        " ``pc_ordinal`` set to that member. To discard its volume instead, use the"
+        " ``robustmq.placement_center.replace_member`` playbook.",
         sort_rank=18,
         is_stuck=True,
     ),
-    "note_damaged": Rule("Put it back as it was; or take it away, and see what ``status`` says."),
-    "replicas_too_few": Rule("Keep three: ``pc_replicas=3``."),
-    "peers_unknown": Rule("Let ``deploy`` give the members a configuration of its own first."),
+    "note_damaged": Rule(
+        "Put the annotation's original value back. Or remove the annotation and check the cluster with the"
+        " ``status`` playbook."
+    ),
+    "replicas_too_few": Rule("Keep three members: set ``pc_replicas=3``."),
+    "peers_unknown": Rule(
+        "Run the ``deploy`` playbook first, so that the members get a configuration that lists them by pod"
+        " name."
+    ),
     "volume_left": Rule(
-        "``scale`` to the number of before where a change was begun; else keep its volume, and delete"
-        " that claim."
+        "If scaling has already started, first scale back to the previous ``pc_replicas``. Otherwise make"
+        " sure that the leftover PVC's volume is retained, then delete that PVC."
     ),
-    "volume_changed": Rule("Run the playbook ``recover``."),
-    "woke_behind": Rule("``restore`` the backup that was made before it stopped.", needs_intervention=True),
+    "volume_changed": Rule(
+        "Run the ``recover`` playbook, because the member no longer has the volume that it hibernated with."
+    ),
+    "woke_behind": Rule(
+        "Run the ``restore`` playbook with ``pc_backup_id`` set to the backup that was taken before the"
+        " cluster hibernated.",
+        needs_intervention=True,
+    ),
     "writes_would_stop": Rule(
-        "Type the cluster's name as the message has it; or let ``replace_member`` make a copy, which"
-        " stops nothing."
+        "To accept that writes stop, set ``pc_confirm`` to the cluster's name. Or let the"
+        " ``robustmq.placement_center.replace_member`` playbook copy a healthy member's volume, which does"
+        " not stop writes."
     ),
-    "not_gathered": Rule("Run again."),
+    "not_gathered": Rule(
+        "Run the playbook again. Raft elections are random, so another attempt may succeed."
+    ),
     "nothing_to_recover": Rule(
-        "Do what ``status`` says; where volumes are damaged for sure, name their ordinals in ``pc_lost``."
+        "Run the ``status`` playbook and follow its advice. If you are sure that volumes are damaged, list"
+        " their members' ordinals in ``pc_lost``."
     ),
-    "no_survivor": Rule("``restore`` a backup: ``pc_backup_id=latest``."),
+    "no_survivor": Rule(
+        "Run the ``restore`` playbook with ``pc_backup_id=latest`` to rebuild the cluster from its newest"
+        " backup."
+    ),
     "quorum_lives": Rule(
-        "Give who lacks one a whole volume by ``replace_member``; or scale the set to zero, and run again."
+        "Run the ``replace_member`` playbook for each member that has lost its volume (``pc_ordinal``). Or"
+        " scale the StatefulSet to zero and run this playbook again."
     ),
-    "survivor_foreign": Rule("Name its ordinal in ``pc_lost``; or ``restore`` a backup."),
-    "two_histories": Rule("Say from which the cluster goes on: ``pc_survivor``."),
-    "survivor_lacks": Rule("``restore`` the backup; or take the survivor all the same: ``pc_survivor``."),
+    "survivor_foreign": Rule(
+        "Add the member's ordinal to ``pc_lost`` so that its volume is not used, or restore a backup instead."
+    ),
+    "two_histories": Rule(
+        "Set ``pc_survivor`` to the ordinal of the member whose data the cluster should continue from."
+    ),
+    "survivor_lacks": Rule(
+        "Run the ``restore`` playbook with ``pc_backup_id=latest`` to use the newest backup. To continue"
+        " from the surviving volume anyway, set ``pc_survivor`` to its member's ordinal."
+    ),
     "not_resized": Rule(
-        "Make room and run again; or have the members restart, wherever they fit: ``pc_in_place=false``."
+        "Free up capacity on the member's node and run the playbook again. Or set ``pc_in_place=false`` to"
+        " restart the members on any node that has capacity."
     ),
-    "resize_offline": Rule("Let ``expand`` restart that member: ``pc_expand_restart=true``."),
-    "changed_meanwhile": Rule("Run again."),
-    "lease_lost": Rule("Let the other operation end, then run again: it goes on.", control_lost=True),
-    "abandoned": Rule("Run again; it goes on from what it finds.", control_lost=True),
+    "resize_offline": Rule(
+        "Run the ``expand`` playbook with ``pc_expand_restart=true``, which restarts the member so that its"
+        " file system can grow."
+    ),
+    "changed_meanwhile": Rule("Run the playbook again, so that it starts from the cluster's current state."),
+    "lease_lost": Rule(
+        "Wait until any other operation on this cluster has ended. Then run the playbook again; it resumes"
+        " where it stopped.",
+        control_lost=True,
+    ),
+    "abandoned": Rule(
+        "Run the playbook again; it resumes from the cluster's current state.", control_lost=True
+    ),
 }
 DEFAULT_RULE = Rule()
 
 
 def get_rule(code: str) -> Rule:
-    """The row of a code; one without properties where the table has none."""
+    """Return the rule for a reason code, or a rule with default values if the table has none."""
     return RULES.get(code, DEFAULT_RULE)
 
 
 def get_hint(code: str) -> str:
-    """What to do next, in one sentence; where the table has none, where to read it."""
+    """Return the hint for a reason code, or a pointer to the documentation if the table has none."""
     return get_rule(code).next or DEFAULT_HINT

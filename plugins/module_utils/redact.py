@@ -1,13 +1,13 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What may be shown, written or kept of others' words: no secret, and nothing that a terminal obeys. Pure.
+"""Removes secrets and terminal control characters from external text before it is shown or stored. Pure.
 
-``readable`` makes a line of them, ``presentable`` does so with every text of a result, and ``quoted`` is for
-those words of others that a message has.
+``sanitize_line`` turns text into one printable line, and ``sanitize_result`` cleans every string of a result.
+``format_safe_excerpt`` prepares another program's output for use inside a message.
 
-``Redactor`` hides secrets in two passes: ``tree``, ``config`` and ``line`` hide what looks like a secret by
-its name or its form; values that stood under a name in an object or a configuration are remembered, and
-``everywhere`` hides those wherever else they stand, in a log for example.
+``Redactor`` works in two passes. First, ``redact_object``, ``redact_config`` and ``redact_text`` hide values
+whose name or format looks like a secret, and remember the named values of objects and configuration files.
+Then ``redact_known_secrets`` hides the remembered values everywhere else, for example in a log.
 """
 
 from __future__ import annotations
@@ -22,14 +22,14 @@ T = t.TypeVar("T")
 
 
 REDACTED = "<redacted>"
-MIN_SECRET_LENGTH = 6  # a shorter value would also be found where it is no secret
+MIN_SECRET_LENGTH = 6  # a shorter value would also match text that is not secret
 
 
 _QUOTED_VALUE_PATTERN = r"""\\"(?:[^"\\]|\\[^"])*\\"|"(?:[^"\\]|\\.)*"?|'(?:[^'\\]|\\.)*'?"""
-# a separator ends it only where something follows
+# A separator ends an unquoted value only if a space or another assignment follows it.
 _UNQUOTED_VALUE_PATTERN = r"""(?:(?![,;&]\s*["']?[\w.-]+["']?\s*[:=]|[,;]\s)\S)+"""
 _VALUE_PATTERN = re.compile(rf"(?:\w{{1,20}}\()?(?:{_QUOTED_VALUE_PATTERN})|{_UNQUOTED_VALUE_PATTERN}")
-# A name starts where a word starts, so that the longest line takes linear time.
+# A name must start at the start of a word, so that matching takes linear time even on very long lines.
 _NAME_PATTERN = re.compile(
     r"""(?<![\w.-])(?P<name>-{0,2}[\w.-]{1,200})(?:\\?["']?[ \t]*(?P<sign>=>|[:=])[ \t]*|[ \t]+(?!-))"""
 )
@@ -43,48 +43,51 @@ _SECRET_PATTERNS = (
     ),
     re.compile(r"(?i)\b(?:bearer|basic)\s+(?P<value>[A-Za-z0-9._~+/=-]{6,})"),
     re.compile(r"(?P<value>\beyJ[A-Za-z0-9_-]{8,}\.[A-Za-z0-9_-]+(?:\.[A-Za-z0-9_-]*)?)"),
-    # A password may have "/" and "@"; what begins with a port is an address.
+    # A password in a URL may contain "/" and "@". Digits and "/" after the colon are a port, not a password.
     re.compile(
         r"(?<![a-z0-9+.-])[a-z][a-z0-9+.-]{0,30}://[^\s/:@]{0,200}:(?!\d{1,5}/)(?P<value>[^\s\"']{1,500})@"
     ),
     re.compile(r"(?i)\b(?:set-)?cookie\\?[\"']?\s*[:=]\s*\\?[\"']?(?P<value>[^\"'\\\r\n]+)"),
     re.compile(r"(?i)[?&](?:x-(?:amz|goog)-signature|sig)=(?P<value>[^\s&\"']+)"),
-    re.compile(r"(?i)\bhttps?://(?P<value>[^\s/:@\"']{1,500})@"),  # a token alone
+    re.compile(r"(?i)\bhttps?://(?P<value>[^\s/:@\"']{1,500})@"),  # a token as the user part of a URL
     re.compile(r"\b(?P<value>(?:AKIA|ASIA)[0-9A-Z]{16}|gh[a-z]_[A-Za-z0-9]{36,})\b"),
     re.compile(r"\b(?P<value>(?:github_pat_|glpat-|xox[a-z]-)[\w-]{10,200})"),
 )
 _ASSIGNMENT_LINE_PATTERN = re.compile(
     r"""^(?P<start>\s*(?:-\s+)?["']?(?P<name>[\w.-]+)["']?\s*[:=])(?P<value>.*)$"""
 )
-_NAME_VALUE_LINE_PATTERN = re.compile(
-    r"^\s*(?P<name>[\w.-]+)[ \t]+(?P<value>\S+)\s*$"
-)  # of settings without a sign
+# A "name value" setting without "=" or ":".
+_NAME_VALUE_LINE_PATTERN = re.compile(r"^\s*(?P<name>[\w.-]+)[ \t]+(?P<value>\S+)\s*$")
 _SECTION_HEADER_PATTERN = re.compile(r"^\s*\[+(?P<name>[^\[\]]+)\]+\s*(?:#.*)?$")
-# Maps whose keys somebody chose. Elsewhere in an object keys are Kubernetes' own, and a "key" there is none.
+# Maps with user-defined keys. Kubernetes defines all other keys, and its field "key" is not a secret.
 _USER_KEYED_FIELDS = ("annotations", "parameters", "volumeAttributes", "stringData", "data")
 
-MAX_LINE_LENGTH = 4000  # characters of a line that is shown
-MAX_EXCERPT_LENGTH = 500  # characters of others' words within a message
-_ANSI_ESCAPE_PATTERN = re.compile(r"\x1b\[[0-9;?]*[@-~]")  # colours a text, or moves the cursor
+MAX_LINE_LENGTH = 4000  # characters in a displayed line
+MAX_EXCERPT_LENGTH = 500  # characters of another program's output inside a message
+_ANSI_ESCAPE_PATTERN = re.compile(r"\x1b\[[0-9;?]*[@-~]")  # sets a colour or moves the cursor
 
 
-def sanitize_line(text: object, longest: int = MAX_LINE_LENGTH) -> str:
-    """Others' words as one line that can only be read: no control character, and none that turns the
-    direction of what follows; a long one is cut.
+def sanitize_line(text: object, max_length: int = MAX_LINE_LENGTH) -> str:
+    """Return the text as one printable line, truncated to ``max_length`` characters.
+
+    Control characters are removed, including those that change the direction of text.
     """
-    said = str(text)
-    if not said.isprintable():
-        lines = _ANSI_ESCAPE_PATTERN.sub("", said[: 4 * longest]).splitlines()
-        spaced = (" " if each.isspace() else each for each in " ".join(lines))
-        said = "".join(filter(str.isprintable, spaced))
+    line = str(text)
+    if not line.isprintable():
+        lines = _ANSI_ESCAPE_PATTERN.sub("", line[: 4 * max_length]).splitlines()
+        spaced = (" " if char.isspace() else char for char in " ".join(lines))
+        line = "".join(filter(str.isprintable, spaced))
 
-    if len(said) <= longest:
-        return said
-    return f"{said[: longest - 1]}…"
+    if len(line) <= max_length:
+        return line
+    return f"{line[: max_length - 1]}…"
 
 
 def sanitize_result(value: T) -> T:
-    """A result whose texts can only be read; their lines stay lines, however many and long."""
+    """Return the value with control characters removed from all its strings.
+
+    Line breaks are kept, and nothing is truncated.
+    """
     if isinstance(value, dict):
         return t.cast(T, {sanitize_result(key): sanitize_result(inner) for key, inner in value.items()})
     if isinstance(value, (list, tuple)):
@@ -96,18 +99,20 @@ def sanitize_result(value: T) -> T:
     return t.cast(T, "\n".join(lines))
 
 
-def format_safe_excerpt(words: object, longest: int = MAX_EXCERPT_LENGTH) -> str:
-    """What a program or a member has said, for a message: one line, without what looks like a secret."""
-    line = " ".join(sanitize_line(words).split())
-    return sanitize_line(Redactor().redact_text(line), longest)
+def format_safe_excerpt(output: object, max_length: int = MAX_EXCERPT_LENGTH) -> str:
+    """Return a program's or member's output as one short, redacted line for use in a message."""
+    line = " ".join(sanitize_line(output).split())
+    return sanitize_line(Redactor().redact_text(line), max_length)
 
 
 class Redactor:
-    """Hides, and remembers what it hid."""
+    """Replaces secrets with a placeholder, and remembers their values to hide them elsewhere too."""
 
     def __init__(self, known_secrets: t.Iterable[str] = (), public_values: t.Iterable[str] = ()) -> None:
-        """:param known: secrets from elsewhere, as the connection's token. :param kept: words that are none,
-        as the cluster's name.
+        """Create a redactor.
+
+        :param known_secrets: values that are already known to be secret, such as the connection's token.
+        :param public_values: values that are never remembered as secrets, such as the cluster's name.
         """
         self._public_values = {REDACTED, *public_values}
         self._secret_values: set[str] = set()
@@ -116,11 +121,11 @@ class Redactor:
 
     @property
     def secret_values(self) -> set[str]:
-        """What it has hidden so far, and hides ``everywhere``."""
+        """The remembered secrets, which ``redact_known_secrets`` hides."""
         return set(self._secret_values)
 
     def redact_known_secrets(self, value: T) -> T:
-        """Hide every remembered value wherever it stands in a text or tree, as it is or as JSON writes it."""
+        """Return a string or nested value with every remembered secret hidden, also if it is JSON-escaped."""
         if isinstance(value, dict):
             return t.cast(
                 T,
@@ -136,33 +141,38 @@ class Redactor:
 
         text: str = value
 
-        for hidden in sorted(self._secret_values, key=len, reverse=True):
-            escaped = json.dumps(hidden)
-            readable = json.dumps(hidden, ensure_ascii=False)
-            for written in dict.fromkeys((hidden, escaped[1:-1], readable[1:-1])):
-                text = text.replace(written, REDACTED)
+        for secret in sorted(self._secret_values, key=len, reverse=True):
+            ascii_json = json.dumps(secret)
+            unicode_json = json.dumps(secret, ensure_ascii=False)
+            for spelling in dict.fromkeys((secret, ascii_json[1:-1], unicode_json[1:-1])):
+                text = text.replace(spelling, REDACTED)
         return t.cast(T, text)
 
     def redact_text(self, text: str) -> str:
-        """Free text, as a log or a message."""
-        for form in _SECRET_PATTERNS:
-            text = form.sub(self._redact_match, text)
+        """Return free text, such as a log or a message, with everything that looks like a secret hidden."""
+        for pattern in _SECRET_PATTERNS:
+            text = pattern.sub(self._redact_match, text)
         return "".join(_redact_assignments(text))
 
     def redact_config(self, text: str) -> str:
-        """A file of settings: JSON, or lines of ``name = value`` and ``name: value`` with their sections,
-        blocks and continuations.
+        """Return the text of a configuration file with its secrets hidden.
+
+        The file is JSON, or has ``name = value`` or ``name: value`` lines with sections, blocks and
+        continuation lines.
         """
         try:
-            whole = parse_json(text)
+            parsed = parse_json(text)
         except ValueError:
-            whole = None
-        if isinstance(whole, (dict, list)):
-            return json.dumps(self.redact_object(whole, has_user_keys=True), ensure_ascii=False)
+            parsed = None
+        if isinstance(parsed, (dict, list)):
+            return json.dumps(self.redact_object(parsed, has_user_keys=True), ensure_ascii=False)
         return self.redact_text("\n".join(self._redact_config_lines(text)))
 
     def redact_object(self, value: t.Any, has_user_keys: bool = False) -> t.Any:
-        """An object of Kubernetes with all its texts; ``free``: its keys are somebody's own."""
+        """Return a copy of a Kubernetes object, or of a part of one, with its secrets hidden.
+
+        :param has_user_keys: a user chose the keys, so a key's name can mark its value as a secret.
+        """
         if isinstance(value, str):
             return self.redact_config(value) if has_user_keys and "\n" in value else self.redact_text(value)
         if isinstance(value, (list, tuple)):
@@ -173,32 +183,35 @@ class Redactor:
         is_object = "apiVersion" in value and "kind" in value
         has_user_keys = has_user_keys and not is_object
         name = value.get("name")
-        named = isinstance(name, str) and is_secret_name(name)  # a variable of a container
-        return {key: self._redact_field(key, inner, has_user_keys, named) for key, inner in value.items()}
+        has_secret_name = isinstance(name, str) and is_secret_name(name)  # as in a container's env entry
+        return {
+            key: self._redact_field(key, inner, has_user_keys, has_secret_name)
+            for key, inner in value.items()
+        }
 
-    # Inside
-
-    def _redact_list(self, values: t.Sequence[t.Any], free: bool) -> list[t.Any]:
-        """With the words of a command: a flag hides the word after it."""
-        found = []
-        before: t.Any = None
+    def _redact_list(self, values: t.Sequence[t.Any], has_user_keys: bool) -> list[t.Any]:
+        """Redact each item. In a list of command arguments, also hide the item after a secret flag."""
+        redacted = []
+        previous: t.Any = None
         for value in values:
-            hidden = isinstance(value, str) and _is_secret_flag(before)
-            found.append(
-                self._redact_value(value, remember=True) if hidden else self.redact_object(value, free)
+            is_secret = isinstance(value, str) and _is_secret_flag(previous)
+            redacted.append(
+                self._redact_value(value, remember=True)
+                if is_secret
+                else self.redact_object(value, has_user_keys)
             )
-            before = value
-        return found
+            previous = value
+        return redacted
 
-    def _redact_field(self, key: str, value: t.Any, free: bool, named: bool) -> t.Any:
-        if named and key == "value":
+    def _redact_field(self, key: str, value: t.Any, has_user_keys: bool, has_secret_name: bool) -> t.Any:
+        if has_secret_name and key == "value":
             return self._redact_value(value, remember=True)
-        if free and is_secret_name(key):
-            return self._redact_value(value, remember=named or not is_secret_metadata_name(key))
+        if has_user_keys and is_secret_name(key):
+            return self._redact_value(value, remember=has_secret_name or not is_secret_metadata_name(key))
         if key == "binaryData":
             return REDACTED
-        if free or key not in _USER_KEYED_FIELDS or not _is_string_map(value):
-            return self.redact_object(value, free)
+        if has_user_keys or key not in _USER_KEYED_FIELDS or not _is_string_map(value):
+            return self.redact_object(value, has_user_keys)
         return {
             name: self._redact_value(text, remember=not is_secret_metadata_name(name))
             if is_secret_name(name)
@@ -207,7 +220,7 @@ class Redactor:
         }
 
     def _redact_value(self, value: t.Any, remember: bool) -> t.Any:
-        """A secret, and where it is a tree everything in it."""
+        """Return the placeholder for a secret. If the secret is a dict or list, all of it is secret."""
         if value is None or isinstance(value, bool):
             return value
         if isinstance(value, (dict, list)):
@@ -219,7 +232,7 @@ class Redactor:
         return REDACTED
 
     def _remember_secret(self, value: str) -> None:
-        """As a whole and line by line, since a log has lines."""
+        """Remember the whole value and each of its lines, because a log may show the lines separately."""
         for piece in {value, *value.splitlines()}:
             text = piece.strip().strip("\"'")
             if len(text) >= MIN_SECRET_LENGTH and text not in self._public_values:
@@ -227,80 +240,85 @@ class Redactor:
 
     def _redact_match(self, match: re.Match[str]) -> str:
         self._remember_secret(match["value"])
-        whole = match[0]
+        matched = match[0]
         offset = match.start()
         start, end = match.span("value")
-        return f"{whole[: start - offset]}{REDACTED}{whole[end - offset :]}"
+        return f"{matched[: start - offset]}{REDACTED}{matched[end - offset :]}"
 
     def _redact_config_lines(self, text: str) -> t.Iterator[str]:
-        """Line by line; a secret goes on over deeper lines, up to the end of its quotes or bracket, or
-        through its section.
+        """Yield the lines of a configuration file with their secrets hidden.
+
+        A secret can span several lines: lines that are indented further, lines up to its closing quotes or
+        bracket, or a whole section.
         """
-        section = False  # its name is a secret's
-        variable = False  # so is that of a container's variable, whose value comes in a line of its own
-        depth, until = -1, ""  # how deep a secret stands, and what ends it, where it may go on
+        in_secret_section = False  # the current section has a secret name
+        in_secret_variable = False  # the previous setting was the secret "name" of an env entry
+        secret_indent, closing_delimiter = -1, ""  # of a secret that may continue on the next line
 
         for line in text.split("\n"):
             indent = len(line) - len(line.lstrip())
-            if line.strip() and (until or indent > depth >= 0):
-                if until in line:
-                    until = ""
+            if line.strip() and (closing_delimiter or indent > secret_indent >= 0):
+                if closing_delimiter in line:
+                    closing_delimiter = ""
                 self._remember_secret(line)
                 yield REDACTED
                 continue
             if line.strip():
-                depth = -1
+                secret_indent = -1
 
-            if head := _SECTION_HEADER_PATTERN.match(line):
-                section = is_secret_name(head["name"])
+            if header := _SECTION_HEADER_PATTERN.match(line):
+                in_secret_section = is_secret_name(header["name"])
             match = _ASSIGNMENT_LINE_PATTERN.match(line)
             if match is None:
                 pair = _NAME_VALUE_LINE_PATTERN.match(line)
-                hidden = pair and (section or is_secret_name(pair["name"]))
-                yield f"{line[: pair.start('value')]}{REDACTED}" if pair and hidden else line
+                is_secret = pair and (in_secret_section or is_secret_name(pair["name"]))
+                yield f"{line[: pair.start('value')]}{REDACTED}" if pair and is_secret else line
                 continue
 
             name = match["name"]
             value = match["value"].strip()
-            hidden = section or is_secret_name(name) or (variable and name == "value")
-            variable = name == "name" and is_secret_name(value)
-            if not hidden:
+            is_secret = in_secret_section or is_secret_name(name) or (in_secret_variable and name == "value")
+            in_secret_variable = name == "name" and is_secret_name(value)
+            if not is_secret:
                 yield line
                 continue
 
-            until = _find_closing_delimiter(value)
-            depth = indent
+            closing_delimiter = _find_closing_delimiter(value)
+            secret_indent = indent
             if not is_secret_metadata_name(name):
                 self._remember_secret(value.rstrip(","))
             yield f"{match['start']} {REDACTED}"
 
 
 def _redact_assignments(text: str) -> t.Iterator[str]:
-    """Free text piece by piece, its ``name = value`` and ``--name value`` hidden. A bare ``key`` is what a
-    log says of data.
-    """
-    at = 0
-    while head := _NAME_PATTERN.search(text, at):
-        yield text[at : head.end()]
-        at = head.end()
-        name = head["name"].lstrip("-")
+    """Yield the text in pieces, with the secret values of ``name = value`` and ``--name value`` hidden.
 
-        assigned = head["sign"] or head["name"].startswith("-")
-        plain = name.lower()
-        said_of_data = plain in ("key", "keys") or (plain == "pass" and head["sign"] != "=")
-        if not assigned or said_of_data or not is_secret_name(name):
+    The bare name ``key`` does not count as a secret, because logs use it for data keys.
+    """
+    position = 0
+    while name_match := _NAME_PATTERN.search(text, position):
+        yield text[position : name_match.end()]
+        position = name_match.end()
+        name = name_match["name"].lstrip("-")
+
+        is_assignment = name_match["sign"] or name_match["name"].startswith("-")
+        lower_name = name.lower()
+        is_ordinary_word = lower_name in ("key", "keys") or (
+            lower_name == "pass" and name_match["sign"] != "="
+        )
+        if not is_assignment or is_ordinary_word or not is_secret_name(name):
             continue
 
-        value = _VALUE_PATTERN.match(text, at)
+        value = _VALUE_PATTERN.match(text, position)
         if value and not value[0].startswith(REDACTED):
             quote = next((quote for quote in ('\\"', '"', "'") if value[0].startswith(quote)), "")
             yield f"{quote}{REDACTED}{quote}"
-            at = value.end()
-    yield text[at:]
+            position = value.end()
+    yield text[position:]
 
 
 def _is_secret_flag(word: t.Any) -> bool:
-    """Is it a secret's flag without a value, as ``--token``?"""
+    """Return whether the word is a flag such as ``--token``, whose secret value is the next word."""
     if not isinstance(word, str) or not word.startswith("-"):
         return False
     has_value = re.search(r"[=\s]", word)
@@ -308,7 +326,7 @@ def _is_secret_flag(word: t.Any) -> bool:
 
 
 def _find_closing_delimiter(value: str) -> str:
-    """What ends a value that goes on in the next line; empty where that is its depth, or nothing."""
+    """Return the quotes or bracket that end a multi-line value, or an empty string if none is open."""
     for opening, closing in (('"""', '"""'), ("'''", "'''"), ("[", "]"), ("{", "}")):
         if value.startswith(opening) and closing not in value[len(opening) :]:
             return closing
@@ -316,7 +334,7 @@ def _find_closing_delimiter(value: str) -> str:
 
 
 def _is_string_map(value: t.Any) -> bool:
-    """Texts by name, as in a ConfigMap; a ControllerRevision's ``data`` is an object."""
+    """Return whether the value is a dict of strings, unlike the ``data`` of a ControllerRevision."""
     return isinstance(value, dict) and all(isinstance(inner, str) for inner in value.values())
 
 
@@ -335,8 +353,8 @@ _SECRET_NAME_SUBSTRINGS = (
     "requirepass",
 )
 _NAME_WORD_PATTERN = re.compile(r"[A-Z]+(?![a-z])|[A-Z]?[a-z]+")
-# What such a name means when it ends so; the value is hidden where it stands, but may rightly stand
-# elsewhere.
+# A secret name that ends with one of these words only describes a secret. Its value is hidden in place, but
+# is not remembered, because the same value may legitimately appear elsewhere.
 _METADATA_NAME_SUFFIXES = {
     "name",
     "namespace",
@@ -357,14 +375,14 @@ _METADATA_NAME_SUFFIXES = {
 
 
 def is_secret_name(name: str) -> bool:
-    """Does a value of this name look like a secret?"""
+    """Return whether the name suggests that its value is a secret."""
     words = _split_into_words(name)
     joined = "".join(words)
     return not _SECRET_NAME_WORDS.isdisjoint(words) or any(part in joined for part in _SECRET_NAME_SUBSTRINGS)
 
 
 def is_secret_metadata_name(name: str) -> bool:
-    """Does the name only speak about a secret, as ``token_file`` does?"""
+    """Return whether the name only describes a secret, as ``token_file`` does."""
     return not _METADATA_NAME_SUFFIXES.isdisjoint(_split_into_words(name)[-1:])
 
 

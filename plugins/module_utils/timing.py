@@ -24,9 +24,8 @@ class Timing:
 
     stable_seconds: float = 0.0  # how long the cluster must stay healthy after a step
     step_timeout: float = STEP_TIMEOUT_SECONDS  # how long a step may go without progress
-    stuck_timeout: float = (
-        STUCK_TIMEOUT_SECONDS  # how long one error state may last before the operation stops
-    )
+    # How long a pod may stay in one error state before the operation stops.
+    stuck_timeout: float = STUCK_TIMEOUT_SECONDS
 
 
 def read_timing(params: Options) -> dict[str, t.Any]:

@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads what others wrote: a member's answer, a log, the texts in a ConfigMap or an annotation. Pure.
+"""Parses untrusted text: a member's response, a log, or a value in a ConfigMap or annotation. Pure.
 
-Such a text may hold anything. Whoever reads one calls ``parse``, asks ``fits`` before keys are used, and
-catches ``ValueError``.
+Such text can contain anything. Call ``parse_json``, check the result with ``has_typed_keys`` before using its
+keys, and catch ``ValueError``.
 """
 
 from __future__ import annotations
@@ -13,89 +13,92 @@ import typing as t
 
 from .aliases import Object
 
-MAX_NESTING_DEPTH = 100  # values within one another; an object of Kubernetes has some twenty
-MAX_JSON_NUMBER_DIGITS = 40  # of a number; a whole one of 128 bits has no more
-MAX_INT64_DIGITS = 18  # digits of a whole number that stands in a text: what 64 bits hold in any case
+MAX_NESTING_DEPTH = 100  # a Kubernetes object has about 20 levels
+MAX_JSON_NUMBER_DIGITS = 40  # enough for any 128-bit integer
+MAX_INT64_DIGITS = 18  # every integer with this many digits fits into 64 bits
 
 
 def parse_json(text: object) -> t.Any:
-    """What a JSON text says; nothing in it is too deep, too large or too odd to be counted, told or written.
+    """Parse JSON, and reject values that later code could not safely process, print or write.
 
-    :raises ValueError: it is no such text.
+    :raises ValueError: the text is not valid JSON or UTF-8, is nested too deeply, or contains a number that
+        is too long or not finite.
     """
     if not isinstance(text, (str, bytes)):
-        raise ValueError("it is no text")
-    raw = text.encode() if isinstance(text, str) else text  # half a character, which no file takes, ends here
-    said = raw.decode()
+        raise ValueError("The value is not a string.")
+    raw = text.encode() if isinstance(text, str) else text  # raises for a lone surrogate
+    decoded = raw.decode()
     try:
-        found = json.loads(
-            said,
+        value = json.loads(
+            decoded,
             parse_int=_parse_bounded_int,
             parse_float=_parse_finite_float,
             parse_constant=_parse_finite_float,
         )
     except RecursionError:
-        raise ValueError("it is nested too deep") from None
+        raise ValueError("The JSON is nested too deeply.") from None
 
-    if _is_nested_too_deeply(found):
-        raise ValueError("it is nested too deep")
-    if "\\ud" in said or "\\uD" in said:  # the same, written as an escape
-        json.dumps(found, ensure_ascii=False).encode()
-    return found
+    if _is_nested_too_deeply(value):
+        raise ValueError("The JSON is nested too deeply.")
+    if (
+        "\\ud" in decoded or "\\uD" in decoded
+    ):  # also reject an escaped lone surrogate, which no file could store
+        json.dumps(value, ensure_ascii=False).encode()
+    return value
 
 
 def parse_json_object(text: object) -> Object:
-    """The same, of a text that holds an object.
+    """Parse JSON like ``parse_json``, and require an object at the top level.
 
-    :raises ValueError: it holds none.
+    :raises ValueError: the text is not a valid JSON object.
     """
-    found = parse_json(text)
-    if not isinstance(found, dict):
-        raise ValueError("it holds no object")
-    return found
+    value = parse_json(text)
+    if not isinstance(value, dict):
+        raise ValueError("The JSON value is not an object.")
+    return value
 
 
 def parse_non_negative_int(text: object) -> int | None:
-    """A whole number that is not negative, as a text has it; None where it is something else."""
-    said = str(text)
-    plain = said.isascii() and said.isdigit() and len(said) <= MAX_INT64_DIGITS
-    return int(said) if plain else None
+    """Return the text as an integer, or None unless it consists of at most 18 ASCII digits."""
+    digits = str(text)
+    is_valid = digits.isascii() and digits.isdigit() and len(digits) <= MAX_INT64_DIGITS
+    return int(digits) if is_valid else None
 
 
-def has_typed_keys(said: object, shape: t.Mapping[str, type]) -> t.TypeGuard[Object]:
-    """Is it an object that has all these keys, each with a value of that type?"""
-    if not isinstance(said, dict):
+def has_typed_keys(obj: object, shape: t.Mapping[str, type]) -> t.TypeGuard[Object]:
+    """Return whether ``obj`` is a dict that has every key of ``shape``, with a value of that type."""
+    if not isinstance(obj, dict):
         return False
-    for key, kind in shape.items():
-        value = said.get(key)
-        if not isinstance(value, kind) or (isinstance(value, bool) and kind is not bool):
+    for key, expected_type in shape.items():
+        value = obj.get(key)
+        if not isinstance(value, expected_type) or (isinstance(value, bool) and expected_type is not bool):
             return False
     return True
 
 
 def _parse_bounded_int(digits: str) -> int:
     if len(digits) > MAX_JSON_NUMBER_DIGITS:
-        raise ValueError(f"it has a number of {len(digits)} digits")
+        raise ValueError(f"The JSON contains a number that is too long ({len(digits)} digits).")
     return int(digits)
 
 
-def _parse_finite_float(said: str) -> float:
-    number = float(said)
+def _parse_finite_float(text: str) -> float:
+    number = float(text)
     if not abs(number) < float("inf"):
-        raise ValueError(f"it has the number {said[:MAX_JSON_NUMBER_DIGITS]}")
+        raise ValueError(f"The JSON contains a number that is not finite: {text[:MAX_JSON_NUMBER_DIGITS]}.")
     return number
 
 
-def _is_nested_too_deeply(found: t.Any) -> bool:
-    level = [found]
+def _is_nested_too_deeply(value: t.Any) -> bool:
+    level = [value]
     for _depth in range(MAX_NESTING_DEPTH):
-        inside: list[t.Any] = []
-        for each in level:
-            if isinstance(each, dict):
-                inside.extend(each.values())
-            elif isinstance(each, list):
-                inside.extend(each)
-        if not inside:
+        children: list[t.Any] = []
+        for item in level:
+            if isinstance(item, dict):
+                children.extend(item.values())
+            elif isinstance(item, list):
+                children.extend(item)
+        if not children:
             return False
-        level = inside
+        level = children
     return True

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Waiting with a limit, and trying again. A test gives these loops a false clock."""
+"""Polling, waiting and retrying with a timeout. Tests pass these loops a fake clock."""
 
 from __future__ import annotations
 
@@ -15,28 +15,31 @@ T = t.TypeVar("T")
 
 @dataclass(frozen=True)
 class Clock:
-    """Where time comes from, in seconds; ``pause`` returns early when something may have changed."""
+    """A source of time in seconds. ``pause`` may return early when something may have changed."""
 
     now: t.Callable[[], float] = time.monotonic
     pause: t.Callable[[float], None] = time.sleep
 
 
 def poll_until_timeout(
-    seconds: float, pause: float, check: t.Callable[[], None] = lambda: None, clock: Clock = Clock()
+    timeout_seconds: float,
+    pause_seconds: float,
+    check: t.Callable[[], None] = lambda: None,
+    clock: Clock = Clock(),
 ) -> t.Iterator[None]:
-    """The turns of a loop that waits for something, and is left once that is there. What stands behind the
-    loop is for whoever has waited in vain.
+    """Yield once per attempt until the timeout expires, and at least once.
 
-    :param seconds: for which there are turns; at least one. :param pause: between two, in seconds.
-    :param check: called before each; raises where this run may not go on.
+    The caller leaves the loop when its condition is met. Code after the loop handles the timeout.
+
+    :param check: called before each attempt; raises if the run must stop.
     """
-    end = clock.now() + seconds
+    deadline = clock.now() + timeout_seconds
     while True:
         check()
         yield
-        if clock.now() > end:
+        if clock.now() > deadline:
             return
-        clock.pause(pause)
+        clock.pause(pause_seconds)
 
 
 @dataclass(frozen=True)
@@ -91,37 +94,47 @@ class Waiter:
         return Waiter(self.timeout_seconds, clock=self.clock)
 
 
-API_UNREACHABLE_MESSAGE = "waits: unreachable: the API server does not answer"
+API_UNREACHABLE_MESSAGE = "waiting: unreachable: The API server is not responding."
 
 
-def format_api_outage(away: Unreachable) -> str:
-    """What to say of it while it is waited for: who answers has words of his own."""
-    return f"waits: {away.reason}: {away}" if isinstance(away, ApiServerFailing) else API_UNREACHABLE_MESSAGE
+def format_api_outage(error: Unreachable) -> str:
+    """Return the progress line for an API outage, with the API server's error text if it answered."""
+    return (
+        f"waiting: {error.reason}: {error}"
+        if isinstance(error, ApiServerFailing)
+        else API_UNREACHABLE_MESSAGE
+    )
 
 
 def observe_or_wait(
-    look: t.Callable[[], T], since: float | None, seconds: float, say: t.Callable[[str], None], pause: float
+    observe: t.Callable[[], T],
+    last_success: float | None,
+    timeout_seconds: float,
+    log: t.Callable[[str], None],
+    pause_seconds: float,
 ) -> T | None:
-    """One look of a loop; None, after a ``pause`` in seconds, while the API server is away: for ``seconds``
-    from the last look on.
+    """Return one observation. While the API server is down, log that, sleep and return None.
 
-    :param since: when that was, by ``time.monotonic``; without one nothing is waited for.
-    :raises Unreachable: it was away for longer.
+    :param last_success: the ``time.monotonic`` of the last successful observation. If None, an outage is not
+        tolerated.
+    :raises Unreachable: the last successful observation is more than ``timeout_seconds`` ago.
     """
     try:
-        return look()
-    except Unreachable as away:
-        if since is None or time.monotonic() - since > min(seconds, away.max_retry_seconds):
+        return observe()
+    except Unreachable as error:
+        if last_success is None or time.monotonic() - last_success > min(
+            timeout_seconds, error.max_retry_seconds
+        ):
             raise
-        say(format_api_outage(away))
+        log(format_api_outage(error))
 
-    time.sleep(pause)
+    time.sleep(pause_seconds)
     return None
 
 
 @dataclass(frozen=True)
 class WaitResult(t.Generic[T]):
-    """How a wait ended, always with the last look: held without a break, given up, or out of time."""
+    """How a wait ended. If neither ``is_stable`` nor ``gave_up`` is set, the wait timed out."""
 
     last_observation: T
     is_stable: bool
@@ -130,19 +143,23 @@ class WaitResult(t.Generic[T]):
 
 
 class StuckDetector(t.Generic[T]):
-    """True once the same hopeless state has lasted too long; a look without one starts afresh."""
+    """A callable that returns True once the same error state has lasted for the timeout.
 
-    def __init__(self, seconds: float, state: t.Callable[[T], str]) -> None:
-        self._timeout_seconds = seconds
-        self._get_error_state = state
+    ``get_error_state`` returns an empty string if there is no error. Any change of the state resets the
+    timer.
+    """
+
+    def __init__(self, timeout_seconds: float, get_error_state: t.Callable[[T], str]) -> None:
+        self._timeout_seconds = timeout_seconds
+        self._get_error_state = get_error_state
         self._last_error_state = ""
         self._error_started_at = 0.0
 
-    def __call__(self, seen: T, passed: float) -> bool:
-        now = self._get_error_state(seen)
-        if now != self._last_error_state:
-            self._last_error_state, self._error_started_at = now, passed
-        return bool(now) and passed - self._error_started_at >= self._timeout_seconds
+    def __call__(self, observation: T, elapsed_seconds: float) -> bool:
+        error_state = self._get_error_state(observation)
+        if error_state != self._last_error_state:
+            self._last_error_state, self._error_started_at = error_state, elapsed_seconds
+        return bool(error_state) and elapsed_seconds - self._error_started_at >= self._timeout_seconds
 
 
 def wait_until_stable(
@@ -151,41 +168,42 @@ def wait_until_stable(
     stable_seconds: float,
     timeout_seconds: float,
     clock: Clock,
-    should_give_up: t.Callable[[T, float], bool] = lambda last, passed: False,
+    should_give_up: t.Callable[[T, float], bool] = lambda last, elapsed: False,
 ) -> WaitResult[T]:
-    """Look again and again until ``good`` has held for ``stable`` seconds without a break.
+    """Observe repeatedly until ``is_good`` has been true for ``stable_seconds`` without interruption.
 
-    :param stable: seconds; 0 is satisfied by one good look.
-    :param timeout: seconds for the whole wait; 0 means one look and no waiting at all.
-    :param give_up: asked with the look and the seconds since the start; True ends the wait at once.
+    :param stable_seconds: 0 means that one good observation is enough.
+    :param timeout_seconds: the limit for the whole wait; 0 means one observation and no waiting.
+    :param should_give_up: called with a bad observation and the elapsed seconds; True ends the wait at once.
     """
     start = clock.now()
-    since: float | None = None
-    answered = False
+    good_since: float | None = None
+    has_answered = False
     while True:
         try:
-            seen = observe()
-        except Unreachable:  # who has answered once may be back; nobody watches meanwhile
-            if not answered or clock.now() >= start + timeout_seconds:
+            observation = observe()
+        except Unreachable:
+            # An API server that has answered before may come back. The outage restarts the stable period.
+            if not has_answered or clock.now() >= start + timeout_seconds:
                 raise
-            since = None
+            good_since = None
             clock.pause(1.0)
             continue
-        answered = True
+        has_answered = True
         now = clock.now()
-        passed = now - start
+        elapsed = now - start
 
-        if is_good(seen):
-            since = now if since is None else since
-            if now - since >= stable_seconds:
-                return WaitResult(seen, is_stable=True, gave_up=False, elapsed_seconds=passed)
+        if is_good(observation):
+            good_since = now if good_since is None else good_since
+            if now - good_since >= stable_seconds:
+                return WaitResult(observation, is_stable=True, gave_up=False, elapsed_seconds=elapsed)
         else:
-            since = None
-            if timeout_seconds and should_give_up(seen, passed):
-                return WaitResult(seen, is_stable=False, gave_up=True, elapsed_seconds=passed)
+            good_since = None
+            if timeout_seconds and should_give_up(observation, elapsed):
+                return WaitResult(observation, is_stable=False, gave_up=True, elapsed_seconds=elapsed)
 
-        left = start + timeout_seconds - now
-        if left <= 0:
-            return WaitResult(seen, is_stable=False, gave_up=False, elapsed_seconds=passed)
-        still = stable_seconds - (now - since) if since is not None else 1.0
-        clock.pause(max(0.05, min(still, left, 1.0)))
+        remaining = start + timeout_seconds - now
+        if remaining <= 0:
+            return WaitResult(observation, is_stable=False, gave_up=False, elapsed_seconds=elapsed)
+        until_stable = stable_seconds - (now - good_since) if good_since is not None else 1.0
+        clock.pause(max(0.05, min(until_stable, remaining, 1.0)))

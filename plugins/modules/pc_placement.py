@@ -85,7 +85,7 @@ import typing as t
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils import compat
 
-compat.avoid_double_compilation()  # most of the time of a look is that of its imports
+compat.avoid_double_compilation()  # imports take most of this module's run time
 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.module import run
 from ansible_collections.robustmq.placement_center.plugins.module_utils.status.placement import (

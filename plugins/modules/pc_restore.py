@@ -212,7 +212,7 @@ SPEC: dict[str, t.Any] = {
     "rollback": {"type": "bool", "default": False},
     "on_failure": {"type": "str", "choices": ["hold", "rollback"], "default": "hold"},
     "again": {"type": "bool", "default": False},
-    "admin_secret": {"type": "str", "default": "", "no_log": False},  # its name
+    "admin_secret": {"type": "str", "default": "", "no_log": False},  # the Secret's name, not its content
     "recovery": {"type": "bool", "default": False},
     "clone": {"type": "bool", "default": False},
     "accept_unsigned": {"type": "bool", "default": False},

@@ -194,7 +194,7 @@ SPEC: dict[str, t.Any] = {
     "min_free_percent": {"type": "int", "default": 0},
     "backup_max_age": {"type": "int", "default": 0},
     "proof_max_age": {"type": "int", "default": 0},
-    "signing_key_file": {"type": "path", "no_log": False},  # its name
+    "signing_key_file": {"type": "path", "no_log": False},  # a path, not the key
     "progress_file": {"type": "path"},
     **OBJECT_DEFAULTS_SPEC,
 }

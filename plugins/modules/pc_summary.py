@@ -3,7 +3,7 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
 # GNU General Public License v3.0 or later (see LICENSES/GPL-3.0-or-later.txt)
-# The action plugin of this name does all of it.
+# This file only holds the documentation. The action plugin of the same name does the work.
 from __future__ import annotations
 
 DOCUMENTATION = r"""

@@ -1,3 +1,3 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The playbook evidence: logs, events and objects in one archive."""
+"""The ``evidence`` playbook: a support bundle with logs, events and objects in one archive."""

@@ -1,6 +1,9 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Collects evidence, several questions at once. A question that fails is noted and hinders no other."""
+"""Collects the items of the support bundle in parallel, and writes the archive.
+
+An item that fails is recorded and does not affect the other items.
+"""
 
 from __future__ import annotations
 
@@ -23,48 +26,53 @@ from ..untrusted import parse_json
 from . import selection
 from .oc import CliClient
 
-MAX_PARALLEL_COMMANDS = 6  # processes of the program
-MAX_LAG, MIN_FREE_PERCENT = 100, 10  # as pc_health has them
+MAX_PARALLEL_COMMANDS = 6  # oc or kubectl processes
+MAX_LAG, MIN_FREE_PERCENT = 100, 10  # the defaults of pc_health
 
 
 class CollectedItems:
-    """What was found under the name of its entry, and what could not be had."""
+    """The collected content by path in the archive, and the items that could not be collected."""
 
     def __init__(self) -> None:
         self.content_by_path: dict[str, t.Any] = {}
         self.failures: list[dict[str, str]] = []
 
-    def collect_item(self, entry: str, ask: t.Callable[..., t.Any], *given: t.Any) -> t.Any:
-        """Ask, and keep the answer; None where there is none."""
+    def collect_item(self, archive_path: str, fetch: t.Callable[..., t.Any], *args: t.Any) -> t.Any:
+        """Store and return ``fetch(*args)``. If it raises, record the failure and return None."""
         try:
-            self.content_by_path[entry] = ask(*given)
-        except Exception as exc:  # whatever it is: evidence of the rest is worth more than the reason of this
-            self.failures.append({"item": entry, "reason": f"{type(exc).__name__}: {exc}"})
-        return self.content_by_path.get(entry)
+            self.content_by_path[archive_path] = fetch(*args)
+        except Exception as exc:  # no error in one item may prevent collecting the others
+            self.failures.append({"item": archive_path, "reason": f"{type(exc).__name__}: {exc}"})
+        return self.content_by_path.get(archive_path)
 
 
-def collect_items(job: ModuleContext, client: CliClient, tail: int) -> CollectedItems:
-    """Everything about the job's cluster."""
-    basket = CollectedItems()
+def collect_items(ctx: ModuleContext, client: CliClient, tail: int) -> CollectedItems:
+    """Collect the cluster's health report, objects, events, logs, receipts and revision history."""
+    collected = CollectedItems()
     with ThreadPoolExecutor(max_workers=MAX_PARALLEL_COMMANDS) as pool:
-        pool.submit(basket.collect_item, "health.json", _build_health_report, job)
+        pool.submit(collected.collect_item, "health.json", _build_health_report, ctx)
         pool.submit(
-            basket.collect_item, "versions.json", lambda: parse_json(client.run_command("version", "-o=json"))
+            collected.collect_item,
+            "versions.json",
+            lambda: parse_json(client.run_command("version", "-o=json")),
         )
         pool.submit(
-            basket.collect_item, "events.json", client.get_objects, selection.get_qualified_resource("Event")
+            collected.collect_item,
+            "events.json",
+            client.get_objects,
+            selection.get_qualified_resource("Event"),
         )
-        sets = (
-            basket.collect_item(
-                selection.get_archive_path("StatefulSet"), _fetch_statefulset, client, job.name
+        statefulsets = (
+            collected.collect_item(
+                selection.get_archive_path("StatefulSet"), _fetch_statefulset, client, ctx.name
             )
             or []
         )
 
-        cluster = selection.build_cluster_identity(job.name, sets)
-        lists = {
+        cluster = selection.build_cluster_identity(ctx.name, statefulsets)
+        futures = {
             kind: pool.submit(
-                basket.collect_item,
+                collected.collect_item,
                 selection.get_archive_path(kind),
                 _fetch_cluster_objects,
                 client,
@@ -73,71 +81,73 @@ def collect_items(job: ModuleContext, client: CliClient, tail: int) -> Collected
             )
             for kind in selection.COLLECTED_KINDS
         }
-        pods = lists["Pod"].result() or []
-        claims = lists["PersistentVolumeClaim"].result() or []
-        maps = lists["ConfigMap"].result() or []
-        revisions = lists["ControllerRevision"].result() or []
+        pods = futures["Pod"].result() or []
+        pvcs = futures["PersistentVolumeClaim"].result() or []
+        config_maps = futures["ConfigMap"].result() or []
+        revisions = futures["ControllerRevision"].result() or []
 
-        for kind, names in selection.find_backing_objects(pods, claims).items():
-            wanted = [f"{selection.get_qualified_resource(kind)}/{name}" for name in names]
-            pool.submit(basket.collect_item, selection.get_archive_path(kind), client.get_objects, *wanted)
+        for kind, names in selection.find_backing_objects(pods, pvcs).items():
+            resources = [f"{selection.get_qualified_resource(kind)}/{name}" for name in names]
+            pool.submit(
+                collected.collect_item, selection.get_archive_path(kind), client.get_objects, *resources
+            )
 
         for log in selection.list_container_logs(pods):
-            pool.submit(basket.collect_item, log.archive_path, _fetch_container_log, client, log, tail)
-        if (receipts := selection.find_receipts(maps, job.name)) is not None:
-            basket.content_by_path["receipts.json"] = receipts
-        if sets:
-            basket.collect_item(
+            pool.submit(collected.collect_item, log.archive_path, _fetch_container_log, client, log, tail)
+        if (receipts := selection.find_receipts(config_maps, ctx.name)) is not None:
+            collected.content_by_path["receipts.json"] = receipts
+        if statefulsets:
+            collected.collect_item(
                 "history.json",
                 history.build_history_result,
-                sets[0],
+                statefulsets[0],
                 pods,
                 revisions,
-                job.profile,
+                ctx.profile,
                 time.time(),
             )
 
-    return basket
+    return collected
 
 
 def _fetch_statefulset(client: CliClient, name: str) -> list[Object]:
-    found = client.get_objects(f"{selection.get_qualified_resource('StatefulSet')}/{name}")
-    if not found:
-        raise Unreachable(f"there is no StatefulSet {name}")
-    return found
+    statefulsets = client.get_objects(f"{selection.get_qualified_resource('StatefulSet')}/{name}")
+    if not statefulsets:
+        raise Unreachable(f"StatefulSet {name} does not exist.")
+    return statefulsets
 
 
 def _fetch_cluster_objects(client: CliClient, kind: str, cluster: selection.ClusterIdentity) -> list[Object]:
     return [
-        o
-        for o in client.get_objects(selection.get_qualified_resource(kind))
-        if selection.belongs_to_cluster(kind, o, cluster)
+        obj
+        for obj in client.get_objects(selection.get_qualified_resource(kind))
+        if selection.belongs_to_cluster(kind, obj, cluster)
     ]
 
 
 def _fetch_container_log(client: CliClient, log: selection.ContainerLog, tail: int) -> str:
-    words = [f"--container={log.container}", f"--tail={tail}", "--timestamps"]
+    flags = [f"--container={log.container}", f"--tail={tail}", "--timestamps"]
     if log.is_previous:
-        words.append("--previous")
-    return client.run_command("logs", f"pod/{log.pod}", *words)
+        flags.append("--previous")
+    return client.run_command("logs", f"pod/{log.pod}", *flags)
 
 
-def _build_health_report(job: ModuleContext) -> Object:
-    seen = Observer(job.kube, job.namespace, job.name, job.profile).observe()
-    limits = HealthLimits(MAX_LAG, job.profile.quorum_ack_stale_ms, MIN_FREE_PERCENT)
-    verdict = evaluation.evaluate_health(seen, limits)
+def _build_health_report(ctx: ModuleContext) -> Object:
+    observation = Observer(ctx.kube, ctx.namespace, ctx.name, ctx.profile).observe()
+    limits = HealthLimits(MAX_LAG, ctx.profile.quorum_ack_stale_ms, MIN_FREE_PERCENT)
+    health = evaluation.evaluate_health(observation, limits)
 
     return {
-        "summary": report.format_health_summary(seen, verdict),
-        "screen": [line["text"] for line in report.build_status_screen(seen, verdict)],
-        **report.build_health_result(seen, verdict),
+        "summary": report.format_health_summary(observation, health),
+        "screen": [line["text"] for line in report.build_status_screen(observation, health)],
+        **report.build_health_result(observation, health),
     }
 
 
 def ensure_writable_directory(dest: str) -> str:
-    """The folder, made where it is missing.
+    """Create the directory if it is missing, and return its absolute path.
 
-    :raises BadInput: nothing can be written there.
+    :raises BadInput: the directory cannot be created or written to.
     """
     path = os.path.abspath(dest)
     try:
@@ -146,33 +156,41 @@ def ensure_writable_directory(dest: str) -> str:
             pass
     except OSError as exc:
         raise BadInput(
-            "dest", dest, f"cannot be written to: {exc.strerror}", "name a folder that this user may write to"
+            "dest",
+            dest,
+            f"the directory cannot be written to: {exc.strerror}.",
+            "Set ``pc_evidence_dest`` to a directory that this user can write to.",
         ) from exc
     return path
 
 
-def write_archive(path: str, files: t.Mapping[str, bytes], at: int) -> int:
-    """Write the files into a ``.tar.gz``, under one folder of its own name; the archive's size in bytes.
+def write_archive(path: str, files: t.Mapping[str, bytes], mtime: int) -> int:
+    """Write the files to a ``.tar.gz`` archive atomically, and return the archive's size in bytes.
 
-    :param at: Unix time that the entries bear.
-    :raises BadInput: the disk refuses.
+    All entries are in one directory that is named after the archive.
+
+    :param mtime: the entries' modification time, as Unix time.
+    :raises BadInput: the archive cannot be written.
     """
-    top = os.path.basename(path).removesuffix(".tar.gz")
+    root = os.path.basename(path).removesuffix(".tar.gz")
     try:
-        descriptor, unfinished = tempfile.mkstemp(dir=os.path.dirname(path), prefix=f".{top}-")  # mode 0600
+        descriptor, temp_path = tempfile.mkstemp(dir=os.path.dirname(path), prefix=f".{root}-")  # mode 0600
         try:
             with open(descriptor, "wb") as file, tarfile.open(fileobj=file, mode="w:gz") as archive:
                 for name, content in files.items():
-                    entry = tarfile.TarInfo(f"{top}/{name}")
-                    entry.size, entry.mtime, entry.mode = len(content), at, 0o600
+                    entry = tarfile.TarInfo(f"{root}/{name}")
+                    entry.size, entry.mtime, entry.mode = len(content), mtime, 0o600
                     archive.addfile(entry, io.BytesIO(content))
-            os.replace(unfinished, path)
+            os.replace(temp_path, path)
         except BaseException:
             with contextlib.suppress(OSError):
-                os.unlink(unfinished)
+                os.unlink(temp_path)
             raise
         return os.path.getsize(path)
     except OSError as exc:
         raise BadInput(
-            "dest", path, f"cannot be written: {exc.strerror}", "make room, or name another folder"
+            "dest",
+            path,
+            f"the archive cannot be written: {exc.strerror}.",
+            "Free up disk space, or set ``pc_evidence_dest`` to another directory.",
         ) from exc

@@ -1,7 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The only door to openshift-client, and through it to ``oc`` or ``kubectl``. A secret is handed over in a
-file, never on a command line.
+"""Runs ``oc`` or ``kubectl`` through openshift-client. No other file imports that library.
+
+Secrets are passed in a file, never on the command line.
 """
 
 from __future__ import annotations
@@ -32,33 +33,36 @@ UNSUPPORTED_AUTH_OPTIONS = ("username", "password", "proxy", "no_proxy", "proxy_
 
 
 class ConnectionFlags(t.NamedTuple):
-    """How the program reaches the cluster; no kubeconfig means that it finds its own."""
+    """The connection arguments for ``oc`` or ``kubectl``. Without a kubeconfig, it uses its default."""
 
     kubeconfig: str | None
     flags: list[str]
 
 
 class CliClient:
-    """Questions to one namespace; safe to use from several threads."""
+    """Runs ``oc`` or ``kubectl`` commands in one namespace. It is thread-safe."""
 
-    def __init__(self, program: str, access: ConnectionFlags, namespace: str, seconds: float) -> None:
-        """:param seconds: how long one question may take."""
-        self._binary_path = program
-        self._connection_flags = access
+    def __init__(
+        self, binary_path: str, connection: ConnectionFlags, namespace: str, timeout_seconds: float
+    ) -> None:
+        """Create a client whose commands each time out after ``timeout_seconds``."""
+        self._binary_path = binary_path
+        self._connection_flags = connection
         self._namespace = namespace
-        self._timeout_seconds = seconds
+        self._timeout_seconds = timeout_seconds
 
-    def get_objects(self, *what: str) -> list[Object]:
-        """Objects, by ``resource`` or by ``resource/name``, any number; none for what is missing."""
-        said = self.run_command("get", "-o=json", "--ignore-not-found", *what)
-        found = parse_json_object(said) if said.strip() else {"items": []}
-        items: list[Object] = found.get("items", [found])
+    def get_objects(self, *resources: str) -> list[Object]:
+        """Return the objects for each ``resource`` or ``resource/name``. Missing objects are left out."""
+        output = self.run_command("get", "-o=json", "--ignore-not-found", *resources)
+        response = parse_json_object(output) if output.strip() else {"items": []}
+        items: list[Object] = response.get("items", [response])
         return items
 
-    def run_command(self, verb: str, *words: str) -> str:
-        """What the program prints.
+    def run_command(self, verb: str, *args: str) -> str:
+        """Run one command and return its standard output.
 
-        :raises Unreachable: it failed; the message is its own.
+        :raises Unreachable: the command could not be started, timed out or failed. For a failure, the message
+            is the last line of its error output.
         """
         with (
             oc.client_path(self._binary_path),
@@ -67,101 +71,111 @@ class CliClient:
             oc.timeout(self._timeout_seconds),
         ):
             try:
-                done = oc.invoke(verb, [*words, *self._connection_flags.flags], auto_raise=False)
+                result = oc.invoke(verb, [*args, *self._connection_flags.flags], auto_raise=False)
             except OSError as exc:
-                raise Unreachable(f"could not run {self._binary_path}: {exc}") from exc
+                raise Unreachable(f"Cannot run {self._binary_path}: {exc}") from exc
 
-        if done.get_timeout():
-            raise Unreachable(f"{verb} {words[-1]} took more than {self._timeout_seconds:.0f} s")
-        if done.status():
-            said = done.err().strip() or f"exit code {done.status()}"
-            raise Unreachable(said.splitlines()[-1])
-        return str(done.out())
+        if result.get_timeout():
+            raise Unreachable(
+                f"The command '{verb} {args[-1]}' timed out after {self._timeout_seconds:.0f} s."
+            )
+        if result.status():
+            error_output = result.err().strip() or f"The command failed with exit code {result.status()}."
+            raise Unreachable(error_output.splitlines()[-1])
+        return str(result.out())
 
 
-def find_cli_binary(wanted: str | None) -> str:
-    """The program's path: the one that is wanted, else ``oc``, else ``kubectl``.
+def find_cli_binary(configured: str | None) -> str:
+    """Return the path of the configured binary, or by default of ``oc`` or else ``kubectl``.
 
-    :raises MissingLibrary: there is none, or openshift-client is missing.
+    :raises MissingLibrary: the binary is not found, or openshift-client is not installed.
     """
     if OPENSHIFT_CLIENT_IMPORT_ERROR:
-        raise compat.build_missing_library_error("cannot collect evidence", OPENSHIFT_CLIENT_IMPORT_ERROR)
-
-    names = [wanted] if wanted else ["oc", "kubectl"]
-    found = next((path for path in map(shutil.which, names) if path), None)
-    if found is None:
-        raise MissingLibrary(
-            f"cannot find {' or '.join(names)}",
-            "install oc, or kubectl, where this task runs; or name its path: ``client``"
-            " (``pc_evidence_client``)",
+        raise compat.build_missing_library_error(
+            "Cannot collect a support bundle", OPENSHIFT_CLIENT_IMPORT_ERROR
         )
-    return found
+
+    names = [configured] if configured else ["oc", "kubectl"]
+    binary_path = next((path for path in map(shutil.which, names) if path), None)
+    if binary_path is None:
+        raise MissingLibrary(
+            f"Cannot collect a support bundle: the program {' or '.join(names)} was not found.",
+            "Install oc or kubectl on the host that runs this task, or set ``pc_evidence_client`` to the"
+            " program's path.",
+        )
+    return binary_path
 
 
 @contextlib.contextmanager
 def prepare_connection_flags(options: ReadOnlyDict, env: ReadOnlyDict) -> t.Iterator[ConnectionFlags]:
-    """What kubernetes.core's options and environment mean for the program; a file made for it lasts as long
-    as the block.
+    """Yield the CLI arguments for kubernetes.core's connection options and environment variables.
 
-    :raises BadInput: they say what no file can.
+    If a temporary kubeconfig is needed, it is deleted at the end of the block.
+
+    :raises BadInput: an option is set that cannot be passed to the CLI.
     """
     names = [*auth.AUTH_OPTION_ALIASES, *UNSUPPORTED_AUTH_OPTIONS, "impersonate_user", "impersonate_groups"]
-    given = {name: value for name in names if (value := _get_auth_option(options, env, name))}
-    plain = {
+    configured = {name: value for name in names if (value := _get_auth_option(options, env, name))}
+    simple_env = {
         key: value
         for key, value in env.items()
         if not key.lower().endswith("_proxy") and not _is_unknown_auth_variable(key)
     }
     settings = auth.read_simple_settings(
-        {name: options.get(name) for name in auth.AUTH_OPTION_ALIASES}, plain
+        {name: options.get(name) for name in auth.AUTH_OPTION_ALIASES}, simple_env
     )
 
-    for name in given:
-        unread = (
+    for name in configured:
+        is_ignored = (
             settings is None and name in auth.AUTH_OPTION_ALIASES and name not in ("kubeconfig", "context")
         )
-        if unread or name in UNSUPPORTED_AUTH_OPTIONS:
+        if is_ignored or name in UNSUPPORTED_AUTH_OPTIONS:
             raise BadInput(
-                name, "(set)", "cannot be handed to the program that collects", "say it in a kubeconfig"
+                name,
+                "(set)",
+                "it cannot be passed to oc or kubectl, which collects the support bundle.",
+                "Put this setting into a kubeconfig instead.",
             )
 
-    flags = _build_impersonation_flags(given)
-    if settings is None and "context" in given:
-        flags.append(f"--context={given['context']}")
-    config = given.get("kubeconfig") if settings is None else build_kubeconfig(settings)
+    flags = _build_impersonation_flags(configured)
+    if settings is None and "context" in configured:
+        flags.append(f"--context={configured['context']}")
+    config = configured.get("kubeconfig") if settings is None else build_kubeconfig(settings)
     if not isinstance(config, dict):
         yield ConnectionFlags(os.path.expanduser(config) if config else None, flags)
         return
 
-    with tempfile.TemporaryDirectory(prefix="pc-evidence-") as folder:
-        path = os.path.join(folder, "kubeconfig")
+    with tempfile.TemporaryDirectory(prefix="pc-evidence-") as directory:
+        path = os.path.join(directory, "kubeconfig")
         with open(os.open(path, os.O_WRONLY | os.O_CREAT, 0o600), "w", encoding="utf-8") as file:
             json.dump(config, file)
         yield ConnectionFlags(path, flags)
 
 
-def _build_impersonation_flags(given: ReadOnlyDict) -> list[str]:
-    user = given.get("impersonate_user")
-    groups = given.get("impersonate_groups") or []
+def _build_impersonation_flags(options: ReadOnlyDict) -> list[str]:
+    user = options.get("impersonate_user")
+    groups = options.get("impersonate_groups") or []
     if isinstance(groups, str):
         groups = groups.split(",")
-    found = [f"--as={user}"] if user else []
-    return [*found, *(f"--as-group={group}" for group in groups)]
+    user_flags = [f"--as={user}"] if user else []
+    return [*user_flags, *(f"--as-group={group}" for group in groups)]
 
 
-def build_kubeconfig(found: auth.ConnectionSettings) -> Object:
-    """A plain connection as a kubeconfig."""
-    cluster: Object = {"server": found.host}
-    if found.tls_server_name:
-        cluster["tls-server-name"] = found.tls_server_name
+def build_kubeconfig(settings: auth.ConnectionSettings) -> Object:
+    """Return a kubeconfig with these connection settings."""
+    cluster: Object = {"server": settings.host}
+    if settings.tls_server_name:
+        cluster["tls-server-name"] = settings.tls_server_name
     cluster |= (
-        _build_pem_field("certificate-authority", found.ca)
-        if found.verify
+        _build_pem_field("certificate-authority", settings.ca)
+        if settings.verify
         else {"insecure-skip-tls-verify": True}
     )
 
-    user: Object = {"token": found.token} if found.token else {}
-    user |= _build_pem_field("client-certificate", found.cert) | _build_pem_field("client-key", found.key)
+    user: Object = {"token": settings.token} if settings.token else {}
+    user |= _build_pem_field("client-certificate", settings.cert) | _build_pem_field(
+        "client-key", settings.key
+    )
 
     return {
         "apiVersion": "v1",
@@ -174,7 +188,7 @@ def build_kubeconfig(found: auth.ConnectionSettings) -> Object:
 
 
 def _build_pem_field(name: str, value: str | bytes | None) -> Object:
-    """A certificate or key: its content, or the path of its file."""
+    """Return the kubeconfig field for a certificate or key, given as content (bytes) or as a path."""
     if value is None:
         return {}
     if isinstance(value, bytes):
@@ -183,35 +197,36 @@ def _build_pem_field(name: str, value: str | bytes | None) -> Object:
 
 
 def find_connection_secrets(options: ReadOnlyDict, env: ReadOnlyDict) -> set[str]:
-    """The connection's own secrets."""
-    found = auth.find_kubeconfig_secrets(options.get("kubeconfig"))
+    """Return the tokens, passwords and keys of the connection, so that they can be redacted."""
+    secrets = auth.find_kubeconfig_secrets(options.get("kubeconfig"))
     for name in ("api_key", "password"):
         value = _get_auth_option(options, env, name)
         if value:
-            found.add(str(value))
+            secrets.add(str(value))
 
-    direct = {name: value for name, value in env.items() if not name.lower().endswith("_proxy")}
+    env_without_proxies = {name: value for name, value in env.items() if not name.lower().endswith("_proxy")}
     settings = auth.read_simple_settings(
-        {name: options.get(name) for name in auth.AUTH_OPTION_ALIASES}, direct
+        {name: options.get(name) for name in auth.AUTH_OPTION_ALIASES}, env_without_proxies
     )
     if settings and settings.token:
-        found.add(settings.token)
-    return found
+        secrets.add(settings.token)
+    return secrets
 
 
 def _get_auth_option(options: ReadOnlyDict, env: ReadOnlyDict, name: str) -> t.Any:
     if options.get(name) is not None:
         return options[name]
-    for each in (name, auth.AUTH_OPTION_ALIASES.get(name, name)):
-        value = env.get(f"K8S_AUTH_{each.upper()}")
+    for spelling in (name, auth.AUTH_OPTION_ALIASES.get(name, name)):
+        value = env.get(f"K8S_AUTH_{spelling.upper()}")
         if value:
             return value
     return None
 
 
 def _is_unknown_auth_variable(key: str) -> bool:
-    """An option in the environment that a plain connection knows nothing of; what it means is handed over by
-    other means, or refused.
+    """Return whether the key is a K8S_AUTH_ variable that ``auth.read_simple_settings`` does not support.
+
+    Such a setting is either passed as a flag or rejected.
     """
     known = {f"K8S_AUTH_{name.upper()}" for pair in auth.AUTH_OPTION_ALIASES.items() for name in pair}
     return key.startswith("K8S_AUTH_") and key not in known

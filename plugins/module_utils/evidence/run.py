@@ -21,69 +21,81 @@ from . import collect, oc, selection
 from .collect import collect_items
 
 
-def collect_evidence(job: ModuleContext) -> dict[str, t.Any]:
-    """Collect, redact, write."""
-    want, now = job.params, datetime.now(UTC)
-    if want["tail"] < 1:
-        raise BadInput("tail", want["tail"], "is no number of lines", "give 1 or more")
-    program = oc.find_cli_binary(want["client"])
-    options = {name: want[name] for name in AUTH_SPEC}
-    profile = _get_profile_or_default(job)
-    folder = local_files.resolve_output_directory("dest", want["dest"], "evidence")
-    path = os.path.join(folder, f"{job.namespace}-{job.name}-{now:%Y%m%dT%H%M%SZ}.tar.gz")
-    with oc.prepare_connection_flags(options, os.environ) as access:
-        if job.check_mode:
+def collect_evidence(ctx: ModuleContext) -> dict[str, t.Any]:
+    """Collect the support bundle, redact its secrets, write the archive and return the module's result."""
+    params, now = ctx.params, datetime.now(UTC)
+    if params["tail"] < 1:
+        raise BadInput(
+            "tail",
+            params["tail"],
+            "it must be 1 or more.",
+            "Set ``pc_evidence_tail`` to the number of log lines to collect from each container.",
+        )
+    binary_path = oc.find_cli_binary(params["client"])
+    auth_options = {name: params[name] for name in AUTH_SPEC}
+    profile = _get_profile_or_default(ctx)
+    directory = local_files.resolve_output_directory("dest", params["dest"], "evidence")
+    path = os.path.join(directory, f"{ctx.namespace}-{ctx.name}-{now:%Y%m%dT%H%M%SZ}.tar.gz")
+    with oc.prepare_connection_flags(auth_options, os.environ) as connection:
+        if ctx.check_mode:
             return {
                 "changed": True,
                 "path": path,
                 "size": 0,
-                "summary": "evidence would be collected",
+                "summary": "A support bundle would be collected.",
                 "entries": [],
                 "failed_items": [],
                 "notes": selection.list_bundle_limitations(profile),
             }
-        collect.ensure_writable_directory(folder)
-        basket = collect_items(
-            job, oc.CliClient(program, access, job.namespace, want["item_timeout"]), want["tail"]
+        collect.ensure_writable_directory(directory)
+        collected = collect_items(
+            ctx, oc.CliClient(binary_path, connection, ctx.namespace, params["item_timeout"]), params["tail"]
         )
     redactor = Redactor(
-        known_secrets=oc.find_connection_secrets(options, os.environ),
-        public_values=(job.namespace, job.name, profile.container_name),
+        known_secrets=oc.find_connection_secrets(auth_options, os.environ),
+        public_values=(ctx.namespace, ctx.name, profile.container_name),
     )
-    files = selection.render_redacted_files(basket.content_by_path, redactor)
-    failed = redactor.redact_known_secrets(
-        [{**item, "reason": redactor.redact_text(item["reason"])} for item in basket.failures]
+    files = selection.render_redacted_files(collected.content_by_path, redactor)
+    failures = redactor.redact_known_secrets(
+        [{**item, "reason": redactor.redact_text(item["reason"])} for item in collected.failures]
     )
-    files["manifest.json"] = _build_bundle_manifest(job, profile, now, files, failed)
+    files["manifest.json"] = _build_bundle_manifest(ctx, profile, now, files, failures)
     size = collect.write_archive(path, files, int(time.time()))
     return {
         "changed": True,
         "path": path,
         "size": size,
-        "summary": f"{len(files)} files of evidence; {len(failed)} could not be had",
+        "summary": (
+            f"Wrote a support bundle of {len(files)} files. Items that could not be collected:"
+            f" {len(failures)}."
+        ),
         "entries": sorted(files),
-        "failed_items": failed,
+        "failed_items": failures,
         "notes": selection.list_bundle_limitations(profile),
     }
 
 
-def _get_profile_or_default(job: ModuleContext) -> Profile:
-    """The cluster's; evidence of one that nobody can tell is collected all the same."""
+def _get_profile_or_default(ctx: ModuleContext) -> Profile:
+    """Return the cluster's profile, or a default if it is unknown, so that the bundle is still collected."""
     try:
-        return job.profile
+        return ctx.profile
     except PcError:
-        return job.profile_for_statefulset(None)
+        return ctx.profile_for_statefulset(None)
 
 
 def _build_bundle_manifest(
-    job: ModuleContext, profile: Profile, now: datetime, files: dict[str, bytes], failed: list[dict[str, str]]
+    ctx: ModuleContext,
+    profile: Profile,
+    now: datetime,
+    files: dict[str, bytes],
+    failures: list[dict[str, str]],
 ) -> bytes:
-    said = {
-        "cluster": {"namespace": job.namespace, "name": job.name, "profile": profile.name},
+    manifest = {
+        "cluster": {"namespace": ctx.namespace, "name": ctx.name, "profile": profile.name},
         "collected": f"{now:%Y-%m-%dT%H:%M:%SZ}",
-        "log_lines_at_most": job.params["tail"],
+        "log_lines_at_most": ctx.params["tail"],
         "entries": [{"name": name, "bytes": len(content)} for name, content in files.items()],
-        "failed": failed,
+        "failed": failures,
         "notes": selection.list_bundle_limitations(profile),
     }
-    return (json.dumps(said, indent=1) + "\n").encode()
+    return (json.dumps(manifest, indent=1) + "\n").encode()

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is evidence about a cluster: which objects belong to it, which nodes and volumes are behind it, which
-logs there are. Pure.
-"""
+"""Selects the content of a support bundle: the cluster's objects, nodes, volumes and logs. Pure."""
 
 from __future__ import annotations
 
@@ -27,7 +25,7 @@ COLLECTED_KINDS = (
 
 @dataclass(frozen=True)
 class ClusterIdentity:
-    """By what a cluster's objects are known."""
+    """The name, UID and labels that identify a cluster's objects."""
 
     name: str
     statefulset_uid: str
@@ -43,31 +41,31 @@ class ContainerLog(t.NamedTuple):
 
     @property
     def archive_path(self) -> str:
-        """Where it is in the archive."""
+        """The log's path in the archive."""
         return f"logs/{self.pod}/{self.container}{'.previous' if self.is_previous else ''}.log"
 
 
 def get_qualified_resource(kind: str) -> str:
-    """A kind as ``oc`` and ``kubectl`` take it without doubt: with its group."""
+    """Return the kind's resource name with its API group, which is unambiguous for ``oc`` and ``kubectl``."""
     group, plural = rest.get_group_and_plural(kind)
     return f"{plural}.{group}" if group else plural
 
 
 def get_archive_path(kind: str) -> str:
-    """Where a kind's objects are in the archive."""
+    """Return the path in the archive for the objects of a kind."""
     return f"objects/{rest.get_group_and_plural(kind)[1]}.json"
 
 
-def build_cluster_identity(name: str, sets: list[Object]) -> ClusterIdentity:
-    """The set's own marks; without a set those that the collection gives."""
-    if not sets:
+def build_cluster_identity(name: str, statefulsets: list[Object]) -> ClusterIdentity:
+    """Return the identity from the StatefulSet, or with the default labels if ``statefulsets`` is empty."""
+    if not statefulsets:
         return ClusterIdentity(name, "", cluster_labels(name))
-    template = sets[0]["spec"]["template"]
-    return ClusterIdentity(name, sets[0]["metadata"]["uid"], template["metadata"].get("labels", {}))
+    template = statefulsets[0]["spec"]["template"]
+    return ClusterIdentity(name, statefulsets[0]["metadata"]["uid"], template["metadata"].get("labels", {}))
 
 
 def belongs_to_cluster(kind: str, obj: Object, cluster: ClusterIdentity) -> bool:
-    """Is it the cluster's, or does it reach its members?"""
+    """Return whether the object is part of the cluster or selects the cluster's pods."""
     meta = obj["metadata"]
     spec = obj.get("spec", {})
 
@@ -83,29 +81,29 @@ def belongs_to_cluster(kind: str, obj: Object, cluster: ClusterIdentity) -> bool
         return re.fullmatch(rf".+-{re.escape(cluster.name)}-\d+", meta["name"]) is not None
 
     labels = meta.get("labels") or {}
-    owned = bool(cluster.statefulset_uid) and cluster.statefulset_uid in get_owner_uids(obj)
+    is_owned = bool(cluster.statefulset_uid) and cluster.statefulset_uid in get_owner_uids(obj)
     if kind == "ControllerRevision":
-        return owned
+        return is_owned
     if kind == "Pod":
-        return owned or matches_selector({"matchLabels": cluster.pod_labels}, labels)
+        return is_owned or matches_selector({"matchLabels": cluster.pod_labels}, labels)
 
-    named = meta["name"].startswith(f"{cluster.name}-")
-    return named and labels.get("component", cluster.name) == cluster.name
+    has_name_prefix = meta["name"].startswith(f"{cluster.name}-")
+    return has_name_prefix and labels.get("component", cluster.name) == cluster.name
 
 
-def find_backing_objects(pods: list[Object], claims: list[Object]) -> dict[str, list[str]]:
-    """Kind -> names of what stands behind the members."""
-    found = {
+def find_backing_objects(pods: list[Object], pvcs: list[Object]) -> dict[str, list[str]]:
+    """Return the names of the Nodes, PersistentVolumes and StorageClasses that the members use, by kind."""
+    names_by_kind = {
         "Node": {pod["spec"].get("nodeName") for pod in pods},
-        "PersistentVolume": {claim["spec"].get("volumeName") for claim in claims},
-        "StorageClass": {claim["spec"].get("storageClassName") for claim in claims},
+        "PersistentVolume": {pvc["spec"].get("volumeName") for pvc in pvcs},
+        "StorageClass": {pvc["spec"].get("storageClassName") for pvc in pvcs},
     }
-    return {kind: sorted(filter(None, names)) for kind, names in found.items() if any(names)}
+    return {kind: sorted(filter(None, names)) for kind, names in names_by_kind.items() if any(names)}
 
 
 def list_container_logs(pods: list[Object]) -> list[ContainerLog]:
-    """Every container's log that there is: of this one where it has started, and of the one before."""
-    found = []
+    """Return the logs that exist: one for each started container, and its previous log if it restarted."""
+    logs = []
     for pod in pods:
         name = pod["metadata"]["name"]
         status = pod.get("status", {})
@@ -113,44 +111,49 @@ def list_container_logs(pods: list[Object]) -> list[ContainerLog]:
             restarted = "terminated" in container.get("lastState", {})
             started = container.get("state", {}).keys() & {"running", "terminated"}
             if restarted or started:
-                found.append(ContainerLog(name, container["name"], False))
+                logs.append(ContainerLog(name, container["name"], False))
             if restarted:
-                found.append(ContainerLog(name, container["name"], True))
+                logs.append(ContainerLog(name, container["name"], True))
 
-    return found
+    return logs
 
 
 def list_bundle_limitations(profile: Profile) -> list[str]:
-    """What is not to be found in an archive of this server, whatever is collected."""
+    """Return notes on what a support bundle can never contain for this server profile."""
     if profile.writes_logs:
         return []
-    text = f"a server of profile {profile.name} writes no log: files in logs are empty but for a crash's"
-    return [f"{text} last words"]
+    text = f"A server with profile {profile.name} writes no log."
+    return [f"{text} The files in the logs directory are empty, except for the output of a crash."]
 
 
 def find_receipts(config_maps: list[Object], name: str) -> Object | None:
-    """What the operations on this cluster have left."""
+    """Return the data of the cluster's receipts ConfigMap, or None if it does not exist."""
     for config_map in config_maps:
         if config_map["metadata"]["name"] == f"{name}-receipts":
             return config_map.get("data") or {}
     return None
 
 
-def render_redacted_files(found: t.Mapping[str, t.Any], redactor: Redactor) -> dict[str, bytes]:
-    """Entries as they are written; objects are redacted first, so that their secrets are known when the logs'
-    turn comes.
-    """
-    trees = {
-        name: redactor.redact_object(value) for name, value in found.items() if not isinstance(value, str)
-    }
-    texts = {name: redactor.redact_text(value) for name, value in found.items() if isinstance(value, str)}
+def render_redacted_files(content_by_path: t.Mapping[str, t.Any], redactor: Redactor) -> dict[str, bytes]:
+    """Return the redacted content of each file in the archive, by path.
 
-    written = {}
-    for name in sorted(found):
+    Objects are redacted first, so that their secrets are known when the logs are redacted.
+    """
+    objects = {
+        name: redactor.redact_object(value)
+        for name, value in content_by_path.items()
+        if not isinstance(value, str)
+    }
+    texts = {
+        name: redactor.redact_text(value) for name, value in content_by_path.items() if isinstance(value, str)
+    }
+
+    files = {}
+    for name in sorted(content_by_path):
         if name in texts:
             text = redactor.redact_known_secrets(texts[name])
         else:
-            text = json.dumps(redactor.redact_known_secrets(trees[name]), indent=1, ensure_ascii=False)
+            text = json.dumps(redactor.redact_known_secrets(objects[name]), indent=1, ensure_ascii=False)
             text += "\n"
-        written[name] = text.encode(errors="replace")
-    return written
+        files[name] = text.encode(errors="replace")
+    return files

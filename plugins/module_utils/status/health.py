@@ -7,8 +7,7 @@ from __future__ import annotations
 import typing as t
 from dataclasses import replace
 
-from ..cluster import evaluation as cluster_verdict
-from ..cluster import report, shard_loss
+from ..cluster import evaluation, report, shard_loss
 from ..cluster.custom_checks import CustomChecks
 from ..cluster.findings import tolerate_missing_volume_stats
 from ..cluster.model import Health, Observation, Reason
@@ -28,132 +27,149 @@ ObservedHealth = tuple[Observation, Health]
 MAX_SHARDS_MEASURED = 64  # one request each; enough for the system topics
 
 
-def check_health(job: ModuleContext) -> dict[str, t.Any]:
-    """Look until it is healthy, hopeless or too late; report the last look."""
-    want = job.params
-    checks = CustomChecks(want["checks"])
-    _validate_params(want)
-    given = want["min_free_percent"]
-    least = DEFAULT_MIN_FREE_PERCENT if given is None else given
-    observer = job.new_observer(
-        job.profile_for_statefulset(None),
-        measure=least > 0,
-        content=want["content"],
-        profile_of=job.profile_for_statefulset,
+def check_health(ctx: ModuleContext) -> dict[str, t.Any]:
+    """Observe the cluster until it is healthy, is stuck or the wait times out, and report the last state."""
+    params = ctx.params
+    checks = CustomChecks(params["checks"])
+    _validate_params(params)
+    configured_percent = params["min_free_percent"]
+    min_free_percent = DEFAULT_MIN_FREE_PERCENT if configured_percent is None else configured_percent
+    observer = ctx.new_observer(
+        ctx.profile_for_statefulset(None),
+        measure=min_free_percent > 0,
+        content=params["content"],
+        profile_of=ctx.profile_for_statefulset,
     )
-    progress, version = job.progress, ""
+    progress, resource_version = ctx.progress, ""
 
-    def look() -> ObservedHealth:
-        nonlocal version
-        seen = observer.observe()
-        if given is None:
-            seen = tolerate_missing_volume_stats(seen)
-        version = seen.pods_resource_version
-        stale = PROFILES[seen.profile].quorum_ack_stale_ms
-        limits = HealthLimits(want["max_lag"], stale, least, require_verified_content=want["must_pass"])
-        verdict = cluster_verdict.evaluate_health(seen, limits)
-        verdict = cluster_verdict.with_reasons(
-            verdict, checks.find_failures(report.build_health_result(seen, verdict))
+    def observe() -> ObservedHealth:
+        nonlocal resource_version
+        observation = observer.observe()
+        if configured_percent is None:
+            observation = tolerate_missing_volume_stats(observation)
+        resource_version = observation.pods_resource_version
+        stale_ms = PROFILES[observation.profile].quorum_ack_stale_ms
+        limits = HealthLimits(
+            params["max_lag"], stale_ms, min_free_percent, require_verified_content=params["must_pass"]
         )
-        if ends := job.kube.describe_expiring_credentials():
-            verdict = cluster_verdict.with_concern(verdict, Reason("login_ends", ends))
-        if want["wait_timeout"]:
-            progress.log_changes(report.format_member_lines(seen, verdict))
-        elif want["measure_timeout"] and cluster_verdict.is_only_waiting_for_volume_stats(seen, verdict):
-            progress.log_changes([f"waits: {r.code}: {r.message}" for r in verdict.reasons])
-        return seen, verdict
+        health = evaluation.evaluate_health(observation, limits)
+        health = evaluation.with_reasons(
+            health, checks.find_failures(report.build_health_result(observation, health))
+        )
+        if expiry_message := ctx.kube.describe_expiring_credentials():
+            health = evaluation.with_concern(health, Reason("login_ends", expiry_message))
+        if params["wait_timeout"]:
+            progress.log_changes(report.format_member_lines(observation, health))
+        elif params["measure_timeout"] and evaluation.is_only_waiting_for_volume_stats(observation, health):
+            progress.log_changes([f"waiting: {reason.code}: {reason.message}" for reason in health.reasons])
+        return observation, health
 
-    def measured(last: ObservedHealth, _passed: float) -> bool:
-        return not cluster_verdict.is_only_waiting_for_volume_stats(*last)
+    def is_measurement_done(last: ObservedHealth, _elapsed: float) -> bool:
+        return not evaluation.is_only_waiting_for_volume_stats(*last)
 
-    stuck = StuckDetector[ObservedHealth](
-        want["wait_patience"], lambda pair: cluster_verdict.find_stuck_reason_code(pair[1])
+    is_stuck = StuckDetector[ObservedHealth](
+        params["wait_patience"], lambda pair: evaluation.find_stuck_reason_code(pair[1])
     )
-    waited = wait_until_stable(
-        look,
+    wait_result = wait_until_stable(
+        observe,
         is_good=lambda pair: pair[1].healthy,
-        should_give_up=stuck if want["wait_timeout"] else measured,
-        stable_seconds=want["stable_seconds"],
-        timeout_seconds=want["wait_timeout"] or want["measure_timeout"],
-        clock=Clock(pause=lambda seconds: job.kube.wait_for_change("Pod", job.namespace, version, seconds)),
+        should_give_up=is_stuck if params["wait_timeout"] else is_measurement_done,
+        stable_seconds=params["stable_seconds"],
+        timeout_seconds=params["wait_timeout"] or params["measure_timeout"],
+        clock=Clock(
+            pause=lambda seconds: ctx.kube.wait_for_change("Pod", ctx.namespace, resource_version, seconds)
+        ),
     )
-    seen, verdict = waited.last_observation
-    live = job.kube.get("StatefulSet", job.name, job.namespace) if seen.sts else None
-    observer = replace(observer, profile=job.profile_for_statefulset(live))
-    single_copies, warnings = (None, []) if want["wait_timeout"] else _find_single_copies(observer, seen)
+    observation, health = wait_result.last_observation
+    statefulset = ctx.kube.get("StatefulSet", ctx.name, ctx.namespace) if observation.sts else None
+    observer = replace(observer, profile=ctx.profile_for_statefulset(statefulset))
+    single_copies, warnings = (
+        (None, []) if params["wait_timeout"] else _find_single_copies(observer, observation)
+    )
     broker = None
-    if live:
-        config = read_template_config(job.kube, observer.profile, live)
-        broker = read_broker_access(job.kube, observer.profile, live["metadata"], config)
+    if statefulset:
+        config = read_template_config(ctx.kube, observer.profile, statefulset)
+        broker = read_broker_access(ctx.kube, observer.profile, statefulset["metadata"], config)
         warnings += node_address.list_warnings(observer.profile, config, bool(single_copies))
     for warning in warnings:
-        verdict = cluster_verdict.with_concern(verdict, warning)
-    return _build_result_or_fail(waited, verdict, single_copies, broker, want)
+        health = evaluation.with_concern(health, warning)
+    return _build_result_or_fail(wait_result, health, single_copies, broker, params)
 
 
 def _find_single_copies(
-    observer: Observer, seen: Observation
+    observer: Observer, observation: Observation
 ) -> tuple[list[dict[str, t.Any]] | None, list[Reason]]:
     """Return the members that have the only copy of a shard (None if unknown), and the warnings."""
-    placement = survey_shards(observer, seen, {m.id for m in seen.members}, limit=MAX_SHARDS_MEASURED)
+    placement = survey_shards(
+        observer, observation, {member.id for member in observation.members}, limit=MAX_SHARDS_MEASURED
+    )
     if placement is None:
-        text = "no member lists the message shards, so it is unknown which topics have only one copy"
-        answers = any(m.raft for m in seen.members)  # otherwise the reasons already explain it
-        return None, [Reason("single_copy_topics", text)] if answers else []
+        text = "Cannot tell which topics have only one copy, because no member lists the message shards."
+        has_raft_status = any(
+            member.raft for member in observation.members
+        )  # otherwise the reasons already explain it
+        return None, [Reason("single_copy_topics", text)] if has_raft_status else []
 
-    losses = shard_loss.find_single_copies(placement, seen)
+    losses = shard_loss.find_single_copies(placement, observation)
     warnings = [shard_loss.build_single_copy_warning(loss, observer.name) for loss in losses]
     return [shard_loss.build_single_copy_row(loss) for loss in losses], warnings
 
 
-def _validate_params(want: dict[str, t.Any]) -> None:
-    if want["stable_seconds"] >= max(1, want["wait_timeout"]):
+def _validate_params(params: dict[str, t.Any]) -> None:
+    if params["stable_seconds"] >= max(1, params["wait_timeout"]):
         hint = (
-            "give ``wait_timeout`` (``pc_step_timeout``) more than ``stable_seconds`` (``pc_stable_seconds``)"
+            "Set ``wait_timeout`` (``pc_step_timeout``) to more seconds than ``stable_seconds``"
+            " (``pc_stable_seconds``)."
         )
         raise BadInput(
             "stable_seconds",
-            want["stable_seconds"],
-            f"does not fit into a wait of {want['wait_timeout']} s",
+            params["stable_seconds"],
+            f"it must be shorter than the wait timeout, which is {params['wait_timeout']} s.",
             hint,
         )
-    if not 0 <= (want["min_free_percent"] or 0) < 100:
+    if not 0 <= (params["min_free_percent"] or 0) < 100:
         raise BadInput(
             "min_free_percent",
-            want["min_free_percent"],
-            "is no percentage below 100",
-            "give 0 to ask nothing of the volumes",
+            params["min_free_percent"],
+            "it must be a percentage from 0 to 99.",
+            "Set ``pc_min_free_percent`` to a value in that range; 0 skips the free space check.",
         )
 
 
 def _build_result_or_fail(
-    waited: WaitResult[ObservedHealth],
-    verdict: Health,
+    wait_result: WaitResult[ObservedHealth],
+    health: Health,
     single_copies: list[dict[str, t.Any]] | None,
     broker: dict[str, t.Any] | None,
-    want: dict[str, t.Any],
+    params: dict[str, t.Any],
 ) -> dict[str, t.Any]:
-    """The result, or the refusal that carries it."""
-    seen, _verdict = waited.last_observation
+    """Return the module's result.
+
+    :raises Refused: ``must_pass`` is set, and the cluster is not healthy. The error carries the result.
+    """
+    observation, _health = wait_result.last_observation
     broker_line = [{"text": sanitize_line(broker["summary"]), "state": "note"}] if broker else []
-    facts = {
+    result = {
         "broker": broker,
         "single_copy_topics": single_copies,
         "changed": False,
-        "summary": report.format_health_summary(seen, verdict),
-        "screen": [*report.build_status_screen(seen, verdict), *broker_line],
-        "waited_seconds": round(waited.elapsed_seconds, 1),
-        **report.build_health_result(seen, verdict),
+        "summary": report.format_health_summary(observation, health),
+        "screen": [*report.build_status_screen(observation, health), *broker_line],
+        "waited_seconds": round(wait_result.elapsed_seconds, 1),
+        **report.build_health_result(observation, health),
     }
-    if want["must_pass"] and not waited.is_stable:
-        reasons = verdict.reasons or (Reason("not_stable", "it was not healthy for long enough"),)
-        first = next(
-            (r for r in reasons if r.code == cluster_verdict.find_stuck_reason_code(verdict)), reasons[0]
+    if params["must_pass"] and not wait_result.is_stable:
+        reasons = health.reasons or (
+            Reason("not_stable", "The cluster did not stay healthy for long enough."),
         )
-        late = f" after {waited.elapsed_seconds:.0f} s" if want["wait_timeout"] else ""
+        first = next(
+            (reason for reason in reasons if reason.code == evaluation.find_stuck_reason_code(health)),
+            reasons[0],
+        )
+        waited_text = f" after {wait_result.elapsed_seconds:.0f} s" if params["wait_timeout"] else ""
         raise Refused(
             first.code,
-            f"the cluster is not healthy{late}: {first.code}: {first.message}",
-            partial_result=facts,
+            f"The cluster is not healthy{waited_text}: {first.code}: {first.message}",
+            partial_result=result,
         )
-    return facts
+    return result

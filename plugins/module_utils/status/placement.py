@@ -17,47 +17,52 @@ from ..operation.restart_costs import read_restart_costs
 from ..redact import sanitize_line
 
 
-def check_placement(job: ModuleContext) -> dict[str, t.Any]:
-    """Look at the nodes; at the members only where an outage is asked about."""
-    live = require_statefulset(job.kube, job.namespace, job.name)
-    around = observe.read_layout_without_volumes(job.kube, live)
+def check_placement(ctx: ModuleContext) -> dict[str, t.Any]:
+    """Report how the members are spread across nodes. Query the members only if ``what_if`` is set."""
+    statefulset = require_statefulset(ctx.kube, ctx.namespace, ctx.name)
+    layout = observe.read_layout_without_volumes(ctx.kube, statefulset)
     concerns = (
-        *outage.find_placement_warnings(around, live),
-        *observe.check_network_policy_enforcement(job.kube, around.nodes.values()),
+        *outage.find_placement_warnings(layout, statefulset),
+        *observe.check_network_policy_enforcement(ctx.kube, layout.nodes.values()),
     )
-    outages, election_ms = _simulate_outages(job, live) if job.params["what_if"] else ([], 0)
+    outages, election_ms = _simulate_outages(ctx, statefulset) if ctx.params["what_if"] else ([], 0)
 
     screen = [(text, "note") for text in report.format_reasons_with_hints(concerns)]
-    for each in outages:
+    for impact in outages:
         screen += [
-            (text, "bad" if each.stopped else "good")
-            for text in outage.format_outage_impact(job.name, each, election_ms)
+            (text, "bad" if impact.stopped else "good")
+            for text in outage.format_outage_impact(ctx.name, impact, election_ms)
         ]
 
     return {
         "changed": False,
-        "concerns": [report.build_reason_result(each) for each in concerns],
+        "concerns": [report.build_reason_result(concern) for concern in concerns],
         "outages": [
-            {**each._asdict(), "moves": [move._asdict() for move in each.moves], "election_ms": election_ms}
-            for each in outages
+            {
+                **impact._asdict(),
+                "moves": [move._asdict() for move in impact.moves],
+                "election_ms": election_ms,
+            }
+            for impact in outages
         ],
         "screen": [{"text": sanitize_line(text), "state": state} for text, state in screen],
     }
 
 
-def _simulate_outages(job: ModuleContext, live: Object) -> tuple[list[outage.OutageImpact], int]:
-    """Those that were asked about, and the milliseconds of an election."""
-    profile = job.profile_for_statefulset(live)
-    observer = job.new_observer(profile)
-    seen = observer.observe()
-    verdict = evaluate_health(seen, job.health_limits(profile))
-    around = observe.read_node_layout(job.kube, live, seen)
+def _simulate_outages(ctx: ModuleContext, statefulset: Object) -> tuple[list[outage.OutageImpact], int]:
+    """Return the impact of each outage in ``what_if``, and the estimated election time in milliseconds."""
+    profile = ctx.profile_for_statefulset(statefulset)
+    observer = ctx.new_observer(profile)
+    observation = observer.observe()
+    health = evaluate_health(observation, ctx.health_limits(profile))
+    layout = observe.read_node_layout(ctx.kube, statefulset, observation)
     costs = read_restart_costs(
-        job.kube, job.namespace, seen, profile, seen.sts.config_map if seen.sts else ""
+        ctx.kube, ctx.namespace, observation, profile, observation.sts.config_map if observation.sts else ""
     )
 
-    placement = survey_shards(observer, seen, {m.id for m in seen.members})
-    found = [
-        outage.simulate_outage(place, around, seen, verdict, placement) for place in job.params["what_if"]
+    placement = survey_shards(observer, observation, {member.id for member in observation.members})
+    impacts = [
+        outage.simulate_outage(node_or_zone, layout, observation, health, placement)
+        for node_or_zone in ctx.params["what_if"]
     ]
-    return found, costs.estimate_election_ms(max(1, len(seen.members) - 1))
+    return impacts, costs.estimate_election_ms(max(1, len(observation.members) - 1))

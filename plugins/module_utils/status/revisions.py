@@ -12,21 +12,21 @@ from ..context import ModuleContext
 from ..k8s.client import require_statefulset
 
 
-def list_revisions(job: ModuleContext) -> dict[str, t.Any]:
-    """Read the three at once and tell what they say together."""
+def list_revisions(ctx: ModuleContext) -> dict[str, t.Any]:
+    """Read the StatefulSet, its pods and its ControllerRevisions in parallel, and return the history."""
     with ThreadPoolExecutor(max_workers=3) as pool:
-        asked = pool.submit(require_statefulset, job.kube, job.namespace, job.name)
+        statefulset_future = pool.submit(require_statefulset, ctx.kube, ctx.namespace, ctx.name)
         pods, revisions = (
-            pool.submit(job.kube.list_objects, kind, job.namespace) for kind in ("Pod", "ControllerRevision")
+            pool.submit(ctx.kube.list_objects, kind, ctx.namespace) for kind in ("Pod", "ControllerRevision")
         )
-    live = asked.result()
+    statefulset = statefulset_future.result()
     return {
         "changed": False,
         **history.build_history_result(
-            live,
+            statefulset,
             pods.result().items,
             revisions.result().items,
-            job.profile_for_statefulset(live),
-            job.kube.now(),
+            ctx.profile_for_statefulset(statefulset),
+            ctx.kube.now(),
         ),
     }
