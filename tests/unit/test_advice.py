@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Advice that can be typed: what messages and hints name is there, by the name that its reader gives it.
+"""Checks that every variable, option, playbook and command that a message or hint names exists.
 
-Whether it ends the state that it is given in is seen by ``tests/integration/platform/test_advice.py``.
+``tests/integration/platform/test_advice.py`` checks that following a hint fixes the problem.
 """
 
 from __future__ import annotations
@@ -22,6 +22,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_
     KUBECTL_COMMAND_PATTERN,
 )
 from ansible_collections.robustmq.placement_center.plugins.module_utils.reasons import RULES
+from ansible_collections.robustmq.placement_center.plugins.plugin_utils import commands
 
 from tools import reason_page, reference
 from tools.role_options import ROLES, list_module_calls, load_yaml, read_module_options, read_role_options
@@ -32,7 +33,7 @@ ROOT = pathlib.Path(__file__).parents[2]
 PLAYBOOKS = {path.stem for path in (ROOT / "playbooks").glob("*.yml")}
 MODULES = {path.stem for path in (ROOT / "plugins/modules").glob("pc_*.py")}
 
-# What kubectl can do, and what it does that to here; True where that lives in a namespace.
+# The kubectl commands that messages may name. True if the command needs a namespace.
 KUBECTL = {
     ("annotate", "statefulset"): True,
     ("config", "view"): False,
@@ -49,66 +50,72 @@ KUBECTL = {
     ("taint", "node"): False,
     ("uncordon", "NODE"): False,
 }
-# What other programs and files call their own, and values that no specification lists.
-OTHERS = {
+# Names that belong to other programs or files, and values that no option specification lists.
+EXTERNAL_NAMES = {
     "ansible_python_interpreter": "Ansible's own variable",
     "api_key ca_cert client_cert client_key": "options of kubernetes.core",
     "default_user default_password broker_id cluster_name meta_addrs": "keys of the server's configuration",
+    "K8S_AUTH_CA_CERT": "an environment variable of kubernetes.core",
     "jwt_secret": "a key of the administrator's Secret",
-    "exec tokenFile": "ways to log in, in a kubeconfig",
-    "FileSystemResizePending": "a condition of a claim",
+    "exec tokenFile": "kinds of credentials in a kubeconfig",
+    "FileSystemResizePending": "a condition of a PVC",
     "allowVolumeExpansion": "a field of a StorageClass",
     "Retain": "a volume's reclaim policy",
     "s3:https://host/bucket pvc:CLAIM/folder": "repositories",
     "20Gi 512Mi": "sizes",
     "cluster.local": "a domain",
 }
-PROGRAMS = ("ansible-vault", "dos2unix", "echo", "kubectl", "openssl", "printf", "restic", "sed")
+PROGRAMS = (
+    *("ansible-vault", "curl", "date", "dos2unix", "echo", "kubeadm", "kubectl", "ls", "openssl", "printf"),
+    *("restic", "sed"),
+)
+# Quoted texts whose name is filled in at run time, so that it cannot be checked here.
+DYNAMIC_NAMES = {UNKNOWN, f"pc_{UNKNOWN}", f'{UNKNOWN}: ""'}
 
 QUOTED = re.compile(r"``([^`]+)``")
 SNAKE = re.compile(r"(?<![\w./{<-])[a-z]+(?:_[a-z0-9]+)+(?![\w./-])")
 SETTING = re.compile(r"(?<![\w.])(\w+)(?:: |=)(?=([^\s,;)`]+))")
 
 
-def options_of_modules() -> dict[str, dict[str, t.Any]]:
-    """By name, an option's specification; one that is within another as well."""
-    found: dict[str, dict[str, t.Any]] = {}
-    todo = [read_module_options(module) for module in sorted(MODULES - {"pc_summary", "pc_variables"})]
-    while todo:
-        known = todo.pop()
-        found = {**known, **found}
-        todo += [each["options"] for each in known.values() if "options" in each]
-    return found
+def read_option_specs() -> dict[str, dict[str, t.Any]]:
+    """Return the specification of every module option by name, including suboptions."""
+    specs: dict[str, dict[str, t.Any]] = {}
+    pending = [read_module_options(module) for module in sorted(MODULES - {"pc_summary", "pc_variables"})]
+    while pending:
+        options = pending.pop()
+        specs = {**options, **specs}
+        pending += [spec["options"] for spec in options.values() if "options" in spec]
+    return specs
 
 
-def variables_of_options() -> dict[str, set[str]]:
-    """By option of a module, the variables by which a playbook's user gives it."""
+def map_options_to_variables() -> dict[str, set[str]]:
+    """Return the playbook variables that set each module option."""
     mapped = load_yaml("playbooks/vars/names.yml")
-    found: dict[str, set[str]] = {}
+    variables: dict[str, set[str]] = {}
     for role in ROLES:
-        own = read_role_options(role).keys()
-        todo = [given for _module, given in list_module_calls(role)]
-        while todo:
-            for option, value in todo.pop().items():
+        role_options = read_role_options(role).keys()
+        pending = [arguments for _module, arguments in list_module_calls(role)]
+        while pending:
+            for option, value in pending.pop().items():
                 if isinstance(value, dict):
-                    todo.append(value)
+                    pending.append(value)
                 else:
-                    for name in own & re.findall(r"\w+", str(value)):
-                        behind = reference.find_input_variables(str(mapped.get(name, "")), mapped)
-                        found.setdefault(option, set()).update(behind)
-    return found
+                    for name in role_options & re.findall(r"\w+", str(value)):
+                        inputs = reference.find_input_variables(str(mapped.get(name, "")), mapped)
+                        variables.setdefault(option, set()).update(inputs)
+    return variables
 
 
-def returned() -> set[str]:
-    """What modules give back."""
+def list_return_keys() -> set[str]:
+    """Return the documented return keys of all modules."""
     texts = [(ROOT / f"plugins/modules/{module}.py").read_text() for module in MODULES]
     documented = [re.search(r'^RETURN = r"""(.*?)"""', text, re.DOTALL | re.MULTILINE) for text in texts]
-    return {name for each in documented if each for name in yaml.safe_load(each[1]) or ()}
+    return {name for match in documented if match for name in yaml.safe_load(match[1]) or ()}
 
 
-OPTIONS = options_of_modules()
-GIVEN_BY = variables_of_options()
-VARIABLES = {variable: OPTIONS[option] for option, names in GIVEN_BY.items() for variable in names}
+OPTIONS = read_option_specs()
+VARIABLES_BY_OPTION = map_options_to_variables()
+VARIABLES = {variable: OPTIONS[option] for option, names in VARIABLES_BY_OPTION.items() for variable in names}
 CHOICES = {str(choice) for option in OPTIONS.values() for choice in option.get("choices") or ()}
 KNOWN = {
     *OPTIONS,
@@ -118,56 +125,68 @@ KNOWN = {
     *PROBE_PRESETS,
     *MODULES,
     *PLAYBOOKS,
+    *(f"{commands.COLLECTION}.{playbook}" for playbook in PLAYBOOKS),
     *RULES,
-    *returned(),
+    *list_return_keys(),
 }
-KNOWN |= {*" ".join(OTHERS).split()}
+KNOWN |= {*" ".join(EXTERNAL_NAMES).split()}
 
 
-def named(words: str) -> set[str]:
-    """What a text names as code: variables, options, playbooks, values; no commands and no files."""
-    quoted = {SETTING.match(each)[1] if SETTING.match(each) else each for each in QUOTED.findall(words)}
-    commands = {each for each in quoted if each.startswith("-") or each.split()[0] in PROGRAMS}
-    typed = commands | {each for each in quoted if (ROOT / each).is_file()}
-    return {*SNAKE.findall(QUOTED.sub(" ", words)), *(quoted - typed - {UNKNOWN})}
+def find_names(text: str) -> set[str]:
+    """Return the variables, options, playbooks and values that a text names, without commands and files."""
+    quoted = {
+        SETTING.match(literal)[1] if SETTING.match(literal) else literal for literal in QUOTED.findall(text)
+    }
+    command_lines = {
+        literal for literal in quoted if literal.startswith("-") or literal.split()[0] in PROGRAMS
+    }
+    commands_and_files = command_lines | {literal for literal in quoted if (ROOT / literal).is_file()}
+    return {*SNAKE.findall(QUOTED.sub(" ", text)), *(quoted - commands_and_files - DYNAMIC_NAMES)}
 
 
-def of_each(texts: t.Iterable[Said]) -> t.Any:
-    """A test for each of these texts."""
+def for_each_text(texts: t.Iterable[Said]) -> t.Any:
+    """Parametrize a test with these texts."""
     return pytest.mark.parametrize("said", texts, ids=lambda said: f"{said.place}: {said.words[:50]}")
 
 
 NEXT_STEPS = reason_page.read_next_steps()
-BY_HAND = [  # what to do about the codes of which the table has no next step
+DOCUMENTED_ONLY = [  # the documentation's advice for codes that have no hint in the table
     Said(reason_page.PAGE.name, entry["step"])
     for entry in reason_page.ENTRY.finditer(reason_page.PAGE.read_text())
     if entry["code"] not in NEXT_STEPS
 ]
-SAID = [*everything_said(), *BY_HAND]
-NAMING = [said for said in SAID if named(said.words)]
-SETTINGS = [said for said in SAID if any(name in VARIABLES for name, _value in SETTING.findall(said.words))]
-COMMANDS = [said for said in SAID if "kubectl " in said.words]
+ALL_TEXTS = [*everything_said(), *DOCUMENTED_ONLY]
+TEXTS_WITH_NAMES = [said for said in ALL_TEXTS if find_names(said.words)]
+TEXTS_WITH_SETTINGS = [
+    said for said in ALL_TEXTS if any(name in VARIABLES for name, _value in SETTING.findall(said.words))
+]
+TEXTS_WITH_COMMANDS = [said for said in ALL_TEXTS if "kubectl " in said.words]
 
 
 def test_the_texts_are_found() -> None:
-    """Whatever is written in the table, among them."""
-    assert {rule.next for rule in RULES.values() if " " in rule.next} <= {said.words for said in SAID}
-    assert len(BY_HAND) > 50 and len(NAMING) > 80 and len(SETTINGS) > 10 and len(COMMANDS) > 5
+    """The scan of the source must find every hint of the table."""
+    assert {rule.next for rule in RULES.values() if " " in rule.next} <= {said.words for said in ALL_TEXTS}
+    assert (
+        len(DOCUMENTED_ONLY) > 50
+        and len(TEXTS_WITH_NAMES) > 80
+        and len(TEXTS_WITH_SETTINGS) > 10
+        and len(TEXTS_WITH_COMMANDS) > 5
+    )
 
 
-@of_each(NAMING)
-def test_what_it_names_is_there(said: Said) -> None:
-    assert named(said.words) - KNOWN == set()
+@for_each_text(TEXTS_WITH_NAMES)
+def test_every_name_in_a_text_exists(said: Said) -> None:
+    assert find_names(said.words) - KNOWN == set()
 
 
-@of_each(NAMING)
-def test_an_option_has_the_variable_of_the_playbooks_beside_it(said: Said) -> None:
-    names = named(said.words)
-    wanted = [GIVEN_BY[name] for name in names - PLAYBOOKS if GIVEN_BY.get(name)]
+@for_each_text(TEXTS_WITH_NAMES)
+def test_a_text_that_names_an_option_also_names_its_playbook_variable(said: Said) -> None:
+    names = find_names(said.words)
+    wanted = [VARIABLES_BY_OPTION[name] for name in names - PLAYBOOKS if VARIABLES_BY_OPTION.get(name)]
     assert [variables for variables in wanted if not variables & names] == []
 
 
-@of_each(SETTINGS)
+@for_each_text(TEXTS_WITH_SETTINGS)
 def test_a_value_fits_its_variable(said: Said) -> None:
     for name, value in SETTING.findall(said.words):
         if name in VARIABLES and value != UNKNOWN:
@@ -175,36 +194,52 @@ def test_a_value_fits_its_variable(said: Said) -> None:
             assert ArgumentSpecValidator({name: spec}).validate({name: value}).error_messages == []
 
 
-@of_each(COMMANDS)
-def test_kubectl_knows_the_command_and_is_told_the_namespace(said: Said) -> None:
+@for_each_text(TEXTS_WITH_COMMANDS)
+def test_a_kubectl_command_is_valid_and_has_a_namespace(said: Said) -> None:
     for command in re.findall(r"kubectl ([^`;]+)", said.words):
         verb, kind, *more = command.split()
         assert (verb, kind) in KUBECTL, command
-        assert KUBECTL_COMMAND_PATTERN.match(f"kubectl {command}"), "it reaches the cluster that it is about"
+        assert KUBECTL_COMMAND_PATTERN.match(f"kubectl {command}"), "the connection flags must be added to it"
         assert "-n" in more or UNKNOWN not in more or not KUBECTL[verb, kind], command
 
 
-def typed(code: str, program: str) -> str:
-    """The command that a code's next step tells to type."""
-    return next(each for each in QUOTED.findall(RULES[code].next) if each.startswith(program))
+def test_only_these_hints_offer_a_command_that_deletes_or_reverts() -> None:
+    """Such a step is offered for pasting only if it is the one way out, never as an alternative."""
+    risky = re.compile(r"\.(destroy|rollback)\b|pc_(restore_rollback|restore_clone|discard\w*|confirm\w*)=")
+    target = commands.Target({}, rerun_arguments=[])
+    codes = {
+        code
+        for code, rule in RULES.items()
+        for command in commands.derive_commands(
+            rule.next.replace("``", ""), QUOTED.findall(rule.next), target, "status"
+        )
+        if risky.search(command)
+    }
+    failed_restore = {"rollback_unfinished", "volume_gone", "index_behind", "content_lost", "canary_missing"}
+    assert codes == {"founded_apart", *failed_restore}
 
 
-def in_a_shell(command: str) -> str:
-    """What ``$(COMMAND)`` is."""
-    done = subprocess.run(["/bin/sh", "-c", command], capture_output=True, text=True, check=True)
-    return done.stdout.rstrip("\n")
+def find_command(code: str, program: str) -> str:
+    """Return the command in a reason code's hint that starts with this program."""
+    return next(literal for literal in QUOTED.findall(RULES[code].next) if literal.startswith(program))
 
 
-def test_the_command_takes_windows_line_ends_out_of_a_file(tmp_path: pathlib.Path) -> None:
+def run_shell(command: str) -> str:
+    """Return the command's output as ``$(COMMAND)`` would."""
+    result = subprocess.run(["/bin/sh", "-c", command], capture_output=True, text=True, check=True)
+    return result.stdout.rstrip("\n")
+
+
+def test_the_suggested_command_removes_windows_line_endings(tmp_path: pathlib.Path) -> None:
     path = tmp_path / "vars.yml"
     path.write_bytes(b"pc_name: a\r\n")
-    in_a_shell(typed("line_end", "sed").replace("FILE", str(path)))
+    run_shell(find_command("line_end", "sed").replace("FILE", str(path)))
     assert path.read_bytes() == b"pc_name: a\n"
 
 
 @pytest.mark.parametrize("code", ["jwt_secret_weak", "admin_published"])
-def test_what_the_command_makes_is_accepted(code: str) -> None:
-    value = base64.b64encode(in_a_shell(typed(code, "openssl")).encode()).decode()
+def test_the_suggested_command_generates_an_accepted_secret(code: str) -> None:
+    value = base64.b64encode(run_shell(find_command(code, "openssl")).encode()).decode()
     login = admin_credentials.parse_credentials(
         {"metadata": {"name": "admin"}, "data": dict.fromkeys(admin_credentials.SECRET_KEYS, value)}
     )

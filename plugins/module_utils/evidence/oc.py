@@ -100,7 +100,7 @@ def find_cli_binary(configured: str | None) -> str:
     if binary_path is None:
         raise MissingLibrary(
             f"Cannot collect a support bundle: the program {' or '.join(names)} was not found.",
-            "Install oc or kubectl on the host that runs this task, or set ``pc_evidence_client`` to the"
+            "Install oc (or kubectl) on the host that runs this task, or set ``pc_evidence_client`` to the"
             " program's path.",
         )
     return binary_path

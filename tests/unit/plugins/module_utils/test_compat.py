@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is missing is told with the line to type, for the Python that runs the module."""
+"""The error for a missing library has the command that installs it for the running Python."""
 
 from __future__ import annotations
 
@@ -20,32 +20,33 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.cluster 
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import MissingLibrary
 from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence import oc
 from ansible_collections.robustmq.placement_center.plugins.module_utils.k8s import connections, transport
+from ansible_collections.robustmq.placement_center.plugins.module_utils.kubectl_commands import list_literals
 
 from tests.messages import mentions
 
-OTHER = {"kubeconfig": {"clusters": []}, "proxy": "http://p"}  # not plain, so kubernetes.core is needed
+COMPLEX_OPTIONS = {"kubeconfig": {"clusters": []}, "proxy": "http://p"}  # these options need kubernetes.core
 
-# the module that cannot be imported, who wants it, what is to be typed
+# the module that cannot be imported, a call that needs it, the command that installs it
 CASES: list[tuple[str, t.Callable[[], t.Any], str]] = [
     (
         "kubernetes",
-        lambda: connections.connect_with_kubernetes_core(OTHER),
-        "PYTHON -m pip install kubernetes, or ",
+        lambda: connections.connect_with_kubernetes_core(COMPLEX_OPTIONS),
+        "PYTHON -m pip install kubernetes",
     ),
     (
         "ansible_collections.kubernetes.core.plugins.module_utils.k8s",
-        lambda: connections.connect_with_kubernetes_core(OTHER),
+        lambda: connections.connect_with_kubernetes_core(COMPLEX_OPTIONS),
         "ansible-galaxy collection install kubernetes.core",
     ),
     (
         "jmespath",
         lambda: custom_checks.CustomChecks([{"that": "a", "says": "b"}]),
-        "PYTHON -m pip install jmespath, or ",
+        "PYTHON -m pip install jmespath",
     ),
 ]
 
 
-class Refuses:
+class ImportBlocker:
     """An import hook that does not find one module."""
 
     def __init__(self, name: str) -> None:
@@ -56,23 +57,25 @@ class Refuses:
             raise ModuleNotFoundError(f"No module named {name!r}", name=name)
 
 
-def without(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    for loaded in [each for each in sys.modules if each == name or each.startswith(f"{name}.")]:
+def hide_module(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    for loaded in [module for module in sys.modules if module == name or module.startswith(f"{name}.")]:
         monkeypatch.delitem(sys.modules, loaded)
-    monkeypatch.setattr(sys, "meta_path", [Refuses(name), *sys.meta_path])
+    monkeypatch.setattr(sys, "meta_path", [ImportBlocker(name), *sys.meta_path])
 
 
-@pytest.mark.parametrize("name, act, typed", CASES, ids=[c[0].partition(".")[0] for c in CASES])
-def test_a_library_is_missing(
-    name: str, act: t.Callable[[], t.Any], typed: str, monkeypatch: pytest.MonkeyPatch
+@pytest.mark.parametrize("name, call, command", CASES, ids=[c[0].partition(".")[0] for c in CASES])
+def test_a_missing_library_is_reported_with_its_install_command(
+    name: str, call: t.Callable[[], t.Any], command: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    without(name, monkeypatch)
+    hide_module(name, monkeypatch)
     with pytest.raises(MissingLibrary) as caught:
-        act()
-    assert caught.value.hint.startswith(typed.replace("PYTHON", sys.executable)), caught.value.full_message
+        call()
+    assert list_literals(caught.value.hint)[0] == command.replace("PYTHON", sys.executable)
 
 
-def test_what_the_client_brings_along_is_not_asked_for_by_name(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_missing_urllib3_is_fixed_by_installing_the_kubernetes_package(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(
         connections, "URLLIB3_IMPORT_ERROR", ModuleNotFoundError("No module named 'urllib3'", name="urllib3")
     )
@@ -81,7 +84,7 @@ def test_what_the_client_brings_along_is_not_asked_for_by_name(monkeypatch: pyte
     assert f"{sys.executable} -m pip install kubernetes" in caught.value.hint
 
 
-def test_the_program_that_collects(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_missing_openshift_client_is_reported_with_its_package_name(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
         oc,
         "OPENSHIFT_CLIENT_IMPORT_ERROR",
@@ -92,14 +95,14 @@ def test_the_program_that_collects(monkeypatch: pytest.MonkeyPatch) -> None:
     assert "-m pip install openshift-client" in caught.value.hint
 
 
-def test_an_old_python_is_called_that(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_old_python_is_reported_with_the_required_version(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delattr(datetime, "UTC")
     facts = ("3.11", sys.executable, "-e ansible_python_interpreter=PATH")
     with pytest.raises(ImportError, check=lambda error: mentions(error, *facts)):
         importlib.reload(compat)
 
 
-def test_a_distributions_own_python_takes_nothing_and_is_not_asked_to(
+def test_the_hint_for_an_externally_managed_python_creates_a_venv(
     monkeypatch: pytest.MonkeyPatch, tmp_path: pathlib.Path
 ) -> None:
     """As on Debian 12 and Ubuntu 24.04: error: externally-managed-environment."""
@@ -107,23 +110,27 @@ def test_a_distributions_own_python_takes_nothing_and_is_not_asked_to(
     monkeypatch.setattr(sysconfig, "get_path", lambda _name: str(tmp_path))
     monkeypatch.setattr(sys, "prefix", sys.base_prefix)
     hint = compat.build_missing_library_error("no", ImportError("x", name="kubernetes")).hint
-    assert hint.startswith(f"{sys.executable} -m venv ") and "ansible_python_interpreter=" in hint
-
-
-def test_a_python_without_pip_gets_one_first(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(importlib.util, "find_spec", lambda _name: None)
-    hint = compat.build_missing_library_error("no", ImportError("x", name="kubernetes")).hint
-    assert hint.startswith(f"{sys.executable} -m ensurepip && {sys.executable} -m pip install kubernetes")
-
-
-def test_a_path_with_a_space_can_be_typed(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(sys, "executable", "/opt/my python/bin/python3")
-    assert compat.build_missing_library_error("no", ImportError("x", name="kubernetes")).hint.startswith(
-        "'/opt/my python/bin/python3' -m pip"
+    assert (
+        list_literals(hint)[0].startswith(f"{sys.executable} -m venv ")
+        and "ansible_python_interpreter=" in hint
     )
 
 
-COUNTING = """
+def test_the_hint_for_a_python_without_pip_installs_pip_first(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(importlib.util, "find_spec", lambda _name: None)
+    hint = compat.build_missing_library_error("no", ImportError("x", name="kubernetes")).hint
+    assert f"{sys.executable} -m ensurepip && {sys.executable} -m pip install kubernetes" in list_literals(
+        hint
+    )
+
+
+def test_a_python_path_with_a_space_is_quoted(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(sys, "executable", "/opt/my python/bin/python3")
+    hint = compat.build_missing_library_error("no", ImportError("x", name="kubernetes")).hint
+    assert list_literals(hint)[0].startswith("'/opt/my python/bin/python3' -m pip")
+
+
+PRINT_COMPILATIONS = """
 import sys
 sys.path.insert(0, sys.argv[1])
 from library import compat
@@ -134,7 +141,7 @@ print(file.__file__)
 """
 
 
-def test_a_file_of_the_archive_is_compiled_once_and_knows_its_name(tmp_path: pathlib.Path) -> None:
+def test_a_zipped_module_is_compiled_once_and_has_the_right_file_name(tmp_path: pathlib.Path) -> None:
     path = tmp_path / "payload.zip"
     with zipfile.ZipFile(path, "w") as archive:
         for file in pathlib.Path(compat.__file__).parent.glob("*.py"):
@@ -142,5 +149,5 @@ def test_a_file_of_the_archive_is_compiled_once_and_knows_its_name(tmp_path: pat
         for name in ("__init__", "part/__init__", "part/file"):
             archive.writestr(f"library/{name}.py", "")
 
-    said = subprocess.check_output([sys.executable, "-c", COUNTING, path], text=True)
-    assert said.split() == [f"{path}/library/part/{name}.py" for name in ("__init__", "file", "file")]
+    output = subprocess.check_output([sys.executable, "-c", PRINT_COMPILATIONS, path], text=True)
+    assert output.split() == [f"{path}/library/part/{name}.py" for name in ("__init__", "file", "file")]

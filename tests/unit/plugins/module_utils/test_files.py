@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A file of ours is where people look for it, its owner's alone, and whole."""
+"""Output files go to the expected directory, are private to the user, and are written atomically."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils import l
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput
 
 PLACES = [
-    ("a folder that was named", {"XDG_STATE_HOME": "/state"}, "/given", "/given"),
+    ("a configured directory", {"XDG_STATE_HOME": "/state"}, "/given", "/given"),
     ("the state directory", {"XDG_STATE_HOME": "/state"}, None, "/state/robustmq-placement-center/evidence"),
     (
-        "a state directory that is none",
+        "a relative state directory",
         {"XDG_STATE_HOME": "state", "HOME": "/home/me"},
         "",
         "/home/me/.local/state/robustmq-placement-center/evidence",
@@ -25,7 +25,7 @@ PLACES = [
 
 
 @pytest.mark.parametrize("env, given, place", [p[1:] for p in PLACES], ids=[p[0] for p in PLACES])
-def test_a_folder_is_the_one_named_or_the_users_own(
+def test_the_output_directory_defaults_to_the_users_state_directory(
     env: dict[str, str], given: str | None, place: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.delenv("XDG_STATE_HOME", raising=False)
@@ -34,14 +34,14 @@ def test_a_folder_is_the_one_named_or_the_users_own(
     assert local_files.resolve_output_directory("dest", given, "evidence") == place
 
 
-def test_a_user_without_a_home_must_name_a_folder(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_user_without_a_home_must_configure_a_directory(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("XDG_STATE_HOME", raising=False)
     monkeypatch.setattr(os.path, "expanduser", lambda path: path)
     with pytest.raises(BadInput, match="'' for option dest:"):
         local_files.resolve_output_directory("dest", None, "evidence")
 
 
-def test_a_file_takes_the_place_of_the_one_before(tmp_path: pathlib.Path) -> None:
+def test_a_write_replaces_the_file_and_keeps_it_private(tmp_path: pathlib.Path) -> None:
     path = tmp_path / "a" / "b" / "it.json"
     for text in ("one", "two"):
         local_files.write_atomically(str(path), text)
@@ -50,7 +50,7 @@ def test_a_file_takes_the_place_of_the_one_before(tmp_path: pathlib.Path) -> Non
     assert [stat.S_IMODE(p.stat().st_mode) for p in (tmp_path / "a", tmp_path / "a/b")] == [0o700, 0o700]
 
 
-def test_nothing_is_left_of_a_file_that_could_not_be_put(tmp_path: pathlib.Path) -> None:
+def test_a_failed_write_leaves_no_temporary_file(tmp_path: pathlib.Path) -> None:
     (tmp_path / "it").mkdir()
     with pytest.raises(OSError, match="it"):
         local_files.write_atomically(str(tmp_path / "it"), "text")

@@ -79,10 +79,10 @@ def test_a_kubeconfig_path_is_unchanged(capsys: pytest.CaptureFixture[str]) -> N
     )
 
 
-def test_a_command_reaches_the_cluster_that_it_is_about(
+def test_kubectl_commands_in_a_result_get_the_connection_flags(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    """Typed as it stands, it would scale a set of the same name where kubectl looks by itself."""
+    """Without the flags, the command would scale a StatefulSet in kubectl's default cluster."""
     monkeypatch.setenv("K8S_AUTH_CONTEXT", "prod eu")
     command = "kubectl scale statefulset pc -n n --replicas=3"
 
@@ -102,7 +102,7 @@ def test_backticks_are_removed_from_messages_and_kept_in_data(capsys: pytest.Cap
     assert (result["summary"], result["concerns"]) == ("x", [{"next": "x"}])
 
 
-def test_a_command_names_a_file_that_a_shell_finds(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_kubeconfig_flag_has_the_home_directory_expanded(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("HOME", "/home/me")
     assert (
         kubectl_commands.build_kubectl_prefix({"kubeconfig": "~/kc"}, {})

@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The table of reason codes: which codes have which property, and what errors take from it."""
+"""The table of reason codes: which codes have which property, and which hint an error gets."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.robustmq.placement_center.plugins.module_utils import reasons
 from ansible_collections.robustmq.placement_center.plugins.module_utils.errors import BadInput, Refused
 
-# Told first, in this order.
+# These codes are reported first, in this order.
 RANKED = [
     "founded_apart",
     "split_brain",
@@ -63,7 +63,7 @@ CODES = {
     "retry_in_new_pod": "mover_failed mover_killed repository_locked",
     "never_retry": "repository_forbidden repository_missing repository_untrusted",
 }
-# Operation -> the codes for which it does not say that it waits.
+# Operation -> the codes for which it logs no "waiting" line.
 QUIET = {
     "expand": "not_stable resize_pending resize_failed",
     "replace": "not_stable not_caught_up",
@@ -72,14 +72,14 @@ QUIET = {
 }
 
 
-def test_the_worst_come_first() -> None:
+def test_the_most_serious_codes_are_ranked_first() -> None:
     lowest = {
         code: rule.sort_rank
         for code, rule in reasons.RULES.items()
         if rule.sort_rank < reasons.Rule().sort_rank
     }
     assert sorted(lowest, key=lowest.__getitem__) == RANKED
-    assert len(set(lowest.values())) == len(lowest), "two of one rank"
+    assert len(set(lowest.values())) == len(lowest), "two codes have the same rank"
 
 
 @pytest.mark.parametrize("name", CODES)
@@ -93,19 +93,19 @@ def test_an_operation_is_quiet_about_these_codes_and_no_others(operation: str) -
     assert quiet == set(QUIET[operation].split())
 
 
-def test_every_property_has_a_row_here() -> None:
+def test_every_rule_property_is_tested() -> None:
     assert set(reasons.Rule._fields) == {"next", "sort_rank", "silent_in_operations", *CODES}
     assert {o for rule in reasons.RULES.values() for o in rule.silent_in_operations} == QUIET.keys()
 
 
-def test_a_refusal_looks_its_next_step_up() -> None:
+def test_an_error_without_a_hint_takes_it_from_the_table() -> None:
     assert Refused("no_leader", "words").hint == reasons.RULES["no_leader"].next
     assert Refused("of_no_row", "words").hint == reasons.DEFAULT_HINT
-    assert Refused("claim_size", "words").hint == reasons.DEFAULT_HINT  # its row has properties alone
+    assert Refused("claim_size", "words").hint == reasons.DEFAULT_HINT  # its rule has no hint
     unreadable = BadInput("files", "x", "is no receipt", reason="receipt_unreadable")
     assert unreadable.hint == reasons.RULES["receipt_unreadable"].next
 
 
 @pytest.mark.parametrize("words", ["in other words", ""])
-def test_a_refusal_takes_the_words_that_it_is_given(words: str) -> None:
+def test_an_explicit_hint_overrides_the_table(words: str) -> None:
     assert Refused("no_leader", "words", words).hint == words

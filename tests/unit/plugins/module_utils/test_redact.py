@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A secret is found by its name and by its form, wherever it stands; what is none stays readable."""
+"""Secrets are recognized by name or format and hidden everywhere. Other text stays readable."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.redact i
 from hypothesis import given
 from hypothesis import strategies as st
 
-NAMES = [
+SECRET_NAMES = [
     *(
         "MQ_PASSWORD",
         "mqPassword",
@@ -39,7 +39,7 @@ NAMES = [
         "2fa_token",
     ),
 ]
-PLAIN = [
+ORDINARY_NAMES = [
     "RUST_LOG",
     "cluster_name",
     "monkey",
@@ -52,13 +52,13 @@ PLAIN = [
 ]
 
 
-@pytest.mark.parametrize("name", NAMES)
-def test_a_secrets_name(name: str) -> None:
+@pytest.mark.parametrize("name", SECRET_NAMES)
+def test_a_secret_name_is_recognized(name: str) -> None:
     assert is_secret_name(name)
 
 
-@pytest.mark.parametrize("name", PLAIN)
-def test_a_plain_name(name: str) -> None:
+@pytest.mark.parametrize("name", ORDINARY_NAMES)
+def test_an_ordinary_name_is_not_secret(name: str) -> None:
     assert not is_secret_name(name)
 
 
@@ -106,9 +106,9 @@ LINES = [
 ]
 
 
-@pytest.mark.parametrize("text, told", LINES)
-def test_free_text(text: str, told: str) -> None:
-    assert Redactor().redact_text(text) == told
+@pytest.mark.parametrize("text, expected", LINES)
+def test_secrets_in_free_text_are_hidden(text: str, expected: str) -> None:
+    assert Redactor().redact_text(text) == expected
 
 
 CONFIGS = [
@@ -158,12 +158,12 @@ CONFIGS = [
 ]
 
 
-@pytest.mark.parametrize("text, told", [c[1:] for c in CONFIGS], ids=[c[0] for c in CONFIGS])
-def test_configuration(text: str, told: str) -> None:
-    assert Redactor().redact_config(text) == told
+@pytest.mark.parametrize("text, expected", [c[1:] for c in CONFIGS], ids=[c[0] for c in CONFIGS])
+def test_secrets_in_a_configuration_file_are_hidden(text: str, expected: str) -> None:
+    assert Redactor().redact_config(text) == expected
 
 
-def test_an_object_keeps_what_is_kubernetes_own() -> None:
+def test_kubernetes_fields_with_secret_looking_names_are_kept() -> None:
     env = [
         {"name": "MQ_PASSWORD", "value": "swordfish"},
         {"name": "A_TOKEN", "valueFrom": {"secretKeyRef": {"name": "s", "key": "k"}}},
@@ -175,8 +175,8 @@ def test_an_object_keeps_what_is_kubernetes_own() -> None:
         "automountServiceAccountToken": False,
         "imagePullSecrets": [{"name": "pull"}],
     }
-    found = Redactor().redact_object({"kind": "Pod", "spec": spec})["spec"]
-    assert found == {
+    redacted = Redactor().redact_object({"kind": "Pod", "spec": spec})["spec"]
+    assert redacted == {
         **spec,
         "containers": [
             {
@@ -194,7 +194,7 @@ def test_a_tuple_is_searched_like_a_list() -> None:
     }
 
 
-def test_what_somebody_named_is_searched_by_name() -> None:
+def test_values_under_user_defined_secret_keys_are_hidden() -> None:
     applied = json.dumps(
         {
             "apiVersion": "v1",
@@ -202,20 +202,20 @@ def test_what_somebody_named_is_searched_by_name() -> None:
             "spec": {"env": [{"name": "PW", "value": "swordfish"}], "tolerations": [{"key": "a"}]},
         }
     )
-    seen = {
+    obj = {
         "metadata": {"annotations": {"last-applied": applied, "example.com/token": "swordfish"}},
         "data": {"server.toml": 'password = "swordfish"\nport = 1', "API_KEY": "swordfish"},
         "binaryData": {"keystore": "c3dvcmRmaXNo"},
     }
-    found = Redactor().redact_object(seen)
-    assert "swordfish" not in str(found) and "c3dv" not in str(found)
-    assert json.loads(found["metadata"]["annotations"]["last-applied"])["spec"]["tolerations"] == [
+    redacted = Redactor().redact_object(obj)
+    assert "swordfish" not in str(redacted) and "c3dv" not in str(redacted)
+    assert json.loads(redacted["metadata"]["annotations"]["last-applied"])["spec"]["tolerations"] == [
         {"key": "a"}
     ]
-    assert found["data"]["server.toml"].endswith("port = 1")
+    assert redacted["data"]["server.toml"].endswith("port = 1")
 
 
-def test_a_revisions_data_is_an_object() -> None:
+def test_controller_revision_data_is_redacted_as_an_object() -> None:
     revision = {
         "data": {
             "spec": {
@@ -244,7 +244,7 @@ def test_a_value_found_once_is_hidden_everywhere() -> None:
     }
 
 
-def test_a_long_line_takes_no_long_time() -> None:
+def test_very_long_lines_are_redacted_quickly() -> None:
     start = time.process_time()
     for text in (
         "a" * 100_000,
@@ -268,13 +268,13 @@ values = st.text(
     min_size=8,
     max_size=40,
 ).map(lambda s: f"q7{s}7q")
-names = st.sampled_from(NAMES[:10])
+names = st.sampled_from(SECRET_NAMES[:10])
 
 
 @given(names, values)
 def test_no_secret_of_an_object_is_left_anywhere(name: str, value: str) -> None:
     redactor = Redactor()
-    seen = {
+    obj = {
         "spec": {
             "containers": [
                 {"env": [{"name": name, "value": value}], "command": ["sh", "-c", f"run --x {value}"]}
@@ -291,8 +291,8 @@ def test_no_secret_of_an_object_is_left_anywhere(name: str, value: str) -> None:
             }
         },
     }
-    found = redactor.redact_known_secrets(json.dumps(redactor.redact_object(seen), ensure_ascii=False))
-    assert value not in found and json.dumps(value)[1:-1] not in found
+    redacted = redactor.redact_known_secrets(json.dumps(redactor.redact_object(obj), ensure_ascii=False))
+    assert value not in redacted and json.dumps(value)[1:-1] not in redacted
     assert value not in redactor.redact_known_secrets(redactor.redact_text(f"now {value} and {name}={value}"))
 
 
@@ -304,8 +304,8 @@ def test_no_secret_of_an_object_is_left_anywhere(name: str, value: str) -> None:
 )
 def test_anything_can_be_redacted_and_stays_json(value: object) -> None:
     redactor = Redactor()
-    found = redactor.redact_object({"spec": value, "data": value})
-    assert json.loads(json.dumps(found)) == found
+    redacted = redactor.redact_object({"spec": value, "data": value})
+    assert json.loads(json.dumps(redacted)) == redacted
 
 
 @given(st.text())

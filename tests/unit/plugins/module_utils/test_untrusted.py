@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whatever a member, a program or an editor of ConfigMaps writes, its reader ends as it says."""
+"""Every parser of untrusted text either returns or raises its documented error, whatever the input."""
 
 from __future__ import annotations
 
@@ -46,32 +46,36 @@ Object = dict[str, t.Any]
 KEY = b"sixteen bytes..."
 
 HOSTILE = {
-    "no text": None,
+    "not a string": None,
     "nothing": "",
-    "no JSON": "{",
-    "no UTF-8": b'"\xff"',
+    "not JSON": "{",
+    "not UTF-8": b'"\xff"',
     "deep": "[" * 100_000,
-    "deep and whole": "[" * 50_000 + "]" * 50_000,
-    "deeper than anybody needs": "[" * (MAX_NESTING_DEPTH + 1) + "]" * (MAX_NESTING_DEPTH + 1),
+    "deep and balanced": "[" * 50_000 + "]" * 50_000,
+    "deeper than the limit": "[" * (MAX_NESTING_DEPTH + 1) + "]" * (MAX_NESTING_DEPTH + 1),
     "a number of 5000 digits": "1" * 5000,
-    "no number": "NaN",
-    "without end": "-Infinity",
+    "not a number": "NaN",
+    "infinite": "-Infinity",
     "too large for a float": "1e999",
-    "half a character": '"\\ud800"',
-    "half a character as a key": '{"\\uDC00": 1}',
-    "half a character as it is": '"\ud800"',
+    "a lone surrogate": '"\\ud800"',
+    "a lone surrogate as a key": '{"\\uDC00": 1}',
+    "an unescaped lone surrogate": '"\ud800"',
 }
 
 
 @pytest.mark.parametrize("text", HOSTILE.values(), ids=HOSTILE)
-def test_what_nobody_could_use_is_no_json(text: t.Any) -> None:
+def test_unusable_json_is_rejected(text: t.Any) -> None:
     with pytest.raises(ValueError):
         parse_json(text)
 
 
-def test_what_an_object_of_kubernetes_has_is_read() -> None:
-    said = {"a": [1, -2.5, 2**64, None, True, "é 😀"], "b": {"c": {}}}
-    assert parse_json(json.dumps(said)) == parse_json(json.dumps(said, ensure_ascii=False).encode()) == said
+def test_ordinary_json_is_parsed() -> None:
+    content = {"a": [1, -2.5, 2**64, None, True, "é 😀"], "b": {"c": {}}}
+    assert (
+        parse_json(json.dumps(content))
+        == parse_json(json.dumps(content, ensure_ascii=False).encode())
+        == content
+    )
     with pytest.raises(ValueError):
         parse_json_object("[]")
 
@@ -80,11 +84,11 @@ def test_what_an_object_of_kubernetes_has_is_read() -> None:
     "text, number",
     [("7", 7), (7, 7), ("007", 7), ("²", None), ("٣", None), ("-1", None), ("9" * 5000, None), (None, None)],
 )
-def test_a_whole_number_in_a_text(text: object, number: int | None) -> None:
+def test_only_plain_digits_parse_as_an_integer(text: object, number: int | None) -> None:
     assert parse_non_negative_int(text) == number
 
 
-def test_a_truth_value_is_no_number() -> None:
+def test_a_boolean_does_not_count_as_an_integer() -> None:
     assert has_typed_keys({"a": 1, "b": True}, {"a": int, "b": bool})
     assert (
         not has_typed_keys({"a": True}, {"a": int})
@@ -93,15 +97,15 @@ def test_a_truth_value_is_no_number() -> None:
     )
 
 
-def test_a_quantity_has_a_size_that_can_be_counted() -> None:
+def test_an_extreme_quantity_is_rejected() -> None:
     for text in ("1e999999999", "9" * 5000, "1e-999999999"):
         with pytest.raises(ValueError):
             parse_quantity(text)
 
 
-# Documents as they are written, of which a part may have become anything.
+# Valid documents. The tests replace each of their values in turn.
 
-PAPER: Object = {
+MANIFEST: Object = {
     "schema": 1,
     "id": "20261125-070501-4f3a",
     "created": "2026-11-25T07:05:01Z",
@@ -119,9 +123,9 @@ PAPER: Object = {
 }
 SHARDS: Object = {"node": 9, "shards": 1, "topic_count": 1, "topics": ["a"], "reason": "on_broker"}
 ALL_VOLUMES: Object = {
-    **PAPER,
+    **MANIFEST,
     "schema": 2,
-    "others": [{"source": {**PAPER["source"], "ordinal": 2}, "files": PAPER["files"], "bytes": 1}],
+    "others": [{"source": {**MANIFEST["source"], "ordinal": 2}, "files": MANIFEST["files"], "bytes": 1}],
     "layout": {
         "copy_of": {"1": 1, "2": 2, "3": 1},
         "start_first": [1, 2],
@@ -152,7 +156,7 @@ GROUP: Object = {
     "running_state": {"Ok": None},
     "replication": {"2": {"index": 9}},
 }
-SET: Object = {"kind": "StatefulSet", "metadata": {"namespace": "ns", "name": "pc"}, "spec": {}}
+STATEFULSET: Object = {"kind": "StatefulSet", "metadata": {"namespace": "ns", "name": "pc"}, "spec": {}}
 REPLACEMENT: Object = {"ordinal": 1, "claim": "c", "volumes": ["v"], "phase": "joined", "marks": {"g": 1}}
 SNAPSHOT: Object = {"id": "a", "time": "2026-11-25T07:05:01Z", "tags": ["t"]}
 STATUS: Object = {
@@ -164,11 +168,11 @@ STATUS: Object = {
     "error": {"message": "m"},
 }
 DOCUMENTS: t.Mapping[str, t.Any] = {
-    "paper": PAPER,
+    "manifest": MANIFEST,
     "all volumes": ALL_VOLUMES,
     "journal": JOURNAL,
     "groups": {"g": GROUP},
-    "set": SET,
+    "set": STATEFULSET,
     "replacement": REPLACEMENT,
     "asleep": state_annotations.HibernationRecord(0, 1, "digest", ["pv"], [{"a": 2}], [{"a": 9}])._asdict(),
     "snapshots": [SNAPSHOT],
@@ -180,13 +184,13 @@ DOCUMENTS: t.Mapping[str, t.Any] = {
 }
 
 
-def paper(said: str) -> None:
-    """A manifest of which only the hash is right, as anybody can make one."""
+def read_manifest(content: str) -> None:
+    """Parse a manifest that has a correct hash but no trusted signature, which anyone can create."""
     try:
-        seal = manifests.sign_manifest(json.loads(said), KEY)
+        signature = manifests.sign_manifest(json.loads(content), KEY)
     except (ValueError, RecursionError, TypeError, AttributeError):
-        seal = Signature("", "")
-    texts = {"manifest.json": said, "seal.json": json.dumps(seal._asdict())}
+        signature = Signature("", "")
+    texts = {"manifest.json": content, "seal.json": json.dumps(signature._asdict())}
     backup = manifests.parse_stored_backup(texts, "20261125-070501-4f3a", "cluster")
     for known in (None, (KEY[::-1],)):
         row = catalog.build_backup_row(backup, known, 1.8e9)
@@ -196,172 +200,193 @@ def paper(said: str) -> None:
             gaps.list_warnings(backup.manifest)
 
 
-def unpacked(said: bytes) -> None:
-    """As it is, and as the content of what was packed rightly."""
-    for text in (said.decode(errors="replace"), base64.b64encode(gzip.compress(said, 1)).decode()):
+def decompress(content: bytes) -> None:
+    """Decompress the input as it is, and also after compressing it correctly."""
+    for text in (content.decode(errors="replace"), base64.b64encode(gzip.compress(content, 1)).decode()):
         with contextlib.suppress(ValueError):
             manifests.decompress_annotation(text)
 
 
-def answers(said: bytes) -> None:
-    """A member's answer to the question for its groups: as it is, and within a frame."""
-    for body in (said, protocol.encode_string_request(said.decode(errors="replace"))):
+def read_raft_status(content: bytes) -> None:
+    """Parse the input as a member's raft status response, both bare and inside a gRPC frame."""
+    for body in (content, protocol.encode_string_request(content.decode(errors="replace"))):
         with contextlib.suppress(protocol.MalformedReply):
             metrics.parse_raft_status_reply(PROFILES["contract"], 200, {}, body)
 
 
-def text(read: t.Callable[[str], object]) -> t.Callable[[bytes], object]:
-    return lambda said: read(said.decode(errors="replace"))
+def from_text(read: t.Callable[[str], object]) -> t.Callable[[bytes], object]:
+    return lambda content: read(content.decode(errors="replace"))
 
 
-def note(read: t.Callable[[Object], object], name: str, key: str) -> t.Callable[[bytes], object]:
+def from_config_map(read: t.Callable[[Object], object], name: str, key: str) -> t.Callable[[bytes], object]:
     meta = {"name": name, "namespace": "ns"}
-    return text(lambda said: read({"metadata": meta, "data": {key: said, "uid": "u", "managers": "[]"}}))
+    return from_text(
+        lambda content: read({"metadata": meta, "data": {key: content, "uid": "u", "managers": "[]"}})
+    )
 
 
 class Reader(t.NamedTuple):
-    """:param of: the document that it is for. :param refuses: how it may end instead of an answer."""
+    """A parser, the name of the document that it reads, and the errors that it may raise."""
 
     read: t.Callable[[bytes], object]
-    of: str
-    refuses: tuple[type[Exception], ...] = ()
+    document: str
+    allowed_errors: tuple[type[Exception], ...] = ()
 
 
-SET_AGAIN = note(plan.parse_recreation_configmap, names.recreate_config_map_name("pc"), "set")
+READ_RECREATION = from_config_map(
+    plan.parse_recreation_configmap, names.recreate_config_map_name("pc"), "set"
+)
 READERS = {
-    "groups": Reader(answers, "groups"),
-    "health": Reader(lambda said: metrics.parse_readiness_reply(200, said), "health"),
-    "life": Reader(lambda said: metrics.parse_liveness_reply(503, said), "health"),
-    "a call's end": Reader(lambda said: protocol.parse_grpc_status({}, said), "status"),
+    "groups": Reader(read_raft_status, "groups"),
+    "health": Reader(lambda content: metrics.parse_readiness_reply(200, content), "health"),
+    "life": Reader(lambda content: metrics.parse_liveness_reply(503, content), "health"),
+    "a call's end": Reader(lambda content: protocol.parse_grpc_status({}, content), "status"),
     "a refusal": Reader(rest.parse_status_object, "refusal"),
-    "a paper": Reader(text(paper), "paper"),
-    "a manifest of all volumes": Reader(text(paper), "all volumes"),
-    "a proof": Reader(text(lambda said: manifests.read_restore_test_time(said, "b", (KEY,))), "proof"),
-    "a packed paper": Reader(unpacked, "paper"),
+    "a manifest": Reader(from_text(read_manifest), "manifest"),
+    "a manifest of all volumes": Reader(from_text(read_manifest), "all volumes"),
+    "a proof": Reader(
+        from_text(lambda content: manifests.read_restore_test_time(content, "b", (KEY,))), "proof"
+    ),
+    "a compressed manifest": Reader(decompress, "manifest"),
     "signing keys": Reader(manifests.parse_signing_keys, "who", (ValueError,)),
     "a journal": Reader(
-        note(journal.parse_journal, "pc-restore", names.JOURNAL_KEY), "journal", (ValueError,)
+        from_config_map(journal.parse_journal, "pc-restore", names.JOURNAL_KEY), "journal", (ValueError,)
     ),
     "an unfinished restore": Reader(
-        note(names.get_unfinished_restore_backup, "pc-restore", names.JOURNAL_KEY), "journal"
+        from_config_map(names.get_unfinished_restore_backup, "pc-restore", names.JOURNAL_KEY), "journal"
     ),
-    "a set to make again": Reader(SET_AGAIN, "set", (Refused,)),
+    "a set to make again": Reader(READ_RECREATION, "set", (Refused,)),
     "a replacement": Reader(
-        text(lambda said: names.read_replacement({names.REPLACING_ANNOTATION: said})), "replacement"
+        from_text(lambda content: names.read_replacement({names.REPLACING_ANNOTATION: content})),
+        "replacement",
     ),
     "a hibernation": Reader(
-        text(lambda said: state_annotations.read_record(state_annotations.HibernationRecord, {"": said}, "")),
+        from_text(
+            lambda content: state_annotations.read_record(
+                state_annotations.HibernationRecord, {"": content}, ""
+            )
+        ),
         "asleep",
         (Refused,),
     ),
     "an identity": Reader(
-        text(lambda said: verify.rewrite_identity_file(said, MemberIdentity(1, "a"), MemberIdentity(2, "b"))),
+        from_text(
+            lambda content: verify.rewrite_identity_file(
+                content, MemberIdentity(1, "a"), MemberIdentity(2, "b")
+            )
+        ),
         "who",
     ),
-    "a receipt": Reader(lambda said: model.parse_receipt(parse_json(said)), "journal", (ValueError,)),
-    "a token": Reader(text(credential_expiry.read_token_expiry), "who"),
+    "a receipt": Reader(lambda content: model.parse_receipt(parse_json(content)), "journal", (ValueError,)),
+    "a token": Reader(from_text(credential_expiry.read_token_expiry), "who"),
     "a certificate": Reader(credential_expiry.read_certificate_expiry, "who"),
-    "TOML": Reader(text(toml.parse), "status", (ValueError,)),
-    "settings to show": Reader(text(lambda said: Redactor().redact_config(said)), "refusal"),
-    "last words": Reader(text(mover_output.find_last_message), "status"),
-    "pace": Reader(text(mover_output.parse_progress), "status"),
-    "files": Reader(text(mover_output.parse_file_list), "snapshots"),
-    "snapshots": Reader(text(mover_output.parse_snapshot_list), "snapshots"),
-    "complaint": Reader(text(mover_output.find_retried_error), "status"),
-    "progress": Reader(text(mover_output.build_progress_fingerprint), "status"),
+    "TOML": Reader(from_text(toml.parse), "status", (ValueError,)),
+    "settings to show": Reader(from_text(lambda content: Redactor().redact_config(content)), "refusal"),
+    "last words": Reader(from_text(mover_output.find_last_message), "status"),
+    "pace": Reader(from_text(mover_output.parse_progress), "status"),
+    "files": Reader(from_text(mover_output.parse_file_list), "snapshots"),
+    "snapshots": Reader(from_text(mover_output.parse_snapshot_list), "snapshots"),
+    "complaint": Reader(from_text(mover_output.find_retried_error), "status"),
+    "progress": Reader(from_text(mover_output.build_progress_fingerprint), "status"),
 }
 
 
-def ends(reader: str, said: bytes) -> None:
-    read, _of, refuses = READERS[reader]
-    with contextlib.suppress(*refuses):
-        read(said)
+def call_reader(reader: str, content: bytes) -> None:
+    read, _document, allowed_errors = READERS[reader]
+    with contextlib.suppress(*allowed_errors):
+        read(content)
 
 
 @pytest.mark.parametrize("reader", READERS)
-def test_a_document_of_another_kind_ends_no_reader(reader: str) -> None:
-    for said in DOCUMENTS.values():
-        ends(reader, json.dumps(said).encode())
+def test_a_document_of_another_kind_crashes_no_reader(reader: str) -> None:
+    for content in DOCUMENTS.values():
+        call_reader(reader, json.dumps(content).encode())
 
 
 @pytest.mark.parametrize("reader", READERS)
-def test_hostile_texts_end_no_reader(reader: str) -> None:
-    for said in HOSTILE.values():
-        if isinstance(said, str) and said.isascii():
-            for whole in (said, f'{{"id": {said}}}', f"[{said}]", f"a = {said}"):
-                ends(reader, whole.encode())
+def test_hostile_texts_crash_no_reader(reader: str) -> None:
+    for content in HOSTILE.values():
+        if isinstance(content, str) and content.isascii():
+            for whole in (content, f'{{"id": {content}}}', f"[{content}]", f"a = {content}"):
+                call_reader(reader, whole.encode())
 
 
 @pytest.mark.parametrize("reader", READERS)
 @given(st.binary(max_size=200))
-def test_raw_bytes_end_no_reader(reader: str, raw: bytes) -> None:
-    ends(reader, raw)
+def test_random_bytes_crash_no_reader(reader: str, raw: bytes) -> None:
+    call_reader(reader, raw)
 
 
-ODD = [
+ODD_VALUES = [
     *(None, True, -1, 0, 10**12, 10**30, 1.5),
     *("", "²", "x", "9" * 5000, "\x1b[2J", "é", "2026-99-99T07:05:01Z", "0000-01-01T00:00:00Z"),
     *([], [None], {}, {"²": 1}, {"1": None}, [[["a"]]], {"message": []}),
 ]
 
 
-def places(said: t.Any) -> t.Iterator[tuple[t.Any, t.Any]]:
-    """Where something stands in a document: what holds it, and its key or number there."""
-    for key in list(said) if isinstance(said, dict) else range(len(said)) if isinstance(said, list) else ():
-        yield said, key
-        yield from places(said[key])
+def list_positions(content: t.Any) -> t.Iterator[tuple[t.Any, t.Any]]:
+    """Yield the container and the key or index of every value in a document."""
+    for key in (
+        list(content)
+        if isinstance(content, dict)
+        else range(len(content))
+        if isinstance(content, list)
+        else ()
+    ):
+        yield content, key
+        yield from list_positions(content[key])
 
 
 @functools.cache
-def altered(of: str) -> list[bytes]:
-    """A document with each of its parts as something else, and without it."""
-    whole = copy.deepcopy(DOCUMENTS[of])
-    found = []
-    for holder, key in list(places(whole)):
-        part = holder[key]
-        for odd in ODD:
-            holder[key] = odd
-            found.append(json.dumps(whole).encode())
-        if isinstance(holder, dict):
-            del holder[key]
-            found.append(json.dumps(whole).encode())
-        holder[key] = part
-    return found
+def build_variants(document: str) -> list[bytes]:
+    """Return variants of a document in which one value is replaced or removed."""
+    root = copy.deepcopy(DOCUMENTS[document])
+    variants = []
+    for container, key in list(list_positions(root)):
+        part = container[key]
+        for odd in ODD_VALUES:
+            container[key] = odd
+            variants.append(json.dumps(root).encode())
+        if isinstance(container, dict):
+            del container[key]
+            variants.append(json.dumps(root).encode())
+        container[key] = part
+    return variants
 
 
 @pytest.mark.parametrize("reader", READERS)
-def test_a_part_of_another_type_ends_no_reader(reader: str) -> None:
-    for said in altered(READERS[reader].of):
-        ends(reader, said)
+def test_a_value_of_another_type_crashes_no_reader(reader: str) -> None:
+    for content in build_variants(READERS[reader].document):
+        call_reader(reader, content)
 
 
 @pytest.mark.parametrize("reader", READERS)
-def test_damaged_documents_end_no_reader(reader: str) -> None:
-    """Raw bytes seldom get past a parser's first line. ``make chaos`` asks for 100,000."""
+def test_damaged_documents_crash_no_reader(reader: str) -> None:
+    """Random bytes rarely get past a parser's first check. ``make chaos`` tries 100,000 inputs."""
     (seed,) = choose_seeds(gate=1, thorough=1)
-    chance = random.Random(f"{reader} {seed}")
-    documents = [each for each in altered(READERS[reader].of) if len(each) < 5000]
+    rng = random.Random(f"{reader} {seed}")
+    documents = [variant for variant in build_variants(READERS[reader].document) if len(variant) < 5000]
     for _input in range(int(os.environ.get("INPUTS", "200"))):
-        said, other = chance.choices(documents, k=2)
-        at, size = chance.randrange(len(said)), chance.randrange(4)
-        piece = chance.choice([chance.randbytes(size), other[at : at + size], b""])
-        ends(reader, said[:at] + piece + said[at + size :])
+        content, other = rng.choices(documents, k=2)
+        at, size = rng.randrange(len(content)), rng.randrange(4)
+        piece = rng.choice([rng.randbytes(size), other[at : at + size], b""])
+        call_reader(reader, content[:at] + piece + content[at + size :])
 
 
-def test_a_time_that_lacks_a_digit_is_none() -> None:
+def test_a_manifest_with_a_truncated_timestamp_is_malformed() -> None:
     assert manifests.is_well_formed(ALL_VOLUMES)
-    assert manifests.is_well_formed(PAPER) and not manifests.is_well_formed(
-        {**PAPER, "created": "2026-11-25T07:05:0Z"}
+    assert manifests.is_well_formed(MANIFEST) and not manifests.is_well_formed(
+        {**MANIFEST, "created": "2026-11-25T07:05:0Z"}
     )
 
 
-def test_a_signature_in_another_alphabet_is_a_bad_one() -> None:
-    seal = manifests.sign_manifest(PAPER, KEY)
-    assert manifests.find_signature_problem(PAPER, seal, (KEY,)) == ""
-    assert manifests.find_signature_problem(PAPER, seal._replace(hmac="é"), (KEY,)) == "signature_bad"
+def test_a_non_ascii_signature_is_reported_as_bad() -> None:
+    signature = manifests.sign_manifest(MANIFEST, KEY)
+    assert manifests.find_signature_problem(MANIFEST, signature, (KEY,)) == ""
+    assert manifests.find_signature_problem(MANIFEST, signature._replace(hmac="é"), (KEY,)) == "signature_bad"
 
 
-def test_what_was_packed_is_unpacked_up_to_a_limit() -> None:
+def test_decompression_is_limited_in_size() -> None:
     whole = {"manifest.json": "a" * 1000}
     assert manifests.decompress_annotation(manifests.compress_for_annotation(whole)) == whole
     with pytest.raises(ValueError):

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Waiting, with a false clock: a stable window has no break, and a wait ends when there is nothing to wait
-for.
-"""
+"""Tests the wait loops with a fake clock: stable periods, timeouts, stuck states and API outages."""
 
 from __future__ import annotations
 
@@ -19,8 +17,8 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.wait imp
 )
 
 
-class False_:
-    """A clock that only pauses move."""
+class FakeClock:
+    """A clock that advances only when it is paused."""
 
     def __init__(self) -> None:
         self.time = 0.0
@@ -33,19 +31,19 @@ class False_:
 
 
 def wait(
-    story: t.Callable[[float], str], stable: float, timeout: float, patience: float = 5.0
+    state_at: t.Callable[[float], str], stable: float, timeout: float, stuck_timeout: float = 5.0
 ) -> tuple[bool, bool, float]:
-    """``story`` says at each moment: good, bad or stuck."""
-    false = False_()
-    ended = wait_until_stable(
-        observe=lambda: story(false.time),
-        is_good=lambda seen: seen == "good",
-        should_give_up=StuckDetector[str](patience, lambda seen: "stuck" if seen == "stuck" else ""),
+    """Wait for a stable state. ``state_at`` returns "good", "bad" or "stuck" for each moment."""
+    fake = FakeClock()
+    outcome = wait_until_stable(
+        observe=lambda: state_at(fake.time),
+        is_good=lambda state: state == "good",
+        should_give_up=StuckDetector[str](stuck_timeout, lambda state: "stuck" if state == "stuck" else ""),
         stable_seconds=stable,
         timeout_seconds=timeout,
-        clock=false.clock(),
+        clock=fake.clock(),
     )
-    return ended.is_stable, ended.gave_up, ended.elapsed_seconds
+    return outcome.is_stable, outcome.gave_up, outcome.elapsed_seconds
 
 
 CASES: list[tuple[str, t.Callable[[float], str], float, float, tuple[bool, bool, float]]] = [
@@ -73,57 +71,57 @@ CASES: list[tuple[str, t.Callable[[float], str], float, float, tuple[bool, bool,
 ]
 
 
-@pytest.mark.parametrize("story, stable, timeout, result", [c[1:] for c in CASES], ids=[c[0] for c in CASES])
+@pytest.mark.parametrize(
+    "state_at, stable, timeout, result", [c[1:] for c in CASES], ids=[c[0] for c in CASES]
+)
 def test_until_stable(
-    story: t.Callable[[float], str], stable: float, timeout: float, result: tuple[bool, bool, float]
+    state_at: t.Callable[[float], str], stable: float, timeout: float, result: tuple[bool, bool, float]
 ) -> None:
-    assert wait(story, stable, timeout) == pytest.approx(result)
+    assert wait(state_at, stable, timeout) == pytest.approx(result)
 
 
-def test_a_server_that_was_there_is_waited_for_and_what_nobody_watched_proves_nothing() -> None:
-    false = False_()
+def test_an_api_outage_is_tolerated_and_restarts_the_stable_period() -> None:
+    fake = FakeClock()
 
-    def look() -> str:
-        if 2 <= false.time < 5:
+    def observe() -> str:
+        if 2 <= fake.time < 5:
             raise Unreachable("away")
         return "good"
 
-    ended = wait_until_stable(look, lambda seen: seen == "good", 4, 20, false.clock())
-    assert ended.is_stable and ended.elapsed_seconds == pytest.approx(9)
+    outcome = wait_until_stable(observe, lambda state: state == "good", 4, 20, fake.clock())
+    assert outcome.is_stable and outcome.elapsed_seconds == pytest.approx(9)
 
 
-@pytest.mark.parametrize("said, seconds", [([], 0), (["bad"], 3)], ids=["never there", "not back"])
-def test_a_server_that_does_not_answer_is_told_in_the_end(said: list[str], seconds: float) -> None:
-    false, answers = False_(), list(said)
+@pytest.mark.parametrize("responses, seconds", [([], 0), (["bad"], 3)], ids=["never there", "not back"])
+def test_an_api_server_that_stays_down_raises_unreachable(responses: list[str], seconds: float) -> None:
+    fake, answers = FakeClock(), list(responses)
 
-    def look() -> str:
+    def observe() -> str:
         if not answers:
             raise Unreachable("away")
         return answers.pop()
 
     with pytest.raises(Unreachable):
-        wait_until_stable(look, lambda seen: seen == "good", 0, 3, false.clock())
-    assert false.time == pytest.approx(seconds)
+        wait_until_stable(observe, lambda state: state == "good", 0, 3, fake.clock())
+    assert fake.time == pytest.approx(seconds)
 
 
 @pytest.mark.parametrize("seconds, times", [(1.5, [0, 1, 2]), (0.0, [0, 1]), (-1.0, [0])])
-def test_a_loop_has_turns_until_its_time_has_passed_and_one_after_it(
-    seconds: float, times: list[float]
-) -> None:
-    false = False_()
-    assert [false.time for _attempt in poll_until_timeout(seconds, 1.0, clock=false.clock())] == times
+def test_polling_makes_one_last_attempt_after_the_timeout(seconds: float, times: list[float]) -> None:
+    fake = FakeClock()
+    assert [fake.time for _attempt in poll_until_timeout(seconds, 1.0, clock=fake.clock())] == times
 
 
-def test_a_loop_goes_on_only_while_it_may() -> None:
+def test_polling_stops_when_the_check_raises() -> None:
     def check() -> None:
-        raise InterruptedError("the Lease is another's")
+        raise InterruptedError("another run owns the Lease")
 
     with pytest.raises(InterruptedError):
         next(iter(poll_until_timeout(5.0, 0.0, check)))
 
 
 @pytest.mark.parametrize("seconds, checks", [(0.0, 0), (-3.0, 0), (2.5, 3)])
-def test_whoever_stands_by_may_be_called_off(seconds: float, checks: int) -> None:
-    false, asked = False_(), list[float]()
-    Waiter(0, lambda: asked.append(false.time), false.clock()).sleep(seconds)
-    assert (false.time, len(asked)) == (max(0.0, seconds), checks)
+def test_sleep_runs_the_check_once_a_second(seconds: float, checks: int) -> None:
+    fake, check_times = FakeClock(), list[float]()
+    Waiter(0, lambda: check_times.append(fake.time), fake.clock()).sleep(seconds)
+    assert (fake.time, len(check_times)) == (max(0.0, seconds), checks)

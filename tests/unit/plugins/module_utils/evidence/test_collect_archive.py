@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The archive is whole or not there, and its owner's alone."""
+"""The archive is written atomically and is private to the user."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ansible_collections.robustmq.placement_center.plugins.module_utils.errors i
 from ansible_collections.robustmq.placement_center.plugins.module_utils.evidence import collect
 
 
-def test_everything_is_under_one_folder_of_the_archives_name(tmp_path: pathlib.Path) -> None:
+def test_all_entries_are_in_a_directory_named_after_the_archive(tmp_path: pathlib.Path) -> None:
     path = tmp_path / "made" / "a-b.tar.gz"
     collect.ensure_writable_directory(str(path.parent))
     size = collect.write_archive(str(path), {"x.json": b"{}", "logs/y.log": b"yes"}, 1000)
@@ -24,13 +24,13 @@ def test_everything_is_under_one_folder_of_the_archives_name(tmp_path: pathlib.P
         assert {(m.mode, m.mtime) for m in archive.getmembers()} == {(0o600, 1000)}
 
 
-def test_a_folder_that_cannot_be_is_refused(tmp_path: pathlib.Path) -> None:
+def test_a_directory_that_cannot_be_created_is_rejected(tmp_path: pathlib.Path) -> None:
     (tmp_path / "file").write_text("")
     with pytest.raises(BadInput, match=r"/file/below.* option dest: .*Not a directory"):
         collect.ensure_writable_directory(str(tmp_path / "file" / "below"))
 
 
-def test_nothing_is_left_of_an_archive_that_could_not_be_finished(tmp_path: pathlib.Path) -> None:
+def test_a_failed_write_leaves_no_partial_archive(tmp_path: pathlib.Path) -> None:
     (tmp_path / "a.tar.gz").mkdir()
     with pytest.raises(BadInput, match=r"/a\.tar\.gz.* option dest: .*Is a directory"):
         collect.write_archive(str(tmp_path / "a.tar.gz"), {"x": b""}, 0)

@@ -1,8 +1,6 @@
 # SPDX-FileCopyrightText: 2026 The robustmq.placement_center developers
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is evidence: the cluster's objects and those that reach it, the logs that there are, and no secret in
-any entry.
-"""
+"""A support bundle has the cluster's objects and existing logs, and contains no secrets."""
 
 from __future__ import annotations
 
@@ -19,39 +17,41 @@ SET: Object = {**CONTRACT_SET, "metadata": {**CONTRACT_SET["metadata"], "uid": "
 CLUSTER = selection.build_cluster_identity(NAME, [SET])
 
 
-def thing(name: str, spec: Object | None = None, labels: Object | None = None, owner: str = "") -> Object:
+def build_object(
+    name: str, spec: Object | None = None, labels: Object | None = None, owner: str = ""
+) -> Object:
     meta = {"name": name, "labels": labels, "ownerReferences": [{"uid": owner}] if owner else []}
     return {"metadata": meta, "spec": spec or {}}
 
 
 OURS = [
-    ("Pod", thing("placement-center-0", owner="u1")),
-    ("Pod", thing("by-hand", labels=LABELS)),
-    ("PersistentVolumeClaim", thing("data-placement-center-12")),
-    ("PodDisruptionBudget", thing("any-name", {"selector": {"matchLabels": {"app": "robustmq"}}})),
-    ("NetworkPolicy", thing("deny-all", {"podSelector": {}})),
-    ("Service", thing("clients", {"selector": LABELS})),
-    ("EndpointSlice", thing("placement-center-headless-x7k2p", labels=LABELS)),
-    ("ConfigMap", thing("placement-center-receipts")),
-    ("ControllerRevision", thing("placement-center-6d5f", owner="u1")),
-    ("Lease", thing("placement-center-operation")),
+    ("Pod", build_object("placement-center-0", owner="u1")),
+    ("Pod", build_object("by-hand", labels=LABELS)),
+    ("PersistentVolumeClaim", build_object("data-placement-center-12")),
+    ("PodDisruptionBudget", build_object("any-name", {"selector": {"matchLabels": {"app": "robustmq"}}})),
+    ("NetworkPolicy", build_object("deny-all", {"podSelector": {}})),
+    ("Service", build_object("clients", {"selector": LABELS})),
+    ("EndpointSlice", build_object("placement-center-headless-x7k2p", labels=LABELS)),
+    ("ConfigMap", build_object("placement-center-receipts")),
+    ("ControllerRevision", build_object("placement-center-6d5f", owner="u1")),
+    ("Lease", build_object("placement-center-operation")),
 ]
 OTHERS = [
     (
         "Pod",
-        thing(
+        build_object(
             "placement-center-two-0",
             labels={"app": "robustmq", "component": "placement-center-two"},
             owner="u2",
         ),
     ),
-    ("PersistentVolumeClaim", thing("data-placement-center-two-0")),
-    ("PodDisruptionBudget", thing(NAME, {"selector": {"matchLabels": {"app": "other"}}})),
-    ("NetworkPolicy", thing("other", {"podSelector": {"matchLabels": {"app": "other"}}})),
-    ("Service", thing("external", {"type": "ExternalName"})),
-    ("ConfigMap", thing("placement-center-two-config", labels={"component": "placement-center-two"})),
-    ("ConfigMap", thing("kube-root-ca.crt")),
-    ("ControllerRevision", thing("placement-center-9c1d", owner="u2")),
+    ("PersistentVolumeClaim", build_object("data-placement-center-two-0")),
+    ("PodDisruptionBudget", build_object(NAME, {"selector": {"matchLabels": {"app": "other"}}})),
+    ("NetworkPolicy", build_object("other", {"podSelector": {"matchLabels": {"app": "other"}}})),
+    ("Service", build_object("external", {"type": "ExternalName"})),
+    ("ConfigMap", build_object("placement-center-two-config", labels={"component": "placement-center-two"})),
+    ("ConfigMap", build_object("kube-root-ca.crt")),
+    ("ControllerRevision", build_object("placement-center-9c1d", owner="u2")),
 ]
 CASES = [(kind, obj, True) for kind, obj in OURS] + [(kind, obj, False) for kind, obj in OTHERS]
 
@@ -59,15 +59,15 @@ CASES = [(kind, obj, True) for kind, obj in OURS] + [(kind, obj, False) for kind
 @pytest.mark.parametrize(
     "kind, obj, ours", CASES, ids=[f"{k} {o['metadata']['name']}" for k, o, _ours in CASES]
 )
-def test_what_belongs_to_a_cluster(kind: str, obj: Object, ours: bool) -> None:
+def test_only_the_clusters_objects_are_selected(kind: str, obj: Object, ours: bool) -> None:
     assert selection.belongs_to_cluster(kind, obj, CLUSTER) is ours
 
 
-def test_without_a_set_pods_are_known_by_their_labels() -> None:
+def test_without_a_statefulset_pods_are_selected_by_label() -> None:
     cluster = selection.build_cluster_identity(NAME, [])
-    assert selection.belongs_to_cluster("Pod", thing("placement-center-0", labels=LABELS), cluster)
+    assert selection.belongs_to_cluster("Pod", build_object("placement-center-0", labels=LABELS), cluster)
     assert not selection.belongs_to_cluster(
-        "ControllerRevision", thing("placement-center-6d5f", owner=""), cluster
+        "ControllerRevision", build_object("placement-center-6d5f", owner=""), cluster
     )
 
 
@@ -79,13 +79,13 @@ def test_kinds_are_named_with_their_group() -> None:
     assert selection.get_archive_path("EndpointSlice") == "objects/endpointslices.json"
 
 
-def test_what_stands_behind_the_members_is_named_once() -> None:
+def test_each_node_volume_and_storage_class_is_listed_once() -> None:
     pods = [{"spec": {"nodeName": "n1"}}, {"spec": {"nodeName": "n1"}}, {"spec": {}}]
-    claims = [
+    pvcs = [
         {"spec": {"volumeName": "v1", "storageClassName": "ssd"}},
         {"spec": {"storageClassName": "ssd"}},
     ]
-    assert selection.find_backing_objects(pods, claims) == {
+    assert selection.find_backing_objects(pods, pvcs) == {
         "Node": ["n1"],
         "PersistentVolume": ["v1"],
         "StorageClass": ["ssd"],
@@ -110,15 +110,15 @@ STATES = [
 ]
 
 
-@pytest.mark.parametrize("said, entries", [s[1:] for s in STATES], ids=[s[0] for s in STATES])
-def test_only_logs_that_there_are_are_asked_for(said: Object, entries: list[str]) -> None:
-    pod = {"metadata": {"name": "p"}, "status": {"containerStatuses": [{"name": "pc", **said}]}}
+@pytest.mark.parametrize("status, entries", [s[1:] for s in STATES], ids=[s[0] for s in STATES])
+def test_only_existing_logs_are_requested(status: Object, entries: list[str]) -> None:
+    pod = {"metadata": {"name": "p"}, "status": {"containerStatuses": [{"name": "pc", **status}]}}
     assert [log.archive_path for log in selection.list_container_logs([pod])] == [
         f"logs/p/{e}" for e in entries
     ]
 
 
-def test_a_pod_that_nobody_has_seen_has_no_log() -> None:
+def test_a_pod_without_a_status_has_no_log() -> None:
     assert selection.list_container_logs([{"metadata": {"name": "p"}}]) == []
 
 
